@@ -35,6 +35,14 @@ add_results() {
     skipped=$((skipped + total - executed))
 }
 
+# Prints the 20 classes whose tests took longest in these .trx files.
+slowest_classes() {
+    echo "The slowest classes, in seconds:"
+    sed -n 's/.*<UnitTestResult .* testName="Hyperscale\.Det\.Tests\.\([^("]*\)\.[^.("]*[("].* duration="\([^"]*\)".*/\1:\2/p' "$@" |
+        awk -F: '{ sum[$1] += $2 * 3600 + $3 * 60 + $4 } END { for (one in sum) printf "%6.1f %s\n", sum[one], one }' |
+        sort -rn | sed -n 1,20p
+}
+
 # The failures come again here, because a long log is often cut to its end.
 finish() {
     if [ -n "$failures" ]; then echo "$failures"; fi

@@ -42,15 +42,16 @@ internal static class CiCommand
         return idle.Count == 0;
     }
 
-    private static SeedReport Run((string Profile, int Seeds) set, int jobs)
+    private static SeedReport Run((string Profile, IReadOnlyList<ulong> Seeds) set, int jobs)
     {
         var runs = new SeedRuns(AllProfiles.Named(set.Profile)!, jobs, TwiceEvery)
         {
             OnDone = new FailureReport(mutant: null).Print,
         };
-        var report = runs.Run(from: 1, set.Seeds);
+        var report = runs.Run(set.Seeds);
         var verdict = ReportText.Verdict([.. report.Failures.Select(one => one.Failure.Checker)]);
-        Console.WriteLine($"{set.Profile}: {set.Seeds} seeds in {report.Took.TotalSeconds:F0} s: {verdict}");
+        Console.WriteLine(
+            $"{set.Profile}: {report.Seeds} seeds in {report.Took.TotalSeconds:F0} s: {verdict}");
         return report;
     }
 

@@ -32,7 +32,7 @@ public static class MutantShelf
         .Where(line => line.Length > 0 && line[0] is not ('#' or ' ')).Select(line => line.Split(':')[0]);
 
     /// <summary>The source files of core and the load generator, by path.</summary>
-    public static IReadOnlyDictionary<string, string> Sources =>
+    public static IReadOnlyDictionary<string, string> Sources => field ??=
         new SortedDictionary<string, string>(
             Names("core/").Concat(Names("shell/")).ToDictionary(name => name, Text), StringComparer.Ordinal);
 

@@ -13,7 +13,7 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 {
     /// <summary>The seeds that CI runs.</summary>
     public static IEnumerable<Trial> OfCi => AllProfiles.InCi.SelectMany(set =>
-        Enumerable.Range(1, set.Seeds).Select(seed => new Trial(TrialKind.Seeds, set.Profile, seed)));
+        set.Seeds.Select(seed => new Trial(TrialKind.Seeds, set.Profile, (int)seed)));
 
     /// <summary>The batches of schedules that CI runs, each by its first seed.</summary>
     public static IEnumerable<Trial> OfCoyote => Suite.All.SelectMany(suite => SuiteRunner.BatchesInCi(suite)

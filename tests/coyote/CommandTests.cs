@@ -31,7 +31,7 @@ public sealed class CommandTests : IDisposable
     [InlineData("--coyote --strategy luck", "fair-pct")]
     public async Task A_wrong_option_is_refused_with_the_reason(string options, string reason)
     {
-        var (exitCode, output) = await SimProcess.Run(["explore", .. options.Split(' ')]);
+        var (exitCode, output) = await SimCall.Run(["explore", .. options.Split(' ')]);
 
         Assert.Equal(SimCommands.Usage, exitCode);
         Assert.Contains(reason, output, StringComparison.Ordinal);
@@ -39,7 +39,7 @@ public sealed class CommandTests : IDisposable
 
     private async Task FindAndReplay(string[] search, int exitCode, string[] replay, string rule)
     {
-        var found = await SimProcess.Run(
+        var found = await SimCall.Run(
             ["explore", "--coyote", "--suite", Searched, "--schedules", _folder.FullName, .. search]);
         Assert.True(found.ExitCode == exitCode, found.Output);
         var file = Assert.Single(_folder.GetFiles()).FullName;

@@ -7,10 +7,11 @@ namespace Hyperscale.Det.Tests.Exploration;
 /// <summary>Planted bugs are found, and their saved schedules show them again.</summary>
 public sealed class ScheduleTests
 {
-    public static TheoryData<string> Bugs =>
-        [.. Suite.All.SelectMany(suite => suite.Bugs).Select(bug => bug.Name)];
+    public static TheoryData<string> Bugs => AtNight.AllBut(
+        PlantedBug.HastyGate.Name, Suite.All.SelectMany(suite => suite.Bugs).Select(bug => bug.Name));
 
-    public static TheoryData<string> Strategies => [.. Strategy.All.Select(strategy => strategy.Name)];
+    public static TheoryData<string> Strategies =>
+        AtNight.AllBut("fair-pct", Strategy.All.Select(strategy => strategy.Name));
 
     [Theory]
     [MemberData(nameof(Bugs))]

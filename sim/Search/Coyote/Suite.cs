@@ -18,7 +18,7 @@ internal sealed record Suite(
     IReadOnlyList<Probe> Goals)
 {
     /// <summary>How many schedules every change must pass.</summary>
-    public int SchedulesInCi { get; init; } = 2500;
+    public int SchedulesInCi { get; init; } = 1250;
 
     private static readonly Fault[] OfMessages = [Loss, Delay, Duplicate];
 

@@ -13,13 +13,26 @@ public static class AllProfiles
     public static IReadOnlyList<IProfile> List { get; } =
         [.. Profile.All.Select(one => new ClusterProfile(one)), new LoadProfile(), .. SmallProfile.All];
 
-    /// <summary>The seeds that CI runs, each from 1.</summary>
-    public static IReadOnlyList<(string Profile, int Seeds)> InCi =>
+    /// <summary>The seeds that CI runs: the first ones, and rare ones that have shown a bug.</summary>
+    public static IReadOnlyList<(string Profile, IReadOnlyList<ulong> Seeds)> InCi =>
     [
-        ("smoke", 100), ("swarm", 30), ("users", 40), ("harsh", 40), ("archive", 10), ("ledgers", 80),
-        ("one-fault", 60), ("guards", 60), ("once", 20), ("beyond", 10), ("metastable", 2), ("jobs", 100),
-        ("files", 30), ("load", 400), ("vsr", 3000), ("swim", 300), ("cores", 500), ("dispatch", 200),
-        ("guard", 1000), ("router", 100), ("totals", 30),
+        ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
+        ("harsh", First(40)), ("archive", First(10)), ("ledgers", First(80)), ("one-fault", First(60)),
+        ("guards", First(60)), ("once", First(20)), ("beyond", First(10)), ("metastable", First(2)),
+        ("jobs", First(50)), ("files", First(30)), ("load", First(400)), ("vsr", First(3000)),
+        ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)), ("guard", First(1000)),
+        ("router", First(100)), ("totals", [.. RareTotals, .. First(10)]),
+    ];
+
+    private static ulong[] RareTotals =>
+    [
+        700_921, // A late question must not delay a part that has stopped.
+        34, // A long job must not pass without a part of its spike.
+        109, // A job with much load must not pass with half of its peak.
+        173, // Best effort must not end a part that has moved.
+        700_752, // A moved part keeps its steps if its first worker had completed.
+        700_830, // A cluster without retries accepts no job that must move.
+        810_479, // A load that is killed before its first report is unknown.
     ];
 
     /// <summary>Null if there is no such profile.</summary>
@@ -42,6 +55,8 @@ public static class AllProfiles
             return LoadPlanFile.Read(text, out fault) is { } load ? new LoadCasePlan(load) : null;
         return PlanFile.Read(text, out fault) is { } plan ? new ClusterPlan(plan) : null;
     }
+
+    private static ulong[] First(int count) => [.. Enumerable.Range(1, count).Select(seed => (ulong)seed)];
 
     /// <summary>What tells the kind of a plan; null, with a fault, if the text is no JSON.</summary>
     private static (string Profile, bool HasMoves)? HeadOf(string text, out string fault)

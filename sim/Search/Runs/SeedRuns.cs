@@ -25,11 +25,16 @@ public sealed class SeedRuns(IProfile profile, int jobs, int twiceEvery)
     /// <summary>Whether to stop at the first failure.</summary>
     public bool StopsAtFailure { get; init; }
 
-    public SeedReport Run(ulong from, long count)
+    public SeedReport Run(ulong from, long count) => Run(index => unchecked(from + (ulong)index), count);
+
+    public SeedReport Run(IReadOnlyList<ulong> seeds) => Run(index => seeds[(int)index], seeds.Count);
+
+    private SeedReport Run(Func<long, ulong> seedAt, long count)
     {
         foreach (var commit in profile.Builds) CoreBuild.Named(commit);
         var started = Stopwatch.GetTimestamp();
-        var threads = Enumerable.Range(0, jobs).Select(_ => new Thread(() => TryWork(from, count))).ToList();
+        var threads = Enumerable.Range(0, jobs).Select(_ => new Thread(() => TryWork(seedAt, count)))
+            .ToList();
         foreach (var thread in threads) thread.Start();
         foreach (var thread in threads) thread.Join();
         if (_writeError is not null) throw new IOException(_writeError.Message, _writeError);
@@ -39,11 +44,11 @@ public sealed class SeedRuns(IProfile profile, int jobs, int twiceEvery)
             failures);
     }
 
-    private void TryWork(ulong from, long count)
+    private void TryWork(Func<long, ulong> seedAt, long count)
     {
         try
         {
-            Work(from, count);
+            Work(seedAt, count);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -51,13 +56,13 @@ public sealed class SeedRuns(IProfile profile, int jobs, int twiceEvery)
         }
     }
 
-    private void Work(ulong from, long count)
+    private void Work(Func<long, ulong> seedAt, long count)
     {
         while (_writeError is null)
         {
             var index = Interlocked.Increment(ref _next) - 1;
             if (index >= count || (StopsAtFailure && _failures.Count > 0)) return;
-            var seed = unchecked(from + (ulong)index);
+            var seed = seedAt(index);
             var plan = profile.Draw(seed);
             var isTwice = twiceEvery > 0 && seed % (ulong)twiceEvery == 0;
             var result = plan.Run();

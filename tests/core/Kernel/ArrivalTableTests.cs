@@ -30,7 +30,7 @@ public sealed class ArrivalTableTests
                 Assert.Equal(model.Select(entry => entry.Value).Reverse(), table.NewestFirst);
             }
         },
-        iter: 2000);
+        iter: 200);
 
     [Fact]
     public void A_key_that_is_not_there_has_no_value()

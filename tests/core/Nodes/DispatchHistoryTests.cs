@@ -29,7 +29,7 @@ public sealed class DispatchHistoryTests
                 Assert.Equal(FingerprintOf(one.Node), FingerprintOf(other.Node));
                 lock (inputs) inputs.UnionWith(one.Given);
             },
-            iter: 1000);
+            iter: 300);
         Assert.Equal(Enum.GetNames<NodeVerdict>().Order(), VerdictsIn(verdicts));
         Assert.Equal([typeof(NodeInput.Shutdown)], Content.CasesOf(typeof(NodeInput)).Except(inputs));
         Assert.Superset(

@@ -91,7 +91,7 @@ public sealed class MessageSizeTests
         Assert.Equal(Content.Of<ClientResponse>(jobs), Content.Of(ResponseIn(bytes)));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_status_that_is_too_large_becomes_an_answer_that_says_so()
     {
         var status = new Message.ClientAnswer(1, new ClientResponse.Status(Huge()));

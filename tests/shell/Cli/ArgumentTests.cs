@@ -41,7 +41,7 @@ public sealed class ArgumentTests
     {
         if (!OperatingSystem.IsLinux() && arguments.Split(' ')[0] is "gate" or "worker")
             expected = "works only on Linux";
-        var (code, output, errors) = await RunAsync(
+        var (code, output, errors) = await CliCall.RunAsync(
             arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
         Assert.Equal(2, code);
@@ -54,18 +54,9 @@ public sealed class ArgumentTests
     [Fact]
     public async Task Two_wrong_arguments_are_two_lines()
     {
-        var (code, _, errors) = await RunAsync("target", "--port", "x", "--latency", "y");
+        var (code, _, errors) = await CliCall.RunAsync("target", "--port", "x", "--latency", "y");
 
         Assert.Equal(2, code);
         Assert.Equal(2, errors.TrimEnd('\n').Split('\n').Length);
-    }
-
-    private static async Task<CliResult> RunAsync(params string[] arguments)
-    {
-        using var output = new StringWriter { NewLine = "\n" };
-        using var errors = new StringWriter { NewLine = "\n" };
-        var context = new CliContext(output, errors, false, false, 120, TimeProvider.System);
-        var code = await CliProgram.RunAsync(arguments, context);
-        return new CliResult(code, output.ToString(), errors.ToString());
     }
 }

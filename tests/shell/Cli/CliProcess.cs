@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 /// <summary>The real program as a child process; disposing it leaves nothing of it.</summary>
 internal sealed class CliProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Process _process;
     private readonly LineWatch _out;
@@ -62,8 +62,6 @@ internal sealed class CliProcess : IAsyncDisposable
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
         };
-        // What a user keeps between two calls is not this user's.
-        start.Environment["XDG_STATE_HOME"] = Path.Combine(Path.GetTempPath(), "hyperscale-test-state");
         if (variable is var (name, value)) start.Environment[name] = value;
         return new CliProcess(Process.Start(start)!);
     }

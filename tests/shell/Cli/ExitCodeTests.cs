@@ -11,7 +11,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
-/// <summary>What the real program ends with, before a gate that answers as the test says.</summary>
+/// <summary>What the program ends with, before a gate that answers as the test says.</summary>
 public sealed class ExitCodeTests : IDisposable
 {
     private const string NobodyIsHere = "http://127.0.0.1:1";
@@ -29,7 +29,7 @@ public sealed class ExitCodeTests : IDisposable
     public async Task A_submission_that_waits_ends_as_the_job_does(JobState state, int code)
     {
         await using var api = await GateOfAsync(JobSamples.Status(state, 1));
-        var result = await CliProcess.RunAsync("submit", _job, "--wait", "--gate", $"{api.Url}");
+        var result = await CliCall.RunAsync("submit", _job, "--wait", "--gate", $"{api.Url}");
 
         Assert.Equal((code, ""), (result.Code, result.Error));
         Assert.Contains($"{JobSamples.Id} 'checkout' {Word(state)}", result.Out, StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class ExitCodeTests : IDisposable
         await using var api = await GateOfAsync(
             status with { Spec = status.Spec with { Thresholds = [threshold] } });
 
-        Assert.Equal(code, (await CliProcess.RunAsync("watch", $"{status.Id}", "--gate", $"{api.Url}")).Code);
+        Assert.Equal(code, (await CliCall.RunAsync("watch", $"{status.Id}", "--gate", $"{api.Url}")).Code);
     }
 
     [Theory]
@@ -60,7 +60,7 @@ public sealed class ExitCodeTests : IDisposable
     public async Task Without_a_cluster_it_is_5(params string[] arguments)
     {
         var command = arguments.Select(argument => argument == "JOB" ? _job : argument);
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             [.. command, "--gate", NobodyIsHere, "--gate", "http://127.0.0.1:2"]);
 
         Assert.Equal((5, ""), (result.Code, result.Out));
@@ -74,7 +74,7 @@ public sealed class ExitCodeTests : IDisposable
     public async Task The_next_gate_is_asked_when_one_does_not_answer()
     {
         await using var api = await GateOfAsync(JobSamples.Status(JobState.Completed, 1));
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "status", $"{JobSamples.Id}", "--gate", NobodyIsHere, "--gate", $"{api.Url}");
 
         Assert.Equal((0, ""), (result.Code, result.Error));
@@ -85,7 +85,7 @@ public sealed class ExitCodeTests : IDisposable
     {
         await using var target = await TargetServer.StartAsync(
             TargetOptions.Default, TestContext.Current.CancellationToken);
-        var result = await CliProcess.RunAsync("jobs", "--gate", target.Url);
+        var result = await CliCall.RunAsync("jobs", "--gate", target.Url);
 
         Assert.Equal(5, result.Code);
         Assert.Contains(
@@ -97,7 +97,7 @@ public sealed class ExitCodeTests : IDisposable
     {
         await using var api = await Api.StartAsync();
         api.Gate.Answers(new ClientResponse.NotFound(JobSamples.Id));
-        var result = await CliProcess.RunAsync("status", $"{JobSamples.Id}", "--gate", $"{api.Url}");
+        var result = await CliCall.RunAsync("status", $"{JobSamples.Id}", "--gate", $"{api.Url}");
 
         Assert.Equal(2, result.Code);
         Assert.Contains($"there is no job {JobSamples.Id}", result.Error, StringComparison.Ordinal);
@@ -112,7 +112,7 @@ public sealed class ExitCodeTests : IDisposable
             new("$.datacenters.count", "is 9; 2 are configured"),
             new("$.datacenters.only", "names no 'dc-z'"),
         ]));
-        var result = await CliProcess.RunAsync("submit", _job, "--gate", $"{api.Url}");
+        var result = await CliCall.RunAsync("submit", _job, "--gate", $"{api.Url}");
 
         Assert.Equal(
             (2, "hyperscale: $.datacenters.count: is 9; 2 are configured\n"
@@ -129,7 +129,7 @@ public sealed class ExitCodeTests : IDisposable
             """, TestContext.Current.CancellationToken);
         foreach (var command in new[] { "validate", "run", "submit" })
         {
-            var result = await CliProcess.RunAsync(command, _job);
+            var result = await CliCall.RunAsync(command, _job);
             Assert.Equal((2, ""), (result.Code, result.Out));
             Assert.StartsWith(
                 $"hyperscale: {_job}: $.workflows[0].cores: is 0; ", result.Error, StringComparison.Ordinal);
@@ -147,7 +147,7 @@ public sealed class ExitCodeTests : IDisposable
             1 => new ClientResponse.Pending(Duration.FromSeconds(1)),
             _ => new ClientResponse.Accepted(JobSamples.Id, WasDuplicate: true, IsDeduplicated: true),
         });
-        var result = await CliProcess.RunAsync("submit", _job, "--gate", $"{api.Url}");
+        var result = await CliCall.RunAsync("submit", _job, "--gate", $"{api.Url}");
 
         Assert.Equal((0, $"{JobSamples.Id}\n", ""), (result.Code, result.Out, result.Error));
         var keys = api.Gate.Asked.Cast<ClientRequest.SubmitJob>().Select(submit => submit.Key).ToList();
@@ -184,7 +184,7 @@ public sealed class ExitCodeTests : IDisposable
     {
         await using var api = await Api.StartAsync();
         api.Gate.Answers(new ClientResponse.Accepted(JobSamples.Id));
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "submit", _job, "--gate", $"{api.Url}", "--idempotency-key", "@order:1");
 
         Assert.Equal((0, ""), (result.Code, result.Error));
@@ -197,7 +197,7 @@ public sealed class ExitCodeTests : IDisposable
     [InlineData("a\u00e4", "1 to 255 printable")]
     public async Task A_key_that_is_none_is_2(string key, string needed)
     {
-        var result = await CliProcess.RunAsync("submit", _job, "--idempotency-key", key);
+        var result = await CliCall.RunAsync("submit", _job, "--idempotency-key", key);
         Assert.Equal(2, result.Code);
         Assert.Contains(needed, result.Error, StringComparison.Ordinal);
     }
@@ -210,7 +210,7 @@ public sealed class ExitCodeTests : IDisposable
         api.Gate.Answer = (_, _) => Task.FromResult<ClientResponse>(asked++ < 2
             ? new ClientResponse.Unavailable("gate-2 is away", Duration.FromSeconds(1))
             : new ClientResponse.Accepted(JobSamples.Id));
-        var result = await CliProcess.RunAsync("submit", _job, "--gate", $"{api.Url}");
+        var result = await CliCall.RunAsync("submit", _job, "--gate", $"{api.Url}");
 
         Assert.Equal((0, $"{JobSamples.Id}\n", ""), (result.Code, result.Out, result.Error));
         Assert.Equal(3, asked);
@@ -221,7 +221,7 @@ public sealed class ExitCodeTests : IDisposable
     {
         await using var api = await Api.StartAsync();
         api.Gate.Answer = (_, _) => throw new InvalidOperationException("a bug");
-        var result = await CliProcess.RunAsync("jobs", "--gate", $"{api.Url}");
+        var result = await CliCall.RunAsync("jobs", "--gate", $"{api.Url}");
 
         Assert.Equal(1, result.Code);
         Assert.Single(result.Error.TrimEnd('\n').Split('\n'));
@@ -311,7 +311,7 @@ public sealed class ExitCodeTests : IDisposable
         ];
         foreach (var command in commands)
         {
-            var result = await CliProcess.RunAsync([.. command, "--json", "--gate", $"{api.Url}"]);
+            var result = await CliCall.RunAsync([.. command, "--json", "--gate", $"{api.Url}"]);
             Assert.Equal((0, ""), (result.Code, result.Error));
             using var json = System.Text.Json.JsonDocument.Parse(result.Out);
             Assert.Contains("012-0000000042", json.RootElement.GetRawText(), StringComparison.Ordinal);

@@ -18,7 +18,7 @@ public sealed class InheritedSignalTests : IDisposable
 
     public void Dispose() => _out.Delete(recursive: true);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Workloads_run_with_default_signals_below_a_supervisor_that_ignores_ended_children()
     {
         var job = Path.Combine(_out.FullName, "job.json");

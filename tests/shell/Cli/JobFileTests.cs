@@ -35,7 +35,7 @@ public sealed class JobFileTests : IDisposable
                 $"{_file}: ok: 'night', 1 workflow in 3 datacenters, 2s\n"
                 + "load: 1.5 requests/s on the target in all (0.5 in each of 3 datacenters)\n",
                 ""),
-            await RunAsync("validate", _file));
+            await CliCall.RunAsync("validate", _file));
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class JobFileTests : IDisposable
                 "steps": [{ "url": "http://127.0.0.1:9/", "extract": { "all": "$.all" } }] }] }
             """);
 
-        var result = await RunAsync("validate", _file, option, value);
+        var result = await CliCall.RunAsync("validate", _file, option, value);
 
         Assert.Contains(told, result.Out + result.Error, StringComparison.Ordinal);
     }
@@ -61,7 +61,7 @@ public sealed class JobFileTests : IDisposable
     public async Task Validate_has_the_load_in_its_json()
     {
         Save(Job);
-        var result = await RunAsync("validate", _file, "--json");
+        var result = await CliCall.RunAsync("validate", _file, "--json");
         var load = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ValidationJson)!.Load;
 
         Assert.Equal(
@@ -76,7 +76,7 @@ public sealed class JobFileTests : IDisposable
     public async Task A_fault_is_told_with_its_line()
     {
         Save(Job.Replace("0.5", "0"));
-        var result = await RunAsync("validate", _file);
+        var result = await CliCall.RunAsync("validate", _file);
 
         Assert.Equal(
             (2, $"hyperscale: {_file}: $.workflows[0].rate: is 0; use a number from 0.001 to 10000000 with "
@@ -90,7 +90,8 @@ public sealed class JobFileTests : IDisposable
         Save(Job);
         await using var api = await Api.StartAsync();
         api.Gate.Answers(new ClientResponse.Accepted(JobSamples.Id));
-        var result = await RunAsync("submit", _file, "--gate", $"{api.Url}", "--idempotency-key", "k");
+        var result = await CliCall.RunAsync(
+            "submit", _file, "--gate", $"{api.Url}", "--idempotency-key", "k");
 
         Assert.Equal(
             new CliResult(
@@ -110,7 +111,7 @@ public sealed class JobFileTests : IDisposable
               "files": [{ "name": "run.sh", "bytes": 1, "sha256": "{{new string('a', 64)}}" }] }
             """);
 
-        Assert.Equal(0, (await RunAsync("validate", _file)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("validate", _file)).Code);
     }
 
     [Fact]
@@ -121,7 +122,7 @@ public sealed class JobFileTests : IDisposable
               { "name": "run", "kind": "exec", "duration": "1s", "exec": { "command": ["./run.sh"] } } ],
               "files": ["no-such-file.sh"] }
             """);
-        var result = await RunAsync("validate", _file);
+        var result = await CliCall.RunAsync("validate", _file);
 
         var missing = Path.Combine(Path.GetTempPath(), "no-such-file.sh");
         Assert.Equal(
@@ -151,7 +152,7 @@ public sealed class JobFileTests : IDisposable
         await File.WriteAllTextAsync(path, rows, TestContext.Current.CancellationToken);
         try
         {
-            var result = await RunAsync("validate", _file);
+            var result = await CliCall.RunAsync("validate", _file);
 
             Assert.Equal(
                 (code, $"hyperscale: {_file}: $.data.accounts: {message.Replace("DATA", data)} (line 2)\n"),
@@ -176,7 +177,7 @@ public sealed class JobFileTests : IDisposable
 
         Assert.EndsWith(
             $"which does not exist; there is {name}, and letter case counts (line 3)\n",
-            (await RunAsync("validate", _file)).Error, StringComparison.Ordinal);
+            (await CliCall.RunAsync("validate", _file)).Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -186,20 +187,11 @@ public sealed class JobFileTests : IDisposable
 
         Assert.Equal(
             $"hyperscale: {folder}: is a folder; name the job file in it\n",
-            (await RunAsync("validate", folder)).Error);
+            (await CliCall.RunAsync("validate", folder)).Error);
         Assert.Equal(
             $"hyperscale: {_file}: does not exist; 'hyperscale new' writes a first job file\n",
-            (await RunAsync("validate", _file)).Error);
+            (await CliCall.RunAsync("validate", _file)).Error);
     }
 
     private void Save(string text) => File.WriteAllText(_file, text, Encoding.Unicode);
-
-    private static async Task<CliResult> RunAsync(params string[] arguments)
-    {
-        using var output = new StringWriter { NewLine = "\n" };
-        using var errors = new StringWriter { NewLine = "\n" };
-        var context = new CliContext(output, errors, false, false, 120, TimeProvider.System);
-        var code = await CliProgram.RunAsync(arguments, context);
-        return new CliResult(code, output.ToString(), errors.ToString());
-    }
 }

@@ -32,7 +32,7 @@ public sealed class ManagerFailoverTests : IDisposable
             """,
             TestContext.Current.CancellationToken);
         await using var cluster = await ProcessCluster.StartAsync();
-        var id = (await CliProcess.RunAsync("submit", job, "--gate", cluster.Url)).Out.Trim();
+        var id = (await CliCall.RunAsync("submit", job, "--gate", cluster.Url)).Out.Trim();
         for (var attempt = 1; attempt <= Budget; attempt++)
         {
             File.WriteAllText($"{turn}{attempt}", "");
@@ -44,10 +44,10 @@ public sealed class ManagerFailoverTests : IDisposable
         }
 
         File.WriteAllText($"{turn}{1 + Budget}", "");
-        var end = await CliProcess.RunAsync("watch", id, "--gate", cluster.Url);
+        var end = await CliCall.RunAsync("watch", id, "--gate", cluster.Url);
         Assert.Equal(3, end.Code);
         Assert.Equal(1 + Budget, File.ReadAllLines(attempts).Length);
-        var told = await CliProcess.RunAsync("explain", id, "--json", "--gate", cluster.Url);
+        var told = await CliCall.RunAsync("explain", id, "--json", "--gate", cluster.Url);
         var budget = JsonSerializer.Deserialize(told.Out, ApiJson.Compact.ExplanationJson)!.RetryBudget;
         Assert.Equal((Budget, Budget, 0), (budget.Total, budget.Granted, budget.Left));
         Assert.Equal(Enumerable.Repeat("exit code 3", Budget), budget.Grants.Select(grant => grant.Cause));
@@ -71,12 +71,12 @@ public sealed class ManagerFailoverTests : IDisposable
             """,
             TestContext.Current.CancellationToken);
         await using var cluster = await ProcessCluster.StartAsync(ThreeDatacenters.Texts);
-        var id = (await CliProcess.RunAsync("submit", job, "--gate", cluster.Url)).Out.Trim();
+        var id = (await CliCall.RunAsync("submit", job, "--gate", cluster.Url)).Out.Trim();
         using var isOver = new CancellationTokenSource();
         var killers = ThreeDatacenters.Names
             .Select(datacenter => KillAfterEachAsync(cluster, datacenter, id, isOver.Token)).ToList();
 
-        var end = await CliProcess.RunAsync("watch", id, "--gate", cluster.Url);
+        var end = await CliCall.RunAsync("watch", id, "--gate", cluster.Url);
         await isOver.CancelAsync();
         var killed = await Task.WhenAll(killers);
 
@@ -84,7 +84,7 @@ public sealed class ManagerFailoverTests : IDisposable
         Assert.Equal(3 + Shared, File.ReadAllLines(attempts).Length);
         // The leader of a datacenter whose slot ended last may outlive it.
         Assert.InRange(killed.Sum(), Shared, 3 + Shared);
-        var told = await CliProcess.RunAsync("explain", id, "--json", "--gate", cluster.Url);
+        var told = await CliCall.RunAsync("explain", id, "--json", "--gate", cluster.Url);
         var budget = JsonSerializer.Deserialize(told.Out, ApiJson.Compact.ExplanationJson)!.RetryBudget;
         Assert.Equal((Shared, Shared, 0), (budget.Total, budget.Granted, budget.Left));
         Assert.Equal(Enumerable.Repeat("exit code 3", Shared), budget.Grants.Select(grant => grant.Cause));

@@ -41,7 +41,7 @@ public sealed class PortableTests : IDisposable
         Assert.Equal((40, 40, 0), (target.Requests.Count, Report().Totals.Requests, Report().Totals.Errors));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_results_of_a_load_tool_come_through_a_file()
     {
         Assert.SkipWhen(ToolAdapter.Find(LoadTool.Wrk) is null, "wrk is not installed");
@@ -57,7 +57,7 @@ public sealed class PortableTests : IDisposable
         Assert.InRange(Report().Totals.Requests, Math.Max(1, served - 1), served);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task No_load_and_no_command_outlives_a_killed_worker()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -86,7 +86,7 @@ public sealed class PortableTests : IDisposable
         await UntilClosedAsync(second, patience.Token);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     [NeedsLinux]
     public async Task A_Ctrl_C_for_the_whole_terminal_cancels_the_job_and_keeps_its_numbers()
     {
@@ -108,7 +108,7 @@ public sealed class PortableTests : IDisposable
         Assert.NotEqual(0, Report().Totals.Requests);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     [NeedsLinux]
     public async Task A_Ctrl_C_for_the_whole_terminal_leaves_no_child_of_a_command()
     {

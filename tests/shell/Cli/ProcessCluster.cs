@@ -90,8 +90,8 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
                     PortOf().Replace(text, match => $"127.0.0.1:{ports[match.Groups[1].Value]}"));
             var files = cluster._names.Select(cluster.FileOf);
             if (isProtected)
-                Assert.Equal(0, (await CliProcess.RunAsync(["certs", "--edit", "--config", .. files])).Code);
-            var init = await CliProcess.RunAsync(
+                Assert.Equal(0, (await CliCall.RunAsync(["certs", "--edit", "--config", .. files])).Code);
+            var init = await CliCall.RunAsync(
                 ["init", "--config", .. files]);
             Assert.Equal((0, ""), (init.Code, init.Error));
             await cluster.LaunchAllAsync();

@@ -50,7 +50,7 @@ public sealed partial class RunTests : IDisposable
     {
         await using var target = await TargetServer.StartAsync(
             TargetOptions.Default with { ErrorPerMille = 100 }, Cancellation);
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "run", Shortened("http.json"), "--out", _out, "--target", target.Url, "--json");
 
         // A tenth of the answers is an error, which is more than the job allows.
@@ -67,7 +67,7 @@ public sealed partial class RunTests : IDisposable
     [NeedsLinux]
     public async Task A_command_decides_how_its_job_ends(string script, int code, string state)
     {
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             ["run", Command("sh", "-c", script), "--out", _out, .. SmallCluster]);
 
         Assert.Equal((code, ""), (result.Code, result.Error));
@@ -83,7 +83,7 @@ public sealed partial class RunTests : IDisposable
                 "steps": [
                   { "name": "home", "url": "${TARGET}/" }, { "name": "cart", "url": "${TARGET}/c" }] }] }
             """);
-        var result = await CliProcess.RunAsync(["run", file, "--out", _out, .. SmallCluster]);
+        var result = await CliCall.RunAsync(["run", file, "--out", _out, .. SmallCluster]);
 
         Assert.Equal((6, ""), (result.Code, result.Error));
         Assert.Matches(
@@ -117,13 +117,13 @@ public sealed partial class RunTests : IDisposable
               { "name": "second", "kind": "exec", "duration": "20s",
                 "exec": { "command": ["./count.sh"] } } ] }
             """);
-        var result = await CliProcess.RunAsync("run", job, "--out", _out);
+        var result = await CliCall.RunAsync("run", job, "--out", _out);
 
         Assert.Equal((0, ""), (result.Code, result.Error));
     }
 
     [Theory]
-    [InlineData(PosixSignal.SIGINT)]
+    [InlineData(PosixSignal.SIGINT, Explicit = true)]
     [InlineData(PosixSignal.SIGTERM)]
     [NeedsLinux]
     public async Task A_signal_cancels_the_job_and_leaves_no_process(PosixSignal signal)
@@ -142,7 +142,7 @@ public sealed partial class RunTests : IDisposable
         Assert.Equal(JobState.Cancelled, (await ReportAsync()).State);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_second_signal_leaves_neither_process_nor_data()
     {
         var mark = $"65.{Random.Shared.Next()}";
@@ -165,7 +165,7 @@ public sealed partial class RunTests : IDisposable
     public async Task A_report_that_cannot_be_written_is_told_before_anything_is_started()
     {
         await File.WriteAllTextAsync(Path.Combine(_out, "file"), "", Cancellation);
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "run", Command("true"), "--out", Path.Combine(_out, "file", "below"));
 
         Assert.Equal((2, ""), (result.Code, result.Out));

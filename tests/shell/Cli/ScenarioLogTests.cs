@@ -34,7 +34,7 @@ public sealed class ScenarioLogTests : IDisposable
             workflows: [{ name: web, {{steps}} }, { name: app, {{steps}} }]
             """);
 
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "run", job, "--target", target.Url, "--gates", "1", "--managers", "1", "--out", _folder,
             "--json");
 

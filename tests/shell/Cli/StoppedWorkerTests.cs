@@ -29,7 +29,7 @@ public sealed class StoppedWorkerTests : IDisposable
             """,
             TestContext.Current.CancellationToken);
         await using var cluster = await ProcessCluster.StartAsync();
-        var id = (await CliProcess.RunAsync("submit", _job, "--gate", cluster.Url)).Out.Trim();
+        var id = (await CliCall.RunAsync("submit", _job, "--gate", cluster.Url)).Out.Trim();
         await WaitFor.TrueAsync(() => target.Requests.Count > 10);
         var worker = new[] { "worker-1", "worker-2" }.Single(
             name => cluster.Node(name).ErrorLines.Any(line => line.Contains($"attempt {id}/")));

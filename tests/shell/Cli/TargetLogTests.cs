@@ -34,7 +34,7 @@ public sealed class TargetLogTests : IDisposable
         Assert.Contains("note: the result is partial", result.Out, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Load_that_starts_again_after_its_process_died_is_counted_and_named()
     {
         using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
@@ -54,7 +54,7 @@ public sealed class TargetLogTests : IDisposable
         Assert.Contains("took 2 attempts", report.Notes[0], StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_generator_that_got_no_CPU_for_a_second_is_named()
     {
         const int stop = 19, resume = 18;
@@ -73,8 +73,9 @@ public sealed class TargetLogTests : IDisposable
     public async Task A_job_whose_target_is_down_has_not_passed()
     {
         using var target = new ClosedPort();
-        await using var run = Start(target.Url, """ "vus": 10, "iterations": 10 """);
-        var (code, output, _) = await run.EndAsync();
+        var file = Write(""" "vus": 10, "iterations": 10 """);
+        var (code, output, _) =
+            await CliCall.RunAsync(["run", file, "--target", target.Url, "--out", _out, .. SmallCluster]);
 
         var report = await ReportAsync();
         Assert.Equal((6, 10, 10), (code, report.Totals.Requests, report.Totals.Errors));
@@ -85,7 +86,7 @@ public sealed class TargetLogTests : IDisposable
             output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Too_few_open_files_are_named_and_requests_that_were_never_sent_are_not_counted()
     {
         using var target = new ScriptedTarget(

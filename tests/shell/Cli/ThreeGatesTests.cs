@@ -19,7 +19,7 @@ public sealed class ThreeGatesTests
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_thousand_repeats_of_a_key_make_one_job_while_its_leader_is_killed_twice()
     {
         await using var cluster = await ProcessCluster.StartAsync();
@@ -45,25 +45,25 @@ public sealed class ThreeGatesTests
         Assert.Equal(1, answers.Count(answer => !answer.WasDuplicate));
         Assert.All(answers.Where(answer => answer.WasDuplicate), answer => Assert.Equal(
             job, answer.OriginalJobId));
-        var list = await CliProcess.RunAsync("jobs", "--json", "--gate", cluster.Url);
+        var list = await CliCall.RunAsync("jobs", "--json", "--gate", cluster.Url);
         var jobs = JsonSerializer.Deserialize(list.Out, ApiJson.Compact.JobListJson)!;
         Assert.Equal([job], jobs.Jobs.Select(known => known.Id));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Nothing_acknowledged_is_missing_after_a_death_of_everyone()
     {
         await using var cluster = await ProcessCluster.StartAsync();
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(60) };
         var keyed = await AcceptedAsync(http, cluster, 0, "kept", Job);
         await File.WriteAllTextAsync(cluster.FileOf("job"), Job, Cancellation);
-        var unkeyed = await CliProcess.RunAsync("submit", "--gate", cluster.Url, cluster.FileOf("job"));
+        var unkeyed = await CliCall.RunAsync("submit", "--gate", cluster.Url, cluster.FileOf("job"));
 
         await cluster.RestartAllAsync();
 
         for (var gate = 0; gate < 3; gate++)
             Assert.Equal(keyed.Id, (await AcceptedAsync(http, cluster, gate, "kept", Job)).OriginalJobId);
-        var known = await CliProcess.RunAsync("status", unkeyed.Out.Trim(), "--gate", cluster.Url);
+        var known = await CliCall.RunAsync("status", unkeyed.Out.Trim(), "--gate", cluster.Url);
         Assert.Equal(0, known.Code);
         await EndAsync(cluster, keyed.Id);
         Assert.Equal(keyed.Id, (await AcceptedAsync(http, cluster, 1, "kept", Job)).OriginalJobId);
@@ -135,7 +135,7 @@ public sealed class ThreeGatesTests
 
         await cluster.KillAsync("gate-3");
         Directory.Delete(cluster.DataOf("gate-3"), recursive: true);
-        var again = await CliProcess.RunAsync("recover", "--config", cluster.FileOf("gate-3"));
+        var again = await CliCall.RunAsync("recover", "--config", cluster.FileOf("gate-3"));
         Assert.Equal((0, ""), (again.Code, again.Error));
         cluster.Launch("gate-3");
         await cluster.Node("gate-3").LineAsync("ready");
@@ -220,7 +220,7 @@ public sealed class ThreeGatesTests
 
     private static async Task<ClusterJson> ClusterAsync(ProcessCluster cluster)
     {
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             ["status", "--cluster", "--json", .. cluster.Urls.SelectMany(url => new[] { "--gate", url })]);
         Assert.Equal(0, result.Code);
         return JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ClusterJson)!;
@@ -228,7 +228,7 @@ public sealed class ThreeGatesTests
 
     private static async Task EndAsync(ProcessCluster cluster, JobId job)
     {
-        var ended = await CliProcess.RunAsync("watch", job.ToString(), "--gate", cluster.Url);
+        var ended = await CliCall.RunAsync("watch", job.ToString(), "--gate", cluster.Url);
         Assert.Equal(0, ended.Code);
     }
 

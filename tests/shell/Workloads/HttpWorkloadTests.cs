@@ -37,7 +37,7 @@ public sealed class HttpWorkloadTests
         AssertProgress(attempts, exited.Stats);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Users_start_over_the_ramp_and_none_while_it_is_held()
     {
         // Each user's first request is its only one: the server answers none in that time.

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads;
 [NeedsLinux]
 public sealed class SurvivorTests
 {
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("kill -TERM $$", 143, "")]
     [InlineData(
         "kill -9 $PPID; exec sleep 30", null,

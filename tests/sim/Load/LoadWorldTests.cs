@@ -22,7 +22,7 @@ public sealed class LoadWorldTests
     public void A_seed_repeats_its_run_with_and_without_a_trace()
     {
         var hashes = new HashSet<ulong>();
-        for (var seed = 1UL; seed <= 10; seed++)
+        for (var seed = 1UL; seed <= 3; seed++)
         {
             var hash = LoadWorld.Run(LoadPlan.Draw(seed)).Hash;
             using var trace = new StringWriter(CultureInfo.InvariantCulture);

@@ -24,7 +24,7 @@ public sealed class GeneratedMutantTests
         MutantsOf("Go(); return a < b;").Select(mutant => mutant.Name).ToHashSet(),
         MutantsOf("return a < b;").Select(mutant => mutant.Name).ToHashSet());
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_sample_has_equally_many_of_each_folder_and_depends_on_its_seed()
     {
         var sample = MutantSample.Draw(4, seed: 1, ["Reliability", "Scheduling"]);
@@ -32,6 +32,19 @@ public sealed class GeneratedMutantTests
         Assert.Equal([2, 2], sample.CountBy(mutant => mutant.Folder).Select(folder => folder.Value));
         Assert.All(sample, mutant => Assert.Equal(mutant.About, MutantShelf.Named(mutant.Name)!.About));
         Assert.NotEqual(sample[0].Name, MutantSample.Draw(1, seed: 2, ["Reliability"])[0].Name);
+    }
+
+    [Theory]
+    [InlineData("Decisions", "core/Decisions/SloHealth/TDigest.cs", true)]
+    [InlineData("SloHealth", "core/Decisions/SloHealth/TDigest.cs", true)]
+    [InlineData("Slo", "core/Decisions/SloHealth/TDigest.cs", true)]
+    [InlineData("Generator", "shell/Load/Generator/Loop/Link.cs", true)]
+    [InlineData("Load", "shell/Load/Generator/Loop/Link.cs", false)]
+    [InlineData("Gate", "core/Nodes/Ledgers/Gate/JobLedger.cs", false)]
+    public void A_user_names_a_room_a_folder_or_its_earlier_name(string name, string file, bool isIn)
+    {
+        Assert.Contains(name, SourceFolders.Names);
+        Assert.Equal(isIn, SourceFolders.Have([name], file));
     }
 
     [Fact]

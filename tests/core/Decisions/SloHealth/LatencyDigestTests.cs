@@ -44,8 +44,10 @@ public sealed class LatencyDigestTests
 
     [Fact]
     public void Thousands_of_latencies_take_less_than_a_kilobyte() =>
-        SloGens.SampleKind.Sample(kind =>
-            Assert.InRange(Written(LatencyDigest.Of(Taken(Samples.Of(kind, 100_000)))).Length, 1, 1024));
+        SloGens.SampleKind.Sample(
+            kind =>
+                Assert.InRange(Written(LatencyDigest.Of(Taken(Samples.Of(kind, 100_000)))).Length, 1, 1024),
+            iter: 15);
 
     [Theory]
     [InlineData(10, 5, 10, 10, "a mean out of order")]
@@ -116,7 +118,7 @@ public sealed class LatencyDigestTests
     public void A_centroid_of_one_latency_at_an_end_need_not_be_the_least() => Assert.True(
         LatencyDigest.TryCreate([new(8, 1), new(10, 5)], new(2), new(12), out _));
 
-    public static TheoryData<string> Kinds => [.. Samples.Kinds];
+    public static TheoryData<string> Kinds => AtNight.AllBut("heavy-tailed", Samples.Kinds);
 
     /// <summary>As workers do, who merge what each report brings, and managers, who merge the workers of each
     /// window, and then the windows.</summary>

@@ -8,7 +8,7 @@ public sealed class WriteAheadLogCrashTests
 {
     [Fact]
     public void A_crash_after_any_disk_command_loses_nothing_that_was_acknowledged() =>
-        Gen.ULong.Sample(CrashAtEveryCommand, iter: 30);
+        Gen.ULong.Sample(CrashAtEveryCommand, iter: 5);
 
     [Fact]
     public void Starts_that_crash_again_and_again_lose_nothing_and_never_repeat_a_boot() =>

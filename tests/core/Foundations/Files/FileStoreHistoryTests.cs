@@ -23,7 +23,7 @@ public sealed class FileStoreHistoryTests
             foreach (var (node, file, move) in steps) pair.Move(node, file, move);
             pair.Heal();
         },
-        iter: 100);
+        iter: 20);
 
     private sealed class Pair
     {

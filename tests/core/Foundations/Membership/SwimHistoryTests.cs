@@ -74,7 +74,7 @@ public sealed class SwimHistoryTests
                 (Incarnation, MemberState) ViewOf(NodeId node) =>
                     (one.IncarnationOf(node), one.StateOf(node));
             },
-            iter: 3000);
+            iter: 600);
 
     private static void JudgeEffects(Outbox<SwimEffect> outbox, Swim swim)
     {

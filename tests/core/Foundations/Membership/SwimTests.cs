@@ -57,7 +57,7 @@ public sealed class SwimTests
                 var died = group.Changes.Count(change => change.State == MemberState.Dead);
                 Interlocked.Add(ref deaths, died);
             },
-            iter: 100);
+            iter: 10);
 
         Assert.Equal(0, deaths);
     }

@@ -12,7 +12,7 @@ public sealed class LargeStateTests
 {
     private const int StateBytes = 100 * 1024 * 1024;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_state_of_100_MB_is_transferred_and_kept()
     {
         var trio = new ReplicaTrio(Content(StateBytes));

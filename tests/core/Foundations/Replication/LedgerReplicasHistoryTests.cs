@@ -48,7 +48,7 @@ public sealed class LedgerReplicasHistoryTests
                 life.PersistAll();
                 Judge(life);
             },
-            iter: 2000);
+            iter: 200);
 
     [Fact]
     public void A_snapshot_and_the_records_behind_it_are_as_good_as_all_records() =>

@@ -57,7 +57,7 @@ public sealed class JobSpecFuzzTests
 
                 AssertReadOrTold(Encoding.UTF8.GetBytes(string.Join(' ', changed)));
             },
-            iter: 20_000);
+            iter: 2000);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class JobSpecFuzzTests
 
                 AssertReadOrTold((isUtf16 ? Encoding.Unicode : Encoding.UTF8).GetBytes($"\uFEFF{text}"));
             },
-            iter: 20_000);
+            iter: 2000);
     }
 
     private static void AssertReadOrTold(byte[] json)

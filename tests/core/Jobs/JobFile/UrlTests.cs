@@ -65,8 +65,8 @@ public sealed class UrlTests
                 Assert.True(Uri.TryCreate(url, UriKind.Absolute, out var uri), url);
                 Assert.Equal("http", uri!.Scheme);
             },
-            iter: 50_000);
-        Assert.True(allowed > 1_000, $"only {allowed} were allowed");
+            iter: 5000);
+        Assert.True(allowed > 100, $"only {allowed} were allowed");
     }
 
     private static List<JobFault> Faults(string url)

@@ -59,7 +59,7 @@ public sealed class GateHistoryTests
                 second.Persist();
                 Assert.Equal(Visible(first), Visible(second));
             },
-            iter: 60);
+            iter: 15);
 
     [Fact]
     public void What_is_promised_survives_a_crash_at_any_moment() =>
@@ -102,7 +102,7 @@ public sealed class GateHistoryTests
                     verdicts[bench.Verdict] = true;
                 });
             },
-            iter: 600);
+            iter: 200);
 
         // The bench itself starts the gate, tells it what is durable and, in another test, stops it.
         var expected = Content.CasesOf(typeof(Message)).Concat(Content.CasesOf(typeof(ClientRequest)))

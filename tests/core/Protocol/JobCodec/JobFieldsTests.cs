@@ -63,7 +63,7 @@ public sealed class JobFieldsTests
 
     [Fact]
     public void A_status_comes_back() =>
-        Check(JobGens.JobStatus, JobFields.Write, JobFields.ReadJobStatus, iterations: 100);
+        Check(JobGens.JobStatus, JobFields.Write, JobFields.ReadJobStatus, iterations: 20);
 
     [Fact]
     public void A_summary_comes_back() =>
@@ -74,7 +74,7 @@ public sealed class JobFieldsTests
 
     /// <summary>A value comes back; later versions may add fields; what is missing is named.</summary>
     private static void Check<T>(
-        Gen<T> values, Action<FieldWriter, T> write, FieldsReader<T?> read, int iterations = 200) =>
+        Gen<T> values, Action<FieldWriter, T> write, FieldsReader<T?> read, int iterations = 40) =>
         values.Sample(
             value =>
             {

@@ -9,7 +9,7 @@ public sealed class BaselinePairsTests(ITestOutputHelper output)
     public static TheoryData<Damage> Damages => [.. Enum.GetValues<Damage>().Except([Damage.None])];
 
     [Fact]
-    public void At_most_one_of_a_hundred_equal_runs_fails() => Assert.InRange(Failed(Damage.None, 200), 0, 2);
+    public void At_most_one_of_a_hundred_equal_runs_fails() => Assert.InRange(Failed(Damage.None, 100), 0, 1);
 
     // The smallest runs have too few requests to show a small damage.
     [Theory]

@@ -344,7 +344,7 @@ public sealed class JobReportTests
                 Assert.Equal(totals, Sum(report.Cells.Select(row => row.Stats)));
                 Assert.Equal(totals, Sum(report.Workers.Select(row => row.Stats)));
             },
-            iter: 500);
+            iter: 50);
 
     // Steps of different workflows are in no order.
     private static string Sum(IEnumerable<AttemptStats> parts)

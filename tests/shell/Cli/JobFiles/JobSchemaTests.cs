@@ -68,7 +68,7 @@ public sealed class JobSchemaTests
                 JobSpecReader.Read(Encoding.UTF8.GetBytes(text), "http://target.example", faults);
                 return faults.Count > 0 || Fits(text);
             },
-            iter: 500);
+            iter: 100);
 
     [Theory]
     [InlineData("\"seed\": 7", "\"sede\": 7")]

@@ -31,13 +31,13 @@ public sealed class NewCommandTests : IDisposable
     {
         var file = Path.Combine(_folder, name);
 
-        Assert.Equal(0, (await RunAsync("new", file)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("new", file)).Code);
         Assert.StartsWith(beginning, File.ReadAllText(file), StringComparison.Ordinal);
-        var valid = await RunAsync("validate", file);
+        var valid = await CliCall.RunAsync("validate", file);
         Assert.Equal((0, ""), (valid.Code, valid.Error));
         Assert.Equal(
             new CliResult(2, "", $"hyperscale: {file}: exists already; choose another name or remove it\n"),
-            await RunAsync("new", file));
+            await CliCall.RunAsync("new", file));
     }
 
     private static JobSpec Read(ReadOnlyMemory<byte> json)
@@ -46,14 +46,5 @@ public sealed class NewCommandTests : IDisposable
         var job = JobSpecReader.Read(json, "http://target.example", faults);
         Assert.Empty(faults);
         return job!;
-    }
-
-    private static async Task<CliResult> RunAsync(params string[] arguments)
-    {
-        using var output = new StringWriter { NewLine = "\n" };
-        using var errors = new StringWriter { NewLine = "\n" };
-        var context = new CliContext(output, errors, false, false, 120, TimeProvider.System);
-        var code = await CliProgram.RunAsync(arguments, context);
-        return new CliResult(code, output.ToString(), errors.ToString());
     }
 }

@@ -24,7 +24,7 @@ public sealed class CertsCommandTests : IDisposable
     public async Task Every_node_gets_a_certificate_and_only_the_owner_can_read_the_keys()
     {
         string[] files = [.. Examples.Nodes.Select(node => PathOf($"{node}.json"))];
-        var ended = await CliProcess.RunAsync(["certs", "--edit", "--config", .. files]);
+        var ended = await CliCall.RunAsync(["certs", "--edit", "--config", .. files]);
 
         Assert.Equal((0, ""), (ended.Code, ended.Error));
         foreach (var name in Examples.Nodes.Append("ca"))
@@ -36,10 +36,10 @@ public sealed class CertsCommandTests : IDisposable
         var moved = Regex.Replace(
             await File.ReadAllTextAsync(files[0]), ":7[0-9]{3}", _ => $":{FreePorts.Take()}");
         await File.WriteAllTextAsync(PathOf("moved.json"), moved);
-        var doctor = await CliProcess.RunAsync("doctor", "--config", PathOf("moved.json"));
+        var doctor = await CliCall.RunAsync("doctor", "--config", PathOf("moved.json"));
         Assert.Contains("gate-1.crt is valid until ", doctor.Out, StringComparison.Ordinal);
         // The node files name the certificates, so another run has nothing to add.
-        var again = await CliProcess.RunAsync(["certs", "--edit", "--config", .. files]);
+        var again = await CliCall.RunAsync(["certs", "--edit", "--config", .. files]);
         Assert.Equal(0, again.Code);
         Assert.DoesNotContain("\"tls\"", again.Out, StringComparison.Ordinal);
     }
@@ -51,26 +51,26 @@ public sealed class CertsCommandTests : IDisposable
         var text = await File.ReadAllTextAsync(file);
         await File.WriteAllTextAsync(file, "// Gäte {1 of 3}\n" + text);
 
-        var ended = await CliProcess.RunAsync("certs", "--edit", "--config", file);
+        var ended = await CliCall.RunAsync("certs", "--edit", "--config", file);
 
         Assert.Equal((0, ""), (ended.Code, ended.Error));
         Assert.StartsWith(
             "// Gäte {1 of 3}\n{\n  \"tls\": ", await File.ReadAllTextAsync(file), StringComparison.Ordinal);
-        Assert.Equal(0, (await CliProcess.RunAsync("config", "check", file)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("config", "check", file)).Code);
     }
 
     [Fact]
     public async Task Files_are_replaced_only_on_request()
     {
         var file = PathOf("gate-1.json");
-        await CliProcess.RunAsync("certs", "--config", file, "--host", "gates.example");
+        await CliCall.RunAsync("certs", "--config", file, "--host", "gates.example");
         var before = Texts();
 
-        var kept = await CliProcess.RunAsync("certs", "--config", file);
+        var kept = await CliCall.RunAsync("certs", "--config", file);
 
         Assert.Contains("gate-1: kept ", kept.Out, StringComparison.Ordinal);
         Assert.Equal(before, Texts());
-        var renewed = await CliProcess.RunAsync("certs", "--config", file, "--renew");
+        var renewed = await CliCall.RunAsync("certs", "--config", file, "--renew");
         Assert.Equal(0, renewed.Code);
         var after = Texts();
         Assert.Equal(before["ca.crt"], after["ca.crt"]);
@@ -83,10 +83,10 @@ public sealed class CertsCommandTests : IDisposable
     [Fact]
     public async Task An_authority_without_its_key_is_not_replaced()
     {
-        await CliProcess.RunAsync("certs", "--config", PathOf("gate-1.json"));
+        await CliCall.RunAsync("certs", "--config", PathOf("gate-1.json"));
         File.Delete(PathOf("ca.key"));
 
-        var ended = await CliProcess.RunAsync("certs", "--config", PathOf("gate-2.json"));
+        var ended = await CliCall.RunAsync("certs", "--config", PathOf("gate-2.json"));
 
         Assert.Equal(2, ended.Code);
         Assert.Contains("ca.key does not exist; copy the key", ended.Error, StringComparison.Ordinal);

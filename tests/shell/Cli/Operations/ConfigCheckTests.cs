@@ -11,7 +11,7 @@ public sealed class ConfigCheckTests : IDisposable
     [Fact]
     public async Task The_files_of_the_example_belong_together()
     {
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             ["config", "check", .. Examples.Nodes.Select(node =>
                 Path.Combine(Examples.Directory, "cluster", $"{node}.json"))]);
         Assert.Equal((0, "ok: 8 nodes of cluster 'example'\n", ""), (result.Code, result.Out, result.Error));
@@ -30,7 +30,7 @@ public sealed class ConfigCheckTests : IDisposable
                 StringComparison.Ordinal),
             TestContext.Current.CancellationToken);
 
-        var result = await CliProcess.RunAsync("config", "check", limited, open);
+        var result = await CliCall.RunAsync("config", "check", limited, open);
 
         Assert.Equal((2, ""), (result.Code, result.Out));
         Assert.Contains(
@@ -50,7 +50,7 @@ public sealed class ConfigCheckTests : IDisposable
             TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(wrong, "{}", TestContext.Current.CancellationToken);
 
-        var result = await CliProcess.RunAsync("config", "check", Gate, other, wrong);
+        var result = await CliCall.RunAsync("config", "check", Gate, other, wrong);
 
         Assert.Equal((2, ""), (result.Code, result.Out));
         Assert.Contains($"{other}: $.topology.gates: is ", result.Error, StringComparison.Ordinal);

@@ -12,7 +12,7 @@ public sealed class DevTests
 
     [Theory]
     [InlineData(PosixSignal.SIGINT)]
-    [InlineData(PosixSignal.SIGTERM)]
+    [InlineData(PosixSignal.SIGTERM, Explicit = true)]
     [NeedsLinux]
     public async Task It_serves_until_a_signal_and_leaves_no_data(PosixSignal signal)
     {
@@ -25,7 +25,7 @@ public sealed class DevTests
             var gates = dev.Lines.Where(line => line.StartsWith("dev: gate at ", StringComparison.Ordinal))
                 .Select(line => line["dev: gate at ".Length..]).ToList();
             Assert.Equal(2, gates.Count);
-            var jobs = await CliProcess.RunAsync("jobs", "--gate", gates[1]);
+            var jobs = await CliCall.RunAsync("jobs", "--gate", gates[1]);
             Assert.Equal(
                 (0, "id  state  conclusion  errors  submitted  name  reason\n", ""),
                 (jobs.Code, jobs.Out, jobs.Error));
@@ -41,7 +41,7 @@ public sealed class DevTests
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     [NeedsLinux]
     public async Task Jobs_are_still_there_when_the_data_is_kept()
     {
@@ -55,7 +55,7 @@ public sealed class DevTests
                 var file = Path.Combine(data, "job.json");
                 await File.WriteAllTextAsync(
                     file, Api.JobFile, TestContext.Current.CancellationToken);
-                var submitted = await CliProcess.RunAsync("submit", file, "--gate", GateOf(first), "--wait");
+                var submitted = await CliCall.RunAsync("submit", file, "--gate", GateOf(first), "--wait");
                 Assert.Equal(0, submitted.Code);
                 id = submitted.Out.Split(' ')[0];
                 first.Signal(PosixSignal.SIGINT);
@@ -64,7 +64,7 @@ public sealed class DevTests
 
             await using var second = CliProcess.Start([.. Small, "--http", "127.0.0.1:0", "--data", data]);
             await second.LineAsync("ready in");
-            var status = await CliProcess.RunAsync("status", id, "--gate", GateOf(second));
+            var status = await CliCall.RunAsync("status", id, "--gate", GateOf(second));
             Assert.Contains($"job {id} 'checkout' completed", status.Out, StringComparison.Ordinal);
         }
         finally
@@ -73,7 +73,7 @@ public sealed class DevTests
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_address_in_use_is_named()
     {
         await using var target = await TargetServer.StartAsync(

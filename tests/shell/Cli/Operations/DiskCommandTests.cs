@@ -25,14 +25,14 @@ public sealed class DiskCommandTests : IDisposable
     public async Task Nodes_are_made_once_and_what_keeps_nothing_is_passed_over()
     {
         string[] configs = [Config("gate-1"), Config("worker-1"), Config("manager-1")];
-        var made = await CliProcess.RunAsync(["init", "--config", .. configs]);
+        var made = await CliCall.RunAsync(["init", "--config", .. configs]);
 
         Assert.Equal((0, ""), (made.Code, made.Error));
         Assert.Contains($"gate-1: created {Data}", made.Out, StringComparison.Ordinal);
         Assert.Contains("worker-1: skipped", made.Out, StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(_directory, "data", "manager-1", "identity")));
 
-        var again = await CliProcess.RunAsync("init", "--config", configs[0]);
+        var again = await CliCall.RunAsync("init", "--config", configs[0]);
         Assert.Equal((0, ""), (again.Code, again.Error));
         Assert.StartsWith($"gate-1: kept {Data}", again.Out, StringComparison.Ordinal);
     }
@@ -41,13 +41,13 @@ public sealed class DiskCommandTests : IDisposable
     public async Task A_directory_that_was_used_is_kept_only_on_request()
     {
         var config = Config("gate-1");
-        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
-        Assert.Equal(0, (await CliProcess.RunAsync("recover", "--config", config)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("init", "--config", config)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("recover", "--config", config)).Code);
         var identity = Path.Combine(Data, "identity");
         var before = await File.ReadAllBytesAsync(identity, TestContext.Current.CancellationToken);
 
-        var refused = await CliProcess.RunAsync("init", "--config", config);
-        var kept = await CliProcess.RunAsync("init", "--keep-existing", "--config", config);
+        var refused = await CliCall.RunAsync("init", "--config", config);
+        var kept = await CliCall.RunAsync("init", "--keep-existing", "--config", config);
 
         Assert.Equal((2, 0), (refused.Code, kept.Code));
         Assert.Contains("it already belongs to", refused.Error, StringComparison.Ordinal);
@@ -61,7 +61,7 @@ public sealed class DiskCommandTests : IDisposable
     public async Task A_command_names_what_the_file_says_otherwise_than_the_directory(string command)
     {
         var config = Config("gate-1");
-        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("init", "--config", config)).Code);
         var text = await File.ReadAllTextAsync(config, TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(
             config, text.Replace("\"gate-3\"", "\"gate-4\"", StringComparison.Ordinal),
@@ -81,7 +81,7 @@ public sealed class DiskCommandTests : IDisposable
         var faulty = Path.Combine(_directory, "faulty.json");
         await File.WriteAllTextAsync(faulty, "{}", TestContext.Current.CancellationToken);
 
-        var refused = await CliProcess.RunAsync("init", "--config", Config("gate-1"), faulty);
+        var refused = await CliCall.RunAsync("init", "--config", Config("gate-1"), faulty);
 
         Assert.Equal(2, refused.Code);
         Assert.False(Directory.Exists(Data));
@@ -91,15 +91,15 @@ public sealed class DiskCommandTests : IDisposable
     public async Task A_lost_disk_begins_a_life_above_those_that_are_known()
     {
         var config = Config("gate-1");
-        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("init", "--config", config)).Code);
         foreach (var life in new[] { 2, 3 })
         {
-            var begun = await CliProcess.RunAsync("recover", "--config", config);
+            var begun = await CliCall.RunAsync("recover", "--config", config);
             Assert.Equal((0, ""), (begun.Code, begun.Error));
             Assert.Equal($"gate-1: prepared {Data} with incarnation {life}; now start the node\n", begun.Out);
         }
 
-        var below = await CliProcess.RunAsync("recover", "--config", config, "--incarnation", "3");
+        var below = await CliCall.RunAsync("recover", "--config", config, "--incarnation", "3");
         Assert.Equal(2, below.Code);
         Assert.Contains("incarnation 3 is too low", below.Error, StringComparison.Ordinal);
     }
@@ -122,9 +122,9 @@ public sealed class DiskCommandTests : IDisposable
             }
             """,
             TestContext.Current.CancellationToken);
-        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("init", "--config", config)).Code);
 
-        var refused = await CliProcess.RunAsync("recover", "--config", config);
+        var refused = await CliCall.RunAsync("recover", "--config", config);
 
         Assert.Equal(2, refused.Code);
         Assert.Contains("gate-1 alone keeps its ledger", refused.Error, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ public sealed class DoctorTests : IDisposable
     [NeedsNative]
     public async Task The_enforcer_that_a_worker_would_use_is_the_best_that_can_be_used()
     {
-        var ended = await CliProcess.RunAsync("doctor", "--json");
+        var ended = await CliCall.RunAsync("doctor", "--json");
 
         Assert.Equal(0, ended.Code);
         using var findings = JsonDocument.Parse(ended.Out);
@@ -51,7 +51,7 @@ public sealed class DoctorTests : IDisposable
             """,
             TestContext.Current.CancellationToken);
 
-        var ended = await CliProcess.RunAsync(
+        var ended = await CliCall.RunAsync(
             "doctor", "--json", "--config", _file, "--gate", $"http://{http}");
 
         Assert.Equal((0, ""), (ended.Code, ended.Error));
@@ -91,7 +91,7 @@ public sealed class DoctorTests : IDisposable
             """,
             TestContext.Current.CancellationToken);
 
-        var ended = await CliProcess.RunAsync("doctor", "--config", _file);
+        var ended = await CliCall.RunAsync("doctor", "--config", _file);
 
         Assert.Equal((0, ""), (ended.Code, ended.Error));
         Assert.Contains("kill at 1 after 9s", ended.Out, StringComparison.Ordinal);

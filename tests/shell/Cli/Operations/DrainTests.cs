@@ -36,7 +36,7 @@ public sealed class DrainTests
         });
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_worker_that_is_asked_to_stop_ends_its_workflow_first()
     {
         await using var cluster = await ProcessCluster.StartAsync(("DRAIN_TIMEOUT_SECONDS", "30"));
@@ -95,7 +95,7 @@ public sealed class DrainTests
 
     private static async Task<string> RunAsync(ProcessCluster cluster, params string[] arguments)
     {
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             [.. arguments, .. cluster.Urls.SelectMany(url => new[] { "--gate", url })]);
         Assert.Equal((0, ""), (result.Code, result.Complaints));
         return result.Out;

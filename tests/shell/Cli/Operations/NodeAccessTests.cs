@@ -30,12 +30,12 @@ public sealed class NodeAccessTests : IDisposable
             ["allowedTargets"] = new JsonArray("b.example"),
         });
         var file = Path.Combine(_directory, "tokens.json");
-        var token = (await CliProcess.RunAsync("token", "ci", "--file", file)).Out.TrimEnd();
-        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
+        var token = (await CliCall.RunAsync("token", "ci", "--file", file)).Out.TrimEnd();
+        Assert.Equal(0, (await CliCall.RunAsync("init", "--config", config)).Code);
         await using var gate = CliProcess.Start("gate", "--config", config);
         var url = (await gate.LineAsync("serving ")).Split("serving ")[1];
 
-        var refused = await CliProcess.RunAsync("jobs", "--gate", url);
+        var refused = await CliCall.RunAsync("jobs", "--gate", url);
         Assert.Equal(2, refused.Code);
         Assert.Contains("HYPERSCALE_TOKEN", refused.Error, StringComparison.Ordinal);
 

@@ -129,9 +129,9 @@ public sealed class ResizeTests : IDisposable
         Assert.Contains("'hyperscale resize' has not finished", refused.Error, StringComparison.Ordinal);
         string[] command = ["resize", "--data", Data, "--config", .. Files];
         Assert.StartsWith(
-            "finished", SetupFolder.Passed(await CliProcess.RunAsync(command)), StringComparison.Ordinal);
+            "finished", SetupFolder.Passed(await CliCall.RunAsync(command)), StringComparison.Ordinal);
         Assert.StartsWith(
-            "nothing", SetupFolder.Passed(await CliProcess.RunAsync(command)), StringComparison.Ordinal);
+            "nothing", SetupFolder.Passed(await CliCall.RunAsync(command)), StringComparison.Ordinal);
     }
 
     private static bool IsDecided(NodeSettings node) =>

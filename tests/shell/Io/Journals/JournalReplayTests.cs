@@ -30,14 +30,14 @@ public sealed class JournalReplayTests
             """),
     };
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Real_processes_that_ran_a_job_and_were_killed_replay_bit_for_bit()
     {
         var cancellation = TestContext.Current.CancellationToken;
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, cancellation);
         await using var cluster = await ProcessCluster.StartAsync(
             Nodes, ("RETRY_BUDGET_DEFAULT", "7"), hasJournals: true);
-        var submitted = await CliProcess.RunAsync(
+        var submitted = await CliCall.RunAsync(
             "submit", Path.Combine(Examples.Directory, "cluster", "job.json"), "--wait",
             "--gate", cluster.Url, "--target", target.Url);
         Assert.Equal(0, submitted.Code);

@@ -34,7 +34,7 @@ public sealed class ProtectedClusterTests
             """,
     };
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task It_runs_a_job_for_clients_that_trust_its_authority()
     {
         await using var target = await TargetServer.StartAsync(
@@ -43,7 +43,7 @@ public sealed class ProtectedClusterTests
         var url = cluster.Url.Replace("http:", "https:", StringComparison.Ordinal);
         var job = Path.Combine(Examples.Directory, "cluster", "job.json");
 
-        var ended = await CliProcess.RunAsync(
+        var ended = await CliCall.RunAsync(
             "submit", job, "--wait", "--json", "--gate", url, "--ca", cluster.Authority,
             "--target", target.Url);
 
@@ -55,7 +55,7 @@ public sealed class ProtectedClusterTests
 
     private static async Task FailsAsync(int code, string error, params string[] options)
     {
-        var ended = await CliProcess.RunAsync(["jobs", .. options]);
+        var ended = await CliCall.RunAsync(["jobs", .. options]);
 
         Assert.Equal(code, ended.Code);
         Assert.Contains(error, ended.Error, StringComparison.Ordinal);

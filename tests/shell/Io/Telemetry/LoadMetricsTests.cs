@@ -85,7 +85,7 @@ public sealed class LoadMetricsTests
         Assert.Matches($"(?s)^{path} a b .*load.requests.*shop", got);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("0", "")]
     [InlineData("8", "the last numbers were not sent over OTLP")]
     public async Task Run_sends_the_numbers_of_a_short_job_before_it_exits(string status, string told)

@@ -18,7 +18,7 @@ public sealed class OpenFilesTests
     private static readonly string Limit = Os.IsNative ? " (limit 200)" : "";
 
     [Theory]
-    [InlineData("ulimit -Sn 200", "")]
+    [InlineData("ulimit -Sn 200", "", Explicit = true)]
     [InlineData("ulimit -n 200", "not sent: too many open files")]
     public async Task The_limit_of_open_files_is_raised_or_named(string limit, string error)
     {
@@ -32,7 +32,7 @@ public sealed class OpenFilesTests
         Assert.Equal(error == "", stats.Dropped == 0);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_rate_goes_on_with_what_a_limit_leaves_and_the_target_is_not_blamed()
     {
         // 300 connections would be needed, and each ends with its response.

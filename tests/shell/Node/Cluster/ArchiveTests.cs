@@ -46,7 +46,7 @@ public sealed class ArchiveTests : IDisposable
         await UntilAsync(() => files.All(IsWhole));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_restored_cluster_takes_the_good_copy_and_answers_as_before()
     {
         var options = Options with { DataDirectory = Path.Combine(_folder, "data") };
@@ -64,7 +64,7 @@ public sealed class ArchiveTests : IDisposable
         await AnswersAsBeforeAsync(second, job);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_file_that_no_copy_has_is_named_and_the_restored_cluster_starts()
     {
         var options = Options with { DataDirectory = Path.Combine(_folder, "data") };

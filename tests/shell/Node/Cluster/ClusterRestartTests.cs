@@ -11,9 +11,9 @@ public sealed class ClusterRestartTests
 {
     [Theory]
     [InlineData("manager", true)]
-    [InlineData("manager", false)]
-    [InlineData("gate", true)]
-    [InlineData("gate", false)]
+    [InlineData("manager", false, Explicit = true)]
+    [InlineData("gate", true, Explicit = true)]
+    [InlineData("gate", false, Explicit = true)]
     public async Task A_job_outlives_a_restart_and_nothing_is_counted_twice(string what, bool isCrash)
     {
         await using var target = await TargetServer.StartAsync(

@@ -12,8 +12,12 @@ public sealed class TopologyChangeTests
     public enum Change { AddGates, RemoveGate, ReplaceGate, MoreGroups, OtherReplicas }
 
     // With a record, all changes take the same way. Without one, each shows differently in the data.
-    public static TheoryData<Change, bool> Changes => new(
-        Enum.GetValues<Change>().Select(change => (change, true)).Prepend((Change.AddGates, false)));
+    public static TheoryData<Change, bool> Changes =>
+    [
+        new TheoryDataRow<Change, bool>(Change.AddGates, false),
+        .. Enum.GetValues<Change>()
+            .Select(change => new TheoryDataRow<Change, bool>(change, true) { Explicit = true }),
+    ];
 
     [Theory]
     [MemberData(nameof(Changes))]
@@ -54,7 +58,7 @@ public sealed class TopologyChangeTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Explicit = true)]
     public async Task More_managers_are_refused_until_all_have_new_directories(bool isUpgrade)
     {
         var before = Cluster(gates: 1);

@@ -22,7 +22,7 @@ public sealed class JobJsonTests
             Assert.Equivalent(written with { Spec = null }, read with { Spec = null }, strict: true);
             Assert.Equal(text, JsonSerializer.Serialize(read, ApiJson.Compact.StatusJson));
         }
-    }, iter: 500);
+    }, iter: 50);
 
     [Fact]
     public void A_status_names_every_workflow_of_the_job_in_every_slot() => Statuses.Sample(

@@ -65,7 +65,7 @@ public sealed class LivePageTests
         Assert.Empty(browser.Errors);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_job_whose_requests_all_failed_is_red_in_the_list_and_its_page_shows_them()
     {
         await using var browser = await Browser.StartAsync();

@@ -35,7 +35,7 @@ public sealed class InstalledK6Tests : IAsyncLifetime
         Directory.Delete(_directory, recursive: true);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData(0)]
     [InlineData(1)]
     public async Task Each_user_is_on_one_worker(int rampSeconds)
@@ -70,10 +70,10 @@ public sealed class InstalledK6Tests : IAsyncLifetime
         Assert.Equal(4, ends.Sum(end => end.Stats.Requests));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Each_account_of_the_example_buys_once_on_all_workers_of_all_datacenters()
     {
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "run", Path.Combine(Examples.Directory, "shop-k6.yaml"), "--target", _target.Url,
             "--gates", "1", "--managers", "1", "--out", _directory, "--json");
 
@@ -107,7 +107,7 @@ public sealed class InstalledK6Tests : IAsyncLifetime
               - { name: w, kind: k6, duration: 30s, workers: 2, tool: { script: pay.js, url: "${TARGET}" } }
             """, Cancellation);
 
-        var result = await CliProcess.RunAsync(
+        var result = await CliCall.RunAsync(
             "run", job, "--target", target.Url, "--gates", "1", "--datacenters", "1", "--managers", "1",
             "--out", _directory, "--json");
 

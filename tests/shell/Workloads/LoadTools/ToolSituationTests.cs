@@ -42,11 +42,11 @@ public sealed class ToolSituationTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
-    [InlineData(LoadTool.K6)]
+    [InlineData(LoadTool.K6, Explicit = true)]
     [InlineData(LoadTool.Locust, Explicit = true)]
-    [InlineData(LoadTool.Wrk)]
+    [InlineData(LoadTool.Wrk, Explicit = true)]
     [InlineData(LoadTool.Hey, Explicit = true)]
-    [InlineData(LoadTool.Ab)]
+    [InlineData(LoadTool.Ab, Explicit = true)]
     public Task The_result_says_what_the_target_and_the_tool_saw(LoadTool tool) => JudgeAsync(tool);
 
     // These take long to start or to install, or sometimes hang at their end.

@@ -148,7 +148,7 @@ public sealed class EnforcerTests
         TestContext.Current.TestOutputHelper!.WriteLine($"{name}: {Sum(attempts)}");
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [MemberData(nameof(Usable))]
     public async Task A_throttled_tree_uses_less_and_runs_freely_afterwards(string name)
     {

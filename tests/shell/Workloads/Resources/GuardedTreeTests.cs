@@ -18,7 +18,7 @@ public sealed class GuardedTreeTests
 
     public static TheoryData<string> Usable => EnforcerTests.Usable;
 
-    [Theory]
+    [Theory(Explicit = true)]
     [MemberData(nameof(Usable))]
     public async Task A_spike_that_was_seen_and_is_shorter_than_the_grace_kills_nothing(string name)
     {
@@ -35,7 +35,7 @@ public sealed class GuardedTreeTests
         Assert.Equal(0, (await tree.EndAsync()).ExitCode);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [MemberData(nameof(Usable))]
     public async Task What_ignores_SIGTERM_lives_for_another_five_seconds(string name)
     {

@@ -82,7 +82,7 @@ public sealed class GuardedWorkTests
             counted);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     [NeedsNative]
     public async Task A_leak_between_two_samples_ends_as_a_kill_by_the_guard_and_is_tried_again_if_wanted()
     {

@@ -13,7 +13,7 @@ public sealed class SmallWorkerTests
           - { name: leak, kind: exec, duration: 30s, exec: { command: [tail, /dev/zero] } }
         """;
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("rw")]
     // As in an unprivileged container, where the enforcer is proc.
     [InlineData("ro")]

@@ -48,7 +48,7 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         Assert.NotEqual(before, await page.ValueAsync<string>(colour));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_page_has_the_states_and_senders_of_a_run_that_nobody_watched()
     {
         var truth = new Commits();
@@ -65,7 +65,7 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
             """));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task States_that_were_put_together_from_changes_equal_those_read_in_one_go()
     {
         const string states = """

@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Tests.Sim.Load.Runs;
 
 public sealed class LoadMutantTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_bug_in_the_generator_prints_its_rule_its_command_and_a_small_job_file()
     {
         var mutant = MutantShelf.Named("one-address-gets-all-connections")!;

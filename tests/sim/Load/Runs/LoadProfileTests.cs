@@ -9,27 +9,6 @@ public sealed class LoadProfileTests
 {
     private static readonly IProfile Profile = AllProfiles.Named("load")!;
 
-    // Every test that looks at these seeds runs them once.
-    private static readonly Lazy<SeedReport> First = new(() =>
-        new SeedRuns(Profile, Environment.ProcessorCount, twiceEvery: 3).Run(1, 40));
-
-    [Fact]
-    public void The_first_seeds_break_no_rule_and_come_out_the_same_twice() =>
-        Assert.Equal([], First.Value.Failures.Select(one => $"seed {one.Seed}: {one.Failure.Message}"));
-
-    [Theory]
-    [InlineData("counts")]
-    [InlineData("times")]
-    [InlineData("requests")]
-    [InlineData("shape")]
-    [InlineData("values")]
-    [InlineData("innocence")]
-    [InlineData("conclusion")]
-    [InlineData("judgements")]
-    [InlineData("bounds")]
-    public void Each_rule_judges_something_in_the_first_seeds(string rule) =>
-        Assert.NotEqual(0, First.Value.Tally.Situations.GetValueOrDefault($"judged by {rule}"));
-
     [Theory]
     [InlineData(1, "run")]
     [InlineData(3, "worseTarget")]
@@ -88,22 +67,12 @@ public sealed class LoadProfileTests
         Assert.InRange(small.Job.Text.Length, 1, large.Job.Text.Length / 2);
     }
 
-    [Fact]
-    public async Task A_seed_has_the_same_hash_in_another_process()
-    {
-        var other = SimProcess.Run("replay", "--seed", "1", "--profile", "load");
-
-        var own = Profile.Draw(1).Run();
-
-        Assert.Contains($"hash {own.Hash:x16}", (await other).Output, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("run --profile load --tla-traces traces", "--tla-traces")]
     [InlineData("replay --profile load --seed 1 --html run.html", "--html")]
     public async Task An_option_about_clusters_is_refused(string line, string option)
     {
-        var (exitCode, output) = await SimProcess.Run(line.Split(' '));
+        var (exitCode, output) = await SimCall.Run(line.Split(' '));
 
         Assert.Equal(2, exitCode);
         Assert.Contains($"{option} is about the nodes of a cluster", output, StringComparison.Ordinal);

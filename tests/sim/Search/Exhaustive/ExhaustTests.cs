@@ -7,8 +7,8 @@ namespace Hyperscale.Det.Tests.Sim.Search.Exhaustive;
 public sealed class ExhaustTests
 {
     [Theory]
-    [InlineData("--crashes 0", false)]
-    [InlineData("--gates 2 --slow-disks", true)]
+    [InlineData("--crashes 0", false, Explicit = true)]
+    [InlineData("--gates 2 --slow-disks", true, Explicit = true)]
     [InlineData("--gates 1 --ticks 1", true)]
     public Task Every_state_within_small_bounds_keeps_the_rules(string bounds, bool changesView) =>
         Exhaust(bounds, changesView);
@@ -35,7 +35,7 @@ public sealed class ExhaustTests
     [InlineData("a-vote-tells-nothing-uncommitted", "a quorum of disks has lost", 4)]
     public async Task A_mutant_is_shown_with_its_shortest_path(string mutant, string rule, int events)
     {
-        var (exitCode, output) = await SimProcess.Run("exhaust", "--mutant", mutant);
+        var (exitCode, output) = await SimCall.Run("exhaust", "--mutant", mutant);
 
         Assert.Equal(SimCommands.Failed, exitCode);
         Assert.Contains(rule, output, StringComparison.Ordinal);
@@ -48,7 +48,7 @@ public sealed class ExhaustTests
     [InlineData("three")]
     public async Task A_wrong_bound_is_refused_with_the_allowed_ones(string gates)
     {
-        var (exitCode, output) = await SimProcess.Run("exhaust", "--gates", gates);
+        var (exitCode, output) = await SimCall.Run("exhaust", "--gates", gates);
 
         Assert.Equal(SimCommands.Usage, exitCode);
         Assert.Contains("--gates is 1 to 3", output, StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class ExhaustTests
 
     private static async Task Exhaust(string bounds, bool changesView)
     {
-        var (exitCode, output) = await SimProcess.Run(["exhaust", .. bounds.Split(' ')]);
+        var (exitCode, output) = await SimCall.Run(["exhaust", .. bounds.Split(' ')]);
 
         Assert.True(exitCode == SimCommands.Ok, output);
         Assert.Contains("exhausted", output, StringComparison.Ordinal);

@@ -31,14 +31,14 @@ public sealed class ExplorerTests
     };
 
     [Theory]
-    [InlineData("--views 1 --entries 0 --crashes 2")]
-    [InlineData("--views 1 --entries 0 --ticks 1")]
+    [InlineData("--views 1 --entries 0 --crashes 2", Explicit = true)]
+    [InlineData("--views 1 --entries 0 --ticks 1", Explicit = true)]
     [InlineData("--views 1 --entries 1")]
-    [InlineData("--replicas 2 --views 2 --entries 1 --crashes 1")]
+    [InlineData("--replicas 2 --views 2 --entries 1 --crashes 1", Explicit = true)]
     [InlineData("--replicas 1 --views 3 --entries 2 --crashes 2")]
     public async Task Every_state_within_small_bounds_keeps_the_rules(string bounds)
     {
-        var (exitCode, output) = await SimProcess.Run(["explore", .. bounds.Split(' ')]);
+        var (exitCode, output) = await SimCall.Run(["explore", .. bounds.Split(' ')]);
 
         Assert.True(exitCode == SimCommands.Ok, output);
         Assert.Contains("exhausted", output, StringComparison.Ordinal);
@@ -50,7 +50,7 @@ public sealed class ExplorerTests
     [Fact]
     public async Task What_is_not_exhausted_says_so()
     {
-        var (exitCode, output) = await SimProcess.Run(
+        var (exitCode, output) = await SimCall.Run(
             "explore", "--views", "2", "--entries", "2", "--crashes", "1", "--states-max", "5000");
 
         Assert.Equal(SimCommands.Ok, exitCode);

@@ -63,7 +63,7 @@ public sealed class MergeTests : IDisposable
     [Fact]
     public async Task Merge_shows_failures_and_coverage_although_a_run_did_not_finish()
     {
-        var (exitCode, output) = await SimProcess.Run(
+        var (exitCode, output) = await SimCall.Run(
             "merge", Save("a", Of(new(1, 4)).Write()), Save("b", ""), Save("c", Of(new(5, 9)).Write()));
 
         Assert.Equal(1, exitCode);
@@ -75,10 +75,10 @@ public sealed class MergeTests : IDisposable
     public async Task The_results_of_a_run_are_whole_unless_more_seeds_are_expected()
     {
         var file = Path.Combine(_folder, "new", "run.json");
-        await SimProcess.Run("run", "--seeds", "1", "--twice-every", "0", "--results", file);
+        await SimCall.Run("run", "--seeds", "1", "--twice-every", "0", "--results", file);
 
-        var whole = await SimProcess.Run("merge", file);
-        var part = await SimProcess.Run("merge", file, "--seeds", "5");
+        var whole = await SimCall.Run("merge", file);
+        var part = await SimCall.Run("merge", file, "--seeds", "5");
 
         Assert.Equal((0, 2), (whole.ExitCode, part.ExitCode));
         Assert.Contains("run --profile smoke --from 2 --seeds 4", part.Output, StringComparison.Ordinal);
@@ -89,9 +89,9 @@ public sealed class MergeTests : IDisposable
     {
         var file = Path.Combine(_folder, "night.json");
 
-        var night = await SimProcess.Run(
+        var night = await SimCall.Run(
             "nightly", "--night", "7", "--seeds", "3", "--shards", "3", "--shard", "2", "--results", file);
-        var merge = await SimProcess.Run("merge", file);
+        var merge = await SimCall.Run("merge", file);
 
         Assert.Equal((0, 2), (night.ExitCode, merge.ExitCode));
         Assert.Contains("swarm: seeds 700000000 to 700000001 are", merge.Output, StringComparison.Ordinal);
@@ -105,7 +105,7 @@ public sealed class MergeTests : IDisposable
     [InlineData("merge a.json --seeds 0", "--seeds is at least 1")]
     public async Task A_range_without_seeds_is_refused(string line, string message)
     {
-        var (exitCode, output) = await SimProcess.Run(line.Split(' '));
+        var (exitCode, output) = await SimCall.Run(line.Split(' '));
 
         Assert.Equal(2, exitCode);
         Assert.Contains(message, output, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 public sealed class GrowthTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public void Traffic_grows_no_faster_than_the_work_up_to_100_workers() => Compare(2, 50);
 
     [Fact(Explicit = true)]

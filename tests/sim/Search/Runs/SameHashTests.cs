@@ -7,25 +7,25 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 /// <summary>Each process hashes strings differently. Two runs in one process would not show that.</summary>
 public sealed class SameHashTests
 {
-    [Fact]
-    public async Task A_seed_has_one_hash_in_three_processes()
+    [Theory]
+    [InlineData("smoke", 3)]
+    [InlineData("harsh", 3, Explicit = true)]
+    [InlineData("swarm", 5, Explicit = true)]
+    [InlineData("load", 1)]
+    public async Task A_seed_has_the_same_hash_in_another_process(string profile, ulong seed)
     {
-        string[] replay = ["replay", "--seed", "3", "--profile", "harsh"];
-        var others = Task.WhenAll(SimProcess.Run(replay), SimProcess.Run(replay));
+        var other = SimProcess.Run("replay", "--seed", $"{seed}", "--profile", profile);
 
-        var own = PlanRunner.Run(PlanGenerator.Generate(3, Profile.Harsh));
+        var own = AllProfiles.Named(profile)!.Draw(seed).Run();
 
-        Assert.True(own.Figures.Attempts > 0);
-        Assert.All(
-            await others,
-            other => Assert.Contains($"hash {own.Hash:x16}", other.Output, StringComparison.Ordinal));
+        Assert.Contains($"hash {own.Hash:x16}", (await other).Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Hashes_are_listed_in_one_order_with_the_same_line_ends_on_every_system()
     {
         var others = AllProfiles.List.Select(profile => profile.Name).Except(["smoke", "ledgers"]);
-        var listed = SimProcess.Run(["hashes", "--seeds", "3", "--jobs", "3", "--without", .. others]);
+        var listed = SimCall.Run(["hashes", "--seeds", "3", "--jobs", "3", "--without", .. others]);
 
         var expected = Line(Profile.Smoke, 1) + Line(Profile.Ledgers, 1) + Line(Profile.Smoke, 2);
 

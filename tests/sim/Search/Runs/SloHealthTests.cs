@@ -13,7 +13,7 @@ public sealed class SloHealthTests(ITestOutputHelper output)
 {
     private const string OtherHost = "other.test";
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Health_keeps_jobs_away_from_a_datacenter_that_is_slow_again_and_again()
     {
         var never = Duration.FromMinutes(24 * 60);

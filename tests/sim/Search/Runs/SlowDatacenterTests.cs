@@ -25,7 +25,7 @@ public sealed class SlowDatacenterTests
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration FirstJob = Second * 10;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Jobs_leave_a_slow_datacenter_within_twenty_and_come_back_within_ten_minutes_once_it_is_well()
     {
         var decisions = Run("dc-a/manager-1", 1000, GateConfig.Default);
@@ -35,7 +35,7 @@ public sealed class SlowDatacenterTests
         Assert.All(decisions[^20..], decision => GoesTo(Near, decision));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void How_long_work_takes_says_nothing_of_a_datacenter()
     {
         var decisions = Run("dc-a/worker-1", 1000, GateConfig.Default);

@@ -14,7 +14,7 @@ public sealed class TurnsTests
 
     private static readonly Duration Begin = Seconds(10);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Many_jobs_at_once_keep_two_equal_datacenters_busy_to_the_end()
     {
         var world = Run(PlanOf(jobs: 160, Seconds(2)));

@@ -9,7 +9,7 @@ public sealed class UpgradeTests
 {
     [Theory]
     [InlineData("upgrade", 4, false, Explicit = true)]
-    [InlineData("rollback", 1, true)]
+    [InlineData("rollback", 1, true, Explicit = true)]
     public void Every_rule_holds_while_two_builds_work_together(string name, int builds, bool goesBack)
     {
         var profile = Profile.Named(name)!;

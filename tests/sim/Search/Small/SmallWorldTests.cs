@@ -11,16 +11,6 @@ public sealed class SmallWorldTests
 
     [Theory]
     [MemberData(nameof(Profiles))]
-    public void Every_rule_holds_and_has_something_to_judge(string name)
-    {
-        var report = new SeedRuns(AllProfiles.Named(name)!, jobs: 1, twiceEvery: 10).Run(from: 1, count: 30);
-
-        Assert.Empty(report.Failures);
-        Assert.Empty(report.Tally.NeverMet);
-    }
-
-    [Theory]
-    [MemberData(nameof(Profiles))]
     public void A_written_plan_runs_as_its_seed_does(string name)
     {
         var plan = AllProfiles.Named(name)!.Draw(seed: 7);

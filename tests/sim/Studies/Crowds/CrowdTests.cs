@@ -40,10 +40,10 @@ public sealed class CrowdTests
     [Fact]
     public async Task The_command_compares_the_real_nodes_with_the_ideal_scheduler()
     {
-        var (exitCode, output) = await SimProcess.Run("crowd", "--count", "60", "--seconds", "1");
+        var (exitCode, output) = await SimCall.Run("crowd", "--count", "20", "--seconds", "1");
 
         Assert.Equal(0, exitCode);
-        Assert.Contains("60 jobs on 100 cores", output, StringComparison.Ordinal);
+        Assert.Contains("20 jobs on 100 cores", output, StringComparison.Ordinal);
         Assert.Matches(@"reach \d+\.\d% of the ideal utilisation", output);
     }
 

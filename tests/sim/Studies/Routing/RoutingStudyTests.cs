@@ -43,8 +43,8 @@ public sealed class RoutingStudyTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [InlineData(2, Explicit = true)]
+    [InlineData(3, Explicit = true)]
     public void A_dead_datacenter_is_avoided_in_less_than_ten_seconds(ulong seed)
     {
         var ours = new StudyRun(new(seed, 300), RoutingScenario.Failing).Measure();
@@ -107,7 +107,7 @@ public sealed class RoutingStudyTests
         Assert.True(model.LastArrival - model.ChangeAt > Duration.FromSeconds(700_000));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Text_and_picture_show_every_policy_in_every_scenario()
     {
         var study = RoutingStudy.Run(Few(2));

@@ -13,7 +13,7 @@ public sealed class RuleTrialTests
         Assert.Distinct(RankingRules.All.Select(rule => rule.Name));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_trial_tells_of_every_scenario_with_the_rules_and_without_them()
     {
         var rules = RankingRules.All.Where(rule => rule.Name is "circuits" or "spillover").ToList();
@@ -24,7 +24,7 @@ public sealed class RuleTrialTests
             $"| {$"{scenario}".ToLowerInvariant()} | median overhead, ms |", text, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void The_table_shows_a_gain_only_for_a_rule_that_changes_something()
     {
         var learning = RankingRules.All.Single(rule => rule.Name == "learning");

@@ -36,7 +36,7 @@ public sealed partial class LatencyRankTests
     private readonly Rng _rng = Rng.Stream(1, "network");
     private int _lost;
 
-    public static TheoryData<string> Shapes => [.. Samples.Kinds];
+    public static TheoryData<string> Shapes => AtNight.AllBut("heavy-tailed", Samples.Kinds);
 
     [Theory]
     [MemberData(nameof(Shapes))]

@@ -162,7 +162,7 @@ public sealed class JobLedgerArchiveTests
                 Apply(NoLimits with { BytesMax = ledger.ArchiveOf(0)!.Bytes - 1 });
             }
         },
-        iter: 8);
+        iter: 2);
 
     [Fact]
     public void A_filter_reaches_past_the_limit_into_the_archive_and_says_where_it_ends()

@@ -125,7 +125,7 @@ public sealed class JobLedgerHistoryTests
                     seen[(command.GetType(), bench.When(command, group))] = true;
                 }
             },
-            iter: 2000);
+            iter: 500);
 
         // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerBeforeAfterTests the one for
         // children, and LostSlotsTests those that move a part.

@@ -164,13 +164,13 @@ public sealed class CurlCommandTests
         var text = "curl a.test --retry 2 -d $'\\xff'";
         await File.WriteAllTextAsync(input, text, Encoding.Unicode, TestContext.Current.CancellationToken);
 
-        var converted = await CliProcess.RunAsync("convert", input, "--shell", "bash", "--out", output);
+        var converted = await CliCall.RunAsync("convert", input, "--shell", "bash", "--out", output);
 
         Assert.Equal(0, converted.Code);
         Assert.Contains("# left out --retry, which a job file does not have", File.ReadLines(output));
         Assert.Contains(File.ReadLines(output), line => line.Contains("# curl has no timeout"));
         Assert.Equal([0xFF], File.ReadAllBytes(Path.Combine(replays.Folder, "a-body-1.bin")));
-        Assert.Equal(0, (await CliProcess.RunAsync("validate", output)).Code);
+        Assert.Equal(0, (await CliCall.RunAsync("validate", output)).Code);
     }
 
     [Fact]

@@ -43,10 +43,10 @@ public sealed class CurlJudgeTests : IDisposable
     public void Dispose() => _replays.Dispose();
 
     [Fact]
-    public Task Drawn_commands_send_the_same() => CompareAsync(first: 0, count: 300);
+    public Task Drawn_commands_send_the_same() => CompareAsync(first: 0, count: 50);
 
     [Fact(Explicit = true)]
-    public Task Many_drawn_commands_send_the_same() => CompareAsync(first: 300, count: 1500);
+    public Task Many_drawn_commands_send_the_same() => CompareAsync(first: 50, count: 1750);
 
     [Theory]
     [InlineData("curl URL --data-binary @- <<'END'\n{\"a\": \"$x\\\\\"}\n\nEND\ncurl URL/b -c /dev/null")]

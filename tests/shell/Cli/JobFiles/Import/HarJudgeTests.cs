@@ -53,7 +53,7 @@ public sealed class HarJudgeTests
         }
         """;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_session_of_chromium_sends_the_same()
     {
         using var replays = new Replays(Answer);

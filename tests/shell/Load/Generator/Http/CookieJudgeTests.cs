@@ -28,7 +28,7 @@ public sealed class CookieJudgeTests : IDisposable
 
     [Theory]
     [InlineData("www.shop.test", "api.shop.test", "shop.test")]
-    [InlineData("127.0.0.1", "127.0.0.1", "localhost")]
+    [InlineData("127.0.0.1", "127.0.0.1", "localhost", Explicit = true)]
     public async Task The_target_gets_the_cookies_that_curl_sends(string first, string second, string third)
     {
         var hosts = HostsOf(first, second, third);
@@ -42,7 +42,7 @@ public sealed class CookieJudgeTests : IDisposable
         await AssertSameAsync(hosts, visits);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("www.shop.localhost", "api.shop.localhost", "shop.localhost")]
     [InlineData("127.0.0.1", "127.0.0.1", "127.0.0.1")]
     public async Task The_target_gets_the_cookies_that_Chromium_sends(

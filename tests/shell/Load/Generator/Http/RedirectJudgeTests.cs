@@ -27,10 +27,10 @@ public sealed partial class RedirectJudgeTests : IDisposable
     public void Dispose() => _targets.Dispose();
 
     [Theory]
-    [InlineData("GET")]
-    [InlineData("HEAD")]
+    [InlineData("GET", Explicit = true)]
+    [InlineData("HEAD", Explicit = true)]
     [InlineData("POST")]
-    [InlineData("PUT")]
+    [InlineData("PUT", Explicit = true)]
     public async Task The_targets_get_the_requests_that_curl_sends(string method)
     {
         var urls = Chains(75, [.. Locations, "http://u:p%40@TWO/KEY"], method, hopsMax: 4);
@@ -56,7 +56,7 @@ public sealed partial class RedirectJudgeTests : IDisposable
             """);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_targets_get_the_requests_that_Chromium_sends()
     {
         string[] odd =
