@@ -30,19 +30,18 @@ public sealed class DecisionPartsTests
             + "GateJobManager AdaptiveRoutingConfig",
     };
 
+    // The command line is the client that makes keys.
+    private static readonly Lazy<HashSet<string>> Used = new(() => UsedBy(
+        typeof(GateNode), typeof(ManagerNode), typeof(WorkerNode),
+        typeof(Shell.Cli.CliProgram).Assembly.GetTypes().Single(type => type.Name == "ClientKeys")));
+
     public static TheoryData<string> Decisions => [.. Parts.Keys];
 
     [Theory]
     [MemberData(nameof(Decisions))]
-    public void A_node_uses_every_part(string decision)
-    {
-        // The command line is the client that makes keys.
-        var client = typeof(Shell.Cli.CliProgram).Assembly.GetTypes().Single(t => t.Name == "ClientKeys");
-        var used = UsedBy(typeof(GateNode), typeof(ManagerNode), typeof(WorkerNode), client);
-
-        Rule.IsKept(Parts[decision].Split(' ').Where(part => !used.Contains(part))
+    public void A_node_uses_every_part(string decision) =>
+        Rule.IsKept(Parts[decision].Split(' ').Where(part => !Used.Value.Contains(part))
             .Select(part => $"{decision} needs {part}; it is missing, or no node uses it"));
-    }
 
     [Theory]
     [MemberData(nameof(Decisions))]

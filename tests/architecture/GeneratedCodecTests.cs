@@ -27,6 +27,26 @@ public sealed class GeneratedCodecTests
         }
         """)).GetType("R")!);
 
+    private static readonly Lazy<Type> Flat = new(() => Assembly.Load(Snippet.Compile($$"""
+        #nullable enable
+        {{Usings}}
+        public readonly record struct I([Field(1)] int B);
+        public sealed record O([Field(1)] int A, [Field(2, IsFlat = true)] I Inner);
+        [Encoded(IsUnbounded = true)]
+        public sealed partial record R(
+            [Field(1)] int First, [Field(4, IsFlat = true)] O? Outer, [NotEncoded] int Twice)
+        {
+            R AfterRead(ref FieldReader reader) => this with { Twice = First * 2 };
+            public static string? Copy(byte[] bytes, FieldWriter writer)
+            {
+                var reader = new FieldReader(bytes);
+                if (Read(ref reader) is not { } value) return reader.Fault;
+                Write(writer, value);
+                return value.ToString();
+            }
+        }
+        """)).GetType("R")!);
+
     [Fact]
     public void Fields_are_written_in_their_order_clipped_and_without_empty_properties()
     {
@@ -39,6 +59,22 @@ public sealed class GeneratedCodecTests
         Sample.Value.GetMethod("WriteOne")!.Invoke(null, [generated]);
 
         Assert.Equal(byHand.ToArray(), generated.ToArray());
+    }
+
+    [Theory]
+    [InlineData("R { First = -7, Outer = , Twice = -14 }", 1, -7)]
+    [InlineData("R { First = 7, Outer = O { A = 8, Inner = I { B = 9 } }, Twice = 14 }", 1, 7, 4, 8, 5, 9)]
+    [InlineData("b is missing", 1, 7, 4, 8)]
+    public void A_flat_record_has_its_fields_among_those_of_its_owner(
+        string read, params int[] fieldsAndValues)
+    {
+        FieldWriter given = new(), again = new();
+        foreach (var pair in fieldsAndValues.Chunk(2)) given.Number(pair[0], pair[1]);
+
+        var text = Flat.Value.GetMethod("Copy")!.Invoke(null, [given.ToArray(), again]);
+
+        Assert.Equal(read, text);
+        Assert.Equal(read.StartsWith('R') ? given.ToArray() : [], again.ToArray());
     }
 
     [Theory]

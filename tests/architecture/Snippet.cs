@@ -17,6 +17,15 @@ internal static class Snippet
         global using System.Threading.Tasks;
         """;
 
+    // The compiler keeps what it has read of each reference.
+    private static readonly MetadataReference[] References =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal))
+            .Append(typeof(Kernel.Instant).Assembly.Location)
+            .Select(path => MetadataReference.CreateFromFile(path)),
+    ];
+
     /// <summary>The assembly's bytes; compile errors fail the test, for then it would test nothing.</summary>
     public static byte[] Compile(string source)
     {
@@ -31,15 +40,10 @@ internal static class Snippet
     /// <summary>The source with what core's generator writes for it.</summary>
     public static Compilation Generate(string source, out ImmutableArray<Diagnostic> refused)
     {
-        var trusted = (string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!;
-        var references = trusted.Split(Path.PathSeparator)
-            .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal))
-            .Append(typeof(Kernel.Instant).Assembly.Location)
-            .Select(path => MetadataReference.CreateFromFile(path));
         var compilation = CSharpCompilation.Create(
             "Snippet",
             [CSharpSyntaxTree.ParseText(GlobalUsings), CSharpSyntaxTree.ParseText(source)],
-            references,
+            References,
             new CSharpCompilationOptions(
                 OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release));
         CSharpGeneratorDriver.Create(new CoreGenerator())

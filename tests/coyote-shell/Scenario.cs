@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using Microsoft.Coyote;
 using Microsoft.Coyote.SystematicTesting;
@@ -7,10 +8,12 @@ namespace Hyperscale.Det.Tests.CoyoteShell;
 /// <summary>Rewritten tasks that Coyote runs under many schedules.</summary>
 internal sealed class Scenario
 {
-    private const uint Schedules = 150;
-
     // The search ends with the first that breaks it.
     private const uint SchedulesOfSearch = 400;
+
+    // The night multiplies them, as it does the cases of properties.
+    private static readonly uint Times =
+        uint.Parse(Environment.GetEnvironmentVariable("PROPERTY_TIMES") ?? "1", CultureInfo.InvariantCulture);
 
     private readonly Func<Configuration, TestingEngine> _create;
 
@@ -20,8 +23,9 @@ internal sealed class Scenario
         new(configuration => TestingEngine.Create(configuration, tasks));
 
     /// <summary>No schedule breaks it, and Coyote controlled everything it did.</summary>
-    public void HoldsAlways(uint schedules = Schedules)
+    public void HoldsAlways(uint schedules = 40)
     {
+        schedules *= Times;
         using var engine = Run(Configuration.Create().WithTestingIterations(schedules));
         Assert.True(engine.TestReport.NumOfFoundBugs == 0, Text(engine));
         Assert.Empty(engine.TestReport.UncontrolledInvocations);

@@ -17,12 +17,15 @@ public static class AllProfiles
     public static IReadOnlyList<(string Profile, IReadOnlyList<ulong> Seeds)> InCi =>
     [
         ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
-        ("harsh", First(40)), ("archive", First(10)), ("ledgers", First(80)), ("one-fault", First(60)),
-        ("guards", First(60)), ("once", First(20)), ("beyond", First(10)), ("metastable", First(2)),
-        ("jobs", First(50)), ("files", First(30)), ("load", First(400)), ("vsr", First(3000)),
-        ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)), ("guard", First(1000)),
-        ("router", First(100)), ("totals", [.. RareTotals, .. First(10)]),
+        ("harsh", [RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(80)),
+        ("one-fault", First(60)), ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
+        ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(400)),
+        ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
+        ("guard", First(1000)), ("router", First(100)), ("totals", [.. RareTotals, .. First(10)]),
     ];
+
+    // A job that fits only one datacenter must start there after the faults.
+    private static ulong RareHarsh => 7_000_525;
 
     private static ulong[] RareTotals =>
     [

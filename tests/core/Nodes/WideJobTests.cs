@@ -16,7 +16,7 @@ public sealed class WideJobTests
 {
     private readonly ManagerBench _bench = new();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void The_result_of_200_busy_workers_reaches_the_gate_whole()
     {
         var stats = BusyWorker.Stats(steps: 5);

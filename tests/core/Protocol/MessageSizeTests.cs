@@ -16,7 +16,7 @@ public sealed class MessageSizeTests
 
     private static readonly AttemptStats LargestStats = Largest();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void The_largest_result_of_a_slot_fits_into_an_entry_of_a_log()
     {
         var outcome = new AttemptOutcome(

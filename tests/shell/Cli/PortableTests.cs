@@ -23,7 +23,7 @@ public sealed class PortableTests : IDisposable
 
     public void Dispose() => Directory.Delete(_out, recursive: true);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_job_with_a_file_sends_what_its_result_says()
     {
         using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);

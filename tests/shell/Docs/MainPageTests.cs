@@ -13,7 +13,7 @@ public sealed class MainPageTests
         var lines = File.ReadLines(Path.Combine(Examples.Directory, "ramp.yaml"));
         var shown = string.Concat(lines.Select(line => $"    {line}\n"));
 
-        Assert.Contains("hyperscale run shell/examples/ramp.yaml", Page.Text, StringComparison.Ordinal);
+        Assert.Contains("shell -- run shell/examples/ramp.yaml", Page.Text, StringComparison.Ordinal);
         Assert.Contains($"\n\n{shown}\n", Page.Text, StringComparison.Ordinal);
     }
 }

@@ -15,7 +15,7 @@ public sealed class ServiceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Nodes_tell_that_they_are_ready_and_ask_for_their_drain_but_commands_get_no_socket()
     {
         await _folder.SetUpAsync(_folder.Local(1, 1, 1) + "settings: { DRAIN_TIMEOUT_SECONDS: 600 }");

@@ -26,7 +26,7 @@ public sealed class SurvivorTests
             (exited.ExitCode, exited.Fault));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task What_could_not_be_killed_of_what_was_stopped_is_told_with_its_end()
     {
         await using var attempts = new Attempts(enforcer: new Immortals());

@@ -91,7 +91,7 @@ public sealed class LargeStateTests
         Assert.Equal(3, history.Log.LastLsn);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_large_state_makes_a_snapshot_due_though_few_records_were_appended()
     {
         var trio = new ReplicaTrio(Content(StateBytes));

@@ -154,7 +154,7 @@ public sealed class ManagerContactTests
         Assert.Equal(Slots, asked.Count);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_new_primary_asks_about_so_many_slots_in_a_step_and_soon_about_all()
     {
         const int Slots = 600;

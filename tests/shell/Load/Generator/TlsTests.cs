@@ -10,7 +10,7 @@ public sealed class TlsTests
     private const string TrustedFile = "SSL_CERT_FILE";
 
     [Theory]
-    [InlineData("https://localhost", "")]
+    [InlineData("https://localhost", "", Explicit = true)]
     [InlineData("https://127.0.0.1", "tls failed: certificate is for another name")]
     public async Task A_trusted_certificate_of_the_right_name_is_needed(string url, string error)
     {

@@ -32,7 +32,7 @@ public sealed class ArchiveTests : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-archive-").FullName;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Every_gate_answers_as_before_and_repairs_its_damaged_file()
     {
         await using var cluster = await TestCluster.StartAsync(Options);

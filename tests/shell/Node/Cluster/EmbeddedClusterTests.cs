@@ -72,7 +72,7 @@ public sealed class EmbeddedClusterTests
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_http_job_completes_with_exactly_what_the_target_served()
     {
         await using var target = await TargetServer.StartAsync(

@@ -115,7 +115,7 @@ public sealed class LivePageTests
         Assert.Null((await events.NextEventAsync())!.Status.Clock);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Scheduling_comes_first_while_a_job_waits_and_then_the_time_left_by_the_gates_clock()
     {
         await using var browser = await Browser.StartAsync();

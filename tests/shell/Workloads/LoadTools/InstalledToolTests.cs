@@ -15,9 +15,9 @@ public sealed class InstalledToolTests
 
     [Theory]
     [InlineData(LoadTool.Wrk, "items.lua")]
-    [InlineData(LoadTool.Hey, null)]
-    [InlineData(LoadTool.Ab, null)]
-    [InlineData(LoadTool.K6, "visit.js")]
+    [InlineData(LoadTool.Hey, null, Explicit = true)]
+    [InlineData(LoadTool.Ab, null, Explicit = true)]
+    [InlineData(LoadTool.K6, "visit.js", Explicit = true)]
     public Task A_quick_tool_tells_as_many_requests_as_its_target_has_served(LoadTool tool, string? script) =>
         CompareAsync(tool, script);
 

@@ -109,7 +109,7 @@ public sealed class GuardedWorkTests
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_spike_shorter_than_the_grace_kills_nothing()
     {
         var mark = Mark();

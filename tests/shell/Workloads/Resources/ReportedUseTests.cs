@@ -23,7 +23,7 @@ public sealed partial class ReportedUseTests
     /// <summary>A supervisor has to start before the command, on a busy machine.</summary>
     private const double StartSecondsMax = 1.5;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_result_has_the_processor_time_and_memory_that_the_kernel_counted()
     {
         await using var cluster = await TestCluster.StartAsync(

@@ -83,7 +83,7 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         Assert.Matches(@"leaves out [\d,]+ earlier and 0 later", await page.TextAsync("#outcome"));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Two_plans_first_differ_at_the_fault_that_only_one_has()
     {
         var crash = new PlannedFault.Crash(

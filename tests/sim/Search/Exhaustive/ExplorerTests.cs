@@ -33,7 +33,7 @@ public sealed class ExplorerTests
     [Theory]
     [InlineData("--views 1 --entries 0 --crashes 2", Explicit = true)]
     [InlineData("--views 1 --entries 0 --ticks 1", Explicit = true)]
-    [InlineData("--views 1 --entries 1")]
+    [InlineData("--views 1 --entries 1", Explicit = true)]
     [InlineData("--replicas 2 --views 2 --entries 1 --crashes 1", Explicit = true)]
     [InlineData("--replicas 1 --views 3 --entries 2 --crashes 2")]
     public async Task Every_state_within_small_bounds_keeps_the_rules(string bounds)

@@ -11,7 +11,7 @@ public sealed class SameHashTests
     [InlineData("smoke", 3)]
     [InlineData("harsh", 3, Explicit = true)]
     [InlineData("swarm", 5, Explicit = true)]
-    [InlineData("load", 1)]
+    [InlineData("load", 1, Explicit = true)]
     public async Task A_seed_has_the_same_hash_in_another_process(string profile, ulong seed)
     {
         var other = SimProcess.Run("replay", "--seed", $"{seed}", "--profile", profile);

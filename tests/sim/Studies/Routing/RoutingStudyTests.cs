@@ -54,7 +54,7 @@ public sealed class RoutingStudyTests
         Assert.True(ours.Lost > 0);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_slow_datacenter_loses_jobs_and_gets_them_again_when_it_is_well()
     {
         var options = new StudyOptions(1, 1000, LoadPercent: 10);

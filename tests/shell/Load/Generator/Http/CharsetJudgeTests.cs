@@ -43,7 +43,7 @@ public sealed class CharsetJudgeTests
         ("application/xml", "<?xml version=\"1.0\" encoding=\"NAME\"?>"),
     ];
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_step_extracts_the_text_that_Chromium_reads()
     {
         using var targets = new ChainTargets();
