@@ -21,12 +21,12 @@ public sealed class DataRows
 
     /// <summary>How many rows the workflow has.</summary>
     public long Count => _table is { Data.Pick: RowPick.Unique, Lane: { } lane }
-        ? Enumerable.Range(0, _rows.Length).TakeWhile(run => lane.NumberOf(run) < _rows.Length).Count()
+        ? Enumerable.Range(0, _rows.Length).TakeWhile(draw => lane.NumberOf(draw) < _rows.Length).Count()
         : _rows.Length;
 
-    /// <summary>The row of a run; null if every row has been used.</summary>
-    public IReadOnlyList<string>? RowOf(IterationNumber run) =>
-        RowDraw.RowOf(_table.Data, _seed, run.OfAll, _rows.Length, _table.Lane) is { } index
+    /// <summary>The row of an iteration; null if every row has been used.</summary>
+    public IReadOnlyList<string>? RowOf(IterationNumber iteration) =>
+        RowDraw.RowOf(_table.Data, _seed, iteration.OfAll, _rows.Length, _table.Lane) is { } index
             ? _rows[index]
             : null;
 }

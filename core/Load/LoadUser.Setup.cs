@@ -18,7 +18,7 @@ public sealed partial class LoadUser
     internal UserSession? Session { get; }
 
     /// <summary>Whether its request under way, or the last one, belongs to its setup.</summary>
-    internal bool IsInSetup => _run.IsInSetup;
+    internal bool IsInSetup => _iteration.IsInSetup;
 
     /// <summary>It sends nothing before this instant.</summary>
     internal Instant NotBefore => Session?.NotBefore ?? Instant.Zero;
@@ -38,11 +38,11 @@ public sealed partial class LoadUser
     internal void SetUp()
     {
         // A login page can answer differently to the cookies of an old session.
-        (_meter, _isNewVisitor, _run.Now) = (_load.Meter, true, _load.Wall);
+        (_meter, _isNewVisitor, _iteration.Now) = (_load.Meter, true, _load.Wall);
         _timer.Begin(null, _load.Now);
         Session!.OnSetupBegan(_load.Now);
         var number = IterationNumber.OfSetup(_numberInJob, _runs);
-        if (_run.BeginSetup(number, _load.Load.RowOf))
+        if (_iteration.BeginSetup(number, _load.Load.RowOf))
         {
             GoOn();
             return;
@@ -62,7 +62,7 @@ public sealed partial class LoadUser
 
     private void EndSetup()
     {
-        if (_run.MissedThinking is not null)
+        if (_iteration.MissedThinking is not null)
         {
             Session!.OnSetupFailed(_load.Now);
             _load.HasSetupFailed = true;

@@ -9,12 +9,12 @@ namespace Hyperscale.Det.Load;
 public sealed partial class LoadUser
 {
     /// <summary>Whether a response to its step can be shown although its status is 200 to 299.</summary>
-    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _run.HasRules);
+    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _iteration.HasRules);
 
-    private SeenRequests Seen => new(_load.Load.Program, _run);
+    private SeenRequests Seen => new(_load.Load.Program, _iteration);
 
     /// <summary>Whether it will show a response with this status, if its step judges nothing else.</summary>
-    public bool WillShow(int status) => IsWatched(_run.ErrorOf(status));
+    public bool WillShow(int status) => IsWatched(_iteration.ErrorOf(status));
 
     private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error, Trace is not null) == true;
 
@@ -30,7 +30,7 @@ public sealed partial class LoadUser
         _meter.Watch!.Count(seen, Trace is not null);
         var shown = new ShownRequest(
             seen, Duration.Longer(Duration.Zero, at - _load.CountsFrom),
-            wasWritten && _run.Current.Step.WebSocket is not { Opens: false })
+            wasWritten && _iteration.Current.Step.WebSocket is not { Opens: false })
         {
             MessageValues = wasWritten && _hasTalked ? sent ?? Values : null,
         };

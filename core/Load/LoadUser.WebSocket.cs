@@ -45,7 +45,7 @@ public sealed partial class LoadUser
             new StepVerdict(error, FailedChecks: ulong.MaxValue), response.Latency, response.Bytes,
             response.At);
         ShowResponse(error, response, []);
-        _run.Fail();
+        _iteration.Fail();
         Think(response.At);
     }
 
@@ -101,7 +101,7 @@ public sealed partial class LoadUser
 
     private void Talk(Duration? handshake, Instant at)
     {
-        var socket = _run.Current.Step.WebSocket!;
+        var socket = _iteration.Current.Step.WebSocket!;
         (_handshake, _hasTalked, _isListening) = (handshake, true, socket.Awaits is not null);
         ListensFrom = socket.Sends.Count == 0 ? at - (handshake ?? Duration.Zero) : null;
         // What came before is no response to what is sent now.
@@ -113,7 +113,7 @@ public sealed partial class LoadUser
 
     private bool TryTake(ReadOnlySpan<byte> message, Duration latency, Instant at)
     {
-        if (!_run.IsAwaited(ResponseView.OfMessage(message, default))) return false;
+        if (!_iteration.IsAwaited(ResponseView.OfMessage(message, default))) return false;
 
         _load.OnInput(at);
         _isListening = false;
@@ -126,7 +126,7 @@ public sealed partial class LoadUser
     {
         // An extract can replace a value that the messages were made of.
         IReadOnlyList<string>? sent = _meter.Watch?.WantsAll == true ? [.. Values] : null;
-        var verdict = _run.Take(message);
+        var verdict = _iteration.Take(message);
         if (IsWatched(verdict.Error)) Show(Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
         return verdict;
     }

@@ -6,8 +6,8 @@ using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Load;
 
-/// <summary>Goes through the steps of a scenario, one request after another. Its plan says when a run begins,
-/// and its host tells how each <see cref="LoadEffect"/> has ended, exactly once.</summary>
+/// <summary>Goes through the steps of a scenario, one request after another. Its plan says when an iteration
+/// begins, and its host tells how each <see cref="LoadEffect"/> has ended, exactly once.</summary>
 public sealed partial class LoadUser
 {
     // A step that can never be sent must not keep a processor busy.
@@ -15,7 +15,7 @@ public sealed partial class LoadUser
 
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
-    private readonly Iteration _run;
+    private readonly Iteration _iteration;
 
     // Takes the request under way.
     private LoadMeter _meter;
@@ -33,24 +33,24 @@ public sealed partial class LoadUser
     {
         (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
         var program = load.Load.Program;
-        _run = new Iteration(program, load.Parts, () => _meter);
+        _iteration = new Iteration(program, load.Parts, () => _meter);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
 
     /// <summary>Among the users of its machine, from 0.</summary>
     public int Number { get; }
 
-    public int Step => _run.Index;
+    public int Step => _iteration.Index;
 
-    public IterationTrace? Trace => _run.Trace;
+    public IterationTrace? Trace => _iteration.Trace;
 
     /// <summary>What the texts of that step are filled with.</summary>
-    public IReadOnlyList<string> Values => _run.Values;
+    public IReadOnlyList<string> Values => _iteration.Values;
 
     /// <summary>Whether it could begin without a new connection when its last request ended.</summary>
     internal bool IsOpen { get; private set; }
 
-    /// <summary>Whether its last run had no step to send.</summary>
+    /// <summary>Whether its last iteration had no step to send.</summary>
     internal bool WasRunEmpty => _emptyRuns > 0;
 
     private ILoadPlan Plan => _load.Plan;
@@ -58,7 +58,7 @@ public sealed partial class LoadUser
     /// <summary>Its next request must not use a connection that was opened before this.</summary>
     public Instant ConnectedSince(Instant now) => _load.Load.Config.ConnectedSince(_timer.Began, now);
 
-    public string? OnBodyWritten(byte[] body) => _run.TakeBody(body);
+    public string? OnBodyWritten(byte[] body) => _iteration.TakeBody(body);
 
     /// <summary>Where the time of a request went. This comes just before the input that ends it.</summary>
     /// <param name="isOpen">Whether the user still has a connection.</param>
@@ -77,7 +77,7 @@ public sealed partial class LoadUser
     }
 
     /// <summary>Whether its stream ends with this event.</summary>
-    public bool IsAwaited(in ResponseView one) => _run.IsAwaited(one);
+    public bool IsAwaited(in ResponseView one) => _iteration.IsAwaited(one);
 
     /// <summary>The response is a redirect that the step follows.</summary>
     public void OnRedirected(Response response)
@@ -104,11 +104,11 @@ public sealed partial class LoadUser
         _load.OnInput(response.At);
         TellSession(response.Status);
         // It has waited this long for its first event, and none came.
-        if (_run.Current.Step.Stream is not null && !timing.HasEvents)
+        if (_iteration.Current.Step.Stream is not null && !timing.HasEvents)
             OnEvent(timing, timing.From + response.Latency.Nanoseconds);
-        var verdict = _run.Take(view, isSound: faults.ErrorWith(null) is null);
+        var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
         var error = faults.ErrorWith(verdict.Error);
-        if (IsWatched(error)) ShowResponse(error, response, _run.Explain(view, verdict));
+        if (IsWatched(error)) ShowResponse(error, response, _iteration.Explain(view, verdict));
         Count(verdict with { Error = error }, response.Latency, response.Bytes, response.At);
         Think(response.At);
     }
@@ -141,7 +141,7 @@ public sealed partial class LoadUser
         if (IsInSetup && isForbidden)
         {
             _meter.Refuse(Step, limit, now);
-            _run.Fail();
+            _iteration.Fail();
             Think(now);
             return;
         }
@@ -159,11 +159,11 @@ public sealed partial class LoadUser
     public void OnUnsendable(string fault, Instant now)
     {
         _load.OnInput(now);
-        var error = $"{RequestErrors.NotSent}{_run.Current.Step.Name}: {fault}";
+        var error = $"{RequestErrors.NotSent}{_iteration.Current.Step.Name}: {fault}";
         _meter.Refuse(Step, error, now);
         if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
-        _run.Fail();
-        _load.Sleep(this, now + Duration.Longer(_run.Think(), UnsentPause));
+        _iteration.Fail();
+        _load.Sleep(this, now + Duration.Longer(_iteration.Think(), UnsentPause));
     }
 
     /// <summary>The load was stopped in the middle of the request.</summary>
@@ -178,17 +178,17 @@ public sealed partial class LoadUser
         Plan.Free(this);
     }
 
-    /// <param name="meter">Takes the first request of the run.</param>
+    /// <param name="meter">Takes the first request of the iteration.</param>
     internal void Begin(LoadMeter meter)
     {
         (_meter, _hasSent) = (meter, false);
         _isNewVisitor |= Session is null;
         var number = new IterationNumber(_numberInJob, _runs++, _load.NextRun());
         _emptyRuns++;
-        _run.Now = _load.Wall;
+        _iteration.Now = _load.Wall;
         _timer.Begin(_load.Load.Config.IsPlain ? null : meter, _load.Now);
-        // The plan has just allowed the run, so its first step does not ask again.
-        if (_run.Begin(number, _load.Load.RowOf)) GoOn();
+        // The plan has just allowed the iteration, so its first step does not ask again.
+        if (_iteration.Begin(number, _load.Load.RowOf)) GoOn();
         else Plan.Dismiss(this, _load.Load.NoRowFor(number, isPerUser: false));
     }
 
@@ -200,17 +200,17 @@ public sealed partial class LoadUser
         GoOn();
     }
 
-    /// <summary>The load has ended before the run.</summary>
+    /// <summary>The load has ended before the iteration.</summary>
     internal void Abandon()
     {
-        var isCut = _run.Cut();
+        var isCut = _iteration.Cut();
         _timer.EndRun(cutAt: isCut ? _load.Now : null);
         if (isCut && !IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
     }
 
     private void GoOn()
     {
-        if (!_run.MoveNext())
+        if (!_iteration.MoveNext())
         {
             if (_hasWebSocket) Emit(LoadAction.CloseWebSocket);
             else EndRun();
@@ -218,13 +218,13 @@ public sealed partial class LoadUser
         }
 
         (_emptyRuns, _hasTalked) = (0, false);
-        if (_run.Fault is { } fault)
+        if (_iteration.Fault is { } fault)
         {
             OnUnsendable(fault, _load.Now);
             return;
         }
 
-        if (_run.Current.Step.WebSocket is { } socket)
+        if (_iteration.Current.Step.WebSocket is { } socket)
         {
             if (!socket.Opens)
             {
@@ -249,8 +249,8 @@ public sealed partial class LoadUser
 
         _timer.EndRun(cutAt: null);
         Session?.OnRunEnded();
-        if ((_run.MissedThinking ?? IterationPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
-            Plan.Delay(this, pause, _run.HasMissedSteps);
+        if ((_iteration.MissedThinking ?? IterationPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
+            Plan.Delay(this, pause, _iteration.HasMissedSteps);
         else Plan.Free(this);
     }
 
@@ -258,10 +258,10 @@ public sealed partial class LoadUser
     {
         // No check holds without a response.
         _meter.Check(Step, ulong.MaxValue);
-        if (_run.Current.Step.Stream is not null && timing.HadConnection) OnEvent(timing, timing.End);
+        if (_iteration.Current.Step.Stream is not null && timing.HadConnection) OnEvent(timing, timing.End);
         if (IsWatched(error)) Show(Seen.Unanswered(error), at);
         _isListening = false;
-        _run.Fail();
+        _iteration.Fail();
         Think(at);
     }
 
@@ -274,11 +274,11 @@ public sealed partial class LoadUser
 
     private void Think(Instant from)
     {
-        _timer.EndStep(_run.Current.Step.Request.Redirects > 0 ? _meter.TrafficOf(Step) : null, from);
+        _timer.EndStep(_iteration.Current.Step.Request.Redirects > 0 ? _meter.TrafficOf(Step) : null, from);
         // After a failed setup, the session says how long the user waits.
-        var think = IsInSetup && _run.MissedThinking is not null ? Duration.Zero : _run.Think();
+        var think = IsInSetup && _iteration.MissedThinking is not null ? Duration.Zero : _iteration.Think();
         // Whatever sends waits for a tick, also without a pause: the host first reads all that has come.
-        if (think == Duration.Zero && _run.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
+        if (think == Duration.Zero && _iteration.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
         else _load.Sleep(this, from + think);
     }
 

@@ -4,8 +4,8 @@ using Hyperscale.Det.Load.Meters;
 namespace Hyperscale.Det.Load;
 
 /// <summary>The open model: begins runs at a rate, whatever the responses take.</summary>
-/// <remarks>A run begins when it is due or is dropped; none waits for a connection, as that wait would be
-/// taken for the target's latency. One that begins late all the same is the host's delay, recorded as lag.
+/// <remarks>An iteration begins when it is due or is dropped; none waits for a connection, as that wait would
+/// be taken for the target's latency. One that begins late all the same is the host's delay, recorded as lag.
 /// A dropped run is none of the iterations.</remarks>
 internal sealed class RatePlan : ILoadPlan
 {
@@ -27,7 +27,7 @@ internal sealed class RatePlan : ILoadPlan
 
     private static readonly Duration RefusedPause = Duration.FromMilliseconds(100);
 
-    // To wake up for each run costs more than to send it, so those that are due within this time leave
+    // To wake up for each iteration costs more than to send it, so those that are due within this time leave
     // together.
     private static readonly Duration Together = Duration.FromMicroseconds(200);
 
@@ -46,7 +46,7 @@ internal sealed class RatePlan : ILoadPlan
     private readonly int _accounts;
     private readonly FreeUsers _free;
 
-    // Those in their setup, each with a run that is due, and those that wait to try it again.
+    // Those in their setup, each with an iteration that is due, and those that wait to try it again.
     private readonly SortedKeys<int> _owing = [];
     private readonly UserQueue _held = new();
     private readonly SortedKeys<int> _troubled = [];
@@ -55,7 +55,7 @@ internal sealed class RatePlan : ILoadPlan
     private int _retired;
     private bool _isUsedUp;
 
-    // The next run of its share, and when that is due.
+    // The next iteration of its share, and when that is due.
     private long _next;
     private Instant _nextAt;
 
@@ -138,7 +138,7 @@ internal sealed class RatePlan : ILoadPlan
     public void Refuse(LoadUser user, string limit)
     {
         var isOwing = _owing.Remove(user.Number);
-        // A user that only logs in has no run to drop.
+        // A user that only logs in has no iteration to drop.
         if (isOwing || !user.IsInSetup) Drop(limit, 1);
         if (isOwing) _budget?.GiveBack();
         (_limit, _refusedUntil) = (limit, _load.Now + RefusedPause);
@@ -163,7 +163,7 @@ internal sealed class RatePlan : ILoadPlan
         Close();
     }
 
-    // How many runs of its share are due at an instant or before it.
+    // How many iterations of its share are due at an instant or before it.
     private long DueAt(Instant at) => Math.Min(_total, _share.Of(_times.CountAt(at)));
 
     private void MoveTo(long run) =>
@@ -193,7 +193,7 @@ internal sealed class RatePlan : ILoadPlan
         var isOpen = _free.IsNextOpen;
         if (_budget?.TryTake() != false)
         {
-            // No run follows a setup after the end, so a late run begins none.
+            // No iteration follows a setup after the end, so a late one begins none.
             var isTooLate = now >= _end && _load.Load.Program.SetupCount > 0;
             if ((_free.TakeWithSession() ?? (isTooLate ? null : FindOther(_usersMax))) is { } user)
             {
@@ -217,7 +217,8 @@ internal sealed class RatePlan : ILoadPlan
         Drop(NoSession, 1);
     }
 
-    // A user for each run that began, until all accounts have a session. No run waits for these setups.
+    // A user for each iteration that began, until all accounts have a session. No iteration waits for these
+    // setups.
     private bool LogInAnother()
     {
         if (_accounts == 0 || _owing.Count > 0) return false;

@@ -6,13 +6,13 @@ using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Load;
 
-/// <summary>Describes the current request of a run for a reader.</summary>
-internal readonly struct SeenRequests(ScenarioProgram program, Iteration run)
+/// <summary>Describes the current request of an iteration for a reader.</summary>
+internal readonly struct SeenRequests(ScenarioProgram program, Iteration iteration)
 {
     public SeenRequest Unanswered(string? error)
     {
-        var values = run.Judged;
-        return new SeenRequest(run.Index, error)
+        var values = iteration.Judged;
+        return new SeenRequest(iteration.Index, error)
         {
             Values = [.. program.Constants, .. program.Named(values)],
             Extracted = [.. program.Extracted(values)],
@@ -37,7 +37,7 @@ internal readonly struct SeenRequests(ScenarioProgram program, Iteration run)
             Body = Encoding.UTF8.GetString(message.Body[..length]),
             BodyBytes = message.Body.Length,
             Latency = message.Latency,
-            Rules = run.Explain(message, verdict),
+            Rules = iteration.Explain(message, verdict),
         };
     }
 }

@@ -24,7 +24,7 @@ public sealed class SharedLoad
         Config = config;
         _tables = [.. Program.Tables.Select(table => new DataRows(table, Program.Seed, rowsOf(table)))];
         Accounts = _tables.Where(table => table.IsPerUser).MinBy(table => table.Count);
-        RowOf = (table, run) => _tables[table].RowOf(run);
+        RowOf = (table, iteration) => _tables[table].RowOf(iteration);
         // The warm-up reads no files, so the code that draws a row is compiled here.
         for (var i = 0; i < _tables.Count; i++) _ = RowOf(i, default);
         if (config.Iterations is not { } iterations) return;
@@ -41,7 +41,7 @@ public sealed class SharedLoad
     /// <summary>Null if only the time ends the load.</summary>
     internal IterationBudget? Budget { get; }
 
-    /// <summary>The row that a run draws from a table; null if the file has none left.</summary>
+    /// <summary>The row that an iteration draws from a table; null if the file has none left.</summary>
     internal Func<int, IterationNumber, IReadOnlyList<string>?> RowOf { get; }
 
     /// <summary>How many accounts the load has. Datacenters draw their users' rows in turn.</summary>
@@ -62,7 +62,7 @@ public sealed class SharedLoad
     public AttemptStats Sum(IReadOnlyList<LoadNumbers> machines)
     {
         var sum = AttemptStats.Sum(machines.Select(one => one.Meter.ToStats()));
-        // The runs are counted after that time, so none that began before it is missing.
+        // The iterations are counted after that time, so none that began before it is missing.
         sum = sum with
         {
             Ran = machines.Min(one => one.Ran),
@@ -74,13 +74,13 @@ public sealed class SharedLoad
         return Budget?.AddTo(sum, hasEnded ? machines.Any(one => one.IsTimeUp == true) : null) ?? sum;
     }
 
-    /// <summary>The number in its part of the next run of any machine; null unless they count together.
+    /// <summary>The number in its part of the next iteration of any machine; null unless they count together.
     /// </summary>
     internal long? NextCounted() => _counted?.TryRaise(long.MaxValue);
 
-    /// <summary>Says which file has no row left for a run, or for a user's setup.</summary>
-    internal string NoRowFor(IterationNumber run, bool isPerUser) => DataSpec.NoRowLeftIn
-        + _tables.FirstOrDefault(table => table.IsPerUser == isPerUser && table.RowOf(run) is null)?.File;
+    /// <summary>Says which file has no row left for an iteration, or for a user's setup.</summary>
+    internal string NoRowFor(IterationNumber iteration, bool isPerUser) => DataSpec.NoRowLeftIn
+        + _tables.FirstOrDefault(rows => rows.IsPerUser == isPerUser && rows.RowOf(iteration) is null)?.File;
 
     private string? NoteOnAccounts()
     {
@@ -104,7 +104,7 @@ public sealed class SharedLoad
 
 /// <summary>A copy of what one machine has counted. Another thread can add it up.</summary>
 /// <param name="Ran">Since the end of the warm-up.</param>
-/// <param name="Runs">How many numbers of runs of its worker lie up to its last one.</param>
+/// <param name="Runs">How many numbers of iterations of its worker lie up to its last one.</param>
 /// <param name="IsTimeUp">Null unless it has ended by itself; then whether its duration was over.</param>
 public sealed record LoadNumbers(
     MeterCopy Meter, Duration Ran, long Runs, bool HasSetupFailed, bool? IsTimeUp);

@@ -34,7 +34,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     // By number: when the user's run began; null between runs.
     private readonly List<Instant?> _began = [];
 
-    // By number: when the workflow's pace allows the user's next run.
+    // By number: when the workflow's pace allows the user's next iteration.
     private readonly List<Instant> _due = [];
 
     // A user counts once, however long it is refused.
@@ -103,7 +103,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     {
         _dismissed++;
         load.Meter.Note(reason);
-        // With iterations, the runs that are left say what is missing.
+        // With iterations, the iterations that are left say what is missing.
         if (_budget is not null) _budget.GiveBack();
         else Times.Idle(user.Number, IdleCause.NoRow, load.Now);
     }

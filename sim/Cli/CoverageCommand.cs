@@ -11,7 +11,7 @@ internal static class CoverageCommand
     {
         var folders = new Option<string[]>("--missed")
         {
-            Description = "Lists the branches of these folders that no seed takes.",
+            Description = "Lists the branches of these rooms or folders that no seed takes.",
             HelpName = "folder",
             AllowMultipleArgumentsPerToken = true,
         }.AcceptOnlyFromAmong(SourceFolders.Names);

@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Sim.Mutation;
 
 /// <summary>A small, deliberate bug in core or the load generator. A checker or test must detect
 /// it.</summary>
-/// <param name="File">Path in the source tree, for example <c>core/Nodes/GateNode.cs</c>.</param>
+/// <param name="File">Path in the source tree, for example <c>core/Jobs/JobSpec.cs</c>.</param>
 /// <param name="Find">Text that occurs exactly once in the file.</param>
 /// <param name="Checkers">Checkers that may detect it first. Empty if only a test of core can, because runs
 /// reach the situation never or too rarely.</param>

@@ -25,7 +25,7 @@ public sealed class UserSession(SetupAgain? again, long user)
     // Since the last setup.
     private long _runs;
 
-    // Setups in a row that failed, or whose first run was refused.
+    // Setups in a row that failed, or whose first iteration was refused.
     private int _strikes;
 
     /// <summary>When its last setup began.</summary>
@@ -40,7 +40,7 @@ public sealed class UserSession(SetupAgain? again, long user)
     /// <summary>A user that had a session once never gives up, because the target may recover.</summary>
     public bool HasGivenUp => !_wasValid && _strikes >= TriesMax;
 
-    /// <summary>At least one run follows each setup, however soon it expires.</summary>
+    /// <summary>At least one iteration follows each setup, however soon it expires.</summary>
     public bool NeedsSetup(Instant now) => !_isValid || (_runs > 0 && now - Began >= again?.After);
 
     public void OnSetupBegan(Instant now) => (Began, _isValid, _runs) = (now, false, 0);
@@ -53,7 +53,7 @@ public sealed class UserSession(SetupAgain? again, long user)
         NotBefore = now + Pause();
     }
 
-    /// <summary>A step of a run got a response. True if that ends the session.</summary>
+    /// <summary>A step of an iteration got a response. True if that ends the session.</summary>
     public bool OnStatus(int status)
     {
         if (!_isValid || again?.Statuses.Contains(status) != true) return false;

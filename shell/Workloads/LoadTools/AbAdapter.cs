@@ -15,16 +15,17 @@ internal sealed class AbAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
         // One lost connection does not end the run (-r).
-        "-q", "-r", "-c", ToolConfig.Text(run.Vus!.Value), "-t", run.Duration,
-        "-n", ToolConfig.Text(Math.Min(RequestsMax, run.Seconds * RequestsPerSecondMax)),
-        "-e", run.Paths.Results,
-        .. run.Spec.Arguments, WithPath(run.Spec.Url!),
+        "-q", "-r", "-c", ToolConfig.Text(config.Vus!.Value), "-t", config.Duration,
+        "-n", ToolConfig.Text(Math.Min(RequestsMax, config.Seconds * RequestsPerSecondMax)),
+        "-e", config.Paths.Results,
+        .. config.Spec.Arguments, WithPath(config.Spec.Url!),
     ];
 
-    public override ResultReader NewReader(ToolConfig run) => new AbReader(run.TimeoutMilliseconds(30, "-s"));
+    public override ResultReader NewReader(ToolConfig config) =>
+        new AbReader(config.TimeoutMilliseconds(30, "-s"));
 
     // ab refuses a URL that ends with its host.
     private static string WithPath(string url) =>

@@ -11,20 +11,21 @@ internal sealed class ArtilleryAdapter : ToolAdapter
 {
     public override string Install => "npm install --global artillery";
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        "run", "--output", run.Paths.Results,
-        .. run.Rate is { } rate ? ["--overrides", Phase(run, rate)] : (string[])[],
-        .. run.Spec.Url is { } url ? ["--target", url] : (string[])[],
-        .. run.Spec.Arguments, run.Spec.Script!,
+        "run", "--output", config.Paths.Results,
+        .. config.Rate is { } rate ? ["--overrides", Phase(config, rate)] : (string[])[],
+        .. config.Spec.Url is { } url ? ["--target", url] : (string[])[],
+        .. config.Spec.Arguments, config.Spec.Script!,
     ];
 
-    public override IEnumerable<string> Environment(ToolConfig run) => ["ARTILLERY_DISABLE_TELEMETRY=true"];
+    public override IEnumerable<string> Environment(ToolConfig config) =>
+        ["ARTILLERY_DISABLE_TELEMETRY=true"];
 
-    public override ResultReader NewReader(ToolConfig run) => new ArtilleryReader();
+    public override ResultReader NewReader(ToolConfig config) => new ArtilleryReader();
 
     // A number of users, because it takes no rate with decimals.
-    private static string Phase(ToolConfig run, decimal rate)
+    private static string Phase(ToolConfig config, decimal rate)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
@@ -33,9 +34,9 @@ internal sealed class ArtilleryAdapter : ToolAdapter
             writer.WriteStartObject("config");
             writer.WriteStartArray("phases");
             writer.WriteStartObject();
-            writer.WriteNumber("duration", run.Seconds);
-            writer.WriteNumber("arrivalCount", Math.Max(1, (long)(rate * run.Seconds)));
-            if (run.MaxVus is { } most) writer.WriteNumber("maxVusers", most);
+            writer.WriteNumber("duration", config.Seconds);
+            writer.WriteNumber("arrivalCount", Math.Max(1, (long)(rate * config.Seconds)));
+            if (config.MaxVus is { } most) writer.WriteNumber("maxVusers", most);
             writer.WriteEndObject();
             writer.WriteEndArray();
             writer.WriteEndObject();

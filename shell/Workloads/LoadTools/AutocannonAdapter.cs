@@ -13,26 +13,26 @@ internal sealed class AutocannonAdapter : ToolAdapter
 
     public override bool SkipsLateRequests => true;
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        "--json", "--no-progress", .. Unless(run, "-d", "--duration", run.Duration),
-        .. Unless(run, "-c", "--connections", ToolConfig.Text(run.Vus ?? run.Connections)),
-        .. run.Rate is { } rate
+        "--json", "--no-progress", .. Unless(config, "-d", "--duration", config.Duration),
+        .. Unless(config, "-c", "--connections", ToolConfig.Text(config.Vus ?? config.Connections)),
+        .. config.Rate is { } rate
             // Without the flag, it adds latencies that no request had.
-            ? [.. Unless(run, "-R", "--overallRate", ToolConfig.Text(rate)), "--ignoreCoordinatedOmission"]
+            ? [.. Unless(config, "-R", "--overallRate", ToolConfig.Text(rate)), "--ignoreCoordinatedOmission"]
             : (string[])[],
-        .. run.Spec.Arguments, run.Spec.Url!,
+        .. config.Spec.Arguments, config.Spec.Url!,
     ];
 
-    public override ResultReader NewReader(ToolConfig run) => new AutocannonReader(run);
+    public override ResultReader NewReader(ToolConfig config) => new AutocannonReader(config);
 
     // It takes an option that is given twice as a list, and then makes no load.
-    private static string[] Unless(ToolConfig run, string letter, string name, string value) =>
-        run.Spec.Option(letter, name) is null ? [name, value] : [];
+    private static string[] Unless(ToolConfig config, string letter, string name, string value) =>
+        config.Spec.Option(letter, name) is null ? [name, value] : [];
 }
 
-/// <param name="run">Null for the file of a command.</param>
-internal sealed class AutocannonReader(ToolConfig? run) : JsonDocumentReader
+/// <param name="config">Null for the file of a command.</param>
+internal sealed class AutocannonReader(ToolConfig? config) : JsonDocumentReader
 {
     private static readonly (string Name, double Percent)[] Percentiles =
     [
@@ -46,21 +46,21 @@ internal sealed class AutocannonReader(ToolConfig? run) : JsonDocumentReader
         // The errors include the timeouts.
         var (errors, timeouts) = ((long)Number(root, "errors"), (long)Number(root, "timeouts"));
         results.Count(answers + errors);
-        results.AddTimeouts(timeouts, run?.TimeoutMilliseconds(10, "-t", "--timeout"));
+        results.AddTimeouts(timeouts, config?.TimeoutMilliseconds(10, "-t", "--timeout"));
         results.AddErrors("connection failed", errors - timeouts);
         // An answer with a bad status has an unexpected body, too.
         results.AddErrors("unexpected body", (long)Number(root, "mismatches") - AddStatuses(root, results));
         results.AddBytes((long)Number(root, "throughput", "total"));
         results.AddPercentiles(
             Percentiles.Select(p => (p.Percent, Number(root, "latency", p.Name))), answers);
-        if (run is null) return;
+        if (config is null) return;
 
         // Requests are open at the end. With a rate, it also counts those of the first second twice.
-        var open = (Number(root, "connections") * Number(root, "pipelining")) + (double)(run.Rate ?? 0);
+        var open = (Number(root, "connections") * Number(root, "pipelining")) + (double)(config.Rate ?? 0);
         results.Note(
             "the target closed a connection without a response; autocannon does not count such a request",
             (long)Math.Max(0, Number(root, "requests", "sent") - open - answers - errors));
-        if (run.Rate % 1 > 0) results.Note("autocannon has rounded the rate to whole requests a second");
+        if (config.Rate % 1 > 0) results.Note("autocannon has rounded the rate to whole requests a second");
     }
 
     private static long AddStatuses(JsonElement root, ToolResults results)

@@ -16,7 +16,7 @@ internal abstract class CommandResults : IDisposable
         config.Results switch
         {
             null => new None(),
-            { Tool: { } run } => new OfTool(run, report),
+            { Tool: { } tool } => new OfTool(tool, report),
             { File: { } file } results =>
                 new OfFile(file, results.DurationNanoseconds, config.Directory is not null),
             _ => throw new UnreachableException("results of nothing"),
@@ -46,20 +46,20 @@ internal abstract class CommandResults : IDisposable
         public override WorkloadReport End(int exitCode) => new(null, exitCode, null);
     }
 
-    private sealed class OfTool(ToolConfig run, Action<WorkloadReport> report) : CommandResults
+    private sealed class OfTool(ToolConfig config, Action<WorkloadReport> report) : CommandResults
     {
-        private readonly ResultPipe _pipe = new(run, report);
+        private readonly ResultPipe _pipe = new(config, report);
         private volatile bool _isInterrupted;
 
-        public override ToolOutput Tool => new(run.Paths, ToolAdapter.Of(run.Spec.Tool).UsesOutput);
+        public override ToolOutput Tool => new(config.Paths, ToolAdapter.Of(config.Spec.Tool).UsesOutput);
 
         public override void Begin(StartedCommand command) => _pipe.Begin(command);
 
         public override void Interrupt() => _isInterrupted = true;
 
         public override string StartFault(ProgramStartException cause) => cause.IsMissing
-            ? $"{run.Name} is not installed on this worker; install it there "
-                + $"({ToolAdapter.Of(run.Spec.Tool).Install})"
+            ? $"{config.Name} is not installed on this worker; install it there "
+                + $"({ToolAdapter.Of(config.Spec.Tool).Install})"
             : cause.Message;
 
         public override WorkloadReport End(int exitCode) => _pipe.End(exitCode, _isInterrupted);

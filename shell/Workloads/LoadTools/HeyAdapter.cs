@@ -23,25 +23,25 @@ internal sealed class HeyAdapter : ToolAdapter
 
     public override bool SkipsLateRequests => true;
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        "-z", $"{run.Duration}s", "-o", Template,
-        .. run.Rate is { } rate
+        "-z", $"{config.Duration}s", "-o", Template,
+        .. config.Rate is { } rate
             // Its rate is for each user.
-            ? ["-c", ToolConfig.Text(run.Connections), "-q", Each(run, rate)]
-            : (string[])["-c", ToolConfig.Text(run.Vus!.Value)],
-        .. run.Spec.Arguments, run.Spec.Url!,
+            ? ["-c", ToolConfig.Text(config.Connections), "-q", Each(config, rate)]
+            : (string[])["-c", ToolConfig.Text(config.Vus!.Value)],
+        .. config.Spec.Arguments, config.Spec.Url!,
     ];
 
-    public override IEnumerable<string> Notes(ToolConfig run) => run.Spec.Option("-n") is null
+    public override IEnumerable<string> Notes(ToolConfig config) => config.Spec.Option("-n") is null
         ? []
         : ["the argument -n has no effect: hey sends requests until the duration is over"];
 
-    public override ResultReader NewReader(ToolConfig run) =>
-        new HeyReader(run.TimeoutMilliseconds(20, "-t"));
+    public override ResultReader NewReader(ToolConfig config) =>
+        new HeyReader(config.TimeoutMilliseconds(20, "-t"));
 
-    private static string Each(ToolConfig run, decimal rate) =>
-        (rate / run.Connections).ToString("0.######", CultureInfo.InvariantCulture);
+    private static string Each(ToolConfig config, decimal rate) =>
+        (rate / config.Connections).ToString("0.######", CultureInfo.InvariantCulture);
 }
 
 internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader

@@ -23,22 +23,22 @@ internal sealed class JMeterAdapter : ToolAdapter
 
     public override string Install => "see https://jmeter.apache.org";
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        "-n", "-t", run.Spec.Script!, "-l", run.Paths.Results, "-j", run.Paths.Messages,
+        "-n", "-t", config.Spec.Script!, "-l", config.Paths.Results, "-j", config.Paths.Messages,
         $"{Save}output_format=csv", $"{Save}timestamp_format=ms", $"{Save}default_delimiter=,",
         "-Jsampleresult.timestamp.start=true",
         // Threads of plugins would keep it alive after the test.
         "-Jjmeterengine.force.system.exit=true",
         .. Saved.Select(field => $"{Save}{field}=true"),
         .. Unsaved.Select(field => $"{Save}{field}=false"),
-        $"-Jduration={run.Duration}",
-        .. run.Vus is { } vus ? [$"-Jvus={vus}", $"-Jramp={run.RampSeconds}"] : (string[])[],
-        .. run.Rate is { } rate ? [$"-Jrate={ToolConfig.Text(rate)}"] : (string[])[],
-        .. run.MaxVus is { } most ? [$"-Jvus={most}"] : (string[])[],
-        .. run.Spec.Url is { } url ? [$"-Jurl={url}"] : (string[])[],
-        .. run.Spec.Arguments,
+        $"-Jduration={config.Duration}",
+        .. config.Vus is { } vus ? [$"-Jvus={vus}", $"-Jramp={config.RampSeconds}"] : (string[])[],
+        .. config.Rate is { } rate ? [$"-Jrate={ToolConfig.Text(rate)}"] : (string[])[],
+        .. config.MaxVus is { } most ? [$"-Jvus={most}"] : (string[])[],
+        .. config.Spec.Url is { } url ? [$"-Jurl={url}"] : (string[])[],
+        .. config.Spec.Arguments,
     ];
 
-    public override ResultReader NewReader(ToolConfig run) => new JMeterReader(run);
+    public override ResultReader NewReader(ToolConfig config) => new JMeterReader(config);
 }

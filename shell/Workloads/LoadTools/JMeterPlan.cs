@@ -48,16 +48,16 @@ internal sealed partial class JMeterPlan
     public bool HasAssertions(string label) => _asserted.Contains(label);
 
     /// <summary>The job file reaches a test plan only through properties, which a plan may ignore.</summary>
-    public void NoteUnusedFields(ToolConfig run, ToolResults results)
+    public void NoteUnusedFields(ToolConfig config, ToolResults results)
     {
         // Other files may read them.
         if (_text.Contains("<IncludeController", StringComparison.Ordinal)) return;
         var read = Property().Matches(_text).Select(match => match.Groups["name"].Value).ToHashSet();
         (string Field, string Property, bool IsGiven)[] fields =
         [
-            ("vus", "vus", run.Vus is not null), ("ramp", "ramp", run.RampSeconds > 0),
-            ("rate", "rate", run.Rate is not null), ("maxVus", "vus", run.MaxVus is not null),
-            ("url", "url", run.Spec.Url is not null),
+            ("vus", "vus", config.Vus is not null), ("ramp", "ramp", config.RampSeconds > 0),
+            ("rate", "rate", config.Rate is not null), ("maxVus", "vus", config.MaxVus is not null),
+            ("url", "url", config.Spec.Url is not null),
         ];
         foreach (var (field, property, _) in fields.Where(one => one.IsGiven && !read.Contains(one.Property)))
             results.Note($"the test plan overrides {field} of the job file; use ${{__P({property})}} in it");

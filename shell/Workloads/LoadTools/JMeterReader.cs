@@ -6,14 +6,14 @@ using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
 /// <summary>Reads the samples of JMeter: a row for each.</summary>
-/// <param name="run">Null for the file of a command.</param>
-internal sealed class JMeterReader(ToolConfig? run) : CsvReader
+/// <param name="config">Null for the file of a command.</param>
+internal sealed class JMeterReader(ToolConfig? config) : CsvReader
 {
     private const string Transaction = "Number of samples in transaction";
     private const int ThreadsMax = 1_000_000;
     private const int TransactionSamplesMax = 1_000_000;
 
-    private readonly JMeterPlan? _plan = run is null ? null : JMeterPlan.Read(run.Spec.Script!);
+    private readonly JMeterPlan? _plan = config is null ? null : JMeterPlan.Read(config.Spec.Script!);
 
     // When the last sample of each thread began, in milliseconds.
     private readonly Dictionary<string, long> _begins = [];
@@ -45,9 +45,10 @@ internal sealed class JMeterReader(ToolConfig? run) : CsvReader
     public override void End(ToolResults results)
     {
         base.End(results);
-        if (run is null) return;
-        _plan?.NoteUnusedFields(run, results);
-        if (_begins.Count > run.Vus) results.Note("the test plan ran more threads than vus of the job file");
+        if (config is null) return;
+        _plan?.NoteUnusedFields(config, results);
+        if (_begins.Count > config.Vus)
+            results.Note("the test plan ran more threads than vus of the job file");
     }
 
     protected override void ReadRow(ReadOnlySpan<byte> row, ToolResults results)
@@ -77,7 +78,7 @@ internal sealed class JMeterReader(ToolConfig? run) : CsvReader
         // A plan can start new threads without end. They are named anew, and the old ones are over.
         if (_begins.Count >= ThreadsMax) _begins.Clear();
         _begins[thread] = begin;
-        if (run is null && label != "") _parent = new Parent(thread, label, end, isTransaction);
+        if (config is null && label != "") _parent = new Parent(thread, label, end, isTransaction);
         SeeLoad(begin, end, results);
         AddCheck(label, sample.Name, isTransaction, results);
         if (isTransaction) AddTransaction(sample, results);
@@ -90,14 +91,14 @@ internal sealed class JMeterReader(ToolConfig? run) : CsvReader
         if (results.Details is not { } details) return;
         details.SeeLoad(begin, end);
         if (Number(_samples["allThreads"], out var threads)) details.SeeUsers(end, threads);
-        if (run?.Rate is not null) details.AddRun(begin);
+        if (config?.Rate is not null) details.AddRun(begin);
     }
 
     // A row has only the message of its first failed assertion, and a parent sample lacks those of its
     // samples. Only the plan tells which samples have assertions at all.
     private void AddCheck(string label, string name, bool isTransaction, ToolResults results)
     {
-        if (run is null) return;
+        if (config is null) return;
         var message = _samples["failureMessage"];
         if (message != "") results.Note("an assertion failed", message, 1);
         if (message != "" || _plan?.HasAssertions(label) == true)

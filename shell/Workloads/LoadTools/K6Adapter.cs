@@ -7,54 +7,56 @@ internal sealed class K6Adapter : ToolAdapter
 {
     public override string Install => "see https://grafana.com/docs/k6";
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
         // Not quiet: only its progress tells of iterations that were cut off.
-        "run", "--no-usage-report", "--address", "", "--out", $"csv={run.Paths.Results}",
-        .. Load(run), .. Segment(run), .. run.Spec.Arguments, run.Spec.Script!,
+        "run", "--no-usage-report", "--address", "", "--out", $"csv={config.Paths.Results}",
+        .. Load(config), .. Segment(config), .. config.Spec.Arguments, config.Spec.Script!,
     ];
 
-    public override IEnumerable<string> Environment(ToolConfig run) => ["K6_CSV_TIME_FORMAT=unix_milli"];
+    public override IEnumerable<string> Environment(ToolConfig config) => ["K6_CSV_TIME_FORMAT=unix_milli"];
 
-    public override bool HidesErrors(ToolConfig run) => OptionsAgainstLog(run).Any();
+    public override bool HidesErrors(ToolConfig config) => OptionsAgainstLog(config).Any();
 
-    public override IEnumerable<string> Notes(ToolConfig run)
+    public override IEnumerable<string> Notes(ToolConfig config)
     {
-        foreach (var option in OptionsAgainstLog(run)) yield return NoLog(option);
-        if (run.Part.Count > 1)
+        foreach (var option in OptionsAgainstLog(config)) yield return NoLog(option);
+        if (config.Part.Count > 1)
             yield return "each worker runs a k6 of its own: rps, setup(), teardown() and __VU are for each "
                 + "worker, not for all together";
     }
 
-    public override ResultReader NewReader(ToolConfig run) => new K6Reader(run.Spec.Url, run.HasLoad);
+    public override ResultReader NewReader(ToolConfig config) =>
+        new K6Reader(config.Spec.Url, config.HasLoad);
 
-    private static IEnumerable<string> OptionsAgainstLog(ToolConfig run)
+    private static IEnumerable<string> OptionsAgainstLog(ToolConfig config)
     {
-        if (run.Spec.Option("--log-output") is not (null or "stderr" or "stdout"))
+        if (config.Spec.Option("--log-output") is not (null or "stderr" or "stdout"))
             yield return "--log-output";
-        if (run.Spec.Option("--log-format") == "raw") yield return "--log-format";
+        if (config.Spec.Option("--log-format") == "raw") yield return "--log-format";
     }
 
     private static string NoLog(string option) =>
         "the result cannot tell whether the script threw exceptions or made invalid requests, because the "
         + $"argument {option} hides them; remove it";
 
-    private static IEnumerable<string> Load(ToolConfig run)
+    private static IEnumerable<string> Load(ToolConfig config)
     {
         // Segments divide the users.
-        if (run.AllVus is not { } vus) return [];
-        if (run.RampSeconds == 0) return ["--vus", ToolConfig.Text(vus), "--duration", $"{run.Duration}s"];
+        if (config.AllVus is not { } vus) return [];
+        if (config.RampSeconds == 0)
+            return ["--vus", ToolConfig.Text(vus), "--duration", $"{config.Duration}s"];
         return
         [
             // Else the ramp begins with the users of the script.
             "--vus", "1", "--stage",
-            $"{run.RampSeconds}s:{vus},{run.Seconds - run.RampSeconds}s:{vus}",
+            $"{config.RampSeconds}s:{vus},{config.Seconds - config.RampSeconds}s:{vus}",
         ];
     }
 
-    private static IEnumerable<string> Segment(ToolConfig run)
+    private static IEnumerable<string> Segment(ToolConfig config)
     {
-        var (index, count) = (run.Part.Index, run.Part.Count);
+        var (index, count) = (config.Part.Index, config.Part.Count);
         if (count == 1) return [];
         List<string> ends = ["0", .. Enumerable.Range(1, count - 1).Select(i => $"{i}/{count}"), "1"];
         return

@@ -8,27 +8,27 @@ internal sealed class LocustAdapter : ToolAdapter
 {
     public override string Install => "pip install locust";
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        "--locustfile", $"{run.Spec.Script},{OwnScripts.PathOf("locust_results.py")}",
-        "--headless", "--only-summary", "--exit-code-on-error", "0", "--run-time", $"{run.Duration}s",
-        .. run.Spec.Url is { } url ? ["--host", url] : (string[])[],
-        .. run.Vus is { } vus
-            ? ["--users", ToolConfig.Text(vus), "--spawn-rate", SpawnRate(run, vus)]
+        "--locustfile", $"{config.Spec.Script},{OwnScripts.PathOf("locust_results.py")}",
+        "--headless", "--only-summary", "--exit-code-on-error", "0", "--run-time", $"{config.Duration}s",
+        .. config.Spec.Url is { } url ? ["--host", url] : (string[])[],
+        .. config.Vus is { } vus
+            ? ["--users", ToolConfig.Text(vus), "--spawn-rate", SpawnRate(config, vus)]
             : (string[])[],
-        .. run.Spec.Arguments,
+        .. config.Spec.Arguments,
     ];
 
-    public override IEnumerable<string> Environment(ToolConfig run) =>
+    public override IEnumerable<string> Environment(ToolConfig config) =>
     [
         // The folder of our script can be read-only.
         "PYTHONDONTWRITEBYTECODE=1",
-        $"HYPERSCALE_RESULTS={run.Paths.Results}",
-        .. run.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
+        $"HYPERSCALE_RESULTS={config.Paths.Results}",
+        .. config.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader(ToolConfig run) => new LocustReader(run.Part.Count > 1);
+    public override ResultReader NewReader(ToolConfig config) => new LocustReader(config.Part.Count > 1);
 
-    private static string SpawnRate(ToolConfig run, long vus) =>
-        ToolConfig.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, run.RampSeconds)));
+    private static string SpawnRate(ToolConfig config, long vus) =>
+        ToolConfig.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, config.RampSeconds)));
 }

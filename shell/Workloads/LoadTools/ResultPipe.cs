@@ -22,7 +22,7 @@ internal sealed class ResultPipe
     // Whatever wrote to the pipes has ended by then.
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(10);
 
-    private readonly ToolConfig _run;
+    private readonly ToolConfig _config;
     private readonly Action<WorkloadReport> _report;
 
     // All threads use the reader and the results.
@@ -32,12 +32,14 @@ internal sealed class ResultPipe
     private Thread[] _threads = [];
     private long _started;
 
-    public ResultPipe(ToolConfig run, Action<WorkloadReport> report)
+    public ResultPipe(ToolConfig config, Action<WorkloadReport> report)
     {
-        (_run, _report, _reader) = (run, report, ToolAdapter.Of(run.Spec.Tool).NewReader(run));
+        (_config, _report, _reader) = (config, report, ToolAdapter.Of(config.Spec.Tool).NewReader(config));
         _results = new ToolResults
         {
-            Details = ToolRules.TellsDetails(run.Spec.Tool) ? new ScriptDetails(TimeProvider.System) : null,
+            Details = ToolRules.TellsDetails(config.Spec.Tool)
+                ? new ScriptDetails(TimeProvider.System)
+                : null,
         };
     }
 
@@ -57,10 +59,10 @@ internal sealed class ResultPipe
     public WorkloadReport End(int exitCode, bool isInterrupted)
     {
         if (!_threads.All(thread => thread.Join(EndMax)))
-            return new WorkloadReport(null, null, $"{_run.Name} did not end its results");
+            return new WorkloadReport(null, null, $"{_config.Name} did not end its results");
         _reader.End(_results);
         _results.Details?.End();
-        var review = new ToolReview(_run, _results, Elapsed);
+        var review = new ToolReview(_config, _results, Elapsed);
         review.AddNotes(isWhole: exitCode == 0 && !isInterrupted);
         // A tool that failed has often written half of its results.
         var fault = exitCode == 0 ? review.Fault
@@ -92,7 +94,8 @@ internal sealed class ResultPipe
                 if (_results is { IsEmpty: true, Details: null }) continue;
                 if (Stopwatch.GetElapsedTime(told) < ReportInterval) continue;
                 told = Stopwatch.GetTimestamp();
-                _report(new WorkloadReport(Numbers(new ToolReview(_run, _results, Elapsed).Ran), null, null));
+                _report(
+                    new WorkloadReport(Numbers(new ToolReview(_config, _results, Elapsed).Ran), null, null));
             }
         }
 

@@ -13,14 +13,14 @@ internal sealed class SiegeAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
         $"--rc={OwnScripts.PathOf("siegerc")}", "--benchmark",
-        $"--concurrent={run.Vus}", $"--time={run.Duration}S",
-        .. run.Spec.Arguments, run.Spec.Script is { } urls ? $"--file={urls}" : run.Spec.Url!,
+        $"--concurrent={config.Vus}", $"--time={config.Duration}S",
+        .. config.Spec.Arguments, config.Spec.Script is { } urls ? $"--file={urls}" : config.Spec.Url!,
     ];
 
-    public override ResultReader NewReader(ToolConfig run) => new SiegeReader();
+    public override ResultReader NewReader(ToolConfig config) => new SiegeReader();
 }
 
 internal sealed class SiegeReader : ResultReader

@@ -28,18 +28,18 @@ internal abstract class ToolAdapter
     public virtual bool SkipsLateRequests => false;
 
     /// <summary>The arguments that follow its name.</summary>
-    public abstract IEnumerable<string> Arguments(ToolConfig run);
+    public abstract IEnumerable<string> Arguments(ToolConfig config);
 
     /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
-    public virtual IEnumerable<string> Environment(ToolConfig run) => [];
+    public virtual IEnumerable<string> Environment(ToolConfig config) => [];
 
     /// <summary>Notes for the result that follow from the job file alone.</summary>
-    public virtual IEnumerable<string> Notes(ToolConfig run) => [];
+    public virtual IEnumerable<string> Notes(ToolConfig config) => [];
 
     /// <summary>Whether the arguments keep us from seeing the errors of the script.</summary>
-    public virtual bool HidesErrors(ToolConfig run) => false;
+    public virtual bool HidesErrors(ToolConfig config) => false;
 
-    public abstract ResultReader NewReader(ToolConfig run);
+    public abstract ResultReader NewReader(ToolConfig config);
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];
 

@@ -7,21 +7,21 @@ internal sealed class WrkAdapter : ToolAdapter
 {
     public override string Install => "apt install wrk";
 
-    public override IEnumerable<string> Arguments(ToolConfig run) =>
+    public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        "--threads", ToolConfig.Text(Math.Min(run.Cores, run.Vus!.Value)),
-        "--connections", ToolConfig.Text(run.Vus.Value),
-        "--duration", $"{run.Duration}s", "--script", OwnScripts.PathOf("wrk.lua"), run.Spec.Url!,
-        .. run.Spec.Arguments,
+        "--threads", ToolConfig.Text(Math.Min(config.Cores, config.Vus!.Value)),
+        "--connections", ToolConfig.Text(config.Vus.Value),
+        "--duration", $"{config.Duration}s", "--script", OwnScripts.PathOf("wrk.lua"), config.Spec.Url!,
+        .. config.Spec.Arguments,
     ];
 
-    public override IEnumerable<string> Environment(ToolConfig run) =>
+    public override IEnumerable<string> Environment(ToolConfig config) =>
     [
-        $"HYPERSCALE_RESULTS={run.Paths.Results}",
-        $"HYPERSCALE_VUS={run.Spec.Option("-c", "--connections") ?? ToolConfig.Text(run.Vus!.Value)}",
-        .. run.Spec.Script is { } script ? [$"HYPERSCALE_SCRIPT={script}"] : (string[])[],
+        $"HYPERSCALE_RESULTS={config.Paths.Results}",
+        $"HYPERSCALE_VUS={config.Spec.Option("-c", "--connections") ?? ToolConfig.Text(config.Vus!.Value)}",
+        .. config.Spec.Script is { } script ? [$"HYPERSCALE_SCRIPT={script}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader(ToolConfig run) =>
-        new OwnScriptReader(run.TimeoutMilliseconds(2, "--timeout", "-T"));
+    public override ResultReader NewReader(ToolConfig config) =>
+        new OwnScriptReader(config.TimeoutMilliseconds(2, "--timeout", "-T"));
 }

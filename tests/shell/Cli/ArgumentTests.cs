@@ -1,6 +1,3 @@
-using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Cli.Terminal;
-
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>Wrong arguments: one line that names what, and what is allowed, and exit code 2.</summary>

@@ -2,8 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results.Reports.Json;
-using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Tests.Shell.Node.Http;
 using Hyperscale.Det.Tests.Shell.Node.Json;

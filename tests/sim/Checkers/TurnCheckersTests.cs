@@ -1,4 +1,3 @@
-using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Checkers.Turns;
 using static Hyperscale.Det.Tests.Sim.Checkers.TurnBench;
 

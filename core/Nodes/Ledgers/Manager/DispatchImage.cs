@@ -12,11 +12,11 @@ namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 [Encoded]
 internal sealed partial record DispatchImage(
     [Field(1)] long Sequence,
-    [Field(2, CountMax = int.MaxValue)] IReadOnlyList<JobImage> Jobs,
+    [Field(2, CountMax = int.MaxValue)] IReadOnlyList<DispatchedJobImage> Jobs,
     [Field(3)] ManagerIdempotencyLedger? Keys);
 
 [Encoded]
-internal sealed partial record JobImage(
+internal sealed partial record DispatchedJobImage(
     [Field(1)] JobId Id,
     [Field(2, Min = long.MinValue)] long Fence,
     [Field(3)] NodeId Gate,
@@ -106,7 +106,8 @@ internal sealed partial record WorkflowImage(
     }
 }
 
-/// <summary>What a workflow has from its first attempt on. Number 9 is its owner's field 11.</summary>
+/// <summary>What a workflow has from its first attempt on.</summary>
+/// <remarks>It skips number 9, which would be field 11 of <see cref="WorkflowImage"/>.</remarks>
 internal sealed record AttemptsImage(
     [Field(1, Min = 1, Max = JobLimits.AttemptMax)] int Attempts,
     [Field(2)] NodeId Worker,

@@ -1,9 +1,6 @@
-using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
-using Hyperscale.Det.Protocol.JobCodec;
-using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 
@@ -38,7 +35,7 @@ public sealed partial class DispatchLedger
         return ledger;
     }
 
-    private static JobImage ImageOf(KeyValuePair<JobId, JobRecord> job) => new(
+    private static DispatchedJobImage ImageOf(KeyValuePair<JobId, JobRecord> job) => new(
         job.Key, job.Value.Fence, job.Value.Gate,
         [
             .. from one in job.Value.Places
@@ -48,7 +45,7 @@ public sealed partial class DispatchLedger
                    place.Held is null ? null : SlotImage.Of(place.Held)),
         ]);
 
-    private void Add(JobImage job, ref FieldReader reader)
+    private void Add(DispatchedJobImage job, ref FieldReader reader)
     {
         var record = new JobRecord(job.Fence, job.Gate);
         if (!_jobs.TryAdd(job.Id, record)) reader.Fail($"{job.Id} is there twice");

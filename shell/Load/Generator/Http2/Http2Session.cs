@@ -99,7 +99,7 @@ internal sealed partial class Http2Session
 
     public void Retire() => IsRetired = true;
 
-    /// <summary>When the response comes, the server has read all that was sent before.</summary>
+    /// <summary>When its acknowledgement comes, the server has read all that was sent before.</summary>
     public void Ping()
     {
         IsPinging = true;

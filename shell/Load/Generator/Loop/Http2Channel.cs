@@ -256,7 +256,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
             var stream = Dequeue().Stream;
             stream.WrittenBefore = _link.Written;
             session.Open(stream);
-            // The response to the ping comes after the GOAWAY, if the server sends one now.
+            // The acknowledgement of the ping comes after the GOAWAY, if the server sends one now.
             if (IsShared && session.Opened == group.RequestsMax) session.Ping();
             else if (session.Opened - 1 == group.RequestsMax) group.RequestsMax = null;
         }

@@ -104,7 +104,7 @@ internal sealed partial class Link : IDisposable
             return;
         }
 
-        // A failed look-up is not taken for a response twice: the next one may find something.
+        // A failed look-up is not taken for an answer twice: the next one may find something.
         if (addresses.IsEmpty && addresses == _addresses) return;
         _addresses = addresses;
         if (addresses.IsEmpty)

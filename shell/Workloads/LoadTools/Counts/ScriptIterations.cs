@@ -19,7 +19,7 @@ internal sealed class ScriptIterations
     /// last until the end of the load do not count.</summary>
     public string? ErrorOfEveryRun => _broken >= _runs && _broken > _unfinished ? _first : null;
 
-    /// <summary>How many runs of the script have ended; null if the tool does not say.</summary>
+    /// <summary>How many iterations of the script have ended; null if the tool does not say.</summary>
     public long? Runs => _runs;
 
     /// <summary>Whether an iteration has passed a check. In a script without checks, an own value will

@@ -2,9 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel.Declarations;
-using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.JobFiles;
-using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.JobFiles;
 

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Search.Profiles;
-using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Small;
