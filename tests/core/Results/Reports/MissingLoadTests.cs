@@ -152,6 +152,20 @@ public sealed class MissingLoadTests
     }
 
     [Fact]
+    public void The_report_names_the_time_after_the_last_numbers_of_a_crashed_generator()
+    {
+        var crashed = new AttemptOutcome(AttemptState.Failed, "exit code 134", 134, Sent(100), default)
+        {
+            Unknown = Duration.FromSeconds(2),
+        };
+        var slot = Slot(Result(Sent(100)) with { Outcome = crashed }, SlotState.Failed);
+
+        Assert.Contains(
+            JobReport.Of(Status(Latency, Rate, slot)).Notes,
+            note => note.Contains("up to 2 s of load are unknown", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Best_effort_accepts_datacenters_that_did_not_complete()
     {
         var failed = Slot(Result(Sent(1) with { Dropped = 99 }), SlotState.Failed) with { Datacenter = "b" };
