@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -9,8 +10,8 @@ namespace Hyperscale.Det.Jobs;
 public static class JobLimits
 {
     public const int NameLengthMax = FieldLimits.NameLengthMax;
-    public const int WorkflowsMax = 256;
-    public const int DatacentersMax = 64;
+    public const int WorkflowsMax = AttemptKey.WorkflowsMax;
+    public const int DatacentersMax = SlotKey.SlotsMax;
     public const int ThresholdsMax = 64;
     public const int CoresMax = 4096;
     public const int VusMax = 100_000;
@@ -68,7 +69,7 @@ public static class JobLimits
     public const int StagesMax = 256;
 
     /// <summary>How often a slot can move to another datacenter.</summary>
-    public const int EpochMax = 1_000_000;
+    public const int EpochMax = SlotKey.EpochMax;
 
     /// <summary>Lines of text on a job's routing or latencies.</summary>
     public const int RoutingLinesMax = 256;
@@ -77,7 +78,7 @@ public static class JobLimits
     public const int RefusalsToldMax = 16;
 
     /// <summary>Attempts of a workflow in one slot.</summary>
-    public const int AttemptMax = 1_000_000;
+    public const int AttemptMax = AttemptKey.AttemptMax;
 
     /// <summary>Requests, errors or dropped requests of one attempt. The sum over a whole job fits 64
     /// bits.</summary>

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;

@@ -4,6 +4,7 @@ using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
 

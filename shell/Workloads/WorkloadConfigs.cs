@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;

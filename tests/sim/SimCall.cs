@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Sim.Cli;
 
 namespace Hyperscale.Det.Tests.Sim;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Jobs.Scheduling;
 

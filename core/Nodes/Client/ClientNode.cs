@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Client;

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

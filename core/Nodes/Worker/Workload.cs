@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Worker;

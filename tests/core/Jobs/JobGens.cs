@@ -4,6 +4,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Tests.Core.Decisions.ResourceGuards;

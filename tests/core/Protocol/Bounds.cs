@@ -1,6 +1,7 @@
 using System.Collections;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Shell.Cli.JobFiles;

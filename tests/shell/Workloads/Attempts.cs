@@ -3,6 +3,7 @@ using System.Text;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Platform;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Protocol;

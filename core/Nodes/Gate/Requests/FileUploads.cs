@@ -1,5 +1,6 @@
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Protocol;
 

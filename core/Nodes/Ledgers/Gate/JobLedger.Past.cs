@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 

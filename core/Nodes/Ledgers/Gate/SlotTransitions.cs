@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;

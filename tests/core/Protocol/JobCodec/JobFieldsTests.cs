@@ -1,5 +1,6 @@
 using CsCheck;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Tests.Shell.Io.Transport;

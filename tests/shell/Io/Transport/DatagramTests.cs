@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Shell.Io.Transport;

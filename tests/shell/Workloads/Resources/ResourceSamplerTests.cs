@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Node.Hosting;

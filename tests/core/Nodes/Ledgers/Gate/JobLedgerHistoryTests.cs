@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Ledgers.Gate;

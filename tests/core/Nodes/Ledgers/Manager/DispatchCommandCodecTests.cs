@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Tests.Core.Jobs;

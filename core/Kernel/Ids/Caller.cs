@@ -1,6 +1,4 @@
-using Hyperscale.Det.Kernel;
-
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Kernel.Ids;
 
 /// <summary>Who waits for an answer: another node, known by its call, or a client of this process, known by
 /// its request. <paramref name="From"/> is then the default.</summary>
