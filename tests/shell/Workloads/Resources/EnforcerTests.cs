@@ -154,6 +154,7 @@ public sealed class EnforcerTests
     {
         await using var attempts = new Attempts(enforcer: Make(name));
         var attempt = attempts.Start(Attempts.Shell("while :; do :; done & while :; do :; done"));
+        await Attempts.UntilAsync(() => attempts.Sample().Count == 1, "its start");
         var free = await UseAsync(attempts);
 
         attempts.Throttle(attempt, new ThrottleOrder(CpuPercent: 10, RunPermille: 100));
