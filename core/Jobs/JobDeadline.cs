@@ -30,7 +30,7 @@ public static class JobDeadline
     /// retries of each.</summary>
     public static Duration CriticalPath(IReadOnlyList<WorkflowSpec> workflows, int retries = 0)
     {
-        var backoff = RetryBudgetManager.BackoffSum(retries);
+        var backoff = RetryBackoff.Sum(retries);
         return JobShape.EndsOf(workflows, LengthOf).Aggregate(Duration.Zero, Duration.Longer);
 
         Duration LengthOf(WorkflowSpec workflow) =>

@@ -43,7 +43,7 @@ public sealed partial record JobTerms(
         return new JobTerms(
             total,
             each,
-            BestEffortManager.MinDcs(effort.MinDcs ?? bestEffort.DefaultMinDcs, targets),
+            BestEffortState.MinDcsOf(effort.MinDcs ?? bestEffort.DefaultMinDcs, targets),
             effort.Deadline is { } asked
                 ? Duration.Shorter(asked, bestEffort.DeadlineMax)
                 : bestEffort.DefaultDeadline ?? JobDeadline.OfBestEffort(spec.Workflows),

@@ -41,7 +41,7 @@ internal static class Specs
         var state = new BestEffortState(
             new JobId(0, 1),
             isEnabled,
-            isEnabled ? BestEffortManager.MinDcs(effort!.MinDcs ?? 1, slots.Count) : slots.Count,
+            isEnabled ? BestEffortState.MinDcsOf(effort!.MinDcs ?? 1, slots.Count) : slots.Count,
             effort is { WaitForAll: true },
             [
                 .. slots.Select(slot => slot switch
@@ -51,7 +51,7 @@ internal static class Specs
                     _ => TargetOutcome.Failed,
                 }),
             ]);
-        return BestEffortManager.CheckCompletion(state, isDeadlineReached);
+        return state.CheckCompletion(isDeadlineReached);
     }
 
     public static BestEffortSpec BestEffort(

@@ -78,7 +78,7 @@ public enum KeyStanding : byte
 public readonly record struct KeyFinding(KeyStanding Standing, IdempotencyEntry? Entry, JobId? Job);
 
 /// <summary>The result of taking a key.</summary>
-public enum KeyVerdict : byte
+public enum ReservationVerdict : byte
 {
     Applied,
 

@@ -57,25 +57,25 @@ public sealed partial class KeyIndex
     }
 
     /// <summary>Reserves a key for a job. Only the first submission gets it.</summary>
-    public KeyVerdict Reserve(IdempotencyReservedEvent reserved, JobId job, WallTime stamp)
+    public ReservationVerdict Reserve(IdempotencyReservedEvent reserved, JobId job, WallTime stamp)
     {
         if (Refuse(reserved) is { } verdict) return verdict;
         var entry = new IdempotencyEntry(
             reserved.Key, reserved.Fingerprint, IdempotencyStatus.Pending, job, "",
             _gates.Of(reserved.SourceGate), stamp, null, null);
         _entries.Add(reserved.Key, entry, Live);
-        return KeyVerdict.Applied;
+        return ReservationVerdict.Applied;
     }
 
     /// <summary>Rejects the key of an invalid submission.</summary>
-    public KeyVerdict Reject(IdempotencyReservedEvent reserved, string reason, WallTime stamp)
+    public ReservationVerdict Reject(IdempotencyReservedEvent reserved, string reason, WallTime stamp)
     {
         if (Refuse(reserved) is { } verdict) return verdict;
         var entry = new IdempotencyEntry(
             reserved.Key, reserved.Fingerprint, IdempotencyStatus.Rejected, null, reason,
             reserved.SourceGate, stamp, stamp, stamp);
         _entries.Add(reserved.Key, entry, Rejected);
-        return KeyVerdict.Applied;
+        return ReservationVerdict.Applied;
     }
 
     /// <summary>Settles a pending key. Does nothing if it is already settled.</summary>
@@ -144,13 +144,13 @@ public sealed partial class KeyIndex
         || IsForgettingDue(Committed, stamp)
         || IsForgettingDue(Rejected, stamp);
 
-    private KeyVerdict? Refuse(IdempotencyReservedEvent reserved) => Look(reserved.Key) switch
+    private ReservationVerdict? Refuse(IdempotencyReservedEvent reserved) => Look(reserved.Key) switch
     {
         { Standing: KeyStanding.Free } => null,
-        { Standing: KeyStanding.Expired } => KeyVerdict.Expired,
+        { Standing: KeyStanding.Expired } => ReservationVerdict.Expired,
         { Entry: var entry } => entry!.Fingerprint == reserved.Fingerprint
-            ? KeyVerdict.Duplicate
-            : KeyVerdict.Reused,
+            ? ReservationVerdict.Duplicate
+            : ReservationVerdict.Reused,
     };
 
     private int SlotOf(IdempotencyKey key, JobId job)

@@ -14,7 +14,29 @@ public enum TargetOutcome : byte
     Failed,
 }
 
-/// <summary>The data that decides whether a job is complete.</summary>
+public enum CompletionReason : byte
+{
+    /// <summary>The job is not complete.</summary>
+    Waiting,
+    AllDcsReported,
+    MinDcsReached,
+    MinDcsUnreachable,
+    DeadlineExpired,
+}
+
+/// <summary>Whether a job is complete, and why.</summary>
+/// <param name="IsSuccess">Only valid if <paramref name="Reason"/> is not
+/// <see cref="CompletionReason.Waiting"/>.</param>
+/// <param name="OpenSlots">The slots without an outcome, ascending.</param>
+public sealed record CompletionCheck(
+    CompletionReason Reason, bool IsSuccess, int Completed, IReadOnlyList<int> OpenSlots)
+{
+    public bool IsComplete => Reason != CompletionReason.Waiting;
+}
+
+/// <summary>Decides whether a job is complete. The gates' ledger asks after each entry.</summary>
+/// <remarks>The entry that completes the job also ends it. So that happens once, and no change of the leader
+/// can come between.</remarks>
 /// <param name="Enabled">Whether some datacenters are enough.</param>
 /// <param name="MinDcs">How many slots must complete; all of them without best effort.</param>
 /// <param name="WaitForAll">Whether to wait for the rest until the deadline.</param>
@@ -33,6 +55,39 @@ public sealed record BestEffortState(
     /// <summary>The slots without an outcome, ascending.</summary>
     public IReadOnlyList<int> Open =>
         [.. Enumerable.Range(0, Targets.Count).Where(slot => Targets[slot] == TargetOutcome.Open)];
+
+    /// <summary>How many of the targets must complete.</summary>
+    public static int MinDcsOf(int wanted, int targets) => Math.Clamp(wanted, 1, Math.Max(1, targets));
+
+    /// <summary>Whether a result that comes after the job's end is merged: the job's terms must allow it, and
+    /// the job must have waited for it.</summary>
+    /// <param name="end">Why the job completed.</param>
+    public static bool MergesLate(LateResultPolicy policy, CompletionReason end) =>
+        policy == LateResultPolicy.UpdateResult && end != CompletionReason.Waiting;
+
+    /// <remarks>Without best effort, the job waits for every slot. So a failed job still has the results of
+    /// slots that completed.</remarks>
+    public CompletionCheck CheckCompletion(bool isDeadlineReached)
+    {
+        var (completed, open) = (Completed, Open);
+        var isEnough = Enabled && completed >= MinDcs;
+        var isWorthWaiting = WaitForAll && !isDeadlineReached;
+
+        if (open.Count == 0)
+            return Complete(CompletionReason.AllDcsReported, isEnough || completed == Targets.Count);
+        if (isEnough && !isWorthWaiting) return Complete(CompletionReason.MinDcsReached, true);
+        if (Enabled && completed + open.Count < MinDcs)
+            return Complete(CompletionReason.MinDcsUnreachable, false);
+        if (isDeadlineReached) return Complete(CompletionReason.DeadlineExpired, isEnough);
+        return Complete(CompletionReason.Waiting, false);
+
+        CompletionCheck Complete(CompletionReason reason, bool isSuccess)
+        {
+            Invariant.Holds(!isSuccess || completed >= (Enabled ? 1 : Targets.Count));
+            Invariant.Holds(reason != CompletionReason.Waiting || (open.Count > 0 && !isDeadlineReached));
+            return new(reason, isSuccess, completed, open);
+        }
+    }
 }
 
 /// <summary>What happens to results that arrive after the job's end.</summary>

@@ -1,69 +1,146 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 
-/// <summary>What to do after an attempt failed or was lost.</summary>
-public enum RetryDecision : byte
+/// <summary>Gets retries for the failed workflows of a datacenter (AD-44).</summary>
+/// <remarks>After the backoff, it asks the job's gate until it gets an answer, and proposes that answer. An
+/// attempt starts only after its grant is committed. The ledger has every waiting retry and the end of its
+/// backoff, so a new leader loses nothing.</remarks>
+/// <param name="askInterval">How long it waits for an answer before it asks again.</param>
+[Fingerprinted]
+public sealed partial class RetryBudgetManager(IRetryLedger ledger, Duration askInterval)
+    : IMachine<RetryInput, RetryEffect, RetryVerdict>
 {
-    Granted,
+    // When to look at each waiting retry, by its attempt.
+    private readonly DeadlineQueue<AttemptKey> _lookAt = new();
 
-    /// <summary>The job has no retries.</summary>
-    NoRetries,
+    // Grants and denials that are proposed and not committed, with the job's remaining retries.
+    private readonly SortedMap<AttemptKey, (RetryDecision Decision, int Left)> _proposed = [];
 
-    /// <summary>The job's budget is used up.</summary>
-    JobExhausted,
+    private readonly SortedKeys<AttemptKey> _asked = [];
 
-    /// <summary>The workflow's retries are used up.</summary>
-    WorkflowExhausted,
+    public Instant NextDeadline => _lookAt.NextDeadline;
 
-    /// <summary>Only the gates know how many retries the other datacenters have used.</summary>
-    UpToGates,
-}
-
-/// <summary>What a datacenter decides about retries by itself. The gates decide the rest:
-/// <c>LedgerJob.DecideRetry</c>.</summary>
-/// <remarks>The first attempt is free, and so is one after a handover. Every other one needs a grant. Waiting
-/// for a core is not an attempt.</remarks>
-public static class RetryBudgetManager
-{
-    public static readonly Duration BackoffMin = Duration.FromSeconds(1);
-    public static readonly Duration BackoffMax = new(BackoffNanosecondsMax);
-
-    public const long BackoffNanosecondsMax = 60_000_000_000;
-
-    /// <summary>The datacenter's own decision about a workflow's next retry.</summary>
-    public static RetryDecision Decide(RetryBudgetState state, int workflow)
+    public RetryVerdict Step(RetryInput input, Instant now, Outbox<RetryEffect> outbox)
     {
-        if (state.Share == RetryShare.None) return RetryDecision.NoRetries;
-        if (state.Consumed >= state.Share.Total) return RetryDecision.JobExhausted;
-        if (state.ConsumedByWorkflow[workflow] >= state.Share.PerWorkflow)
-            return RetryDecision.WorkflowExhausted;
-        Invariant.Holds(state.Left >= 0);
-        return state.Left == 0 ? RetryDecision.UpToGates : RetryDecision.Granted;
+        switch (input)
+        {
+            case RetryInput.LeadWon won: OnLeadWon(won.Wall, now); break;
+            case RetryInput.AttemptFailed failed: OnAttemptFailed(failed, now, outbox); break;
+            case RetryInput.Answered answered: return OnAnswered(answered, outbox);
+            case RetryInput.GrantCommitted grant: OnGrantCommitted(grant, outbox); break;
+            case RetryInput.DenialCommitted denial: OnDenialCommitted(denial, outbox); break;
+            case RetryInput.NotProposed refused: _proposed.Remove(refused.Next); break;
+            case RetryInput.Tick: OnTick(now, outbox); break;
+            default: throw new UnreachableException($"unhandled {input}");
+        }
+
+        return RetryVerdict.Accepted;
     }
 
-    /// <summary>The reason's name in metrics; empty if the retry is not denied.</summary>
-    public static string NameOf(RetryDecision decision) => decision switch
+    public void CheckInvariants()
     {
-        RetryDecision.JobExhausted => "job_budget_exhausted",
-        RetryDecision.WorkflowExhausted => "workflow_budget_exhausted",
-        RetryDecision.Granted or RetryDecision.UpToGates or RetryDecision.NoRetries => "",
-        _ => throw new UnreachableException($"unhandled {decision}"),
-    };
-
-    /// <summary>The wait after <paramref name="attempts"/> attempts: a random time up to a limit, which
-    /// starts at 1 s and doubles up to 60 s.</summary>
-    public static Duration Backoff(int attempts, Rng rng) =>
-        new(rng.Between(0, BackoffCeiling(attempts).Nanoseconds));
-
-    public static Duration BackoffCeiling(int attempts)
-    {
-        var ceiling = BackoffMin * (1L << Math.Clamp(attempts - 1, 0, 6));
-        return ceiling < BackoffMax ? ceiling : BackoffMax;
+        // No retry waits for ever.
+        Invariant.Holds(ledger.WaitingRetries.All(next => _lookAt.TryGet(next, out _)));
+        Invariant.Holds(_asked.All(next => _lookAt.TryGet(next, out _)));
     }
 
-    /// <summary>The longest total wait for this many retries.</summary>
-    public static Duration BackoffSum(int retries) => Enumerable.Range(1, retries)
-        .Aggregate(Duration.Zero, (sum, attempts) => sum + BackoffCeiling(attempts));
+    private void OnLeadWon(WallTime wall, Instant now)
+    {
+        foreach (var next in ledger.WaitingRetries) BackOff(next, Waiting(next)!.Value, wall, now);
+    }
+
+    private void OnAttemptFailed(RetryInput.AttemptFailed failed, Instant now, Outbox<RetryEffect> outbox)
+    {
+        var next = failed.Attempt with { Attempt = failed.Attempt.Attempt + 1 };
+        if (Waiting(next) is { } retry) BackOff(next, retry, failed.Wall, now);
+        // The entry has ended the workflow, because the slot alone has used all that is allowed.
+        else TellExhausted(next, RetriesOf(next)!.Value.Budget.Decide(next.Workflow), outbox);
+    }
+
+    private RetryVerdict OnAnswered(RetryInput.Answered answered, Outbox<RetryEffect> outbox)
+    {
+        var counted = answered.Counted;
+        var next = counted with { Attempt = counted.Attempt + (RetriesOf(counted)?.Handovers ?? 0) };
+        if (Waiting(next) is null || _proposed.ContainsKey(next)) return RetryVerdict.Duplicate;
+
+        Propose(next, answered.Decision, answered.Left, isCounted: true, outbox);
+        return RetryVerdict.Accepted;
+    }
+
+    private void OnGrantCommitted(RetryInput.GrantCommitted grant, Outbox<RetryEffect> outbox)
+    {
+        _proposed.Remove(grant.Next, out var proposed);
+        // Its timer still runs, and finds out whether it still waits.
+        if (!grant.IsApplied) return;
+
+        Invariant.Holds(Waiting(grant.Next) is null);
+        Forget(grant.Next);
+        outbox.Emit(new RetryEffect.StartAttempt(grant.Next, grant.Cause, proposed.Left));
+    }
+
+    private void OnDenialCommitted(RetryInput.DenialCommitted denial, Outbox<RetryEffect> outbox)
+    {
+        _proposed.Remove(denial.Next, out var proposed);
+        if (!denial.IsApplied) return;
+
+        Invariant.Holds(Waiting(denial.Next) is null);
+        Forget(denial.Next);
+        TellExhausted(denial.Next, proposed.Decision, outbox);
+        outbox.Emit(new RetryEffect.ReportFailure(denial.Next.Slot));
+    }
+
+    private void OnTick(Instant now, Outbox<RetryEffect> outbox)
+    {
+        while (_lookAt.TryPop(now, out var next))
+        {
+            if (Waiting(next) is null) Forget(next);
+            else OnDue(next, now, outbox);
+        }
+    }
+
+    private void OnDue(AttemptKey next, Instant now, Outbox<RetryEffect> outbox)
+    {
+        // Look again later, whatever happens to this question or entry.
+        _lookAt.Set(next, now + askInterval);
+        if (_proposed.ContainsKey(next)) return;
+        var (budget, handovers, _) = RetriesOf(next)!.Value;
+        var decision = budget.Decide(next.Workflow);
+        // Gates count retries by the attempt's number, and handovers are free.
+        var counted = next with { Attempt = next.Attempt - handovers };
+        if (decision == RetryDecision.UpToGates) outbox.Emit(new RetryEffect.Ask(counted, _asked.Add(next)));
+        else Propose(next, decision, budget.Left - 1, isCounted: false, outbox);
+    }
+
+    private void Propose(
+        AttemptKey next, RetryDecision decision, int left, bool isCounted, Outbox<RetryEffect> outbox)
+    {
+        _proposed.Add(next, (decision, left));
+        outbox.Emit(decision == RetryDecision.Granted
+            ? new RetryEffect.ProposeGrant(next, Waiting(next)!.Value.Cause, isCounted)
+            : new RetryEffect.ProposeDenial(next, decision));
+    }
+
+    // An earlier leader may have set the end of the backoff by a clock that is far ahead.
+    private void BackOff(AttemptKey next, WaitingRetry retry, WallTime wall, Instant now) => _lookAt.Set(
+        next, now + Duration.Shorter(Duration.Longer(retry.DueAt - wall, Duration.Zero), RetryBackoff.Max));
+
+    private static void TellExhausted(AttemptKey denied, RetryDecision decision, Outbox<RetryEffect> outbox)
+    {
+        if (decision is RetryDecision.JobExhausted or RetryDecision.WorkflowExhausted)
+            outbox.Emit(new RetryEffect.TellExhausted(denied, decision));
+    }
+
+    private void Forget(AttemptKey next)
+    {
+        _lookAt.Remove(next);
+        _asked.Remove(next);
+    }
+
+    private WorkflowRetries? RetriesOf(AttemptKey next) => ledger.RetriesOf(next.Slot, next.Workflow);
+
+    private WaitingRetry? Waiting(AttemptKey next) =>
+        RetriesOf(next)?.Waiting is { } retry && retry.Attempt == next.Attempt ? retry : null;
 }

@@ -129,7 +129,7 @@ public static class JobSpecReader
         }
 
         if (spec.MinDcs is not { } asked) return spec;
-        var (at, effective) = (fields.Find("minDcs"), BestEffortManager.MinDcs(asked, places.Count));
+        var (at, effective) = (fields.Find("minDcs"), BestEffortState.MinDcsOf(asked, places.Count));
         if (asked < effective) at?.Note($"is {asked}; raised to {effective}, the minimum");
         if (asked > effective) at?.Note($"is {asked}; lowered to {effective}, the number of datacenters");
         return spec with { MinDcs = effective };

@@ -61,7 +61,7 @@ internal sealed class GateLedger(
     /// <summary>This gate now leads the group. It continues all open jobs in the ledger.</summary>
     public void Lead(int group, Turn turn)
     {
-        submissions.Lead(group, turn.Now);
+        submissions.Lead(group, turn);
         slots.Lead(group, turn.Now);
         archive.Moves.Follow(group, turn.Now);
     }
@@ -71,7 +71,7 @@ internal sealed class GateLedger(
     {
         submissions.Leave(group, turn);
         archive.Moves.Forget(group);
-        foreach (var work in slots.Leave(group)) requests.Leave(work, turn);
+        foreach (var work in slots.Leave(group, turn)) requests.Leave(work, turn);
         requests.Leave(group, turn);
     }
 

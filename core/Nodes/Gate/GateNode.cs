@@ -65,12 +65,13 @@ public sealed partial class GateNode : IReplicaNode
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
         var (works, deadlines) = (_slots.Works, _slots.Deadlines);
-        var statuses = new JobStatuses(Ledger, _replicas, works, deadlines, _board, _routing);
+        var statuses = new JobStatuses(
+            Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing);
         _submissions = new GateSubmissions(
             id, topology, config, Ledger, _replicas, _load, _forwarding, _files.OfJobs,
-            new JobPlacement(config, _releases, _board, _routing), deadlines, statuses);
+            new JobPlacement(config, _releases, _board, _routing), statuses);
         _ofJobs = new JobRequests(
-            topology, config, Ledger, _replicas, _load, _forwarding, works, statuses,
+            topology, config, Ledger, _replicas, _load, _forwarding, works, deadlines, statuses,
             new JobExplanations(works, deadlines, statuses, _board, _routing), _archive);
         var ofCluster = new ClusterRequests(
             id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain,
@@ -330,7 +331,7 @@ public sealed partial class GateNode : IReplicaNode
         _archive.CheckInvariants();
         _drain.CheckInvariants();
         // Every entry in flight has exactly one owner.
-        Invariant.Holds(_replicas.InFlight
-            == _submissions.Proposed + _archive.Moves.Proposed + _slots.Works.All.Sum(work => work.Proposed));
+        Invariant.Holds(
+            _replicas.InFlight == _submissions.Proposed + _archive.Moves.Proposed + _slots.Proposed);
     }
 }

@@ -24,7 +24,7 @@ internal sealed partial class AttemptDispatch(
     ProposedStarts starts,
     SlotContacts contacts,
     SlotOutcomes outcomes,
-    RetryGrants retries,
+    ManagerRetries retries,
     ProgressTimes progress,
     AttemptLatencies latencies,
     AttemptTracks tracks)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -28,14 +29,14 @@ internal sealed partial class DispatchPrimary
     private readonly ProgressTimes _progress;
     private readonly SlotContacts _contacts;
     private readonly SlotOutcomes _outcomes;
-    private readonly RetryGrants _retries;
+    private readonly ManagerRetries _retries;
     private readonly AttemptLatencies _latencies;
     private readonly AttemptTracks _tracks;
     private readonly AttemptDispatch _attempts;
     [NotInFingerprint("has no state")]
     private readonly ProgressReports _reports;
     private readonly SlotCommands _slots;
-    private readonly DispatchKeyExpiry _keys;
+    private readonly DispatchKeys _keys;
 
     /// <param name="rng">For the backoff of retries.</param>
     /// <param name="nextRevision">Numbers the reports of progress.</param>
@@ -53,7 +54,7 @@ internal sealed partial class DispatchPrimary
         _contacts = new SlotContacts(context, _tracks, _waits, _answers, _placement, _progress);
         _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);
         _outcomes = new SlotOutcomes(context, _contacts, _progress);
-        _retries = new RetryGrants(context, _outcomes, _progress, rng);
+        _retries = new ManagerRetries(context, _placement, _outcomes, _progress, rng);
         _latencies = new AttemptLatencies(context);
         _attempts = new AttemptDispatch(
             context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies,
@@ -62,7 +63,7 @@ internal sealed partial class DispatchPrimary
             context, _workers, _starts, _contacts, _attempts, _tracks, _pauses, nextRevision);
         _slots = new SlotCommands(
             context, _workers, _starts.Releases, _answers, _contacts, _outcomes, _attempts, _progress);
-        _keys = new DispatchKeyExpiry(context);
+        _keys = new DispatchKeys(context);
     }
 
     public DispatchContext Context { get; }
@@ -98,18 +99,18 @@ internal sealed partial class DispatchPrimary
         _outcomes.Start();
         _retries.Start();
         _contacts.Start();
-        _keys.Follow();
+        _keys.Step(new ManagerKeyInput.LeadWon());
     }
 
     /// <summary>Handles everything that is due.</summary>
     public void Tick()
     {
-        _keys.ExpireDue();
+        _keys.Tick();
         while (_watch.TryTakeLost(out var worker))
             if (!_attempts.EndAllOn(worker)) _watch.TakeAgain(worker);
         _attempts.SendDue();
         _slots.ExpireDue();
-        _retries.AskDue();
+        _retries.Tick();
         while (_pauses.TryTakeEnded(out var slot)) OnPauseEnded(slot);
         _contacts.AskDue();
         while (_contacts.TryTakeAbandoned(out var slot))
@@ -157,17 +158,17 @@ internal sealed partial class DispatchPrimary
             case DispatchCommand.SlotCancelled cancelled: _slots.OnSlotCancelled(cancelled, verdict); break;
             case DispatchCommand.ReservationExpired expired:
                 _slots.OnReservationExpired(expired, verdict);
-                _keys.Follow();
+                _keys.Step(new ManagerKeyInput.SlotReleased());
                 break;
             case DispatchCommand.SlotForgotten forgotten:
                 _outcomes.OnSlotForgotten(forgotten);
-                _keys.Follow();
+                _keys.Step(new ManagerKeyInput.SlotReleased());
                 break;
             case DispatchCommand.AttemptStarted begun: _attempts.OnAttemptStarted(begun, verdict); break;
             case DispatchCommand.AttemptEnded ended: _attempts.OnAttemptEnded(ended, verdict); break;
             case DispatchCommand.RetryGranted granted: _retries.OnRetryGranted(granted, verdict); break;
             case DispatchCommand.RetryDenied denied: _retries.OnRetryDenied(denied, verdict); break;
-            case DispatchCommand.KeysExpired: _keys.OnKeysExpired(); break;
+            case DispatchCommand.KeysExpired: _keys.Step(new ManagerKeyInput.ExpiryCommitted()); break;
             case DispatchCommand.BudgetShared or DispatchCommand.AttemptSaved: break;
             default: throw new UnreachableException($"unhandled {command}");
         }
@@ -219,6 +220,7 @@ internal sealed partial class DispatchPrimary
         _latencies.CheckInvariants();
         _attempts.CheckInvariants();
         _slots.CheckInvariants();
+        _keys.CheckInvariants();
     }
 
     private void OnPauseEnded(SlotKey slot)
@@ -245,7 +247,6 @@ internal sealed partial class DispatchPrimary
         // The attempt did not start, so its cores are free.
         DispatchCommand.AttemptStarted => verdict != DispatchVerdict.Accepted,
         DispatchCommand.AttemptEnded => verdict == DispatchVerdict.Accepted,
-        DispatchCommand.RetryGranted => verdict == DispatchVerdict.Accepted,
         _ => false,
     };
 

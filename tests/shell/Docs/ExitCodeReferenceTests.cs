@@ -35,10 +35,10 @@ public sealed class ExitCodeReferenceTests
             "What a job waits for",
             [.. Enum.GetValues<WaitReason>().Select(WaitJson.NameOf), WaitJson.Running]);
         Page.Names(
-            "Why a job is complete", Enum.GetValues<CompletionReason>().Select(BestEffortManager.NameOf));
+            "Why a job is complete", Enum.GetValues<CompletionReason>().Select(ReasonNames.Of));
         Page.Names(
             "Why a workflow gets no retry",
-            Enum.GetValues<RetryDecision>().Select(RetryBudgetManager.NameOf).Where(name => name.Length > 0));
+            Enum.GetValues<RetryDecision>().Select(ReasonNames.Of).Where(name => name.Length > 0));
         Page.Names(
             "Why a workload was killed", Enum.GetValues<GuardDimension>().Select(ResourceKill.NameOf));
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Archive;
@@ -19,6 +20,7 @@ internal sealed partial class JobRequests(
     GateLoad load,
     RequestForwarding forwarding,
     JobWorks works,
+    JobDeadlines deadlines,
     JobStatuses statuses,
     JobExplanations explanations,
     GateArchive archive)
@@ -173,6 +175,7 @@ internal sealed partial class JobRequests(
             return turn.TurnAway(caller, Refusals.SlowDisk);
 
         (work.IsCancelProposed, work.CancelledJob) = (true, job.Id);
+        deadlines.Take(new DeadlineInput.CancelProposed(id), turn.Now);
         work.CancelCallers.Add(caller);
         _cancelCallers++;
         return NodeVerdict.Accepted;

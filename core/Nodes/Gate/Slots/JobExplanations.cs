@@ -32,17 +32,17 @@ internal sealed class JobExplanations(
 
     private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
     {
-        var told = work?.Workflows ?? [];
+        var (told, share) = (work?.Workflows ?? [], job.Retries.ShareOf(slot.Slot));
         // A slot that was closed after its job's end keeps only the part of its share that it used.
         var granted = slot.Outcome?.RetriesGranted
-            ?? (slot.Stage == SlotStage.Closed ? slot.Share : told.Sum(workflow => workflow.RetriesGranted));
+            ?? (slot.Stage == SlotStage.Closed ? share : told.Sum(workflow => workflow.RetriesGranted));
         // The move of its part took one.
         if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
         return new SlotExplanation(
             slot.Slot,
             slot.Epoch,
-            slot.Share,
-            Math.Min(granted, slot.Share),
+            share,
+            Math.Min(granted, share),
             slot.Stage != SlotStage.Starting || (told.Count > 0 && !work!.IsSilent(now)),
             slot.Outcome is { } outcome
                 ? [.. outcome.Workflows.SelectMany(GrantsOf)]

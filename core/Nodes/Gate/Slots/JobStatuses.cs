@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
@@ -15,6 +16,7 @@ internal sealed class JobStatuses(
     NodeReplicas replicas,
     JobWorks works,
     JobDeadlines deadlines,
+    LoadEnds loadEnds,
     DatacenterBoard board,
     DatacenterRouting routing)
 {
@@ -58,7 +60,7 @@ internal sealed class JobStatuses(
             hash.Add(work.Changes);
             // A silent datacenter sends nothing that would change it.
             foreach (var slot in job.Slots)
-                if (works.LoadEnds.SilenceOf(job, slot, work.Slots[slot.Slot], now) is { } silence)
+                if (loadEnds.SilenceOf(job, slot, work.Slots[slot.Slot], now) is { } silence)
                     hash.Add(silence.Milliseconds / SlotContact.AskInterval.Milliseconds);
         }
 
@@ -124,15 +126,15 @@ internal sealed class JobStatuses(
         var workflows = slot.Outcome is { } outcome
             ? [.. outcome.Workflows.Select(FinalOf)]
             : job.IsEnded ? [] : work?.Workflows ?? [];
-        var silence = works.LoadEnds.SilenceOf(job, slot, work, now);
+        var silence = loadEnds.SilenceOf(job, slot, work, now);
         return new SlotStatus(slot.Slot, slot.Datacenter, phase, reason, slot.Outcome, workflows)
         {
             Wait = WaitOf(job, slot, phase, work, now),
             Moved = slot.Moved,
             SilentFor = silence,
-            LoadUntil = works.LoadEnds.UntilOf(job, slot, work, now),
+            LoadUntil = loadEnds.UntilOf(job, slot, work, now),
             IsUnheard = workflows.Count == 0 && (job.LacksNumbersOf(slot)
-                ? job.IsEnded || job.IsCancelling || silence is not null || IsInherited(work)
+                ? job.IsEnded || job.IsCancelling || silence is not null || IsInherited(slot.KeyIn(job.Id))
                 : job.IsRestored && slot.Stage == SlotStage.Unassigned),
             IsLate = slot.Outcome is not null
                 && (slot.Since > job.Ended || job.Once?.Verdict?.Unreported.Contains(slot.Slot) == true),
@@ -231,7 +233,7 @@ internal sealed class JobStatuses(
         work is { Phase: Phase.Running } && work.IsSilent(now);
 
     /// <summary>Whether an earlier leader started the slot, and so got its reports.</summary>
-    private static bool IsInherited(SlotWork? work) => work?.Run is not { IsOwn: true };
+    private bool IsInherited(SlotKey slot) => deadlines.ClockOf(slot) is not { IsOwn: true };
 
     private static bool IsQueued(SlotWork work) => work.Workflows.Count > 0
         && work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);

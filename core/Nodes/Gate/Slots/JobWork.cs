@@ -17,16 +17,9 @@ internal sealed partial class JobWork
 
     public IReadOnlyList<SlotWork> Slots { get; private set; } = [];
 
-    /// <summary>How long the job may wait for cores, on the gate's clock; null until it is
-    /// computed.</summary>
-    public Instant? WaitsUntil { get; set; }
-
-    /// <summary>How long each of its slots may run; null until it is computed.</summary>
+    /// <summary>How long it may run; null until it is computed.</summary>
     [field: NotInFingerprint("follows from the job")]
     public Duration? Term { get; set; }
-
-    /// <summary>When to stop waiting for datacenters that must cancel, on the gate's clock.</summary>
-    public Instant? CancelDeadline { get; set; }
 
     /// <summary>Until when to tell datacenters that the job has ended.</summary>
     public Instant? WithdrawUntil { get; set; }
@@ -40,14 +33,8 @@ internal sealed partial class JobWork
     /// <summary>When to look again whether its thresholds can still hold.</summary>
     public Instant JudgeAfter { get; set; }
 
-    /// <summary>An entry for the passed deadline is proposed and not committed.</summary>
-    public bool IsDeadlineProposed { get; set; }
-
     /// <summary>An entry that ends the job without a datacenter is proposed and not committed.</summary>
     public bool IsUnplaceableProposed { get; set; }
-
-    /// <summary>A withdrawal is proposed and not committed.</summary>
-    public bool IsWithdrawProposed { get; set; }
 
     /// <summary>The end of its hold is proposed and not committed.</summary>
     public bool IsResumeProposed { get; set; }
@@ -58,13 +45,9 @@ internal sealed partial class JobWork
     /// <summary>Callers that wait for the cancellation to be committed.</summary>
     public List<Caller> CancelCallers { get; } = [];
 
-    /// <summary>The managers that asked for retries whose entries are proposed and not committed.</summary>
-    public SortedMap<AttemptKey, NodeId> RetryAskers { get; } = [];
-
-    /// <summary>How many entries about the job are proposed and not committed.</summary>
+    /// <summary>How many of these entries are proposed and not committed.</summary>
     public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None)
-        + RetryAskers.Count + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
-        + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0) + (IsResumeProposed ? 1 : 0);
+        + (IsCancelProposed ? 1 : 0) + (IsUnplaceableProposed ? 1 : 0) + (IsResumeProposed ? 1 : 0);
 
     /// <summary>Takes the slots and their phases from the ledger.</summary>
     public void Follow(LedgerJob job)

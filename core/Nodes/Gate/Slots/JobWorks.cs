@@ -19,8 +19,6 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     /// <summary>When to look at each slot again.</summary>
     public SlotTimers Timers { get; } = new(config);
 
-    public LoadEnds LoadEnds { get; } = new(replicas);
-
     public IEnumerable<JobId> Jobs => _works.Keys;
 
     public IEnumerable<JobWork> All => _works.Values;

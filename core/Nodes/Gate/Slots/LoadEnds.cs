@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -11,7 +12,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// ends each one after its duration and timeout. The last report can prove an earlier end. A gate without it
 /// names a later time, never an earlier one.</remarks>
 [Fingerprinted]
-internal sealed partial class LoadEnds(NodeReplicas replicas)
+internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager deadlines)
 {
     private const int KeptMax = 4096;
 
@@ -28,7 +29,7 @@ internal sealed partial class LoadEnds(NodeReplicas replicas)
         {
             var (key, its) = (slot.KeyIn(job.Id), work?.Slots[slot.Slot]);
             if (slot.Stage != SlotStage.Starting) _ofEndedJobs.Remove(key);
-            else _ofEndedJobs.TryAdd(key, (its?.SilentSince, EndOf(job, slot, its, now)));
+            else _ofEndedJobs.TryAdd(key, (SilentSince(key, its), EndOf(job, slot, its, now)));
         }
 
         // The one that ends first is the least missed.
@@ -42,7 +43,7 @@ internal sealed partial class LoadEnds(NodeReplicas replicas)
         if (slot.Stage != SlotStage.Starting) return null;
         var since = _ofEndedJobs.TryGetValue(slot.KeyIn(job.Id), out var kept)
             ? kept.HeardAt
-            : work?.SilentSince;
+            : SilentSince(slot.KeyIn(job.Id), work);
         return since is { } at && now - at >= SlotContact.SilentAfter ? now - at : null;
     }
 
@@ -69,7 +70,8 @@ internal sealed partial class LoadEnds(NodeReplicas replicas)
         {
             var told = work?.Workflows.FirstOrDefault(progress => progress.Workflow == index);
             if (told?.Phase == WorkflowPhase.Ended) continue;
-            var begin = told is not null && !MayRetry(job, slot, told)
+            var begin = told is not null
+                && !job.Retries.MayHoldMore(slot.KeyIn(job.Id), index, told.RetriesGranted)
                 ? BeginOf(told, workflow, contact, now)
                 : null;
             var latest = begin ?? (contact + SlotContact.Term);
@@ -93,11 +95,11 @@ internal sealed partial class LoadEnds(NodeReplicas replicas)
         return workflow.Kind == WorkflowKind.Http ? begin + SlotContact.Term : begin;
     }
 
-    /// <summary>Whether the datacenter may hold a retry that the report does not show as running.</summary>
-    private static bool MayRetry(LedgerJob job, LedgerSlot slot, WorkflowProgress told) =>
-        slot.Share > job.RetriesIn(slot.Slot)
-        || job.Retries.Any(retry => retry.Slot == slot.KeyIn(job.Id) && retry.Workflow == told.Workflow
-            && retry.Attempt - 1 > told.RetriesGranted);
+    /// <summary>Since when this gate has heard nothing of a started slot; null before its start.</summary>
+    private Instant? SilentSince(SlotKey slot, SlotWork? work) =>
+        work is not null && deadlines.ClockOf(slot) is { } clock
+            ? Instant.Later(work.HeardAt, clock.HeardAt)
+            : null;
 
     private Instant InstantOf(WallTime stamp, Instant now) => now - replicas.Clock.Since(stamp, now);
 }

@@ -17,6 +17,7 @@ internal sealed class ManagerReports(
     NodeReplicas replicas,
     JobWorks works,
     JobDeadlines deadlines,
+    JobRetries retries,
     SlotMoves moves,
     SlotStarts starts,
     SlotDriver slots,
@@ -87,11 +88,11 @@ internal sealed class ManagerReports(
         NoteStart(job, slot, turn.Now);
         work.Phase = new Phase.Running(progressed.Workflows, reports);
         // Cores for what is ready are all that may be waited for without an end.
-        work.Run?.Hear(
-            turn.Now,
-            runs: progressed.Workflows.All(workflow => workflow.Phase != WorkflowPhase.Queued),
-            works: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running));
-        deadlines.FollowDeadline(job, turn.Now);
+        var activity = new SlotActivity(
+            WaitsForCores: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Queued),
+            Works: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running));
+        deadlines.Take(new DeadlineInput.SlotHeard(progressed.Slot, activity), turn.Now);
+        deadlines.Follow(job, turn.Now);
         thresholds.OnProgress(job, turn);
         losses.OnProgress(job, slot, turn);
         return works.NoteChange(job.Id);
@@ -172,7 +173,7 @@ internal sealed class ManagerReports(
         if (Judge(from, held, held.Slot, turn, out var job, out var slot) is { } verdict) return verdict;
         var work = works.Of(job, slot);
         work.HeardAt = turn.Now;
-        work.Run?.Hear(turn.Now);
+        deadlines.Take(new DeadlineInput.SlotHeard(held.Slot, Activity: null), turn.Now);
         // Another gate may lead the group by now, and may have ended the job.
         if (!replicas.HasLease(group, turn.Now)) return NodeVerdict.Stale;
         if (!losses.TryConfirm(from, held, job, slot, turn)) return NodeVerdict.Unready;
@@ -222,8 +223,6 @@ internal sealed class ManagerReports(
         return NodeVerdict.Accepted;
     }
 
-    /// <summary>A datacenter asks before each retry. A committed entry counts the retry over all datacenters.
-    /// Asking again gets the same answer.</summary>
     public NodeVerdict OnRetryAsked(NodeId from, Message.RetryAsked asked, Turn turn)
     {
         var next = asked.Attempt;
@@ -231,28 +230,7 @@ internal sealed class ManagerReports(
         if (slot.Stage != SlotStage.Starting || next.Workflow >= job.Spec.Workflows.Count)
             return turn.Ignore(from, asked, NodeVerdict.Unknown);
         NoteStart(job, slot, turn.Now);
-        var askers = works.Of(job).RetryAskers;
-        if (askers.ContainsKey(next)) return NodeVerdict.Duplicate;
-        if (job.DecideRetry(next) is not null) return AnswerRetry(from, job, next, turn);
-        if (!works.Propose(job.Id, new JobCommand.RetryCounted(next), turn)) return NodeVerdict.Overloaded;
-        askers.Add(next, from);
-        return NodeVerdict.Accepted;
-    }
-
-    public void ConcludeRetry(AttemptKey next, Turn turn)
-    {
-        if (works.Find(next.Slot.Job)?.RetryAskers.Remove(next, out var asker) != true) return;
-        if (jobs.TryGet(next.Slot.Job, out var job)) AnswerRetry(asker, job, next, turn);
-    }
-
-    /// <summary>Answers a manager that asked for a retry. Sends nothing if the job ended before the retry was
-    /// counted.</summary>
-    private NodeVerdict AnswerRetry(NodeId manager, LedgerJob job, AttemptKey next, Turn turn)
-    {
-        if (job.DecideRetry(next) is not { } decision) return NodeVerdict.Stale;
-        turn.Send(manager, new Message.RetryAnswered(
-            next, replicas.FenceOf(job.Id.Group), decision, job.RetryReserve));
-        return decision == RetryDecision.Granted ? NodeVerdict.Duplicate : NodeVerdict.Refused;
+        return retries.Step(new BudgetInput.Asked(from, next), turn);
     }
 
     /// <summary>Finds the slot that a manager's answer is about. Returns a verdict if the answer is outdated,

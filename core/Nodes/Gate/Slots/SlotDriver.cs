@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -19,6 +20,8 @@ internal sealed class SlotDriver(
     NodeReplicas replicas,
     JobWorks works,
     JobDeadlines deadlines,
+    JobWithdrawals withdrawals,
+    JobRetries retries,
     SlotMoves moves,
     SlotStarts starts,
     SlotLosses losses,
@@ -41,6 +44,7 @@ internal sealed class SlotDriver(
     public void Resume(LedgerJob job, Turn turn)
     {
         deadlines.Follow(job, turn.Now);
+        withdrawals.Follow(job, turn.Now);
         foreach (var slot in job.Slots) Drive(new SlotPlace(job.Id, slot.Slot), turn);
     }
 
@@ -48,7 +52,7 @@ internal sealed class SlotDriver(
     /// waits for, come first.</summary>
     public void Inherit(LedgerJob job, Instant now)
     {
-        var isUrgent = job.IsCancelling || job.IsEnded || deadlines.IsPending(job);
+        var isUrgent = job.IsCancelling || job.IsEnded || jobs.IsPending(job);
         foreach (var slot in job.Slots)
             works.Timers.Wait(new SlotPlace(job.Id, slot.Slot), isUrgent ? now - config.ResumeInterval : now);
     }
@@ -87,7 +91,7 @@ internal sealed class SlotDriver(
         works.Timers.Remove(place);
         if (!jobs.TryGet(place.Job, out var job))
         {
-            Forget(place.Job);
+            Forget(place.Job, turn.Now);
             return;
         }
 
@@ -102,7 +106,7 @@ internal sealed class SlotDriver(
             else if (slot.Outcome is null && !job.IsHeld && !job.AwaitsBefore) Advance(job, slot, work, turn);
         }
 
-        if (job.IsEnded) Forget(job.Id);
+        if (job.IsEnded) Forget(job.Id, turn.Now);
     }
 
     /// <summary>The datacenter told whether the reserved slot has its cores.</summary>
@@ -116,24 +120,26 @@ internal sealed class SlotDriver(
             works.Timers.Wait(place, turn.Now + (SlotMoves.BidTime * 2));
     }
 
+    /// <summary>How many entries about a job with work are proposed and not committed.</summary>
+    public int ProposedFor(JobId id) => works.Find(id)!.Proposed + retries.ProposedFor(id)
+        + deadlines.ProposedFor(id) + (withdrawals.IsWithdrawing(id) ? 1 : 0);
+
     /// <summary>Drops the work of a finished job once none of its entries is in flight.</summary>
-    public void Forget(JobId id)
+    public void Forget(JobId id, Instant now)
     {
         if (works.Find(id) is not { } work) return;
         List<SlotPlace> places = [.. work.Slots.Select((_, slot) => new SlotPlace(id, slot))];
         if (!jobs.TryGet(id, out _)) places.ForEach(works.Timers.Remove);
-        if (work.Proposed > 0 || places.Exists(works.Timers.Has)) return;
-        deadlines.Forget(id);
-        moves.Forget(id);
+        if (ProposedFor(id) > 0 || places.Exists(works.Timers.Has)) return;
+        Leave(id, now);
         works.Remove(id);
     }
 
     /// <summary>Another gate leads the job's group and goes on with it.</summary>
-    public JobWork Release(JobId id)
+    public JobWork Release(JobId id, Instant now)
     {
         var work = works.Release(id);
-        deadlines.Forget(id);
-        moves.Forget(id);
+        Leave(id, now);
         return work;
     }
 
@@ -164,9 +170,11 @@ internal sealed class SlotDriver(
         // An inherited job has no deadline until its first timer is due. No command was sent for it yet.
         var isUntouched = job.Slots.All(slot =>
             works.Timers.Has(new SlotPlace(job.Id, slot.Slot)) && work?.Slots[slot.Slot].Sent is null or 0);
-        if (isUntouched && !deadlines.Knows(job)) return;
+        if (isUntouched && !deadlines.Watches(job.Id)) return;
         Invariant.Holds(work is not null);
-        deadlines.CheckInvariants(job, work);
+        Invariant.Holds(deadlines.Watches(job.Id));
+        // A client with a pending key gets an answer or can try again.
+        Invariant.Holds(job.IsCancelling || !jobs.IsPending(job) || withdrawals.Watches(job.Id));
         foreach (var slot in job.Slots)
         {
             var isIdle = !works.Timers.Has(new SlotPlace(job.Id, slot.Slot))
@@ -177,6 +185,13 @@ internal sealed class SlotDriver(
             Invariant.Holds(slot.IsOpen || slot.Outcome is not null || job.IsCancelling || job.IsHeld
                 || job.AwaitsBefore);
         }
+    }
+
+    private void Leave(JobId id, Instant now)
+    {
+        deadlines.Take(new DeadlineInput.Left(id), now);
+        withdrawals.Take(new WithdrawalInput.Left(id), now);
+        moves.Forget(id);
     }
 
     private SlotWork WorkAt(SlotPlace place) => works.Find(place.Job)!.Slots[place.Slot];
@@ -209,11 +224,11 @@ internal sealed class SlotDriver(
         var work = works.Of(job, slot);
         var place = new SlotPlace(job.Id, slot.Slot);
         var views = board.Views(turn.Now);
-        if (deadlines.IsPending(job)
+        if (jobs.IsPending(job)
             && SlotPlacement.TooLarge(job.Spec, job.Terms.MinDcs, views) is { Message: var reason })
         {
             // Nothing was promised to the client so far, and a larger worker may come: the key stays free.
-            deadlines.TryWithdraw(job, reason, turn);
+            withdrawals.TryWithdraw(job.Id, reason, turn);
             Await(place, work, reason, turn.Now + PlacementRetryMin, turn);
             return;
         }
@@ -224,8 +239,8 @@ internal sealed class SlotDriver(
         var choice = SlotPlacement.Choose(
             job.Spec, slot.Refusals, jobWork.UsedByOthers(job, slot.Slot), views, ranking);
         var isRefused = slot.Refusals.Count > 0 && choice is null or { IsDoubtful: true };
-        if (isRefused && IsRefusedByAll(job, jobWork) && deadlines.TryWithdraw(
-            job, $"every datacenter refused the job: {Describe(slot.Refusals)}", turn))
+        if (isRefused && IsRefusedByAll(job, jobWork) && withdrawals.TryWithdraw(
+            job.Id, $"every datacenter refused the job: {Describe(slot.Refusals)}", turn))
             Await(place, work, Describe(slot.Refusals), turn.Now + PlacementRetryMax, turn);
         else if (choice is null || slot.Epoch >= JobLimits.EpochMax)
             Await(place, work, "no other datacenter can take it", NextLookAt(job, turn.Now), turn);
@@ -267,7 +282,7 @@ internal sealed class SlotDriver(
     private void KeepWaiting(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
     {
         works.Timers.Wait(new SlotPlace(job.Id, slot.Slot), work.HeardAt + SlotContact.SilentAfter);
-        if (deadlines.IsPending(job) && !works.Of(job).IsWithdrawProposed)
+        if (jobs.IsPending(job) && !withdrawals.IsWithdrawing(job.Id))
             works.Propose(SlotProposal.Wait, job, slot, new JobCommand.SlotWaiting(slot.KeyIn(job.Id)), turn);
     }
 
@@ -284,7 +299,8 @@ internal sealed class SlotDriver(
     private void Withdraw(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
     {
         if (!slot.IsOpen) return;
-        if (job.IsEnded && turn.Now >= (works.Of(job).WithdrawUntil ??= turn.Now + JobDeadlines.CancelTerm))
+        if (job.IsEnded
+            && turn.Now >= (works.Of(job).WithdrawUntil ??= turn.Now + BestEffortManager.CancelTerm))
             return;
         Ask(job, slot, work, SlotCommand.Cancel, turn);
     }
@@ -342,7 +358,8 @@ internal sealed class SlotDriver(
 
     private static RetryShare? ShareOf(LedgerJob job, LedgerSlot slot) => job.Terms.RetryBudget == 0
         ? null
-        : new RetryShare(job.Terms.RetryBudget, job.Terms.RetryBudgetPerWorkflow, slot.Share);
+        : new RetryShare(
+            job.Terms.RetryBudget, job.Terms.RetryBudgetPerWorkflow, job.Retries.ShareOf(slot.Slot));
 
     /// <summary>Whether all datacenters refused the job: none has a slot of it, and none is about to get
     /// one.</summary>

@@ -72,7 +72,8 @@ internal sealed partial class SlotLosses(
         work.ReportedAt = turn.Now;
         var interval = ProgressPace.SavingIntervalOf(job.Spec.Workflows.Count * job.Spec.Datacenters.Count);
         if (slot.Saved is { } saved && replicas.Clock.Since(saved.At, turn.Now) >= interval)
-            Save(job, slot, new JobCommand.SlotSaved(slot.KeyIn(job.Id), [], NumbersOf(slot, work)), turn);
+            Save(job, slot, new JobCommand.SlotSaved(
+                slot.KeyIn(job.Id), [], NumbersOf(job, slot, work)), turn);
     }
 
     /// <summary>Whether the datacenter has only stopped for lack of a gate. Its part then moves too, and its
@@ -111,8 +112,6 @@ internal sealed partial class SlotLosses(
         var datacenter = before!.Slots[key.Slot].Datacenter;
         turn.Tell(new TelemetryEvent.SlotRefused(key, datacenter, Reason));
         routing.OnReleased(key.Job, key.Slot, datacenter, true, turn.Now);
-        // The new slot may wait for cores as long as a new job.
-        works.Of(before).WaitsUntil = null;
     }
 
     private void Save(LedgerJob job, LedgerSlot slot, JobCommand.SlotSaved command, Turn turn)
@@ -122,14 +121,14 @@ internal sealed partial class SlotLosses(
     }
 
     private static string? WhyStays(LedgerJob job, LedgerSlot slot, SlotWork work) =>
-        LostSlots.WhyStays(job, work.Stopped ?? NumbersOf(slot, work));
+        LostSlots.WhyStays(job, work.Stopped ?? NumbersOf(job, slot, work));
 
     /// <summary>The newest numbers. All time since then is unknown load, for each workflow that may have
     /// run.</summary>
     private SlotOutcome Last(LedgerJob job, LedgerSlot slot, Instant now)
     {
         var work = works.Of(job, slot);
-        var numbers = NumbersOf(slot, work);
+        var numbers = NumbersOf(job, slot, work);
         if (slot.Saved is not { } saved) return numbers;
         var silence = work.Workflows.Count > 0 ? now - work.ReportedAt : replicas.Clock.Since(saved.At, now);
         var results = new List<WorkflowResult>();
@@ -149,13 +148,14 @@ internal sealed partial class SlotLosses(
         return numbers with { Workflows = results };
     }
 
-    private static SlotOutcome NumbersOf(LedgerSlot slot, SlotWork work)
+    private static SlotOutcome NumbersOf(LedgerJob job, LedgerSlot slot, SlotWork work)
     {
         if (work.Workflows.Count == 0 && slot.Saved?.Numbers is { } saved) return saved;
         var tried = work.Workflows.Where(one => one.Attempt > 0).DistinctBy(one => one.Workflow);
         return new(SlotState.Cancelled, Reason, [.. tried.OrderBy(one => one.Workflow).Select(ResultOf)])
         {
-            RetriesGranted = Math.Min(slot.Share, work.Workflows.Sum(one => one.RetriesGranted)),
+            RetriesGranted =
+                Math.Min(job.Retries.ShareOf(slot.Slot), work.Workflows.Sum(one => one.RetriesGranted)),
         };
     }
 

@@ -17,6 +17,7 @@ internal sealed partial class SlotMoves(
     JobLedger jobs,
     NodeReplicas replicas,
     JobWorks works,
+    JobWithdrawals withdrawals,
     DatacenterBoard board,
     DatacenterRouting routing)
 {
@@ -189,7 +190,7 @@ internal sealed partial class SlotMoves(
 
     private IEnumerable<(LedgerJob Job, LedgerSlot Slot, Phase.Queued Queued)> Movable(WaitingJob waiting)
     {
-        if (!jobs.TryGet(waiting.Id, out var job) || works.Of(job).IsWithdrawProposed) yield break;
+        if (!jobs.TryGet(waiting.Id, out var job) || withdrawals.IsWithdrawing(job.Id)) yield break;
         foreach (var slot in job.Slots)
             if (works.Of(job, slot) is { Phase: Phase.Queued queued, Proposed: SlotProposal.None })
                 yield return (job, slot, queued);

@@ -67,14 +67,8 @@ internal sealed partial class SlotWork
     /// <summary>How often the unanswered command was sent.</summary>
     public int Sent { get; private set; }
 
-    /// <summary>How long it has run; null before its start.</summary>
-    public SlotClock? Run { get; set; }
-
     /// <summary>When the datacenter last reported on the slot, or asked about it.</summary>
     public Instant HeardAt { get; set; }
-
-    /// <summary>Since when this gate has heard nothing of the started slot; null before its start.</summary>
-    public Instant? SilentSince => Run is null ? null : Instant.Later(HeardAt, Run.HeardAt);
 
     /// <summary>When it last left a datacenter.</summary>
     public Instant? MovedAt { get; set; }
@@ -103,7 +97,7 @@ internal sealed partial class SlotWork
     {
         if (slot.Epoch != _epoch)
         {
-            (_epoch, Phase, Run) = (slot.Epoch, new Phase.Asking(null), null);
+            (_epoch, Phase) = (slot.Epoch, new Phase.Asking(null));
             (StoppedAt, Stopped, Unanswered) = (null, null, null);
             ForgetSendings();
         }

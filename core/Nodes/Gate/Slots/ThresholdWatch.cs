@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
@@ -6,7 +7,7 @@ using Hyperscale.Det.Results.Reports;
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Ends a job early if one of its thresholds with <c>abort</c> can no longer hold.</summary>
-internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works)
+internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works, JobDeadlines deadlines)
 {
     /// <summary>A job is judged at most this often.</summary>
     private static readonly Duration Interval = Duration.FromSeconds(1);
@@ -23,5 +24,6 @@ internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works)
         // If the log has no room, the next progress tries again.
         work.IsCancelProposed =
             works.Propose(job.Id, new JobCommand.CancelRequested(job.Id) { Crossed = text }, turn);
+        if (work.IsCancelProposed) deadlines.Take(new DeadlineInput.CancelProposed(job.Id), turn.Now);
     }
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -22,34 +23,29 @@ internal sealed partial class GateSubmissions
     [NotInFingerprint("the gate covers it")]
     private readonly SubmissionFiles _files;
     private readonly JobSubmissions _keyless;
-    private readonly KeyAnswers _keys;
-    private readonly KeyExpiry _expiry;
     private readonly KeyedSubmissions _keyed;
 
     public GateSubmissions(
         NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas, GateLoad load,
-        RequestForwarding forwarding, SubmissionFiles files, JobPlacement placement, JobDeadlines deadlines,
-        JobStatuses statuses)
+        RequestForwarding forwarding, SubmissionFiles files, JobPlacement placement, JobStatuses statuses)
     {
         (_config, _jobs, _forwarding, _files) = (config, jobs, forwarding, files);
         _keyless = new JobSubmissions(
             id, topology, config, replicas, load, forwarding, placement, statuses, files);
-        _keys = new KeyAnswers(config, statuses);
-        _expiry = new KeyExpiry(topology, config.Idempotency, jobs, replicas);
         _keyed = new KeyedSubmissions(
-            id, topology, jobs, replicas, load, forwarding, deadlines, placement, _keys, _expiry, files);
+            id, topology, config, jobs, replicas, load, forwarding, placement, statuses, files);
     }
 
-    public Instant NextDeadline => Instant.Sooner(_keys.NextDeadline, _expiry.NextDeadline);
+    public Instant NextDeadline => _keyed.Keys.NextDeadline;
 
     /// <summary>Callers that wait for an answer.</summary>
-    public int Waiters => _keyless.Proposed + _keys.Waiters;
+    public int Waiters => _keyless.Proposed + _keyed.Keys.Waiters;
 
     /// <summary>Jobs whose entry is not committed yet.</summary>
-    public int ProposedJobs => _keyless.Proposed + _keyed.Proposed;
+    public int ProposedJobs => _keyless.Proposed + _keyed.Keys.ProposedJobCount;
 
     /// <summary>All entries that are not committed yet.</summary>
-    public int Proposed => ProposedJobs + _keyed.ProposedRefusals + _expiry.Proposed;
+    public int Proposed => _keyless.Proposed + _keyed.Keys.Proposed;
 
     public void Start(ulong seed) => _keyless.Start(seed);
 
@@ -58,7 +54,7 @@ internal sealed partial class GateSubmissions
     public bool IsTooBusyFor(ClientRequest.SubmitJob submit, int hops)
     {
         var isBusy = Waiters + _forwarding.Submissions >= _config.SubmissionsMax;
-        return isBusy && hops == 0 && !(submit.Key is { } key && _keys.Knows(key));
+        return isBusy && hops == 0 && !(submit.Key is { } key && _keyed.Keys.Knows(key));
     }
 
     /// <inheritdoc cref="JobSubmissions.IsRepeat"/>
@@ -77,7 +73,7 @@ internal sealed partial class GateSubmissions
     /// here.</summary>
     public void Learn(Asked asked, ClientResponse response, Turn turn)
     {
-        _keys.Learn(asked.Request, response, turn);
+        _keyed.Learn(asked.Request, response, turn);
         if (response is ClientResponse.Accepted taken) _keyless.OnCreatedElsewhere(asked.Caller, taken.Job);
     }
 
@@ -94,12 +90,7 @@ internal sealed partial class GateSubmissions
     }
 
     /// <inheritdoc cref="KeyedSubmissions.Follow"/>
-    public void FollowKey(AppliedEntry applied, Turn turn)
-    {
-        // A withdrawal takes the key from its job, so the job before the entry is asked first.
-        if ((applied.Before ?? applied.After)?.Key is { } key)
-            _keyed.Follow(key, applied.After, applied.Command, applied.Verdict, turn);
-    }
+    public void FollowKey(AppliedEntry applied, Turn turn) => _keyed.Follow(applied, turn);
 
     /// <summary>Every gate of a job's group gets its files, because each may have to lead it.</summary>
     public void WantFilesOf(JobSpec spec, Instant now) => _files.Review(spec, now);
@@ -108,10 +99,10 @@ internal sealed partial class GateSubmissions
     public void OnRestored(int group) => WantFilesOf(group, Instant.Zero);
 
     /// <summary>This gate now leads the group.</summary>
-    public void Lead(int group, Instant now)
+    public void Lead(int group, Turn turn)
     {
-        WantFilesOf(group, now);
-        _expiry.Follow(group, now);
+        WantFilesOf(group, turn.Now);
+        _keyed.Step(new KeyInput.LeadWon(group), turn);
     }
 
     /// <summary>Another gate leads the group.</summary>
@@ -123,19 +114,16 @@ internal sealed partial class GateSubmissions
 
     public void FireDue(Turn turn)
     {
-        _expiry.FireDue(turn);
-        _keys.FireDue(turn);
+        if (NextDeadline <= turn.Now) _keyed.Step(new KeyInput.Tick(), turn);
     }
 
     /// <summary>Answers who waits, before the process ends.</summary>
-    public void Stop(Turn turn) => _keys.Stop(turn);
+    public void Stop(Turn turn) => _keyed.Step(new KeyInput.Stopping(), turn);
 
     public void CheckInvariants()
     {
         _keyless.CheckInvariants();
-        _keys.CheckInvariants();
-        _expiry.CheckInvariants();
-        _keyed.CheckInvariants();
+        _keyed.Keys.CheckInvariants();
     }
 
     private void WantFilesOf(int group, Instant now)

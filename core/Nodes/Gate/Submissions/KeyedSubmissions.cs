@@ -1,56 +1,61 @@
+using System.Diagnostics;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.JobCodec;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
-/// <summary>Submissions with a key: each key makes at most one job.</summary>
-/// <remarks>The primary of the key's group decides in one step: it looks the key up, and then answers, waits
-/// or proposes the entry that takes the key. Other gates forward the submission, unless they have seen the
-/// answer.</remarks>
+/// <summary>Submissions with a key. It steps <see cref="GateKeys"/>, carries out its effects, and checks the
+/// job of a key that is free.</summary>
 [Fingerprinted]
 internal sealed partial class KeyedSubmissions(
     NodeId self,
     Topology topology,
+    GateConfig config,
     JobLedger jobs,
     NodeReplicas replicas,
     GateLoad load,
     RequestForwarding forwarding,
-    JobDeadlines deadlines,
     JobPlacement placement,
-    KeyAnswers keys,
-    KeyExpiry expiry,
+    JobStatuses statuses,
     SubmissionFiles files)
 {
-    // Proposed jobs and refusals with their keys. Their callers wait in the cache.
-    private readonly ArrivalTable<JobId, IdempotencyKey> _reserving = new();
-    private readonly SortedKeys<IdempotencyKey> _rejecting = [];
+    private readonly Outbox<KeyEffect> _effects = new();
 
-    /// <summary>Jobs whose entry is not committed yet.</summary>
-    public int Proposed => _reserving.Count;
-
-    /// <summary>Refusals whose entry is not committed yet.</summary>
-    public int ProposedRefusals => _rejecting.Count;
+    /// <summary>Only this type steps it.</summary>
+    public GateKeys Keys { get; } =
+        new(new KeyLedger(topology, jobs, replicas), config.Idempotency, config.WaitersMax);
 
     public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, IdempotencyKey key, Turn turn)
     {
-        var group = topology.GroupOfKey(key);
-        var isLed = replicas.Leads(group);
-        if (!isLed && !keys.Knows(key)) return forwarding.Pass(asked, group, turn);
+        var payload = Keys.NeedsPayload(key) ? PayloadOf(submit.Spec) : default;
+        var verdict = Step(new KeyInput.Submitted(asked.Caller, key, payload, load.HasRoom), turn);
+        return (verdict, _effects.Effects) switch
+        {
+            (_, [KeyEffect.Forward(var group)]) => forwarding.Pass(asked, group, turn),
+            (_, [KeyEffect.Postpone]) => forwarding.Postpone(asked, turn),
+            (KeyVerdict.Free, _) => Check(asked, submit, new(key, payload, SourceOf(asked)), turn),
+            (KeyVerdict.Full, _) => turn.TurnAway(asked.Caller, "this gate has too many pending submissions"),
+            (KeyVerdict.Refused, _) => NodeVerdict.Refused,
+            _ => NodeVerdict.Duplicate,
+        };
+    }
 
-        var payload = KeyAnswers.PayloadOf(submit.Spec);
-        var found = keys.Look(key, payload, asked.Caller, load.HasRoom, turn.Now);
-        if (found.Verdict == CacheVerdict.Reused && keys.IsPending(key) && !MaySpeakOf(group, turn))
-            return forwarding.Postpone(asked, turn);
-        if (found.Verdict != CacheVerdict.Miss) return keys.Answer(asked.Caller, found, payload, turn);
-        return isLed
-            ? OnUnseen(asked, submit, new IdempotencyReservedEvent(key, payload, SourceOf(asked)), turn)
-            : forwarding.Pass(asked, group, turn);
+    /// <summary>Another gate answered a forwarded request.</summary>
+    public void Learn(ClientRequest request, ClientResponse response, Turn turn)
+    {
+        if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
+        if (response is ClientResponse.Accepted accepted)
+            Step(new KeyInput.AnswerSeen(key, PayloadOf(submit.Spec), accepted.Job, ""), turn);
+        else if (response is ClientResponse.Rejected rejected)
+            Step(new KeyInput.AnswerSeen(key, PayloadOf(submit.Spec), null, rejected.Reason), turn);
     }
 
     /// <summary>Applies a committed entry that is only about keys.</summary>
@@ -65,115 +70,80 @@ internal sealed partial class KeyedSubmissions(
         (evicted, forgotten) = (kept.EvictedEarly - evicted, kept.ForgottenEarly - forgotten);
         if (evicted + forgotten > 0)
             turn.Tell(new TelemetryEvent.KeysEvicted(entry.Group, evicted, forgotten));
-        if (command is JobCommand.JobRefused refused)
+        if (command is not JobCommand.JobRefused refused)
         {
-            _rejecting.Remove(refused.Reserved.Key);
-            if (verdict == JobVerdict.Applied)
-                turn.Tell(new TelemetryEvent.JobRefused(refused.Reserved.Key.Text, refused.Reason));
-            Resolve(entry.Group, refused.Reserved, turn);
-        }
-
-        if (command is JobCommand.KeysExpired) expiry.Conclude(entry.Group);
-        expiry.Follow(entry.Group, turn.Now);
-    }
-
-    /// <summary>The entry that creates a job with a key is committed; the key may have been taken before
-    /// it.</summary>
-    public void Conclude(JobId id, JobCommand.JobCreated created, JobVerdict verdict, Turn turn)
-    {
-        Invariant.Holds(_reserving.Remove(id));
-        if (verdict == JobVerdict.Applied) placement.TellCreated(id, created, turn);
-        else Resolve(id.Group, created.Reserved!, turn);
-    }
-
-    /// <summary>Follows a committed entry about a job with a key: the key may now be settled or
-    /// free.</summary>
-    public void Follow(
-        IdempotencyKey key, LedgerJob? after, JobCommand command, JobVerdict verdict, Turn turn)
-    {
-        if (verdict != JobVerdict.Applied) return;
-        if (command is JobCommand.JobWithdrawn withdrawn)
-        {
-            deadlines.ForgetWithdrawal(withdrawn.Job);
-            keys.Free(key, new ClientResponse.Unavailable(withdrawn.Reason, Refusals.RetryAfter), turn);
+            Step(new KeyInput.ExpiryCommitted(entry.Group), turn);
             return;
         }
 
-        if (after is null || jobs.Look(after.Id.Group, key).Entry is not { } entry) return;
-        if (entry.Status == IdempotencyStatus.Pending) return;
-        deadlines.ForgetWithdrawal(after.Id);
-        if (keys.IsPending(key)) keys.Settle(entry, turn);
-        if (after.IsEnded) expiry.Follow(after.Id.Group, turn.Now);
+        if (verdict == JobVerdict.Applied)
+            turn.Tell(new TelemetryEvent.JobRefused(refused.Reserved.Key.Text, refused.Reason));
+        Step(new KeyInput.EntryCommitted(refused.Reserved, Job: null), turn);
     }
 
-    /// <summary>Another gate leads the group: callers that wait for its keys must ask there.</summary>
+    /// <summary>The entry that creates a job with a key is committed.</summary>
+    public void Conclude(JobId id, JobCommand.JobCreated created, JobVerdict verdict, Turn turn)
+    {
+        if (verdict == JobVerdict.Applied) placement.TellCreated(id, created, turn);
+        Step(new KeyInput.EntryCommitted(created.Reserved!, id), turn);
+    }
+
+    /// <summary>Follows a committed entry about a job.</summary>
+    public void Follow(AppliedEntry applied, Turn turn)
+    {
+        // A withdrawal takes the key from its job, so the job before the entry is asked first.
+        if (applied.Verdict != JobVerdict.Applied || (applied.Before ?? applied.After)?.Key is not { } key)
+            return;
+        if (applied.Command is JobCommand.JobWithdrawn withdrawn)
+            Step(new KeyInput.JobWithdrawn(key, withdrawn.Reason), turn);
+        else if (applied.After is not null) Step(new KeyInput.JobChanged(key), turn);
+    }
+
+    /// <summary>Another gate leads the group.</summary>
     public void Leave(int group, Turn turn)
     {
-        expiry.Leave(group);
-        foreach (var id in _reserving.Keys.Where(id => id.Group == group).ToList())
+        foreach (var id in Keys.ProposedJobs.Where(id => id.Group == group)) placement.Forget(id);
+        Step(new KeyInput.LeadLost(group), turn);
+    }
+
+    /// <summary>Carries out all effects but those that need the submission at hand.</summary>
+    public KeyVerdict Step(KeyInput input, Turn turn)
+    {
+        _effects.Clear();
+        var verdict = Keys.Step(input, turn.Now, _effects);
+        foreach (var effect in _effects)
         {
-            _reserving.Remove(id);
-            placement.Forget(id);
+            switch (effect)
+            {
+                case KeyEffect.Answer(
+                    var caller, var says): turn.Answer(caller, ResponseOf(says, turn.Now)); break;
+                case KeyEffect.CountRepeat(var found):
+                    turn.Tell(new TelemetryEvent.SubmissionRepeated(found.ToString()));
+                    break;
+                case KeyEffect.ProposeExpiry(var group, var retention):
+                    var expiry = JobCommandCodec.Encode(new JobCommand.KeysExpired(retention));
+                    if (!replicas.Propose(group, expiry, turn))
+                        Keys.Step(new KeyInput.ExpiryNotProposed(group), turn.Now, _effects);
+                    break;
+                case KeyEffect.Forward or KeyEffect.Postpone or KeyEffect.Propose: break;
+                default: throw new UnreachableException($"unhandled {effect}");
+            }
         }
 
-        _rejecting.RemoveWhere(key => topology.GroupOfKey(key) == group);
-        foreach (var key in keys.Pending.Where(key => topology.GroupOfKey(key) == group).ToList())
-            keys.Free(
-                key,
-                new ClientResponse.OutcomeUnknown("the gate stopped leading the key's ledger group"),
-                turn);
+        return verdict;
     }
 
-    public void CheckInvariants()
-    {
-        // Only the group's leader has pending keys, and every proposed entry has a pending key.
-        Invariant.Holds(keys.Pending.All(key => replicas.Leads(topology.GroupOfKey(key))));
-        Invariant.Holds(_reserving.Values.All(keys.IsPending));
-        Invariant.Holds(_rejecting.All(keys.IsPending));
-    }
+    /// <summary>The hash of a job without the values of its secrets. It outlives the job, and a refusal shows
+    /// it. With a password in it, anybody could test guesses against it.</summary>
+    private static PayloadFingerprint PayloadOf(JobSpec job) =>
+        PayloadFingerprint.Of(JobSecrets.Erased(job), JobFields.Write);
 
-    /// <summary>Looks the key up in a group that this gate leads. A settled key can be answered at once; a
-    /// free one is decided by the entry.</summary>
-    private NodeVerdict OnUnseen(
+    /// <summary>Makes the entry that takes a free key, for a job or for the refusal of an invalid
+    /// one.</summary>
+    private NodeVerdict Check(
         Asked asked, ClientRequest.SubmitJob submit, IdempotencyReservedEvent wanted, Turn turn)
     {
-        var (caller, key) = (asked.Caller, wanted.Key);
-        var group = topology.GroupOfKey(key);
-        var found = jobs.Look(group, key);
-        if (found.Standing == KeyStanding.Free) return OnNew(asked, submit, wanted, turn);
-        if (found.Standing == KeyStanding.Expired)
-        {
-            turn.Answer(caller, new ClientResponse.KeyExpired(found.Job));
-            return NodeVerdict.Refused;
-        }
-
-        var entry = found.Entry!;
-        if (entry.Fingerprint != wanted.Fingerprint)
-        {
-            if (entry.Status == IdempotencyStatus.Pending && !MaySpeakOf(group, turn))
-                return forwarding.Postpone(asked, turn);
-            turn.Answer(
-                caller, new ClientResponse.KeyReused(entry.Job, entry.Fingerprint, wanted.Fingerprint));
-            return NodeVerdict.Refused;
-        }
-
-        if (entry.Status != IdempotencyStatus.Pending) return keys.AnswerRepeated(caller, entry, turn);
-        if (!keys.TryAdopt(entry))
-            return turn.TurnAway(caller, "this gate has too many pending submissions");
-        var pending = keys.Look(key, entry.Fingerprint, caller, load.HasRoom, turn.Now);
-        return keys.Answer(caller, pending, wanted.Fingerprint, turn);
-    }
-
-    /// <summary>Whether this gate surely leads the group. If not, another gate may have released the pending
-    /// key.</summary>
-    private bool MaySpeakOf(int group, Turn turn) => replicas.HasLease(group, turn.Now);
-
-    /// <summary>Takes the key, either for a job or for the refusal of an invalid one.</summary>
-    private NodeVerdict OnNew(
-        Asked asked, ClientRequest.SubmitJob submit, IdempotencyReservedEvent wanted, Turn turn)
-    {
-        var caller = asked.Caller;
-        var group = topology.GroupOfKey(wanted.Key);
+        var (caller, group) = (asked.Caller, topology.GroupOfKey(wanted.Key));
         var faults = SubmissionCheck.Faults(submit.Spec, topology);
         PlacedJob? job = null;
         if (faults.Count == 0)
@@ -185,49 +155,37 @@ internal sealed partial class KeyedSubmissions(
             faults = job.Faults;
         }
 
-        var isJob = job?.Entry is not null;
-        if (isJob && load.WhyFull(group) is { } full) return turn.TurnAway(caller, full);
-        if (!load.HasRoom || !keys.TryReserve(wanted, caller, turn.Now))
+        JobId? id = job?.Entry is null ? null : new JobId(group, replicas.NextOp(group));
+        if (id is not null && load.WhyFull(group) is { } full) return turn.TurnAway(caller, full);
+        if (load.HasRoom) Step(new KeyInput.Checked(caller, wanted, id), turn);
+        if (_effects.Effects is not [KeyEffect.Propose])
             return turn.TurnAway(caller, Refusals.TooManyRequests);
 
         var entry = job?.Entry ?? JobCommandCodec.Encode(new JobCommand.JobRefused(wanted, Describe(faults)));
-        var id = new JobId(group, replicas.NextOp(group));
         if (!replicas.Propose(group, entry, turn))
         {
-            // Nobody else was promised anything: this step found the key free.
-            keys.Withdraw(wanted.Key);
+            Step(new KeyInput.NotProposed(wanted.Key, id), turn);
             return turn.TurnAway(caller, Refusals.SlowDisk);
         }
 
-        if (!isJob)
-        {
-            _rejecting.Add(wanted.Key);
-            return NodeVerdict.Refused;
-        }
-
-        _reserving.Add(id, wanted.Key);
-        placement.Remember(id, job!);
+        if (id is null) return NodeVerdict.Refused;
+        placement.Remember(id.Value, job!);
         return NodeVerdict.Accepted;
     }
 
-    /// <summary>Answers everyone who waits for a key, from the ledger.</summary>
-    private void Resolve(int group, IdempotencyReservedEvent wanted, Turn turn)
+    private ClientResponse ResponseOf(KeyAnswer answer, Instant now) => answer switch
     {
-        var found = jobs.Look(group, wanted.Key);
-        if (found is { Standing: KeyStanding.Held, Entry: { } entry }
-            && entry.Fingerprint == wanted.Fingerprint)
-        {
-            if (entry.Status != IdempotencyStatus.Pending) keys.Settle(entry, turn);
-            return;
-        }
-
-        keys.Free(
-            wanted.Key,
-            found.Entry is { } other
-                ? new ClientResponse.KeyReused(other.Job, other.Fingerprint, wanted.Fingerprint)
-                : new ClientResponse.KeyExpired(found.Job),
-            turn);
-    }
+        KeyAnswer.Accepted(var job, var isRepeat) =>
+            new ClientResponse.Accepted(
+                job, isRepeat, IsDeduplicated: true) { Notes = statuses.NotesOn(job, now) },
+        KeyAnswer.Rejected(var reason, var isRepeat) => new ClientResponse.Rejected(reason, isRepeat),
+        KeyAnswer.Pending => new ClientResponse.Pending(Refusals.RetryAfter),
+        KeyAnswer.Reused(var job, var known, var given) => new ClientResponse.KeyReused(job, known, given),
+        KeyAnswer.Expired(var job) => new ClientResponse.KeyExpired(job),
+        KeyAnswer.Unavailable(var reason) => new ClientResponse.Unavailable(reason, Refusals.RetryAfter),
+        KeyAnswer.Unknown(var reason) => new ClientResponse.OutcomeUnknown(reason),
+        _ => throw new UnreachableException($"unhandled {answer}"),
+    };
 
     // The gate that the client asked. It may have forwarded the request.
     private NodeId SourceOf(Asked asked) =>
@@ -235,4 +193,19 @@ internal sealed partial class KeyedSubmissions(
 
     private static string Describe(IReadOnlyList<JobFault> faults) =>
         JobLimits.Clip(string.Join("; ", faults.Select(fault => $"{fault.Path} {fault.Message}")));
+
+    private sealed class KeyLedger(Topology topology, JobLedger jobs, NodeReplicas replicas) : IKeyLedger
+    {
+        public int Groups => topology.LedgerGroups;
+
+        public int GroupOf(IdempotencyKey key) => topology.GroupOfKey(key);
+
+        public KeyIndex? KeysOf(int group) => jobs.KeysOf(group);
+
+        public bool Leads(int group) => replicas.Leads(group);
+
+        public bool HasLease(int group, Instant now) => replicas.HasLease(group, now);
+
+        public WallTime WallAt(Instant now) => replicas.Clock.At(now);
+    }
 }

@@ -64,12 +64,9 @@ internal static class GroupInvariants
         Invariant.Holds(job.State != JobState.Completed
             || job.Slots.Any(slot => slot.Outcome?.State == SlotState.Completed));
         Invariant.Holds(!job.IsHeld || !job.Slots.Any(slot => slot.IsOpen));
-        // The slots' shares never exceed the job's retry budget.
-        Invariant.Holds(job.RetryReserve >= 0);
-        Invariant.Holds(job.Slots.All(slot => slot.Share >= 0));
-        Invariant.Holds(job.Retries.All(retry => job.RetriesOf(retry) <= job.Terms.RetryBudgetPerWorkflow));
+        job.Retries.CheckInvariants();
         Invariant.Holds(job.IsEnded || job.IsCancelling
-            || !JobCompletion.Check(job, isDeadlineReached: false).IsComplete);
+            || !job.BestEffort.CheckCompletion(isDeadlineReached: false).IsComplete);
         var taken = job.RivalsOf(job.Slots[0]).Where(slot => slot.Datacenter.Length > 0)
             .Select(slot => slot.Datacenter);
         Invariant.Holds(taken.Distinct(StringComparer.Ordinal).Count() == taken.Count());

@@ -24,7 +24,7 @@ internal sealed class JobAdmission(
         var slots = new LedgerSlot[count];
         for (var slot = 0; slot < count; slot++)
         {
-            slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp, created.EvenShare);
+            slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp);
             if (slot < created.Datacenters.Count && created.Spec.Before is null)
                 slots[slot] = slots[slot].For(texts.Of(created.Datacenters[slot]), epoch: 1, entry.Stamp);
         }
@@ -35,6 +35,8 @@ internal sealed class JobAdmission(
             id, spec, entry.Stamp, JobState.Accepted, reason, null, null, entry.Op,
             spec.Bytes.Length + LedgerJob.BytesOf(once), slots, created.Reserved?.Key, terms)
         { Since = entry.Stamp, Owner = created.Owner is { } owner ? texts.Of(owner) : null, Once = once };
+        for (var slot = 0; slot < count && created.EvenShare > 0; slot++)
+            job = job with { Retries = job.Retries.Take(slot, created.EvenShare) };
         entry.Group.Put(job);
         // Its before steps may run from now on, so the job can no longer be withdrawn.
         if (once?.Before is not null) entry.Group.CommitKey(job, entry.Stamp);
@@ -100,12 +102,12 @@ internal sealed class JobAdmission(
         return true;
     }
 
-    private static JobVerdict? VerdictOf(KeyVerdict verdict) => verdict switch
+    private static JobVerdict? VerdictOf(ReservationVerdict verdict) => verdict switch
     {
-        KeyVerdict.Applied => null,
-        KeyVerdict.Duplicate => JobVerdict.Duplicate,
-        KeyVerdict.Reused => JobVerdict.Conflict,
-        KeyVerdict.Expired => JobVerdict.KeyExpired,
+        ReservationVerdict.Applied => null,
+        ReservationVerdict.Duplicate => JobVerdict.Duplicate,
+        ReservationVerdict.Reused => JobVerdict.Conflict,
+        ReservationVerdict.Expired => JobVerdict.KeyExpired,
         _ => throw new UnreachableException($"unhandled {verdict}"),
     };
 }

@@ -52,9 +52,6 @@ internal sealed class JobCompletion(SpecCache specs)
         return JobVerdict.Applied;
     }
 
-    public static CompletionCheck Check(LedgerJob job, bool isDeadlineReached) =>
-        BestEffortManager.CheckCompletion(job.BestEffort, isDeadlineReached);
-
     /// <summary>Stores a changed job, and ends it if it is now complete.</summary>
     public void Settle(LedgerJob job, GroupEntry entry, bool isDeadlineReached)
     {
@@ -64,7 +61,7 @@ internal sealed class JobCompletion(SpecCache specs)
             return;
         }
 
-        var check = Check(job, isDeadlineReached);
+        var check = job.BestEffort.CheckCompletion(isDeadlineReached);
         if (check.IsComplete)
             EndLoad(
                 job with { Completion = check.Reason },

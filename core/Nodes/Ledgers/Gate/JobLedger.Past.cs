@@ -30,7 +30,6 @@ public abstract partial record JobCommand
 public sealed partial record LedgerSlot
 {
     /// <summary>Counts the <see cref="JobCommand.BudgetShare"/> entries of the slot.</summary>
-    [Field(8)]
     public long ShareRevision { get; init; }
 }
 
@@ -42,7 +41,7 @@ public static partial class JobCommandCodec
     public static JobTerms TermsOfOld(JobSpec spec) =>
         spec.BestEffort is { Enabled: true } effort
             ? new JobTerms(
-                0, 0, BestEffortManager.MinDcs(effort.MinDcs ?? 1, spec.Datacenters.Count), effort.Deadline,
+                0, 0, BestEffortState.MinDcsOf(effort.MinDcs ?? 1, spec.Datacenters.Count), effort.Deadline,
                 LateResultPolicy.LogOnly)
             : new JobTerms(0, 0, spec.Datacenters.Count, Deadline: null, LateResultPolicy.LogOnly);
 
@@ -64,27 +63,19 @@ public static partial class JobCommandCodec
     }
 }
 
-/// <summary>Moves retries between an old job's budget and its slots.</summary>
+/// <summary>Gives retries of an old job's budget to its slots.</summary>
 internal static class BudgetShares
 {
     public static JobVerdict OnBudgetShare(JobCommand.BudgetShare share, GroupEntry entry)
     {
-        if (CountedRetries.LocateRunning(share.Slot, entry, out var job, out var slot) is { } fault)
+        if (RunningSlots.Locate(share.Slot, entry, out var job, out var slot) is { } fault)
             return fault;
         if (share.Revision <= slot.ShareRevision) return JobVerdict.Duplicate;
         if (share.Revision != slot.ShareRevision + 1) return JobVerdict.Conflict;
-        if (share.Amount < 1 || share.Amount > job.RetryReserve) return JobVerdict.Conflict;
+        if (share.Amount < 1 || share.Amount > job.Retries.Left) return JobVerdict.Conflict;
 
-        entry.Group.Put(job.With(
-            slot with { Share = slot.Share + share.Amount, ShareRevision = share.Revision }, entry.Op));
+        job = job with { Retries = job.Retries.Take(slot.Slot, share.Amount) };
+        entry.Group.Put(job.With(slot with { ShareRevision = share.Revision }, entry.Op));
         return JobVerdict.Applied;
-    }
-
-    /// <summary>Returns what a slot did not use of its share. Counted retries stay, so that a repeated
-    /// question gets the same answer; a slot of a new job has no others.</summary>
-    public static LedgerSlot WithoutUnused(LedgerJob job, LedgerSlot slot, int retriesGranted)
-    {
-        var kept = Math.Max(retriesGranted, job.RetriesIn(slot.Slot));
-        return slot with { Share = Math.Min(slot.Share, kept) };
     }
 }

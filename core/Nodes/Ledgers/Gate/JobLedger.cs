@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -16,7 +17,7 @@ namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 /// changes its state. A key makes at most one job; the entry that creates the job decides whether the key is
 /// free.</remarks>
 [Fingerprinted]
-public sealed partial class JobLedger
+public sealed partial class JobLedger : IBudgetLedger
 {
     /// <summary>64 MiB.</summary>
     public const long EndedBytesPerGroupDefault = 64 * 1024 * 1024;
@@ -86,11 +87,17 @@ public sealed partial class JobLedger
     public IEnumerable<LedgerJob> In(int group) =>
         _groups.TryGetValue(group, out var state) ? state.Jobs.Values : [];
 
+    /// <summary>A job that must be in memory.</summary>
+    internal LedgerJob this[JobId job] => _groups[job.Group].Jobs[job];
+
     public bool TryGet(JobId job, [NotNullWhen(true)] out LedgerJob? found)
     {
         found = null;
         return _groups.TryGetValue(job.Group, out var group) && group.Jobs.TryGetValue(job, out found);
     }
+
+    /// <inheritdoc/>
+    public CountedRetries? RetriesOf(JobId job) => TryGet(job, out var found) ? found.Retries : null;
 
     /// <summary>The newest applied op of the group; 0 before the first.</summary>
     public long AppliedOp(int group) => _groups.GetValueOrDefault(group)?.AppliedOp ?? 0;
@@ -100,6 +107,12 @@ public sealed partial class JobLedger
 
     /// <summary>What the group knows of a key.</summary>
     public KeyFinding Look(int group, IdempotencyKey key) => KeysOf(group)?.Look(key) ?? default;
+
+    /// <summary>Whether the job has a key that may still become free, because no datacenter has taken the
+    /// job.</summary>
+    public bool IsPending(LedgerJob job) => job.Key is { } key
+        && Look(job.Id.Group, key).Entry is { Status: IdempotencyStatus.Pending } entry
+        && entry.Job == job.Id;
 
     /// <summary>The values that the job's datacenters get.</summary>
     public IReadOnlyList<GivenValue> GivenTo(LedgerJob job) => RootOf(job).Once?.Given ?? [];
@@ -175,7 +188,7 @@ public sealed partial class JobLedger
             JobCommand.SlotReported reported => _slots.OnSlotReported(reported, entry),
             JobCommand.SlotSaved saved => LostSlots.OnSlotSaved(saved, entry),
             JobCommand.SlotLost lost => LostSlots.OnSlotLost(lost, entry),
-            JobCommand.RetryCounted counted => CountedRetries.OnRetryCounted(counted, entry),
+            JobCommand.RetryCounted counted => RunningSlots.OnRetryCounted(counted, entry),
             JobCommand.BudgetShare share => BudgetShares.OnBudgetShare(share, entry),
             JobCommand.CancelRequested cancel => _completion.OnCancelRequested(cancel, entry),
             JobCommand.DeadlineReached deadline => _completion.OnDeadlineReached(deadline, entry),

@@ -3,7 +3,6 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
-using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
 
@@ -79,11 +78,8 @@ public sealed record LedgerJob(
     /// not cancelled.</summary>
     public JobState ShownState => IsCancelling && CancelledAt is null ? JobState.Running : State;
 
-    /// <summary>Remaining retries of the budget.</summary>
-    public int RetryReserve => Terms.RetryBudget - Slots.Sum(slot => slot.Share);
-
-    /// <summary>The newest retried attempt of each workflow in each slot.</summary>
-    public IReadOnlyList<AttemptKey> Retries { get; init; } = [];
+    public CountedRetries Retries { get; init; } = new(
+        Terms.RetryBudget, Terms.RetryBudgetPerWorkflow, [], []);
 
     /// <summary>The data that decides whether the job is complete.</summary>
     public BestEffortState BestEffort => new(
@@ -108,27 +104,6 @@ public sealed record LedgerJob(
     public bool IsEnded => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 
     public bool IsCancelling => State == JobState.Cancelling;
-
-    /// <summary>Retries counted for the attempt's workflow, over all datacenters.</summary>
-    public int RetriesOf(AttemptKey attempt) =>
-        Retries.Where(known => known.Workflow == attempt.Workflow).Sum(known => known.Attempt - 1);
-
-    /// <summary>Retries counted for a slot.</summary>
-    public int RetriesIn(int slot) =>
-        Retries.Where(known => known.Slot.Slot == slot).Sum(known => known.Attempt - 1);
-
-    /// <summary>The answer to a datacenter that asks for this attempt; null if its retry must be counted
-    /// first.</summary>
-    public RetryDecision? DecideRetry(AttemptKey next)
-    {
-        var newest = Retries.Where(known => known.Slot == next.Slot && known.Workflow == next.Workflow)
-            .Select(known => known.Attempt).DefaultIfEmpty(1).Max();
-        if (next.Attempt <= newest) return RetryDecision.Granted;
-        if (RetryReserve == 0) return RetryDecision.JobExhausted;
-        return RetriesOf(next) + next.Attempt - newest > Terms.RetryBudgetPerWorkflow
-            ? RetryDecision.WorkflowExhausted
-            : null;
-    }
 
     /// <summary>Whether the slot may have sent load, and the ledger has no numbers of it.</summary>
     public bool LacksNumbersOf(LedgerSlot slot) => slot.Stage == SlotStage.Starting
@@ -225,39 +200,30 @@ public enum SlotStage : byte
 /// <param name="Datacenter">Empty while unassigned.</param>
 /// <param name="OutcomeDigest">Replaces <paramref name="Outcome"/> in fingerprints.</param>
 /// <param name="Refusals">The last refusal of each datacenter, newest last.</param>
-[Encoded]
 public sealed partial record LedgerSlot(
-    [Field(1, Max = JobLimits.DatacentersMax - 1)] int Slot,
-    [Field(2, Max = JobLimits.EpochMax)] int Epoch,
-    [Field(3)] SlotStage Stage,
-    [Field(4, Presence.Written, Max = JobLimits.NameLengthMax)] string Datacenter,
-    [Field(5, Codec = typeof(JobFields))]
+    int Slot,
+    int Epoch,
+    SlotStage Stage,
+    string Datacenter,
     [field: NotInFingerprint("OutcomeDigest replaces it")] SlotOutcome? Outcome,
-    [NotEncoded] ulong OutcomeDigest,
-    [Field(6, CountMax = int.MaxValue)] IReadOnlyList<SlotRefusal> Refusals)
+    ulong OutcomeDigest,
+    IReadOnlyList<SlotRefusal> Refusals)
 {
     /// <summary>When the slot reached its stage.</summary>
-    [Field(9, Presence.Written, Min = long.MinValue)]
     public WallTime Since { get; init; }
 
-    /// <summary>Retries of the job's budget that are counted for the slot.</summary>
-    [Field(7, Max = JobLimits.RetryBudgetMax)]
-    public int Share { get; init; }
-
     /// <inheritdoc cref="SlotStatus.Moved"/>
-    [Field(10)]
     public MovedPart? Moved { get; init; }
 
     /// <summary>Null unless its part may move, and may have run.</summary>
-    [Field(11)]
     public SavedSlot? Saved { get; init; }
 
     internal SlotOutcome? Numbers => Outcome ?? Saved?.Numbers;
 
     internal long Bytes => Numbers is { } numbers ? JobFields.Measure(numbers, JobFields.Write).Bytes : 0;
 
-    public static LedgerSlot Fresh(int slot, WallTime since, int share = 0) =>
-        new(slot, 0, SlotStage.Unassigned, "", null, 0, []) { Share = share, Since = since };
+    public static LedgerSlot Fresh(int slot, WallTime since) =>
+        new(slot, 0, SlotStage.Unassigned, "", null, 0, []) { Since = since };
 
     /// <summary>Assigns the slot to a datacenter.</summary>
     internal LedgerSlot For(string datacenter, int epoch, WallTime stamp) =>

@@ -16,22 +16,26 @@ internal sealed class LedgerJobCodec(
 {
     public static void Write(FieldWriter writer, LedgerJob job) => JobImage.Write(writer, new JobImage(
         job.Id, job.Stored.Bytes, job.Submitted, job.State, job.Reason, job.CancelledAt, job.Ended,
-        job.ChangedOp, job.Slots, job.Key, job.Terms, job.Completion, job.Since, job.Retries, job.Crossed,
-        job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent));
+        job.ChangedOp, ImagesOf(job), job.Key, job.Terms, job.Completion, job.Since, job.Retries.Newest,
+        job.Crossed, job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent));
 
     public LedgerJob? Read(ref FieldReader reader)
     {
         if (JobImage.Read(ref reader) is not { } job) return null;
         if (specs.Read(ref reader, job.Spec.Span) is not { } spec) return null;
-        var bytes = spec.Bytes.Length + job.Slots.Sum(slot => slot.Bytes) + LedgerJob.BytesOf(job.Once);
+        var slots = job.Slots.Select(SlotOf).ToArray();
+        var its = terms.Of(job.Terms ?? JobCommandCodec.TermsOfOld(spec.Spec));
+        var bytes = spec.Bytes.Length + slots.Sum(slot => slot.Bytes) + LedgerJob.BytesOf(job.Once);
         return new LedgerJob(
             job.Id, spec, job.Submitted, job.State, texts.Of(job.Reason), job.Cancelled, job.Ended,
-            job.ChangedOp, bytes, job.Slots.Select(Completed).ToArray(), job.Key,
-            terms.Of(job.Terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
+            job.ChangedOp, bytes, slots, job.Key, its)
         {
             Completion = job.Completion,
             Since = job.Since ?? job.Submitted,
-            Retries = job.Retries.Count == 0 ? [] : job.Retries.ToArray(),
+            Retries = new CountedRetries(
+                its.RetryBudget, its.RetryBudgetPerWorkflow,
+                job.Slots.Any(slot => slot.Share > 0) ? job.Slots.Select(slot => slot.Share).ToArray() : [],
+                job.Retries.Count == 0 ? [] : job.Retries.ToArray()),
             Crossed = job.Crossed,
             Owner = job.Owner is null ? null : texts.Of(job.Owner),
             IsRestored = job.IsRestored,
@@ -42,13 +46,42 @@ internal sealed class LedgerJobCodec(
         };
     }
 
-    private LedgerSlot Completed(LedgerSlot slot) => slot with
+    private static LedgerSlotImage[] ImagesOf(LedgerJob job)
     {
-        Datacenter = texts.Of(slot.Datacenter),
-        OutcomeDigest = slot.Outcome is null ? 0 : JobFields.Measure(slot.Outcome, JobFields.Write).Digest,
-        Refusals = slot.Refusals.Count == 0 ? [] : slot.Refusals.ToArray(),
+        var images = new LedgerSlotImage[job.Slots.Count];
+        foreach (var slot in job.Slots)
+            images[slot.Slot] = new LedgerSlotImage(
+                slot.Slot, slot.Epoch, slot.Stage, slot.Datacenter, slot.Outcome, slot.Refusals,
+                job.Retries.ShareOf(slot.Slot), slot.ShareRevision, slot.Since, slot.Moved, slot.Saved);
+        return images;
+    }
+
+    private LedgerSlot SlotOf(LedgerSlotImage slot) => new(
+        slot.Slot, slot.Epoch, slot.Stage, texts.Of(slot.Datacenter), slot.Outcome,
+        slot.Outcome is null ? 0 : JobFields.Measure(slot.Outcome, JobFields.Write).Digest,
+        slot.Refusals.Count == 0 ? [] : slot.Refusals.ToArray())
+    {
+        ShareRevision = slot.ShareRevision,
+        Since = slot.Since,
+        Moved = slot.Moved,
+        Saved = slot.Saved,
     };
 }
+
+/// <summary>A <see cref="LedgerSlot"/> as it is stored, with its share of the job's retries.</summary>
+[Encoded]
+internal sealed partial record LedgerSlotImage(
+    [Field(1, Max = JobLimits.DatacentersMax - 1)] int Slot,
+    [Field(2, Max = JobLimits.EpochMax)] int Epoch,
+    [Field(3)] SlotStage Stage,
+    [Field(4, Presence.Written, Max = JobLimits.NameLengthMax)] string Datacenter,
+    [Field(5, Codec = typeof(JobFields))] SlotOutcome? Outcome,
+    [Field(6, CountMax = int.MaxValue)] IReadOnlyList<SlotRefusal> Refusals,
+    [Field(7, Presence.Optional, Max = JobLimits.RetryBudgetMax)] int Share,
+    [Field(8, Presence.Optional)] long ShareRevision,
+    [Field(9, Presence.Written, Min = long.MinValue)] WallTime Since,
+    [Field(10)] MovedPart? Moved,
+    [Field(11)] SavedSlot? Saved);
 
 /// <summary>A <see cref="LedgerJob"/> as it is stored. Older releases did not write its terms and
 /// <paramref name="Since"/>.</summary>
@@ -62,7 +95,7 @@ internal sealed partial record JobImage(
     [Field(6, Min = long.MinValue)] WallTime? Cancelled,
     [Field(7, Min = long.MinValue)] WallTime? Ended,
     [Field(8, Min = 1)] long ChangedOp,
-    [Field(9, CountMax = JobLimits.DatacentersMax)] IReadOnlyList<LedgerSlot> Slots,
+    [Field(9, CountMax = JobLimits.DatacentersMax)] IReadOnlyList<LedgerSlotImage> Slots,
     [Field(10)] IdempotencyKey? Key,
     [Field(11)] JobTerms? Terms,
     [Field(12, Presence.Written)] CompletionReason Completion,

@@ -20,7 +20,7 @@ internal static class LostSlots
 {
     public static JobVerdict OnSlotSaved(JobCommand.SlotSaved saved, GroupEntry entry)
     {
-        if (CountedRetries.LocateRunning(saved.Slot, entry, out var job, out var slot) is { } fault)
+        if (RunningSlots.Locate(saved.Slot, entry, out var job, out var slot) is { } fault)
             return fault;
 
         var known = slot.Saved ?? new SavedSlot([], null, entry.Stamp);
@@ -32,7 +32,7 @@ internal static class LostSlots
 
     public static JobVerdict OnSlotLost(JobCommand.SlotLost lost, GroupEntry entry)
     {
-        if (CountedRetries.LocateRunning(lost.Slot, entry, out var job, out var slot) is { } fault)
+        if (RunningSlots.Locate(lost.Slot, entry, out var job, out var slot) is { } fault)
             return fault;
         if (WhyStays(job, lost.Outcome) is not null) return JobVerdict.Conflict;
 
@@ -42,8 +42,8 @@ internal static class LostSlots
             Moved = new MovedPart(slot.Moved?.Part ?? slot.Slot, slot.Slot, [.. rests]),
             Refusals = [new SlotRefusal(slot.Datacenter, "the datacenter was lost with this part")],
         };
-        var left = slot.Ended(SlotStage.Lost, lost.Outcome, job, entry.Stamp) with { Share = slot.Share + 1 };
-        job = job.With(left, entry.Op);
+        var left = slot.Ended(SlotStage.Lost, lost.Outcome, job, entry.Stamp);
+        job = job.With(left, entry.Op) with { Retries = job.Retries.Take(slot.Slot, 1) };
         entry.Group.Put(job with { Slots = [.. job.Slots, next], ResumedAt = entry.Stamp });
         return JobVerdict.Applied;
     }
@@ -69,7 +69,7 @@ internal static class LostSlots
     public static string? WhyStays(LedgerJob job, SlotOutcome? numbers)
     {
         if (!job.Spec.Datacenters.MovesOnLoss) return "the job does not ask for it";
-        if (job.RetryReserve == 0) return "no retries are left";
+        if (job.Retries.Left == 0) return "no retries are left";
         if (job.Slots.Count == JobLimits.DatacentersMax) return $"the job has had {job.Slots.Count} slots";
         var states = numbers?.Workflows.Select(result => result.Outcome.State) ?? [];
         return states.Any(state => state is AttemptState.Failed or AttemptState.KilledByGuard)

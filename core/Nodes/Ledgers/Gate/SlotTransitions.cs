@@ -85,7 +85,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
         if (slot.Stage == SlotStage.Lost) return LostSlots.OnReported(job, slot, reported.Outcome, entry);
         if (!slot.IsOpen) return JobVerdict.Duplicate;
-        slot = BudgetShares.WithoutUnused(job, slot, reported.Outcome.RetriesGranted);
+        job = job with { Retries = job.Retries.WithoutUnused(slot.Slot, reported.Outcome.RetriesGranted) };
         if (job.IsEnded && (IsMergedLate(job, reported.Outcome) || JoinsCancelled(job, reported)))
             return MergeLate(job, slot, reported.Outcome, entry);
         if (job.IsEnded)
@@ -121,12 +121,10 @@ internal sealed class SlotTransitions(JobCompletion completion)
         return JobVerdict.Late;
     }
 
-    /// <summary>Whether a late result is merged: the job's terms must allow it, and the job must have waited
-    /// for it.</summary>
+    // A datacenter that confirms a cancellation has no result.
     private static bool IsMergedLate(LedgerJob job, SlotOutcome outcome) =>
-        job.Terms.LateResults == LateResultPolicy.UpdateResult
-        && job.Completion != CompletionReason.Waiting
-        && outcome.State != SlotState.Cancelled;
+        outcome.State != SlotState.Cancelled
+        && BestEffortState.MergesLate(job.Terms.LateResults, job.Completion);
 
     /// <summary>The target has seen the load of a datacenter that heard of the cancellation late. Its numbers
     /// cannot change the conclusion.</summary>

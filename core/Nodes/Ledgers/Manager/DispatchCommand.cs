@@ -84,7 +84,7 @@ public abstract partial record DispatchCommand
         [Field(7)] AttemptKey Attempt,
         [Field(8)] NodeId Worker,
         [Field(10, Codec = typeof(JobFields))] AttemptOutcome Outcome,
-        [Field(14, Presence.Optional, Max = RetryBudgetManager.BackoffNanosecondsMax)]
+        [Field(14, Presence.Optional, Max = RetryBackoff.NanosecondsMax)]
         Duration Backoff = default) : DispatchCommand;
 
     /// <summary>Keeps the numbers of a running attempt, for a later primary that never hears its

@@ -46,19 +46,16 @@ public sealed partial class DispatchLedger
         if (IsStale(shared.Slot, shared.Fence)) return DispatchVerdict.StaleFence;
         if (!_slots.TryGetValue(shared.Slot, out var slot)) return DispatchVerdict.Unknown;
         Raise(shared.Slot, shared.Fence, shared.Gate);
-        // The share of a running slot only grows, up to its limit.
-        var known = slot.Budget.Share;
-        var share = known with { Share = Math.Clamp(shared.Share, known.Share, known.Total) };
-        if (shared.IsFinal) share = share with { Total = share.Share };
-        if (share == known) return DispatchVerdict.Duplicate;
-        slot.Budget = slot.Budget with { Share = share };
+        var raised = slot.Budget.Raise(shared.Share, shared.IsFinal);
+        if (raised == slot.Budget) return DispatchVerdict.Duplicate;
+        slot.Budget = raised;
         return DispatchVerdict.Accepted;
     }
 
     /// <summary>Whether a larger share was committed between the proposal of a denial and its
     /// entry.</summary>
     private static bool IsOvertakenByShare(SlotRecord slot, DispatchCommand.RetryDenied denied) =>
-        RetryBudgetManager.Decide(slot.Budget, denied.Attempt.Workflow) == RetryDecision.Granted;
+        slot.Budget.MayGrant(denied.Attempt.Workflow, isCounted: false);
 
     private bool IsKeyKeptByEndedJob(DispatchCommand.SlotReserved reserved) =>
         reserved is { NeverReusesKey: true, Key: { } key }

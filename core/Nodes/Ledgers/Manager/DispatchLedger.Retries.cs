@@ -7,35 +7,31 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 
 /// <content>Retries, which need a committed grant first, and handovers, which do not.</content>
-public sealed partial class DispatchLedger
+public sealed partial class DispatchLedger : IRetryLedger
 {
-    /// <summary>Workflows that wait for a retry, by their next attempt.</summary>
-    public static IEnumerable<AttemptKey> RetriesOf(SlotRecord slot)
-    {
-        for (var i = 0; i < slot.Workflows.Count; i++)
-        {
-            var workflow = slot.Workflows[i];
-            if (workflow.State == WorkflowState.Retrying)
-                yield return new AttemptKey(slot.Key, i, workflow.Attempts + 1);
-        }
-    }
+    /// <inheritdoc/>
+    public IEnumerable<AttemptKey> WaitingRetries =>
+        from slot in _slots.Values
+        from workflow in slot.Workflows.Index()
+        where workflow.Item.State == WorkflowState.Retrying
+        select new AttemptKey(slot.Key, workflow.Index, workflow.Item.Attempts + 1);
 
-    /// <summary>The workflow that waits for this attempt; null if none does.</summary>
-    public WorkflowRecord? FindRetry(AttemptKey next) =>
-        _slots.TryGetValue(next.Slot, out var slot)
-        && slot.Workflows.ElementAtOrDefault(next.Workflow) is { State: WorkflowState.Retrying } workflow
-        && next.Attempt == workflow.Attempts + 1
-            ? workflow
-            : null;
+    /// <inheritdoc/>
+    public WorkflowRetries? RetriesOf(SlotKey slot, int workflow)
+    {
+        if (Find(slot) is not { } found || found.Workflows.ElementAtOrDefault(workflow) is not { } its)
+            return null;
+        return new WorkflowRetries(found.Budget, its.Handovers, its.State == WorkflowState.Retrying
+            ? new WaitingRetry(its.Attempts + 1, its.RetryAt, its.Failure!.Reason)
+            : null);
+    }
 
     private DispatchVerdict OnRetryGranted(WallTime stamp, DispatchCommand.RetryGranted granted)
     {
         if (WhyNotRetried(granted.Attempt) is { } verdict) return verdict;
         var slot = _slots[granted.Attempt.Slot];
         var workflow = granted.Attempt.Workflow;
-        var decision = RetryBudgetManager.Decide(slot.Budget, workflow);
-        if (decision != RetryDecision.Granted && (decision != RetryDecision.UpToGates || !granted.IsCounted))
-            return DispatchVerdict.Exhausted;
+        if (!slot.Budget.MayGrant(workflow, granted.IsCounted)) return DispatchVerdict.Exhausted;
 
         slot.Budget = slot.Budget.Grant(workflow);
         MakeReady(slot, workflow, stamp);
@@ -76,9 +72,8 @@ public sealed partial class DispatchLedger
         SlotRecord slot, AttemptKey key, AttemptOutcome outcome, WallTime stamp, Duration backoff)
     {
         var workflow = slot.Workflows[key.Workflow];
-        var decision = RetryBudgetManager.Decide(slot.Budget, key.Workflow);
         workflow.Failure = outcome;
-        if (decision is RetryDecision.Granted or RetryDecision.UpToGates)
+        if (slot.Budget.MayRetry(key.Workflow))
         {
             workflow.State = WorkflowState.Retrying;
             workflow.WaitingSince = stamp;
@@ -86,7 +81,7 @@ public sealed partial class DispatchLedger
             return;
         }
 
-        EndRetrying(workflow, isExhausted: decision != RetryDecision.NoRetries);
+        EndRetrying(workflow, isExhausted: slot.Budget.Decide(key.Workflow) != RetryDecision.NoRetries);
         Fail(slot, key.Workflow);
     }
 

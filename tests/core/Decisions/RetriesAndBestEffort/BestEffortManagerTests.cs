@@ -62,7 +62,7 @@ public sealed class BestEffortManagerTests
     [InlineData(CompletionReason.MinDcsUnreachable, "min_dcs_unreachable")]
     [InlineData(CompletionReason.DeadlineExpired, "deadline_expired")]
     public void Every_reason_has_the_name_that_reports_use(CompletionReason reason, string name) =>
-        Assert.Equal(name, BestEffortManager.NameOf(reason));
+        Assert.Equal(name, ReasonNames.Of(reason));
 
     [Fact]
     public void A_deadline_ends_every_job_and_success_needs_the_minimum() =>

@@ -21,7 +21,7 @@ public sealed class CheckCompletionOracleTests
         Gen.Select(States, Gen.Bool).Sample((state, isDeadlineReached) =>
         {
             var (reason, isSuccess) = Expected(state, isDeadlineReached);
-            var check = BestEffortManager.CheckCompletion(state, isDeadlineReached);
+            var check = state.CheckCompletion(isDeadlineReached);
 
             Assert.Equal((reason, isSuccess), (check.Reason, check.IsSuccess));
             Assert.Equal(reason != CompletionReason.Waiting, check.IsComplete);
@@ -41,8 +41,7 @@ public sealed class CheckCompletionOracleTests
                 foreach (var slot in order.Where(slot => slot < targets.Length))
                 {
                     targets[slot] = state.Targets[slot];
-                    var check = BestEffortManager.CheckCompletion(
-                        state with { Targets = targets }, isDeadlineReached);
+                    var check = (state with { Targets = targets }).CheckCompletion(isDeadlineReached);
                     Assert.True(check.IsComplete || !wasComplete);
                     wasComplete = check.IsComplete;
                 }

@@ -24,14 +24,14 @@ public sealed class RetryBudgetManagerTests
         var state = new RetryBudgetState(
             new JobId(0, 1), new RetryShare(total, each, share), [used, others]);
 
-        Assert.Equal(decision, RetryBudgetManager.Decide(state, 0));
+        Assert.Equal(decision, state.Decide(0));
     }
 
     [Fact]
     public void Refusals_have_the_names_that_reports_use()
     {
-        Assert.Equal("job_budget_exhausted", RetryBudgetManager.NameOf(RetryDecision.JobExhausted));
-        Assert.Equal("workflow_budget_exhausted", RetryBudgetManager.NameOf(RetryDecision.WorkflowExhausted));
+        Assert.Equal("job_budget_exhausted", ReasonNames.Of(RetryDecision.JobExhausted));
+        Assert.Equal("workflow_budget_exhausted", ReasonNames.Of(RetryDecision.WorkflowExhausted));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class RetryBudgetManagerTests
     [InlineData(7, 60)]
     [InlineData(1_000_000, 60)]
     public void The_ceiling_of_a_backoff_doubles_from_a_second_to_a_minute(int attempts, int seconds) =>
-        Assert.Equal(Duration.FromSeconds(seconds), RetryBudgetManager.BackoffCeiling(attempts));
+        Assert.Equal(Duration.FromSeconds(seconds), RetryBackoff.Ceiling(attempts));
 
     [Fact]
     public void A_backoff_lies_anywhere_below_its_ceiling_and_the_same_seed_gives_the_same() =>
@@ -62,12 +62,12 @@ public sealed class RetryBudgetManagerTests
         {
             var rng = new Rng(seed);
             var drawn = Enumerable.Range(0, 200)
-                .Select(_ => RetryBudgetManager.Backoff(attempts, rng)).ToList();
-            var ceiling = RetryBudgetManager.BackoffCeiling(attempts);
+                .Select(_ => RetryBackoff.Draw(attempts, rng)).ToList();
+            var ceiling = RetryBackoff.Ceiling(attempts);
 
             Assert.All(drawn, backoff => Assert.InRange(backoff.Nanoseconds, 0, ceiling.Nanoseconds));
             Assert.Contains(drawn, backoff => backoff < ceiling / 4);
             Assert.Contains(drawn, backoff => backoff > ceiling * 3 / 4);
-            Assert.Equal(drawn[0], RetryBudgetManager.Backoff(attempts, new Rng(seed)));
+            Assert.Equal(drawn[0], RetryBackoff.Draw(attempts, new Rng(seed)));
         });
 }

@@ -36,7 +36,7 @@ public class ReliabilityTelemetryTests
                 new TelemetryEvent.RetryGranted(new AttemptKey(Slot, 0, 2), "exit code 3", Left: 1),
                 new TelemetryEvent.RetryGranted(new AttemptKey(Slot, 0, 3), "exit code 3", Left: 0),
                 new TelemetryEvent.RetryBudgetExhausted(
-                    new AttemptKey(Slot, 0, 4), RetryBudgetManager.NameOf(RetryDecision.JobExhausted)),
+                    new AttemptKey(Slot, 0, 4), ReasonNames.Of(RetryDecision.JobExhausted)),
                 new TelemetryEvent.BestEffortCompleted(Job, CompletionReason.MinDcsReached, true, 3, 4),
                 new TelemetryEvent.BestEffortCompleted(Job, CompletionReason.DeadlineExpired, false, 0, 4),
                 new TelemetryEvent.LateResult(Slot, "east", SlotState.Completed, IsMerged: false),

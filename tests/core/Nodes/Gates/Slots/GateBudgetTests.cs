@@ -21,7 +21,7 @@ public sealed class GateBudgetTests
         var job = _bench.Submit(Specs.Job(count: 2) with { RetryBudget = 5, RetryBudgetPerWorkflow = 2 });
         _bench.Reserve(job, 0, East);
 
-        Assert.Equal(5, _bench.Job(job).RetryReserve);
+        Assert.Equal(5, _bench.Job(job).Retries.Left);
         var reserve = _bench.Sent.Select(sent => sent.Message).OfType<Message.ReserveSlot>().First();
         Assert.Equal(new RetryShare(5, 2, 0), reserve.Retries);
     }
@@ -39,7 +39,7 @@ public sealed class GateBudgetTests
         Assert.Equal([Answer(east, 2, RetryDecision.Granted, 4), Answer(east, 2, RetryDecision.Granted, 4)],
             Told(East));
         Assert.Equal([Answer(east, 2, RetryDecision.Granted, 4)], Told(GateBench.EastSecond));
-        Assert.Equal(4, _bench.Job(east.Job).RetryReserve);
+        Assert.Equal(4, _bench.Job(east.Job).Retries.Left);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class GateBudgetTests
         Ask(East, east);
 
         Assert.Equal([Answer(east, 2, RetryDecision.Granted, 4)], Told(East));
-        Assert.Equal(4, _bench.Job(east.Job).RetryReserve);
+        Assert.Equal(4, _bench.Job(east.Job).Retries.Left);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class GateBudgetTests
         Ask(East, east);
 
         Assert.Empty(Told(East));
-        Assert.Equal(5, _bench.Job(east.Job).RetryReserve);
+        Assert.Equal(5, _bench.Job(east.Job).Retries.Left);
     }
 
     [Fact]

@@ -39,8 +39,8 @@ public sealed class JobRetriesTests
         Assert.Equal(JobVerdict.Conflict, Count(west, 3));
 
         var job = _bench.Job(Job);
-        Assert.Equal((2, 3), (job.RetriesOf(new AttemptKey(east, 0, 2)), job.RetryReserve));
-        Assert.Equal(RetryDecision.WorkflowExhausted, job.DecideRetry(new AttemptKey(east, 0, 3)));
+        Assert.Equal((2, 3), (job.Retries.OfWorkflow(0), job.Retries.Left));
+        Assert.Equal(RetryDecision.WorkflowExhausted, job.Retries.Decide(new AttemptKey(east, 0, 3)));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class JobRetriesTests
         var (east, west) = Run(total: 1, each: 1, asks: true);
         Count(east, 2);
 
-        Assert.Equal(RetryDecision.JobExhausted, _bench.Job(Job).DecideRetry(new AttemptKey(west, 0, 2)));
+        Assert.Equal(RetryDecision.JobExhausted, _bench.Job(Job).Retries.Decide(new AttemptKey(west, 0, 2)));
     }
 
     [Fact]
@@ -60,22 +60,23 @@ public sealed class JobRetriesTests
 
         _bench.Report(east, SlotState.Failed);
 
-        Assert.Equal(RetryDecision.JobExhausted, _bench.Job(Job).DecideRetry(new AttemptKey(west, 0, 2)));
+        Assert.Equal(RetryDecision.JobExhausted, _bench.Job(Job).Retries.Decide(new AttemptKey(west, 0, 2)));
     }
 
     [Fact]
     public void In_data_formats_1_and_2_a_job_has_an_even_share_in_each_slot_and_what_was_added_to_it()
     {
         var (east, west) = Run(total: 5, each: 3, asks: false);
-        Assert.Equal((2, 2), (_bench.Slot(east).Share, _bench.Slot(west).Share));
-        Assert.Equal(1, _bench.Job(Job).RetryReserve);
+        Assert.Equal((2, 2), (_bench.Job(east.Job).Retries.ShareOf(east.Slot), _bench.Job(west.Job)
+            .Retries.ShareOf(west.Slot)));
+        Assert.Equal(1, _bench.Job(Job).Retries.Left);
 
         Assert.Equal(JobVerdict.Applied, _bench.When(new JobCommand.BudgetShare(east, 1, Revision: 1)));
         _bench.Restore();
         Assert.Equal(JobVerdict.Duplicate, _bench.When(new JobCommand.BudgetShare(east, 1, Revision: 1)));
         Assert.Equal(JobVerdict.Conflict, _bench.When(new JobCommand.BudgetShare(west, 1, Revision: 1)));
 
-        Assert.Equal((3, 0), (_bench.Slot(east).Share, _bench.Job(Job).RetryReserve));
+        Assert.Equal((3, 0), (_bench.Job(east.Job).Retries.ShareOf(east.Slot), _bench.Job(Job).Retries.Left));
     }
 
     [Fact]
@@ -159,7 +160,7 @@ public sealed class JobRetriesTests
                 var key = new SlotKey(JobRetriesTests.Job, slot, 1);
                 Commit(new JobCommand.SlotAssigned(key, $"dc-{slot}"));
                 Commit(new JobCommand.SlotStarting(key));
-                var share = new RetryShare(total, each, Job.Slots[slot].Share);
+                var share = new RetryShare(total, each, Job.Retries.ShareOf(slot));
                 Commit(slot, new DispatchCommand.SlotReserved(key, 1, Gate, Job.Spec, null, share));
                 Commit(slot, new DispatchCommand.SlotStarted(key, 1, Gate));
             }
@@ -213,13 +214,13 @@ public sealed class JobRetriesTests
                 if (Held(slot) is not { } held) continue;
                 granted += held.Budget.Consumed;
                 // No datacenter takes itself to have more than the job's ledger gave it.
-                Assert.True(held.Budget.Share.Share <= Job.Slots[slot].Share || !Job.Slots[slot].IsOpen);
-                Assert.True(held.Budget.Consumed <= Job.Slots[slot].Share);
+                Assert.True(held.Budget.Share.Share <= Job.Retries.ShareOf(slot) || !Job.Slots[slot].IsOpen);
+                Assert.True(held.Budget.Consumed <= Job.Retries.ShareOf(slot));
             }
 
-            var unspent = Job.Slots.Sum(slot => slot.Share) - granted;
+            var unspent = Job.Slots.Sum(slot => Job.Retries.ShareOf(slot.Slot)) - granted;
             Assert.True(unspent >= 0);
-            Assert.Equal(Job.Terms.RetryBudget, granted + unspent + Job.RetryReserve);
+            Assert.Equal(Job.Terms.RetryBudget, granted + unspent + Job.Retries.Left);
             Assert.True(Started <= _datacenters.Length + granted);
             if (_asks) Assert.True(granted <= Job.Terms.RetryBudgetPerWorkflow);
         }
@@ -259,7 +260,7 @@ public sealed class JobRetriesTests
 
         private void Retry(int slot, SlotRecord held, AttemptKey next)
         {
-            var decision = RetryBudgetManager.Decide(held.Budget, 0);
+            var decision = held.Budget.Decide(0);
             if (decision == RetryDecision.UpToGates) Send(() => OnAsked(slot, next));
             else Settle(slot, next, decision, isCounted: false);
         }
@@ -267,7 +268,7 @@ public sealed class JobRetriesTests
         private void OnAsked(int slot, AttemptKey next)
         {
             Commit(new JobCommand.RetryCounted(next));
-            if (Job.DecideRetry(next) is { } decision)
+            if (Job.Retries.Decide(next) is { } decision)
                 Send(() => Settle(slot, next, decision, isCounted: true));
         }
 
@@ -275,7 +276,7 @@ public sealed class JobRetriesTests
             slot,
             decision == RetryDecision.Granted
                 ? new DispatchCommand.RetryGranted(next, "it failed", isCounted)
-                : new DispatchCommand.RetryDenied(next, RetryBudgetManager.NameOf(decision)));
+                : new DispatchCommand.RetryDenied(next, ReasonNames.Of(decision)));
 
         private SlotRecord? Held(int slot) =>
             _datacenters[slot].Find(new SlotKey(JobRetriesTests.Job, slot, 1));

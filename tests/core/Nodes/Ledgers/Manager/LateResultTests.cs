@@ -92,16 +92,17 @@ public sealed class LateResultTests
     public void What_a_slot_did_not_use_of_its_share_comes_back_once()
     {
         var (job, east, west) = Run(LateResultPolicy.LogOnly, minDcs: 2);
-        Assert.Equal(0, _bench.Job(job).RetryReserve);
+        Assert.Equal(0, _bench.Job(job).Retries.Left);
         var outcome = Specs.Outcome() with { RetriesGranted = 3 };
 
         _bench.When(new JobCommand.SlotReported(east, outcome));
-        Assert.Equal((3, 2), (_bench.Slot(east).Share, _bench.Job(job).RetryReserve));
+        Assert.Equal((3, 2), (_bench.Job(east.Job).Retries.ShareOf(east.Slot), _bench.Job(job).Retries.Left));
         _bench.When(new JobCommand.SlotReported(east, outcome));
         _bench.When(new JobCommand.SlotReported(east, outcome with { RetriesGranted = 0 }));
 
-        Assert.Equal((3, 5), (_bench.Slot(east).Share, _bench.Slot(west).Share));
-        Assert.Equal(2, _bench.Job(job).RetryReserve);
+        Assert.Equal((3, 5), (_bench.Job(east.Job).Retries.ShareOf(east.Slot), _bench.Job(west.Job)
+            .Retries.ShareOf(west.Slot)));
+        Assert.Equal(2, _bench.Job(job).Retries.Left);
     }
 
     /// <summary>A job that is content with the first of its two datacenters, which has reported.</summary>

@@ -1,0 +1,75 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
+
+/// <summary>When the time of one job is over, on the monotonic clock of its gate.</summary>
+/// <remarks>Stamps of the ledger become instants only once, so a jump of the wall clock moves
+/// nothing.</remarks>
+[Fingerprinted]
+internal sealed partial class JobClock(JobTimes job)
+{
+    private readonly List<SlotClock?> _slots = [];
+    private Instant? _waitsUntil;
+    private Instant? _cancelUntil;
+
+    public JobTimes Job { get; private set; } = job;
+
+    /// <summary>Whether it still waits for its first cores.</summary>
+    public bool IsUnstarted =>
+        Job is { IsCancelling: false, Activity: not JobActivity.StepsDue }
+        && Job.Slots.All(slot => slot.Age is null);
+
+    public SlotClock? Of(int slot, int epoch) =>
+        slot < _slots.Count && _slots[slot] is { } clock && clock.Epoch == epoch ? clock : null;
+
+    /// <summary>Takes the job's new state, and starts the clocks that it lacks.</summary>
+    public void Follow(JobTimes job, Instant now)
+    {
+        // A part that has moved may wait for cores as long as a new job.
+        if (job.WaitsSince != Job.WaitsSince) _waitsUntil = null;
+        Job = job;
+        if (job.Activity != JobActivity.Load || job.IsCancelling) return;
+        _waitsUntil ??= now + (job.MaxWait - Duration.Shorter(job.Waited, job.MaxWait));
+        for (var i = 0; i < job.Slots.Count; i++)
+        {
+            if (i == _slots.Count) _slots.Add(null);
+            var (epoch, age, _) = job.Slots[i];
+            _slots[i] = Of(i, epoch) ?? (age is { } time ? new SlotClock(epoch, now, now - time) : null);
+        }
+    }
+
+    /// <summary>A cancellation has its whole term with each leader. The clocks of other gates cannot shorten
+    /// it.</summary>
+    public void StartCancelTerm(Instant now) => _cancelUntil ??= now + BestEffortManager.CancelTerm;
+
+    /// <summary>The deadline, as known now.</summary>
+    public Instant End(Instant now, Duration silentAfter)
+    {
+        if (Job.Activity == JobActivity.StepsDue) return now;
+        // Nothing can be late yet, so this time keeps moving on.
+        if (Job.Activity == JobActivity.Paused) return now + Job.MaxWait + BestEffortManager.CancelTerm;
+        if (Job.IsCancelling) return _cancelUntil ?? now + BestEffortManager.CancelTerm;
+        return Job.BestEffort is { } enough ? EndOfBestEffort(enough) : EndOfSlots(silentAfter);
+    }
+
+    /// <summary>The term counts from when enough datacenters have started.</summary>
+    private Instant EndOfBestEffort(EnoughDatacenters enough)
+    {
+        var started = _slots.Take(enough.Of).Select(slot => slot?.StartedAt ?? Instant.Never)
+            .Order().ElementAt(enough.MinDcs - 1);
+        return started == Instant.Never ? _waitsUntil!.Value : started + Job.Term;
+    }
+
+    /// <summary>Each slot has its own deadline; the job ends with the last one.</summary>
+    private Instant EndOfSlots(Duration silentAfter)
+    {
+        var (end, waitsUntil) = (Instant.Zero, _waitsUntil!.Value);
+        for (var i = 0; i < _slots.Count; i++)
+        {
+            if (Job.Slots[i].HasOutcome) continue;
+            end = Instant.Later(end, _slots[i]?.EndAfter(Job.Term, waitsUntil, silentAfter) ?? waitsUntil);
+        }
+
+        return end;
+    }
+}

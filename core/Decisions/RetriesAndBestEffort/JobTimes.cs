@@ -1,0 +1,51 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
+
+/// <summary>What the deadline of a job depends on.</summary>
+/// <param name="MaxWait">How long it may wait for cores.</param>
+/// <param name="WaitsSince">The stamp from which that counts.</param>
+/// <param name="Waited">The time since that stamp.</param>
+/// <param name="Term">How long it may run: as a whole with <paramref name="BestEffort"/>, otherwise in each
+/// slot.</param>
+/// <param name="BestEffort">Null without best effort.</param>
+public sealed record JobTimes(
+    JobId Id,
+    JobActivity Activity,
+    Duration MaxWait,
+    WallTime WaitsSince,
+    Duration Waited,
+    Duration Term,
+    EnoughDatacenters? BestEffort,
+    IReadOnlyList<SlotTimes> Slots)
+{
+    /// <summary>Whether its slots are being stopped.</summary>
+    public bool IsCancelling { get; init; }
+
+    /// <summary>Whether its timer also fires at an interval, as a safety net.</summary>
+    public bool IsWatched { get; init; }
+}
+
+public enum JobActivity : byte
+{
+    /// <summary>Its slots wait for cores, run, or are being stopped.</summary>
+    Load,
+
+    /// <summary>Its <c>before</c> or <c>after</c> steps can start now.</summary>
+    StepsDue,
+
+    /// <summary>Those steps run, with a deadline of their own. Or it is held until an operator resumes
+    /// it.</summary>
+    Paused,
+}
+
+/// <summary>A job needs <paramref name="MinDcs"/> of its first <paramref name="Of"/> slots. Later slots have
+/// parts that moved.</summary>
+public readonly record struct EnoughDatacenters(int MinDcs, int Of);
+
+/// <param name="Age">The time since it started, or since its outcome; null if it has not started.</param>
+public readonly record struct SlotTimes(int Epoch, Duration? Age, bool HasOutcome);
+
+/// <param name="WaitsForCores">Whether a workflow that is ready has no core.</param>
+/// <param name="Works">Whether any workflow runs.</param>
+public readonly record struct SlotActivity(bool WaitsForCores, bool Works);

@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Manager;
+
+/// <summary>Steps the <see cref="RetryBudgetManager"/>, and carries out its effects.</summary>
+[Fingerprinted]
+internal sealed partial class ManagerRetries(
+    DispatchContext context, CorePlacement placement, SlotOutcomes outcomes, ProgressTimes progress, Rng rng)
+{
+    private readonly RetryBudgetManager _machine = new(context.Ledger, context.Config.ResendInterval);
+    private readonly Outbox<RetryEffect> _effects = new();
+
+    public Instant NextDeadline => _machine.NextDeadline;
+
+    public void Start() => Step(new RetryInput.LeadWon(context.Stamp()));
+
+    /// <summary>The entry that ends an attempt holds the backoff, so that every manager knows it.</summary>
+    public Duration BackoffAfter(AttemptKey attempt, AttemptOutcome outcome) => NeedsRetry(attempt, outcome)
+        ? RetryBackoff.Draw(attempt.Attempt - context.Ledger.Find(attempt)!.Handovers, rng)
+        : default;
+
+    public void OnAttemptEnded(SlotRecord slot, AttemptKey ended, AttemptOutcome outcome)
+    {
+        if (NeedsRetry(ended, outcome) && slot.CancelReason is null)
+            Step(new RetryInput.AttemptFailed(ended, context.Stamp()));
+    }
+
+    public NodeVerdict OnRetryAnswered(Message.RetryAnswered answered) =>
+        Step(new RetryInput.Answered(answered.Attempt, answered.Decision, answered.Left));
+
+    public void OnRetryGranted(DispatchCommand.RetryGranted granted, DispatchVerdict verdict) =>
+        Step(new RetryInput.GrantCommitted(
+            granted.Attempt, granted.Cause, verdict == DispatchVerdict.Accepted));
+
+    public void OnRetryDenied(DispatchCommand.RetryDenied denied, DispatchVerdict verdict) =>
+        Step(new RetryInput.DenialCommitted(denied.Attempt, verdict == DispatchVerdict.Accepted));
+
+    public void Tick()
+    {
+        if (NextDeadline <= context.Now) Step(new RetryInput.Tick());
+    }
+
+    public void CheckInvariants() => _machine.CheckInvariants();
+
+    private bool NeedsRetry(AttemptKey ended, AttemptOutcome outcome) =>
+        !outcome.IsHandedOver && outcome.MayBeRetried(context.Ledger.SpecOf(ended));
+
+    private NodeVerdict Step(RetryInput input)
+    {
+        _effects.Clear();
+        var verdict = _machine.Step(input, context.Now, _effects) == RetryVerdict.Accepted
+            ? NodeVerdict.Accepted
+            : NodeVerdict.Duplicate;
+        foreach (var effect in _effects)
+            if (!TryCarryOut(effect)) verdict = NodeVerdict.Overloaded;
+        return verdict;
+    }
+
+    private bool TryCarryOut(RetryEffect effect)
+    {
+        switch (effect)
+        {
+            case RetryEffect.Ask(var counted, var isFirst):
+                // Until now, the status said that it backs off.
+                if (isFirst) progress.Mark(counted.Slot);
+                context.Send(context.Ledger.GateOf(counted.Slot.Job)!.Value, new Message.RetryAsked(counted));
+                return true;
+            case RetryEffect.ProposeGrant(var next, var cause, var isCounted):
+                return TryPropose(next, new DispatchCommand.RetryGranted(next, cause, isCounted));
+            case RetryEffect.ProposeDenial(var next, var decision):
+                return TryPropose(next, new DispatchCommand.RetryDenied(next, ReasonNames.Of(decision)));
+            case RetryEffect.StartAttempt(var next, var cause, var left):
+                context.Tell(new TelemetryEvent.RetryGranted(next, cause, left));
+                progress.Mark(next.Slot);
+                placement.SetDue();
+                return true;
+            case RetryEffect.TellExhausted(var denied, var decision):
+                context.Tell(new TelemetryEvent.RetryBudgetExhausted(denied, ReasonNames.Of(decision)));
+                return true;
+            case RetryEffect.ReportFailure(var key):
+                if (context.Ledger.Find(key) is { Outcome: not null } ended) outcomes.End(ended);
+                else progress.Mark(key);
+                return true;
+            default:
+                throw new UnreachableException($"unhandled {effect}");
+        }
+    }
+
+    private bool TryPropose(AttemptKey next, DispatchCommand command)
+    {
+        if (context.Propose(command)) return true;
+        _machine.Step(new RetryInput.NotProposed(next), context.Now, _effects);
+        return false;
+    }
+}
