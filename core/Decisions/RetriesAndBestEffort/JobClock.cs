@@ -33,7 +33,10 @@ internal sealed partial class JobClock(JobTimes job)
         for (var i = 0; i < job.Slots.Count; i++)
         {
             if (i == _slots.Count) _slots.Add(null);
-            var (epoch, age, _) = job.Slots[i];
+            var (epoch, age, hasOutcome) = job.Slots[i];
+            // The ledger forgets the start of a slot with its outcome. The slots that a job needs start
+            // together.
+            if (hasOutcome) age = job.Ran;
             _slots[i] = Of(i, epoch) ?? (age is { } time ? new SlotClock(epoch, now, now - time) : null);
         }
     }

@@ -19,6 +19,9 @@ public sealed record JobTimes(
     EnoughDatacenters? BestEffort,
     IReadOnlyList<SlotTimes> Slots)
 {
+    /// <summary>The time since its first slot started.</summary>
+    public Duration Ran { get; init; }
+
     /// <summary>Whether its slots are being stopped.</summary>
     public bool IsCancelling { get; init; }
 
@@ -43,7 +46,7 @@ public enum JobActivity : byte
 /// parts that moved.</summary>
 public readonly record struct EnoughDatacenters(int MinDcs, int Of);
 
-/// <param name="Age">The time since it started, or since its outcome; null if it has not started.</param>
+/// <param name="Age">The time since its start; null before that. It is not used after its outcome.</param>
 public readonly record struct SlotTimes(int Epoch, Duration? Age, bool HasOutcome);
 
 /// <param name="WaitsForCores">Whether a workflow that is ready has no core.</param>

@@ -108,6 +108,7 @@ internal sealed partial class JobDeadlines(
             job.Id, activity, maxWait, since, replicas.Clock.Since(since, now), term,
             job.Terms.Deadline is null ? null : new(job.Terms.MinDcs, spec.Datacenters.Count), slots)
         {
+            Ran = replicas.Clock.Since(job.Since, now),
             IsCancelling = job.IsCancelling,
             IsWatched = spec.BestEffort is { Enabled: true },
         };

@@ -4,7 +4,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.RetriesAndBestEffort;
 
-public sealed class RetryBudgetManagerTests
+public sealed class RetryBudgetStateTests
 {
     /// <summary>Total, per workflow, share; used by the workflow, by another.</summary>
     [Theory]
