@@ -8,7 +8,7 @@
    late is in cmds and answers already, as a message stays in its set and may arrive at any time, any number
    of times, or never. A datacenter's ledger is replicated likewise: its actions are committed entries. *)
 EXTENDS Naturals, Sequences, FiniteSets
-CONSTANTS Datacenters, Payloads, MaxView, MaxInFlight, MaxSubmits, MaxEpoch,
+CONSTANTS Datacenters, Payloads, MaxView, MaxInFlight, MaxSubmits, MaxEpoch, MaxJobs,
           Bug          \* "none", or the name of the rule that is broken
 VARIABLES view,        \* of the gates' group; the fence of what its primary sends
           led,         \* the ledger as committed entries made it: its key and the jobs that the key made
@@ -23,7 +23,7 @@ VARIABLES view,        \* of the gates' group; the fence of what its primary sen
           answers,     \* ghost: told to clients <<payload asked for, kind, job>>
           submits
 vars == <<view, led, props, mine, cmds, replies, place, acted, back, started, answers, submits>>
-Jobs == 1..2
+Jobs == 1..MaxJobs
 Fresh == [st |-> "none", ep |-> 0, stage |-> "unassigned", dc |-> "", pay |-> ""]
 
 Init == /\ view = 0 /\ props = <<>> /\ mine = FALSE /\ cmds = {} /\ replies = {} /\ submits = 0
@@ -36,7 +36,7 @@ Init == /\ view = 0 /\ props = <<>> /\ mine = FALSE /\ cmds = {} /\ replies = {}
 \* ---- the ledger: what a committed entry <<kind, job, epoch, datacenter or payload>> makes of it
 
 TakesKey(tl) ==
-  tl.n < 2 /\ (tl.key = "free" \/ Bug = "OnlyGateMemory" \/ (tl.key = "gone" /\ Bug = "NoTombstone"))
+  tl.n < MaxJobs /\ (tl.key = "free" \/ Bug = "OnlyGateMemory" \/ (tl.key = "gone" /\ Bug = "NoTombstone"))
 Created(cl, cp) == [cl EXCEPT !.key = "pending", !.kj = cl.n + 1, !.n = cl.n + 1,
                               !.job[cl.n + 1] = [Fresh EXCEPT !.st = "live", !.pay = cp]]
 IsAt(il, ij, ie, stages) == il.job[ij].st = "live" /\ il.job[ij].ep = ie /\ il.job[ij].stage \in stages
@@ -81,7 +81,7 @@ Unseen == IF Bug = "OnlyGateMemory" THEN ~mine ELSE led.key \in {"free", "gone"}
 
 \* A submission of the key, by whatever gate it came.
 Submit == \E p \in Payloads :
-  /\ submits < MaxSubmits /\ Unseen /\ led.n < 2 /\ \A i \in 1..Len(props) : props[i][1] # "create"
+  /\ submits < MaxSubmits /\ Unseen /\ led.n < MaxJobs /\ \A i \in 1..Len(props) : props[i][1] # "create"
   /\ Propose(<<"create", 0, 0, p>>)
   /\ submits' = submits + 1 /\ mine' = TRUE
   /\ answers' = IF Bug = "AnswersTooEarly" THEN answers \union {<<p, "job", led.n + 1>>} ELSE answers

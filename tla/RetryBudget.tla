@@ -1,7 +1,6 @@
 ---- MODULE RetryBudget ----
 (* One job's retry budget over its datacenters: core/Decisions/RetriesAndBestEffort, core/Nodes.
-   README.md maps
-   actions to methods.
+   README.md maps actions to methods.
 
    The gates' ledger counts every retry; each slot has the ledger of its datacenter. PerJobVsr gives what is
    used of replication: a ledger is one sequence of committed entries, and with a view change the first of the
@@ -126,6 +125,17 @@ TakesAnswer == \E m \in msgs :
   /\ ProposeThere(m[2], <<m[1], m[3], m[4]>>)
   /\ UNCHANGED <<msgs, dc, granted, ran, views, gates>>
 
+\* The slot alone has used all that the job or the workflow may.
+UsedUp(xs, xw) ==
+  dc[xs][xw].used >= Cap
+  \/ Cardinality({xu \in Workflows \X (1..Total) : xu[2] <= dc[xs][xu[1]].used}) >= Total
+
+\* Another workflow has got the last retry meanwhile, so the gates need not be asked.
+Denies == \E s \in Slots, w \in Workflows :
+  /\ dc[s][w].st = "retry" /\ UsedUp(s, w)
+  /\ ProposeThere(s, <<"deny", w, Attempt(dc[s], w)>>)
+  /\ UNCHANGED <<msgs, dc, granted, ran, views, gates>>
+
 Start == \E s \in Slots, w \in Workflows :
   /\ dc[s][w].st = "ready"
   /\ ProposeThere(s, <<"start", w, Attempt(dc[s], w)>>)
@@ -146,7 +156,7 @@ DispatchesTooEarly == Bug = "DispatchesTooEarly" /\ \E s \in Slots, w \in Workfl
 Fails == \E s \in Slots, w \in Workflows :
   /\ dc[s][w].st = "run"
   /\ dc' = [dc EXCEPT ![s][w].st =
-              IF Bug = "FreeRetry" THEN "ready" ELSE IF dc[s][w].used >= Cap THEN "end" ELSE "retry"]
+              IF Bug = "FreeRetry" THEN "ready" ELSE IF UsedUp(s, w) THEN "end" ELSE "retry"]
   /\ UNCHANGED <<msgs, dprops, granted, ran, views, gates>>
 
 Completes == \E s \in Slots, w \in Workflows :
@@ -156,7 +166,7 @@ Completes == \E s \in Slots, w \in Workflows :
 
 Next == \/ GateCommit \/ GateViewChange \/ Counts \/ Answers
         \/ Commit \/ ViewChange \/ Asks \/ TakesAnswer \/ Start \/ Dispatch \/ DispatchesTooEarly
-        \/ Fails \/ Completes
+        \/ Denies \/ Fails \/ Completes
 Spec == Init /\ [][Next]_vars
 
 \* ---- invariants

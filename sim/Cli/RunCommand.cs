@@ -3,6 +3,7 @@ using System.Globalization;
 using Hyperscale.Det.Sim.Search.Fleet;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;
+using Hyperscale.Det.Sim.Search.Small;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -22,7 +23,7 @@ internal static class RunCommand
         };
         var traces = new Option<DirectoryInfo?>("--tla-traces")
         {
-            Description = "Writes each run into this folder, as steps of tla/PerJobVsrTrace.tla.",
+            Description = "Writes each run into this folder, as steps of its TLA+ module.",
         };
         var results = ResultsOption();
         AtLeast(seeds, 1);
@@ -39,8 +40,10 @@ internal static class RunCommand
             var worlds = AllProfiles.Named(parsed.GetRequiredValue(profile))!;
             if (parsed.GetValue(traces) is { } folder)
             {
-                if (worlds is not ClusterProfile clusters) return RefuseWithoutCluster(traces);
-                worlds = clusters with { TlaTraces = folder };
+                if (worlds is ClusterProfile clusters) worlds = clusters with { TlaTraces = folder };
+                else if (worlds is SmallProfile { HasModule: true } small)
+                    worlds = small with { TlaTraces = folder };
+                else return RefuseWithoutModule(traces, worlds);
             }
 
             var every = parsed.GetValue(twice);
@@ -85,6 +88,10 @@ internal static class RunCommand
     internal static int RefuseWithoutCluster(Option option) => Refuse(
         $"{option.Name} is about the nodes of a cluster, and does not work for loads, small worlds and "
         + "Coyote's schedules; leave it out");
+
+    private static int RefuseWithoutModule(Option option, IProfile worlds) => Refuse(
+        $"{option.Name}: the profile {worlds.Name} has no TLA+ module; use a profile of clusters, or one of "
+        + string.Join(", ", SmallProfile.All.Where(one => one.HasModule).Select(one => one.Name)));
 
     internal static int Refuse(string message)
     {

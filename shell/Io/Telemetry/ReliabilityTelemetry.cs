@@ -43,7 +43,7 @@ internal sealed class ReliabilityTelemetry(Meter meter, ILogger logger)
                 _exhausted.Add(1, label, new("reason", exhausted.Reason));
                 break;
             case TelemetryEvent.BestEffortCompleted done:
-                var reason = BestEffortManager.NameOf(done.Reason);
+                var reason = ReasonNames.Of(done.Reason);
                 NodeLog.BestEffortCompletion(logger, node, done.Job, reason, done.Completed, done.Targets);
                 _completions.Add(1, label, new("reason", reason));
                 _ratio.Record((double)done.Completed / done.Targets, label);

@@ -72,7 +72,7 @@ public sealed record CompletionJson(string Reason, string When, WallTime Deadlin
     public bool IsHeld { get; init; }
 
     internal static CompletionJson Of(JobExplanation explanation) => new(
-        BestEffortManager.NameOf(explanation.Completion),
+        ReasonNames.Of(explanation.Completion),
         explanation.CompletesWhen,
         explanation.Deadline,
         explanation.Terms.MinDcs,

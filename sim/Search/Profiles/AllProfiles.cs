@@ -21,7 +21,8 @@ public static class AllProfiles
         ("one-fault", First(60)), ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
         ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(400)),
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
-        ("guard", First(1000)), ("router", First(100)), ("totals", [.. RareTotals, .. First(10)]),
+        ("guard", First(1000)), ("router", First(100)), ("keys", First(1000)), ("retries", First(1000)),
+        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]),
     ];
 
     // A job that fits only one datacenter must start there after the faults.

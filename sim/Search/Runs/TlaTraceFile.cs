@@ -3,7 +3,7 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
 
-/// <summary>Writes a run as steps of <c>tla/PerJobVsrTrace.tla</c>.</summary>
+/// <summary>Writes a run as steps of a trace module in <c>tla/</c>.</summary>
 public static class TlaTraceFile
 {
     /// <summary>Runs a plan and writes its trace into the folder, also if the run fails.</summary>
@@ -13,11 +13,15 @@ public static class TlaTraceFile
         var specification = checkers.OfType<VsrSpecification>().Single();
         specification.KeepsSteps = true;
         var result = PlanRunner.Run(plan, checkers: checkers);
+        Write(folder, plan.Profile, plan.Seed, specification.Traces.SelectMany(trace => trace.Lines()));
+        return result;
+    }
+
+    internal static void Write(DirectoryInfo folder, string profile, ulong seed, IEnumerable<string> lines)
+    {
         folder.Create();
         File.WriteAllText(
-            Path.Combine(folder.FullName, $"{plan.Profile}-{plan.Seed}.trace"),
-            string.Concat(
-                specification.Traces.SelectMany(trace => trace.Lines()).Select(line => $"{line}\n")));
-        return result;
+            Path.Combine(folder.FullName, $"{profile}-{seed}.trace"),
+            string.Concat(lines.Select(line => $"{line}\n")));
     }
 }

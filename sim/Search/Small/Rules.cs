@@ -13,6 +13,9 @@ internal sealed class Rules
     /// <summary>Null if nobody reads it.</summary>
     public TextWriter? Trace { get; set; }
 
+    /// <summary>Empty unless the world has a TLA+ module.</summary>
+    public SpecTrace Spec { get; init; } = new();
+
     public void Meet(string situation, long times = 1) =>
         _counts[situation] = _counts.GetValueOrDefault(situation) + times;
 

@@ -3,8 +3,10 @@ using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small.Cores;
 using Hyperscale.Det.Sim.Search.Small.Dispatch;
 using Hyperscale.Det.Sim.Search.Small.Guards;
+using Hyperscale.Det.Sim.Search.Small.Keys;
 using Hyperscale.Det.Sim.Search.Small.Members;
 using Hyperscale.Det.Sim.Search.Small.Replicas;
+using Hyperscale.Det.Sim.Search.Small.Retries;
 using Hyperscale.Det.Sim.Search.Small.Routes;
 
 namespace Hyperscale.Det.Sim.Search.Small;
@@ -35,7 +37,22 @@ internal sealed record SmallProfile(
         new(
             "router", "the routing of one gate, beside the true cores and latencies of datacenters",
             RouterWorld.Counted, (seed, rules) => new RouterWorld(seed, rules)),
+        new(
+            "keys", "one idempotency key at two gates, beside what clients are told and what runs",
+            KeyWorld.Counted, (seed, rules) => new KeyWorld(seed, rules)) { HasModule = true },
+        new(
+            "retries", "the retries of one job in several datacenters, beside the attempts that start",
+            RetryWorld.Counted, (seed, rules) => new RetryWorld(seed, rules)) { HasModule = true },
+        new(
+            "completion", "the results, deadline and cancellation of one job, beside how it must end",
+            CompletionWorld.Counted, (seed, rules) => new CompletionWorld(seed, rules)) { HasModule = true },
     ];
+
+    /// <summary>Whether its worlds write their runs as steps of a TLA+ module.</summary>
+    public bool HasModule { get; init; }
+
+    /// <summary>The folder for each seed's <see cref="TlaTraceFile"/>; null for none.</summary>
+    public DirectoryInfo? TlaTraces { get; init; }
 
     public IEnumerable<string> Builds => [];
 

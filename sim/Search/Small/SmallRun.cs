@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Small;
 
@@ -13,7 +14,8 @@ public sealed record SmallResult(
 /// <summary>Makes the moves that somebody chooses in one small world.</summary>
 internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? trace = null)
 {
-    private readonly Rules _rules = new() { Trace = trace };
+    private readonly Rules _rules =
+        new() { Trace = trace, Spec = new SpecTrace { IsKept = profile.TlaTraces is not null } };
     private readonly List<string> _made = [];
     private readonly Dictionary<string, Rng> _numbers = [];
     private SmallWorld? _world;
@@ -33,6 +35,8 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
             _world.Finish();
         });
         if (failure is not null) trace?.Write($"FAILED {failure.Message}\n");
+        if (profile.TlaTraces is { } folder)
+            TlaTraceFile.Write(folder, profile.Name, seed, _rules.Spec.Lines);
         var hash = default(Fingerprint);
         // A machine that threw may be in no state that can be read.
         if (failure is null) World.AddTo(ref hash);

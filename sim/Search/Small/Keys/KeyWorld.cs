@@ -1,0 +1,261 @@
+using System.Diagnostics;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Sim.Search.Small.Ledgers;
+
+namespace Hyperscale.Det.Sim.Search.Small.Keys;
+
+/// <summary>One key that clients submit again and again at two gates, with two job files.</summary>
+internal sealed class KeyWorld : LedgerWorld
+{
+    public const string EntryLost = "an entry is lost with its leader";
+    public const string LogFull = "a log has no room";
+    public const string Withdrawn = "a job is withdrawn";
+
+    private const string Postponed = "a submission waits for the lease";
+    private const string Invalid = "r";
+
+    public static readonly string[] Counted =
+    [
+        KeyTruth.OneJob, KeyTruth.TrueAnswer, KeyTruth.OneReply, KeyTruth.WithdrawsInTime, KeyTruth.Expires,
+        EntryLost, LogFull, Withdrawn, Postponed, KeyTruth.FromCache, KeyedDatacenter.KeyTaken,
+    ];
+
+    public static readonly IdempotencyKey Key = IdempotencyKey.Of("client", 1, 0);
+
+    private readonly GateKeys[] _gates;
+    private readonly string[] _payloads;
+    private readonly KeyedJobs _jobs;
+    private bool _hasLease = true;
+    private long _calls;
+
+    public KeyWorld(ulong seed, Rules rules)
+        : base(rules)
+    {
+        var rng = Rng.Stream(seed, "settings");
+        Config = new IdempotencyConfig(
+            Second * rng.Pick([8, 40]), Second * 20, Second * 10, 100, Second * 5, rng.Chance(3, 4),
+            Second * 6);
+        _payloads = rng.Pick<string[]>([["p"], ["p", "q"], ["p", "q"], ["p", "p", "q", Invalid]]);
+        var room = rng.Pick([1, 2, 8]);
+        Settings = $"{Config}; job files {string.Join(", ", _payloads)}; a log with room for {room}";
+        rules.Spec.Begin("Idempotency", $"MaxJobs={KeyedJobs.TracedMax}");
+        (Log, Truth) = (new(room), new KeyTruth(this));
+        (_gates, _jobs) = ([NewGate(0), NewGate(1)], new KeyedJobs(this));
+        OfferMessages();
+        Offer("time passes", 8, dice => PassAndJudge(Second * dice.Between(1, 8)));
+        Offer("the gates commit", 25, () => !Log.IsEmpty, _ => Commit(isLed: true), 2);
+        Offer("the job goes on", 25, () =>
+            _jobs.CanDrive, dice => _jobs.Drive(dice, mayEnd: dice.Chance(1, 3)), 3);
+        Offer("the lease returns", 6, () => !_hasLease, _ => _hasLease = true);
+        OfferFault("the lease ends", 2, _ => _hasLease = false);
+        OfferFault("another gate leads", 3, ChangeLeader);
+        OfferFault("the other gate restarts", 1, _ => _gates[1 - Leader] = NewGate(1 - Leader));
+        OfferFault("a datacenter stays silent", 3, () => _jobs.IsAsking, _ => _jobs.Release("OnSilence"));
+        OfferFault("no datacenter takes the job", 2, () => _jobs.Open is not null, _ => _jobs.GiveUp());
+        OfferFault("a datacenter is full", 2, dice => dice.Pick(_jobs.Datacenters).RefusesNext = true);
+        OfferFault("reservations expire", 3, dice => dice.Pick(_jobs.Datacenters).ExpireReservations());
+        foreach (var gate in (int[])[0, 1])
+            Offer($"a client submits at {gate}", 8, () =>
+                true, dice => Submit(gate, default, dice.Pick(_payloads)), gate);
+    }
+
+    public IdempotencyConfig Config { get; }
+
+    public JobLedger Ledger { get; } = new(endedPerGroupMax: 1000);
+
+    public ModelLog<JobCommand> Log { get; }
+
+    public KeyTruth Truth { get; }
+
+    public int View { get; private set; }
+
+    public KeyFinding Standing => Ledger.Look(0, Key);
+
+    public override int Length => 120;
+
+    public override string Settings { get; }
+
+    protected override Instant NextDeadline =>
+        Instant.Sooner(_gates.Min(gate => gate.NextDeadline), _jobs.NextDeadline);
+
+    private int Leader => View % 2;
+
+    public static PayloadFingerprint FingerprintOf(string payload) => new(0, payload[0]);
+
+    public static string PayloadOf(PayloadFingerprint fingerprint) => $"{(char)fingerprint.Low}";
+
+    /// <inheritdoc cref="KeyedJobs.NumberOf"/>
+    public int NumberOf(JobId? job) => _jobs.NumberOf(job);
+
+    public bool Propose(JobCommand command)
+    {
+        if (!Log.HasRoom) Rules.Meet(LogFull);
+        return Log.TryPropose(command, Wall);
+    }
+
+    /// <summary>A client submits until the key has expired.</summary>
+    public override void Finish()
+    {
+        var dice = new Rng(0);
+        _hasLease = true;
+        for (var round = 0; round < 100 && Standing.Standing != KeyStanding.Expired; round++)
+        {
+            if (round % 10 == 0) Submit(Leader, default, "p");
+            Settle();
+            if (_jobs.CanDrive) _jobs.Drive(dice, mayEnd: true);
+            if (round % 10 == 9) _jobs.Datacenters.ForEach(dc => dc.ExpireReservations());
+            Settle();
+            if (_jobs.Open is null || round % 5 == 4) PassAndJudge(Second * 2);
+        }
+
+        PassAndJudge(Config.PendingWaitTimeout + Config.RejectedTtl + Config.CleanupInterval);
+        Truth.JudgeEnd(_jobs.Datacenters);
+    }
+
+    public override void AddTo(ref Fingerprint fingerprint)
+    {
+        Ledger.AddTo(ref fingerprint);
+        foreach (var gate in _gates) gate.AddTo(ref fingerprint);
+        _jobs.AddTo(ref fingerprint);
+    }
+
+    protected override void Tick()
+    {
+        _jobs.Tick();
+        foreach (var gate in (int[])[0, 1])
+            if (_gates[gate].NextDeadline <= Now) Step(gate, new KeyInput.Tick());
+    }
+
+    private GateKeys NewGate(int gate) => new(new GateView(this, gate), Config, waitersMax: 3);
+
+    private void Settle()
+    {
+        DeliverAll();
+        while (!Log.IsEmpty) Commit(isLed: true);
+    }
+
+    private void PassAndJudge(Duration time)
+    {
+        var wasFree = Log.IsEmpty;
+        Pass(time);
+        if (wasFree && Log.IsEmpty) Truth.OnNothingProposed();
+    }
+
+    /// <param name="from">The gate that has forwarded it; the default for a client.</param>
+    private void Submit(int gate, NodeId from, string payload)
+    {
+        var (caller, fingerprint) = (new Caller(from, ++_calls), FingerprintOf(payload));
+        Truth.OnSubmitted(caller, payload);
+        var (verdict, effects) = Step(gate, new KeyInput.Submitted(caller, Key, fingerprint, HasRoom: true));
+        var isKept = verdict == KeyVerdict.Free
+            ? TakeKey(gate, caller, payload)
+            : verdict != KeyVerdict.Full && effects is not [KeyEffect.Forward or KeyEffect.Postpone];
+        if (!isKept) Truth.OnPassedOn(caller);
+        if (effects is [KeyEffect.Postpone]) Rules.Meet(Postponed);
+        if (effects is [KeyEffect.Forward] && caller.IsLocal)
+            Send($"{payload} is forwarded", () => Submit(1 - gate, NodeId.Of($"gate-{gate}"), payload));
+    }
+
+    private bool TakeKey(int gate, Caller caller, string payload)
+    {
+        var wanted = new IdempotencyReservedEvent(Key, FingerprintOf(payload), NodeId.Of($"gate-{gate}"));
+        JobId? job = payload == Invalid ? null : new JobId(0, Log.NextOp);
+        if (Step(gate, new KeyInput.Checked(caller, wanted, job)).Effects is not [KeyEffect.Propose])
+            return false;
+        JobCommand entry = job is null
+            ? new JobCommand.JobRefused(wanted, "invalid")
+            : new JobCommand.JobCreated(
+                JobOf(1, 1), wanted, new JobTerms(0, 0, 1, null, LateResultPolicy.LogOnly));
+        if (!Propose(entry))
+        {
+            Step(gate, new KeyInput.NotProposed(Key, job));
+            return false;
+        }
+
+        if (job is null) Rules.Spec.End();
+        Rules.Spec.Step("Submit", x: payload);
+        return true;
+    }
+
+    private void Commit(bool isLed)
+    {
+        var (command, stamp) = Log.Commit();
+        var wasHeld = Standing.Standing == KeyStanding.Held;
+        var isApplied = Ledger.Apply(0, Log.Op, stamp, command) == JobVerdict.Applied;
+        var job = command is JobCommand.JobCreated ? new JobId(0, Log.Op) : _jobs.Last;
+        // An entry that only forgets the job of an expired key is not in the module.
+        if (command is not JobCommand.KeysExpired || wasHeld)
+            _jobs.OnCommitted(job, command, isApplied, isLed);
+        Truth.Judge();
+        Ledger.CheckInvariants();
+        KeyInput? input = command switch
+        {
+            JobCommand.JobCreated created => new KeyInput.EntryCommitted(created.Reserved!, job),
+            JobCommand.JobRefused refused => new KeyInput.EntryCommitted(refused.Reserved, null),
+            JobCommand.KeysExpired => new KeyInput.ExpiryCommitted(0),
+            _ when !isApplied => null,
+            JobCommand.JobWithdrawn withdrawn => new KeyInput.JobWithdrawn(Key, withdrawn.Reason),
+            _ => new KeyInput.JobChanged(Key),
+        };
+        if (isLed && input is not null) Step(Leader, input);
+    }
+
+    private void ChangeLeader(Rng dice)
+    {
+        View++;
+        Step(1 - Leader, new KeyInput.LeadLost(0));
+        Rules.Meet(EntryLost, Log.ChangeLeader(dice, () => Commit(isLed: false)));
+        Rules.Spec.Step("ViewChange");
+        Step(Leader, new KeyInput.LeadWon(0));
+        _jobs.OnNewLeader();
+    }
+
+    private (KeyVerdict Verdict, IReadOnlyList<KeyEffect> Effects) Step(int gate, KeyInput input)
+    {
+        var step = Step(_gates[gate], input);
+        foreach (var effect in step.Effects)
+        {
+            if (effect is KeyEffect.Answer(var caller, var says)) Answer(gate, caller, says);
+            if (effect is not KeyEffect.ProposeExpiry(var group, var retention)) continue;
+            if (!Propose(new JobCommand.KeysExpired(retention)))
+                Step(gate, new KeyInput.ExpiryNotProposed(group));
+            else if (Standing.Standing == KeyStanding.Held) Rules.Spec.Step("Expire");
+        }
+
+        return step;
+    }
+
+    private void Answer(int gate, Caller caller, KeyAnswer says)
+    {
+        var payload = FingerprintOf(Truth.OnAnswered(caller, says, isSure: gate == Leader && _hasLease));
+        var seen = says switch
+        {
+            KeyAnswer.Accepted accepted => new KeyInput.AnswerSeen(Key, payload, accepted.Job, ""),
+            KeyAnswer.Rejected rejected => new KeyInput.AnswerSeen(Key, payload, null, rejected.Reason),
+            KeyAnswer.Pending or KeyAnswer.Reused or KeyAnswer.Expired or KeyAnswer.Unavailable
+                or KeyAnswer.Unknown => null,
+            _ => throw new UnreachableException($"unhandled {says}"),
+        };
+        if (!caller.IsLocal && seen is not null) Send($"{says} goes back", () => Step(1 - gate, seen));
+    }
+
+    private sealed class GateView(KeyWorld world, int gate) : IKeyLedger
+    {
+        public int Groups => 1;
+
+        public int GroupOf(IdempotencyKey key) => 0;
+
+        public KeyIndex? KeysOf(int group) => world.Ledger.KeysOf(group);
+
+        public bool Leads(int group) => world.Leader == gate;
+
+        public bool HasLease(int group, Instant now) => Leads(group) && world._hasLease;
+
+        public WallTime WallAt(Instant now) => world.Wall;
+    }
+}

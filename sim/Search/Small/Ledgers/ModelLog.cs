@@ -1,0 +1,46 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Search.Small.Ledgers;
+
+/// <summary>Replication as its users see it: an entry is committed later, or lost with a change of the
+/// leader.</summary>
+/// <param name="room">How many entries may wait for their commit.</param>
+internal sealed class ModelLog<TCommand>(int room)
+{
+    private readonly Queue<(TCommand Command, WallTime Stamp)> _proposed = [];
+
+    public IEnumerable<TCommand> Proposed => _proposed.Select(entry => entry.Command);
+
+    public bool IsEmpty => _proposed.Count == 0;
+
+    public bool HasRoom => _proposed.Count < room;
+
+    /// <summary>The op of the last committed entry.</summary>
+    public long Op { get; private set; }
+
+    public long NextOp => Op + _proposed.Count + 1;
+
+    public bool TryPropose(TCommand command, WallTime stamp)
+    {
+        if (!HasRoom) return false;
+        _proposed.Enqueue((command, stamp));
+        return true;
+    }
+
+    public (TCommand Command, WallTime Stamp) Commit()
+    {
+        Op++;
+        return _proposed.Dequeue();
+    }
+
+    /// <summary>The first entries survive, and are committed before the next leader begins.</summary>
+    /// <param name="commit">Calls <see cref="Commit"/>, and tells no machine.</param>
+    /// <returns>How many were lost.</returns>
+    public int ChangeLeader(Rng rng, Action commit)
+    {
+        for (var kept = rng.Between(0, _proposed.Count); kept > 0; kept--) commit();
+        var lost = _proposed.Count;
+        _proposed.Clear();
+        return lost;
+    }
+}

@@ -1,0 +1,106 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Sim.Search.Small.Retries;
+
+/// <summary>When a job's time is over and how it must end, by the manual.</summary>
+/// <param name="effort">Null without best effort.</param>
+internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules rules)
+{
+    public const string NotEarly = "no-early-deadline";
+    public const string InTime = "deadline-in-time";
+    public const string TrueEnd = "true-end";
+    public const string EndStays = "end-stays";
+    public const string Ends = "job-ends";
+
+    public static readonly Duration Term = Duration.FromSeconds(20);
+    public static readonly Duration MaxWait = Duration.FromSeconds(45);
+
+    private static readonly Duration CancelTerm = Duration.FromSeconds(30);
+
+    private readonly Instant?[] _startedAt = new Instant?[slots];
+    private readonly bool?[] _hasCompleted = new bool?[slots];
+    private Instant? _cancelledAt;
+    private bool _isOver;
+    private bool _isDue;
+    private JobState? _end;
+
+    // When the leader last learned something. It counts running time and a cancellation from there.
+    private Instant _newsAt;
+
+    private Instant Deadline => _cancelledAt + CancelTerm ?? DeadlineFrom(_startedAt);
+
+    public void OnNewLeader(Instant now)
+    {
+        _newsAt = now;
+        // It takes the job's start for that of a slot which has reported.
+        for (var slot = 0; slot < slots; slot++)
+            if (_hasCompleted[slot] is not null) _startedAt[slot] = _startedAt.Min();
+    }
+
+    public void OnApplied(JobCommand command, WallTime stamp, Instant now)
+    {
+        _newsAt = now;
+        if (command is JobCommand.SlotStarting starting)
+            _startedAt[starting.Slot.Slot] = Instant.Zero + Duration.FromMilliseconds(stamp.UnixMilliseconds);
+        if (command is JobCommand.SlotReported report)
+            _hasCompleted[report.Slot.Slot] = report.Outcome.State == SlotState.Completed;
+        if (command is JobCommand.CancelRequested) _cancelledAt = now;
+        _isOver |= command is JobCommand.DeadlineReached or JobCommand.JobUnplaceable;
+    }
+
+    public void OnTimeOver(DeadlineEffect effect, Instant now)
+    {
+        if (now >= Deadline && !_isDue) rules.Spec.Step("DeadlinePasses");
+        _isDue |= now >= Deadline;
+        if (now < Deadline) rules.Spec.Step("Deadline");
+        rules.Require(NotEarly, now >= Deadline, () => $"{effect} comes {Deadline - now} early");
+    }
+
+    /// <summary>The log was empty for a second or more.</summary>
+    public void OnNothingProposed(Instant now)
+    {
+        var latest = _cancelledAt is not null ? _newsAt + CancelTerm
+            : effort is not null ? Deadline
+            : DeadlineFrom([.. _startedAt.Select(at => at is null ? at : _newsAt)]);
+        rules.Require(InTime, now < latest, () => $"nothing is proposed {now - latest} after the deadline");
+    }
+
+    /// <summary>Judges the ledger after an entry.</summary>
+    public void Judge(LedgerJob job)
+    {
+        if (_end is { } end)
+        {
+            rules.Require(
+                EndStays, job.State == end, () => $"the job had ended as {end}, and is {job.State} now");
+            return;
+        }
+
+        _end = EndNow();
+        rules.Require(
+            TrueEnd, job.IsEnded ? job.State == _end : _end is null,
+            () => $"the job is {job.State}, and must be {_end?.ToString() ?? "open"}");
+    }
+
+    private JobState? EndNow()
+    {
+        var (completed, open) =
+            (_hasCompleted.Count(one => one == true), _hasCompleted.Count(one => one is null));
+        var (needed, isOver) = (effort?.MinDcs ?? slots, _isOver || open == 0);
+        if (_cancelledAt is not null) return isOver ? JobState.Cancelled : null;
+        if (completed >= needed) return isOver || effort is { WaitForAll: false } ? JobState.Completed : null;
+        return isOver || (effort is not null && completed + open < needed) ? JobState.Failed : null;
+    }
+
+    private Instant DeadlineFrom(Instant?[] starts)
+    {
+        var waitsUntil = Instant.Zero + MaxWait;
+        return effort is { MinDcs: { } needed }
+            ? starts.Where(at => at is not null).Order().ElementAtOrDefault(needed - 1) + Term ?? waitsUntil
+            : starts.Where((_, slot) => _hasCompleted[slot] is null).Select(at => at + Term ?? waitsUntil)
+                .DefaultIfEmpty(Instant.Zero).Max();
+    }
+}

@@ -1,0 +1,65 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+
+namespace Hyperscale.Det.Sim.Search.Small.Retries;
+
+/// <summary>Counts what really happens to the retries of a job. Attempts are numbered without their
+/// handovers.</summary>
+internal sealed class RetryTruth(int total, int cap, Rules rules)
+{
+    public const string WithinBudget = "within-budget";
+    public const string CountedFirst = "counted-first";
+    public const string OneAnswer = "one-answer";
+    public const string FairDenial = "fair-denial";
+    public const string BacksOff = "backs-off";
+    public const string GrantStarts = "grant-starts";
+    public const string AllEnd = "all-workflows-end";
+
+    private readonly List<AttemptKey> _counted = [];
+    private readonly List<AttemptKey> _started = [];
+    private readonly Dictionary<AttemptKey, bool> _isGranted = [];
+    private readonly Dictionary<AttemptKey, WallTime> _dueAt = [];
+
+    public void OnFailed(AttemptKey attempt, WallTime dueAt) =>
+        _dueAt[attempt with { Attempt = attempt.Attempt + 1 }] = dueAt;
+
+    public void OnAsked(AttemptKey next, WallTime wall) =>
+        rules.Require(
+            BacksOff, wall >= _dueAt[next], () => $"{next} is asked for {_dueAt[next] - wall} early");
+
+    public void OnCounted(AttemptKey next)
+    {
+        rules.Require(OneAnswer, !_counted.Contains(next), () => $"{next} is counted twice");
+        _counted.Add(next);
+    }
+
+    public void OnAnswered(AttemptKey next, RetryDecision decision)
+    {
+        var isGranted = decision == RetryDecision.Granted;
+        if (isGranted)
+            rules.Require(CountedFirst, _counted.Contains(next), () => $"{next} is granted uncounted");
+        rules.Require(
+            OneAnswer, _isGranted.GetValueOrDefault(next, isGranted) == isGranted,
+            () => $"{next} is both granted and denied");
+        _isGranted[next] = isGranted;
+    }
+
+    public void OnStarted(AttemptKey attempt)
+    {
+        if (attempt.Attempt == 1) return;
+        _started.Add(attempt);
+        rules.Require(CountedFirst, _counted.Contains(attempt), () => $"{attempt} starts uncounted");
+        rules.Require(
+            WithinBudget, _started.Count <= total && _started.Count(IsOfWorkflow(attempt)) <= cap,
+            () => $"these retries have started: {string.Join(", ", _started)}");
+    }
+
+    /// <summary>A workflow has failed for good.</summary>
+    public void OnGivenUp(AttemptKey last) => rules.Require(
+        FairDenial, _counted.Count == total || _counted.Count(IsOfWorkflow(last)) == cap,
+        () => $"{last} gets no retry, though only these are counted: {string.Join(", ", _counted)}");
+
+    private static Func<AttemptKey, bool> IsOfWorkflow(AttemptKey attempt) =>
+        other => other.Workflow == attempt.Workflow;
+}

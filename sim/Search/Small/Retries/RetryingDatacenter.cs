@@ -1,0 +1,223 @@
+using System.Diagnostics;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Search.Small.Ledgers;
+
+namespace Hyperscale.Det.Sim.Search.Small.Retries;
+
+/// <summary>One slot in its datacenter's ledger, and the leader's <see cref="RetryBudgetManager"/>.</summary>
+internal sealed class RetryingDatacenter
+{
+    public const string OwnDenial = "a datacenter denies a retry by itself";
+    public const string Handover = "an attempt is handed over";
+
+    private static readonly NodeId Worker = NodeId.Of("worker");
+
+    private readonly RetryWorld _world;
+    private readonly SlotKey _slot;
+    private readonly DispatchLedger _ledger = new();
+    private readonly ModelLog<DispatchCommand> _log;
+    private RetryBudgetManager _machine;
+
+    public RetryingDatacenter(RetryWorld world, SlotKey slot, JobSpec spec, RetryShare share, int room)
+    {
+        (_world, _slot, _log, _machine) = (world, slot, new(room), new(_ledger, LedgerWorld.Resend));
+        var gate = NodeId.Of("gate");
+        _ledger.Apply(world.Wall, new DispatchCommand.SlotReserved(slot, Fence: 1, gate, spec, null, share));
+        _ledger.Apply(world.Wall, new DispatchCommand.SlotStarted(slot, Fence: 1, gate));
+    }
+
+    public Instant NextDeadline => _machine.NextDeadline;
+
+    public bool HasProposed => !_log.IsEmpty;
+
+    public bool HasEnded => Slot.Outcome is not null;
+
+    public bool CanStart => Idle(WorkflowState.Ready).Count > 0;
+
+    public bool CanEnd => Idle(WorkflowState.Running).Count > 0;
+
+    private SlotRecord Slot => _ledger.Find(_slot)!;
+
+    private SpecTrace Spec => _world.Rules.Spec;
+
+    public void Start(Rng dice)
+    {
+        var last = dice.Pick(Idle(WorkflowState.Ready));
+        var next = last with { Attempt = last.Attempt + 1 };
+        _log.TryPropose(new DispatchCommand.AttemptStarted(next, Worker, default), _world.Wall);
+        if (!IsHandedOver(next)) Spec.Step("Start", Counted(next));
+    }
+
+    public void Complete(Rng dice) => End(dice, Outcome(AttemptState.Completed));
+
+    public void Fail(Rng dice) => End(dice, Outcome(AttemptState.Failed));
+
+    public void HandOver(Rng dice) => End(dice, Outcome(AttemptState.Lost) with { IsHandedOver = true });
+
+    /// <summary>Does all that it can without the gates, and lets every attempt fail.</summary>
+    public void Advance(Rng dice)
+    {
+        while (HasProposed || CanStart || CanEnd)
+        {
+            if (HasProposed) Commit(isLed: true);
+            else if (CanStart) Start(dice);
+            else Fail(dice);
+        }
+    }
+
+    public void OnAnswered(AttemptKey counted, RetryDecision decision, int left) =>
+        Step(new RetryInput.Answered(counted, decision, left));
+
+    public void Tick()
+    {
+        if (NextDeadline <= _world.Now) Step(new RetryInput.Tick());
+    }
+
+    public void ChangeLeader(Rng dice)
+    {
+        _world.Rules.Meet(RetryWorld.EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
+        Spec.Step("ViewChange", _slot.Slot + 1);
+        _machine = new RetryBudgetManager(_ledger, LedgerWorld.Resend);
+        Step(new RetryInput.LeadWon(_world.Wall));
+    }
+
+    public void Commit(bool isLed)
+    {
+        var (command, stamp) = _log.Commit();
+        var followsHandover = command is DispatchCommand.AttemptStarted begun && IsHandedOver(begun.Attempt);
+        var isApplied = _ledger.Apply(stamp, command) == DispatchVerdict.Accepted;
+        switch (command)
+        {
+            case DispatchCommand.AttemptStarted when followsHandover: break;
+            case DispatchCommand.AttemptEnded { Outcome.IsHandedOver: true }: _world.Rules.Meet(
+                Handover); break;
+            case DispatchCommand.AttemptStarted(var attempt, _, _):
+                Show("Commit", attempt);
+                Spec.Step("Dispatch", Counted(attempt));
+                _world.Truth.OnStarted(Counted(attempt));
+                break;
+            case DispatchCommand.AttemptEnded { Outcome.State: AttemptState.Completed } ended:
+                Show("Completes", ended.Attempt);
+                break;
+            case DispatchCommand.AttemptEnded ended:
+                Show("Fails", ended.Attempt);
+                _world.Truth.OnFailed(Counted(ended.Attempt), stamp + ended.Backoff);
+                if (Of(ended.Attempt).State == WorkflowState.Ended) _world.Truth.OnGivenUp(ended.Attempt);
+                if (isLed) Step(new RetryInput.AttemptFailed(ended.Attempt, _world.Wall));
+                break;
+            case DispatchCommand.RetryGranted(var next, var cause, _):
+                Show("Commit", next);
+                if (isLed) OnGranted(new RetryInput.GrantCommitted(next, cause, isApplied));
+                break;
+            case DispatchCommand.RetryDenied(var next, _):
+                Show("Commit", next);
+                if (isApplied) _world.Truth.OnGivenUp(next);
+                if (isLed) Step(new RetryInput.DenialCommitted(next, isApplied));
+                break;
+            default:
+                throw new UnreachableException($"unhandled {command}");
+        }
+
+        _ledger.CheckInvariants();
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        _ledger.AddTo(ref fingerprint);
+        _machine.AddTo(ref fingerprint);
+    }
+
+    private static AttemptOutcome Outcome(AttemptState state) =>
+        new(state, $"{state}", null, AttemptStats.None, default);
+
+    private void End(Rng dice, AttemptOutcome outcome)
+    {
+        var attempt = dice.Pick(Idle(WorkflowState.Running));
+        var backoff = Duration.FromMilliseconds(
+            RetryBackoff.Draw(Counted(attempt).Attempt, dice).Milliseconds);
+        _log.TryPropose(new DispatchCommand.AttemptEnded(attempt, Worker, outcome, backoff), _world.Wall);
+    }
+
+    private void OnGranted(RetryInput.GrantCommitted grant) => _world.Rules.Require(
+        RetryTruth.GrantStarts, Step(grant)
+            .Any(effect => effect is RetryEffect.StartAttempt) == grant.IsApplied,
+        () => $"nobody finds a core for {grant.Next}, or it has no grant");
+
+    private IReadOnlyList<RetryEffect> Step(RetryInput input)
+    {
+        var effects = _world.Step(_machine, input).Effects;
+        var action = input is RetryInput.Answered ? "TakesAnswer" : "Denies";
+        foreach (var effect in effects)
+        {
+            switch (effect)
+            {
+                case RetryEffect.Ask(var counted, _):
+                    Spec.Step("Asks", counted);
+                    _world.Truth.OnAsked(counted, _world.Wall);
+                    _world.Send($"{counted} is asked for", () => _world.OnAsked(counted));
+                    break;
+                case RetryEffect.ProposeGrant(var next, var cause, var isCounted):
+                    if (Propose(next, new DispatchCommand.RetryGranted(next, cause, isCounted)))
+                        Spec.Step(action, Counted(next), "grant");
+                    break;
+                case RetryEffect.ProposeDenial(var next, var decision):
+                    if (input is RetryInput.Tick) _world.Rules.Meet(OwnDenial);
+                    if (Propose(next, new DispatchCommand.RetryDenied(next, ReasonNames.Of(decision))))
+                        Spec.Step(action, Counted(next), "deny");
+                    break;
+                default:
+                    break;
+            }
+        }
+
+        return effects;
+    }
+
+    private bool Propose(AttemptKey next, DispatchCommand command)
+    {
+        if (_log.TryPropose(command, _world.Wall)) return true;
+        _world.Rules.Meet(RetryWorld.LogFull);
+        Step(new RetryInput.NotProposed(next));
+        return false;
+    }
+
+    /// <summary>A step with the workflow's state after it.</summary>
+    private void Show(string action, AttemptKey attempt)
+    {
+        var workflow = Of(attempt);
+        var state = workflow.State switch
+        {
+            WorkflowState.Ready => "ready",
+            WorkflowState.Running => "run",
+            WorkflowState.Retrying => "retry",
+            WorkflowState.Ended or WorkflowState.Waiting or WorkflowState.Skipped => "end",
+        };
+        Spec.Step(action, attempt with { Attempt = Slot.Budget.ConsumedByWorkflow[attempt.Workflow] }, state);
+    }
+
+    /// <summary>The newest attempts of the workflows in this state, unless an entry about them is on its
+    /// way.</summary>
+    private List<AttemptKey> Idle(WorkflowState state) =>
+    [
+        .. Slot.Workflows.Index()
+            .Where(workflow => _log.HasRoom && workflow.Item.State == state && !IsProposed(workflow.Index))
+            .Select(workflow => new AttemptKey(_slot, workflow.Index, workflow.Item.Attempts)),
+    ];
+
+    private bool IsProposed(int workflow) => _log.Proposed.Any(command =>
+        ((command as DispatchCommand.AttemptStarted)?.Attempt
+            ?? (command as DispatchCommand.AttemptEnded)?.Attempt)
+            ?.Workflow == workflow);
+
+    private WorkflowRecord Of(AttemptKey attempt) => Slot.Workflows[attempt.Workflow];
+
+    private bool IsHandedOver(AttemptKey next) => Of(next).Failure is { IsHandedOver: true };
+
+    private AttemptKey Counted(AttemptKey attempt) =>
+        attempt with { Attempt = attempt.Attempt - Of(attempt).Handovers };
+}
