@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
@@ -13,7 +14,7 @@ public static class JobLimits
     public const int WorkflowsMax = AttemptKey.WorkflowsMax;
     public const int DatacentersMax = SlotKey.SlotsMax;
     public const int ThresholdsMax = 64;
-    public const int CoresMax = 4096;
+    public const int CoresMax = CoreBid.CoresMax;
     public const int VusMax = 100_000;
     public const int RateMax = 10_000_000;
     public const int UrlLengthMax = FieldLimits.UrlLengthMax;

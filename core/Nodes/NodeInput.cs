@@ -2,7 +2,6 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;

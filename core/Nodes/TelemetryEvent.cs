@@ -1,7 +1,6 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.RouteLearning;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Results;

@@ -2,7 +2,6 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
@@ -71,7 +70,7 @@ public abstract partial record Message
     /// <summary>The resources that the sender knows of; sent to some managers every 2 s.</summary>
     /// <param name="Views">The newest view of each manager, by name.</param>
     public sealed record ResourcesGossiped(
-        [Field(1, CountMax = ManagerResourceGossip.ViewsMax, IsClipped = true)]
+        [Field(1, CountMax = GossipRounds.ViewsMax, IsClipped = true)]
         IReadOnlyList<ManagerLocalView> Views) : Message
     {
         /// <summary>How many workers the sender has heard lately; null before protocol 4.7.</summary>

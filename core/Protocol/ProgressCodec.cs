@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;

@@ -20,7 +20,7 @@ public static class ProtocolLimits
     /// <summary>Attempts that a worker can know.</summary>
     public const int InventoryMax = 16_384;
 
-    public const int WorkersMax = 1_000_000;
+    public const int WorkersMax = CoreBid.WorkersMax;
 
     /// <summary>Cores of a datacenter, or workflows that wait for them.</summary>
     public const int DatacenterCoresMax = CapacityLimits.CoresMax;

@@ -14,11 +14,11 @@ public sealed class ViewsAgree(Func<SimHost, IReadOnlyList<ManagerLocalView>?> v
 {
     /// <summary>Time until views from before a restart expire, and a few rounds.</summary>
     private static readonly Duration Bound =
-        ManagerClusterResourceView.Staleness + (ManagerResourceGossip.Interval * 5);
+        ManagerClusterResourceView.Staleness + (GossipRounds.Interval * 5);
 
     /// <summary>A simulated datacenter has few enough managers to reach all of them in one round, and streams
     /// lose nothing. So two rounds and the network time are enough.</summary>
-    private static readonly Duration AgeMax = ManagerResourceGossip.Interval * 4;
+    private static readonly Duration AgeMax = GossipRounds.Interval * 4;
 
     public ViewsAgree()
         : this(host => host.Node is ManagerNode manager ? [.. manager.ResourceViews(host.LocalNow)] : null)

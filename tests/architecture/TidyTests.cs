@@ -11,7 +11,6 @@ public sealed class TidyTests
         ["Hyperscale.Det.Nodes.Ledgers.Manager.DispatchLedger"] = 1057,
         ["Hyperscale.Det.Load.LoadUser"] = 506,
         ["Hyperscale.Det.Foundations.Membership.Swim"] = 511,
-        ["Hyperscale.Det.Nodes.Gate.Datacenters.DatacenterRouting"] = 490,
         ["Hyperscale.Det.Nodes.Manager.ManagerNode"] = 416,
         ["Hyperscale.Det.Protocol.Message"] = 468,
         ["Hyperscale.Det.Foundations.Replication.LedgerReplicas"] = 596,

@@ -1,5 +1,4 @@
 using System.Text;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Sim.Cli;
 
 namespace Hyperscale.Det.Tests.Sim;

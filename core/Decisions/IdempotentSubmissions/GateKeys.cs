@@ -56,10 +56,12 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
             case KeyInput.NotProposed refused: OnNotProposed(refused); break;
             case KeyInput.EntryCommitted committed: OnEntryCommitted(committed, now, outbox); break;
             case KeyInput.JobChanged changed: OnJobChanged(changed.Key, now, outbox); break;
-            case KeyInput.JobWithdrawn(
-                var key, var why): Free(key, new KeyAnswer.Unavailable(why), outbox); break;
-            case KeyInput.AnswerSeen seen: Settle(
-                seen.Key, seen.Payload, seen.Job, seen.Reason, now, outbox); break;
+            case KeyInput.JobWithdrawn(var key, var why):
+                Free(key, new KeyAnswer.Unavailable(why), outbox);
+                break;
+            case KeyInput.AnswerSeen seen:
+                Settle(seen.Key, seen.Payload, seen.Job, seen.Reason, now, outbox);
+                break;
             case KeyInput.ExpiryCommitted committed: _expiry.Conclude(committed.Group, now); break;
             case KeyInput.ExpiryNotProposed refused: _expiry.Conclude(refused.Group, now); break;
             case KeyInput.LeadWon won: _expiry.Follow(won.Group, now); break;

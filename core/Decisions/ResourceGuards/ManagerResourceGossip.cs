@@ -1,74 +1,94 @@
+using System.Diagnostics;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.ResourceGuards;
 
-/// <summary>Decides when a manager sends its views to which other managers.</summary>
-/// <remarks>Every 2 s, it sends them to three random managers, or to all if there are fewer. With n managers,
-/// a change reaches all after about log n rounds, if all views fit one message.</remarks>
-/// <param name="others">Every other manager of the datacenter.</param>
+/// <summary>What a manager knows of the resources in its datacenter: its workers by their reports, and the
+/// views of other managers by gossip (AD-41).</summary>
+/// <remarks>Every manager runs it, leading or not. A restart loses it.</remarks>
+/// <param name="managers">All managers of the datacenter.</param>
 [Fingerprinted]
-public sealed partial class ManagerResourceGossip(IReadOnlyList<NodeId> others)
+public sealed partial class ManagerResourceGossip(NodeId self, IReadOnlyList<NodeId> managers, int workersMax)
+    : IMachine<GossipInput, GossipEffect, GossipVerdict>
 {
-    /// <summary>Limit for the receivers of a round.</summary>
-    public const int PeersMax = 3;
+    private readonly NodeHealthTracker<WorkerResourceReport> _workers =
+        new(ManagerClusterResourceView.Staleness, workersMax);
 
-    /// <summary>Limit for the views in a message.</summary>
-    public const int ViewsMax = ManagerClusterResourceView.ManagersMax;
+    private readonly ManagerClusterResourceView _view = new();
+    private readonly GossipRounds _rounds = new([.. managers.Where(manager => manager != self)]);
+    private StateVersion _version;
 
-    /// <summary>Limit for the workers in a message, about 2 MiB. One view always fits.</summary>
-    public const int WorkersMax = 4 * ManagerLocalView.WorkersMax;
+    public Instant NextDeadline => _rounds.NextDeadline;
 
-    public static readonly Duration Interval = Duration.FromSeconds(2);
+    /// <summary>All current views with their age, by manager.</summary>
+    public IEnumerable<ManagerLocalView> Views(Instant now) => _view.Views(now);
 
-    private Rng _rng = new(0);
-
-    // The last view that was sent; the next message continues after it.
-    private NodeId? _toldLast;
-
-    public Instant NextDeadline { get; private set; } = Instant.Never;
-
-    /// <param name="seed">Random seed of this start.</param>
-    public void Start(NodeId self, BootId boot, ulong seed, Instant now)
+    public GossipVerdict Step(GossipInput input, Instant now, Outbox<GossipEffect> outbox)
     {
-        _rng = Rng.Stream(seed, "resource-gossip", self.Name, boot.Value);
-        if (others.Count > 0) NextDeadline = now + Interval;
-    }
-
-    /// <summary>The managers to send to now; empty until the next round is due.</summary>
-    public IReadOnlyList<NodeId> TakePeers(Instant now)
-    {
-        if (NextDeadline > now) return [];
-        NextDeadline = now + Interval;
-        var left = others.ToList();
-        var peers = new List<NodeId>();
-        while (left.Count > 0 && peers.Count < PeersMax)
+        switch (input)
         {
-            var at = (int)_rng.Below(left.Count);
-            peers.Add(left[at]);
-            left.RemoveAt(at);
+            case GossipInput.Started started: OnStarted(started, now); break;
+            case GossipInput.WorkerReported(var worker, var sequence, var report):
+                _workers.Observe(worker, new StateVersion(0, sequence), report, now);
+                break;
+            case GossipInput.Gossiped gossiped: return OnGossiped(gossiped, now);
+            case GossipInput.HeartbeatDue: OnHeartbeatDue(now, outbox); break;
+            case GossipInput.Tick: OnTick(now, outbox); break;
+            default: throw new UnreachableException($"unhandled {input}");
         }
 
-        return peers;
+        return GossipVerdict.Accepted;
     }
 
-    /// <summary>The views for the next message: this manager's own, and as many others as fit, in
-    /// turn.</summary>
-    /// <param name="views">By manager.</param>
-    /// <returns>By manager.</returns>
-    public IReadOnlyList<ManagerLocalView> Choose(NodeId self, IReadOnlyList<ManagerLocalView> views)
+    public void CheckInvariants()
     {
-        var chosen = views.Where(view => view.Manager == self).ToList();
-        var workers = chosen.Sum(view => view.Workers.Count);
-        var turn = views.Where(view => view.Manager != self)
-            .OrderBy(view => _toldLast is { } last && view.Manager <= last);
-        foreach (var view in turn)
+        _workers.CheckInvariants();
+        _view.CheckInvariants();
+    }
+
+    private void OnStarted(GossipInput.Started started, Instant now)
+    {
+        _version = new StateVersion(started.Boot.Starts, 0);
+        _rounds.Start(self, started.Boot, started.Seed, now);
+    }
+
+    private GossipVerdict OnGossiped(GossipInput.Gossiped gossiped, Instant now)
+    {
+        if (!managers.Contains(gossiped.From)) return GossipVerdict.Unknown;
+        var isNews = false;
+        foreach (var view in gossiped.Views)
         {
-            workers += view.Workers.Count;
-            if (workers > WorkersMax || chosen.Count == ViewsMax) break;
-            chosen.Add(view);
-            _toldLast = view.Manager;
+            // After a restart, others may know a newer version of this manager's own view.
+            if (view.Manager == self) _version = _version.Over(view.Version);
+            if (view.Manager == self || !managers.Contains(view.Manager)) continue;
+            isNews |= _view.Merge(view, now) == TrackerVerdict.Accepted;
         }
 
-        return [.. chosen.OrderBy(view => view.Manager)];
+        return isNews ? GossipVerdict.Accepted : GossipVerdict.Stale;
+    }
+
+    private void OnHeartbeatDue(Instant now, Outbox<GossipEffect> outbox)
+    {
+        Refresh(now);
+        if (_view.Resources(now) is { Workers: > 0 } known) outbox.Emit(new GossipEffect.TellGates(known));
+    }
+
+    private void OnTick(Instant now, Outbox<GossipEffect> outbox)
+    {
+        var peers = _rounds.TakePeers(now);
+        if (peers.Count == 0) return;
+        Refresh(now);
+        outbox.Emit(new GossipEffect.Gossip(peers, _rounds.Choose(self, [.. _view.Views(now)])));
+    }
+
+    private void Refresh(Instant now)
+    {
+        _workers.Expire(now);
+        _view.Expire(now);
+        _version = _version with { Number = _version.Number + 1 };
+        var workers = _workers.Fresh(now).Take(ManagerLocalView.WorkersMax)
+            .Select(worker => WorkerAggregate.Of(worker.Node, worker.Version.Number, worker.State));
+        _view.Merge(new ManagerLocalView(self, _version, [.. workers], Duration.Zero), now);
     }
 }

@@ -2,6 +2,8 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.ResourceGuards;
 
+// ---- One workload, at its worker: ResourceGuard
+
 /// <summary>The guarded resources.</summary>
 public enum GuardDimension : byte { Cpu, Memory, FileDescriptors }
 
@@ -65,3 +67,56 @@ public enum GuardVerdict : byte
     /// <summary>The tree is being killed or has ended.</summary>
     Ending,
 }
+
+// ---- The resources of a datacenter, at each of its managers: ManagerResourceGossip
+
+public abstract record GossipInput
+{
+    private GossipInput() { }
+
+    /// <param name="Seed">The random seed of this start.</param>
+    public sealed record Started(BootId Boot, ulong Seed) : GossipInput;
+
+    /// <param name="Sequence">The number of the worker's heartbeat.</param>
+    public sealed record WorkerReported(NodeId Worker, long Sequence, WorkerResourceReport Report)
+        : GossipInput;
+
+    public sealed record Gossiped(NodeId From, IReadOnlyList<ManagerLocalView> Views) : GossipInput;
+
+    /// <summary>The manager is about to send the gates a heartbeat.</summary>
+    public sealed record HeartbeatDue : GossipInput;
+
+    public sealed record Tick : GossipInput;
+}
+
+public abstract record GossipEffect
+{
+    private GossipEffect() { }
+
+    public sealed record Gossip(IReadOnlyList<NodeId> Peers, IReadOnlyList<ManagerLocalView> Views)
+        : GossipEffect;
+
+    /// <summary>Puts the sum of all workers into the heartbeat.</summary>
+    public sealed record TellGates(ClusterResources Resources) : GossipEffect;
+}
+
+public enum GossipVerdict : byte
+{
+    Accepted,
+
+    /// <summary>No view is newer than the known one.</summary>
+    Stale,
+
+    /// <summary>The sender is no manager of this datacenter.</summary>
+    Unknown,
+}
+
+// ---- The resources of a datacenter, at a gate: DatacenterPressure
+
+/// <summary>The heartbeat of a manager has told of its datacenter's resources.</summary>
+public sealed record PressureInput(NodeId Manager, ClusterResources Resources);
+
+/// <summary>Tells operators that the datacenter came under high pressure, or has recovered.</summary>
+public sealed record PressureEffect(bool IsPressed, ClusterResources Resources);
+
+public enum PressureVerdict : byte { Accepted }

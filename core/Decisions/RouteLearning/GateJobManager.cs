@@ -1,89 +1,152 @@
+using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>A slot that was sent to a datacenter.</summary>
-/// <param name="Sequence">Rises with every dispatch of the gate.</param>
-/// <param name="Added">Time that the datacenter added to the slot's own time; null before the result.</param>
-public readonly record struct RecordedDispatch(
-    DatacenterName Datacenter, long Sequence, Instant At, Duration? Added);
-
-/// <summary>A gate's record of when it sent slots to datacenters; not a manager node. Results then show how
-/// much time a datacenter adds.</summary>
+/// <summary>Chooses the datacenters of a gate's jobs, and learns from their results how much time each
+/// datacenter adds (AD-45). It runs at a gate, not at a manager node.</summary>
+/// <remarks>It only improves placement. No ledger depends on it, and a restart loses it.</remarks>
 [Fingerprinted]
-public sealed partial class GateJobManager
+public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, RouteVerdict>
 {
-    /// <summary>How long a dispatch without a result is kept after its job's deadline.</summary>
-    public static readonly Duration KeptAfterDeadline = Duration.FromSeconds(600);
+    private readonly AdaptiveRoutingConfig _config;
+    private readonly RecordedDispatches _dispatches = new();
+    private readonly ObservedLatencyTracker _latencies;
+    private readonly GateJobRouter _router;
+    private readonly SortedMap<NodeId, ManagerCircuit> _circuits = [];
 
-    /// <summary>How many dispatches are kept; the oldest are dropped.</summary>
-    public const int DispatchesMax = 200_000;
+    // Datacenters with observations that still count.
+    private readonly SortedMap<string, DatacenterName> _observed = [];
 
-    private readonly LaneTable<SlotPlace, RecordedDispatch> _dispatches = new(lanes: 1);
-    private readonly DeadlineQueue<SlotPlace> _deadlines = new();
-    private long _sequence;
-
-    public int Count => _dispatches.Count;
-
-    /// <summary>Records that a slot was sent to a datacenter. A repeat changes nothing; another datacenter
-    /// starts a new record.</summary>
-    /// <param name="deadline">The job's deadline.</param>
-    public void Sent(JobId job, int slot, DatacenterName datacenter, Instant deadline, Instant now)
+    /// <param name="managers">Of all datacenters.</param>
+    public GateJobManager(
+        AdaptiveRoutingConfig config, CapacityConfig capacity, HysteresisConfig hysteresis,
+        IEnumerable<NodeId> managers)
     {
-        var key = new SlotPlace(job, slot);
-        var at = _dispatches.Find(key);
-        if (at >= 0 && _dispatches.ValueAt(at).Datacenter == datacenter) return;
-        if (at >= 0) Remove(at);
-        if (_dispatches.Count == DispatchesMax) Remove(_dispatches.OldestIn(0));
-        _dispatches.Add(key, new RecordedDispatch(datacenter, ++_sequence, now, Added: null), 0);
-        _deadlines.Set(key, deadline + KeptAfterDeadline);
+        (_config, _latencies) = (config, new ObservedLatencyTracker(config));
+        _router = new GateJobRouter(capacity, hysteresis, _latencies);
+        foreach (var manager in managers) _circuits[manager] = new ManagerCircuit();
     }
 
-    /// <summary>Records the first report of a result.</summary>
-    /// <param name="held">How long the datacenter had the slot, by its own clock.</param>
-    public void Finished(JobId job, int slot, DatacenterName datacenter, Duration held, Instant now)
+    /// <summary>It has no timers: what it knows ages by the time at which it is read.</summary>
+    public Instant NextDeadline => Instant.Never;
+
+    /// <inheritdoc cref="GateJobRouter.Preview"/>
+    public RoutingDecision Preview(RoutingRequest request, RoutingView view, Instant now) =>
+        _router.Preview(request, view, now);
+
+    /// <param name="rttMs">The predicted round trip.</param>
+    public (BlendedLatency Latency, long Samples) EstimateOf(
+        DatacenterName datacenter, double rttMs, Instant now) =>
+        (_latencies.GetBlendedLatency(datacenter, rttMs, now), _latencies.SamplesIn(datacenter));
+
+    /// <summary>Whether a manager gets no new jobs. With a half-open circuit it gets some only if it was
+    /// heard after the circuit opened. Until then, repeated older requests test it.</summary>
+    /// <param name="heardAt">Null if it was never heard.</param>
+    public bool IsShut(NodeId manager, Instant? heardAt, Instant now)
     {
-        var at = _dispatches.Find(new SlotPlace(job, slot));
-        if (at < 0 || _dispatches.ValueAt(at) is not { Added: null } sent) return;
-        if (sent.Datacenter != datacenter) return;
-        _dispatches.ValueAt(at) = sent with { Added = Duration.Longer(Duration.Zero, now - sent.At - held) };
+        var circuit = _circuits[manager];
+        return circuit.StateAt(now) switch
+        {
+            CircuitState.Closed => false,
+            CircuitState.Open => true,
+            CircuitState.HalfOpen => !(heardAt > circuit.OpenedAt),
+        };
     }
 
-    /// <summary>Takes the dispatch that a final result belongs to; false if there is none.</summary>
-    public bool TryEnd(JobId job, int slot, DatacenterName datacenter, out RecordedDispatch dispatch)
+    public RouteVerdict Step(RouteInput input, Instant now, Outbox<RouteEffect> outbox) => input switch
     {
-        dispatch = default;
-        var at = _dispatches.Find(new SlotPlace(job, slot));
-        if (at < 0 || _dispatches.ValueAt(at).Datacenter != datacenter) return false;
-        dispatch = _dispatches.ValueAt(at);
-        Remove(at);
-        return true;
-    }
-
-    /// <summary>Drops a dispatch that nothing can be learned from.</summary>
-    public void Forget(JobId job, int slot)
-    {
-        var at = _dispatches.Find(new SlotPlace(job, slot));
-        if (at >= 0) Remove(at);
-    }
-
-    /// <summary>Drops dispatches that should have ended long ago.</summary>
-    public void Expire(Instant now)
-    {
-        while (_deadlines.TryPop(now, out var key)) _dispatches.Remove(key);
-    }
+        RouteInput.Submitted submitted => OnSubmitted(submitted, now, outbox),
+        RouteInput.Dispatched dispatched => OnDispatched(dispatched, now),
+        RouteInput.Finished finished => OnFinished(finished, now),
+        RouteInput.Reported reported => OnReported(reported, now, outbox),
+        RouteInput.Released released => End(released.Slot, released.IsUnanswered, now),
+        RouteInput.Abandoned abandoned => OnAbandoned(abandoned, now),
+        RouteInput.Answered answered => OnAnswered(answered.Manager, now),
+        RouteInput.Unanswered unanswered => OnUnanswered(unanswered.Manager, now),
+        _ => throw new UnreachableException($"unhandled {input}"),
+    };
 
     public void CheckInvariants()
     {
+        _latencies.CheckInvariants();
         _dispatches.CheckInvariants();
-        Invariant.Holds(_dispatches.Count <= DispatchesMax);
-        Invariant.Holds(_deadlines.Count <= _dispatches.Count);
+        _router.CheckInvariants();
+        foreach (var circuit in _circuits.Values) circuit.CheckInvariants();
     }
 
-    private void Remove(int at)
+    private RouteVerdict OnSubmitted(RouteInput.Submitted job, Instant now, Outbox<RouteEffect> outbox)
     {
-        _deadlines.Remove(_dispatches.KeyAt(at));
-        _dispatches.Remove(at);
+        foreach (var name in _observed.Values.Where(name => _latencies.ConfidenceIn(name, now) <= 0).ToList())
+        {
+            _observed.Remove(name.Text);
+            outbox.Emit(new RouteEffect.TellForgotten(name.Text));
+        }
+
+        outbox.Emit(new RouteEffect.Place(_router.RouteJob(job.Request, job.View, now)));
+        return RouteVerdict.Accepted;
     }
+
+    private RouteVerdict OnDispatched(RouteInput.Dispatched dispatched, Instant now)
+    {
+        if (dispatched.Slot is not (var job, var slot, { } name)) return RouteVerdict.Unknown;
+        _dispatches.Expire(now);
+        _dispatches.Sent(job, slot, name, dispatched.Deadline, now);
+        return RouteVerdict.Accepted;
+    }
+
+    private RouteVerdict OnFinished(RouteInput.Finished finished, Instant now)
+    {
+        if (finished.Slot is not (var job, var slot, { } name)) return RouteVerdict.Unknown;
+        _dispatches.Finished(job, slot, name, finished.Held, now);
+        return RouteVerdict.Accepted;
+    }
+
+    private RouteVerdict OnReported(RouteInput.Reported reported, Instant now, Outbox<RouteEffect> outbox)
+    {
+        if (TakeDispatch(reported.Slot) is not { Datacenter: var name } dispatch) return RouteVerdict.Unknown;
+        // A failed or stopped job says nothing about the datacenter.
+        if (!reported.HasCompleted || dispatch.Added is not { } added) return RouteVerdict.Accepted;
+        if (_latencies.Observe(name, dispatch.Sequence, added, now) == ObservationVerdict.Older)
+            return RouteVerdict.Accepted;
+
+        if (_config.IsEnabled) _observed[name.Text] = name;
+        outbox.Emit(new RouteEffect.TellLearned(name));
+        return RouteVerdict.Accepted;
+    }
+
+    private RouteVerdict OnAbandoned(RouteInput.Abandoned abandoned, Instant now)
+    {
+        var verdict = End(abandoned.Slot, abandoned.IsUnanswered, now);
+        // The slot may have moved on since this gate sent it.
+        _dispatches.Forget(abandoned.Slot.Job, abandoned.Slot.Slot);
+        return verdict;
+    }
+
+    private RouteVerdict OnAnswered(NodeId manager, Instant now)
+    {
+        if (!_circuits.TryGetValue(manager, out var circuit)) return RouteVerdict.Unknown;
+        circuit.OnAnswer(now);
+        return RouteVerdict.Accepted;
+    }
+
+    private RouteVerdict OnUnanswered(NodeId manager, Instant now)
+    {
+        _circuits[manager].OnError(now);
+        return RouteVerdict.Accepted;
+    }
+
+    /// <summary>Silence counts as the slowest result.</summary>
+    private RouteVerdict End(SentSlot slot, bool isUnanswered, Instant now)
+    {
+        if (TakeDispatch(slot) is not { } dispatch) return RouteVerdict.Unknown;
+        if (isUnanswered) _latencies.Penalize(dispatch.Datacenter, dispatch.Sequence, now);
+        return RouteVerdict.Accepted;
+    }
+
+    private RecordedDispatch? TakeDispatch(SentSlot slot) =>
+        slot.Datacenter is { } name && _dispatches.TryEnd(slot.Job, slot.Slot, name, out var dispatch)
+            ? dispatch
+            : null;
 }

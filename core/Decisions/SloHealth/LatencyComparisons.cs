@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
@@ -26,6 +27,7 @@ public enum TargetStanding : byte
 /// <remarks>A result is valid for <see cref="HoldsFor"/> after its latencies were measured.</remarks>
 [Fingerprinted]
 public sealed partial class LatencyComparisons(SloConfig config)
+    : IMachine<SloInput, TargetFinding, SloVerdict>
 {
     public static readonly Duration HoldsFor = Duration.FromMinutes(30);
 
@@ -41,23 +43,8 @@ public sealed partial class LatencyComparisons(SloConfig config)
 
     private readonly SortedMap<string, Known> _known = [];
 
-    /// <summary>Takes the latencies of a datacenter. Returns the targets that became slow for it, or
-    /// recovered.</summary>
-    public IReadOnlyList<TargetFinding> OnHeartbeat(string datacenter, DatacenterSlo slo, Instant now)
-    {
-        if (!_known.TryGetValue(datacenter, out var known)) _known.Add(datacenter, known = new Known(config));
-        (known.Slo, known.HeardAt) = (slo, now);
-        Judge(datacenter, known, now);
-        known.Forget(now);
-        known.Health.Observe(BlameOf(known, now) ?? default, now);
-        var (before, after) = (known.ToldSlow, SlowTargets(known, now));
-        known.ToldSlow = after;
-        return
-        [
-            .. after.Except(before).Select(target => new TargetFinding(datacenter, target, IsSlow: true)),
-            .. before.Except(after).Select(target => new TargetFinding(datacenter, target, IsSlow: false)),
-        ];
-    }
+    /// <summary>It has no timers: what it knows ages by the time at which it is read.</summary>
+    public Instant NextDeadline => Instant.Never;
 
     /// <summary>The standing of a datacenter for a job with these targets. It is slow if one of them is, or
     /// if all targets that could be compared are slow.</summary>
@@ -78,15 +65,6 @@ public sealed partial class LatencyComparisons(SloConfig config)
             ? (BlameOf(known, now) ?? default, known.Health.Broken)
             : default;
 
-    /// <summary>A job was sent elsewhere to compare these targets, so no second one is needed.</summary>
-    public void OnSentElsewhere(string datacenter, IReadOnlyList<string> targets, Instant now)
-    {
-        if (!_known.TryGetValue(datacenter, out var known)) return;
-        foreach (var target in targets)
-            if (StandingOf(known, target, now) == TargetStanding.Uncompared)
-                known.Targets[target] = known.Targets[target] with { AskedAt = now };
-    }
-
     /// <summary>The latencies of a datacenter and their age; null if there are none or they are too
     /// old.</summary>
     public SloView? ViewOf(string datacenter, Instant now) =>
@@ -105,6 +83,13 @@ public sealed partial class LatencyComparisons(SloConfig config)
     public RequestLatency? Find(string datacenter, string request, Instant now) =>
         FreshOf(datacenter, now)?.Slo?.Find(request);
 
+    public SloVerdict Step(SloInput input, Instant now, Outbox<TargetFinding> outbox) => input switch
+    {
+        SloInput.Reported reported => OnReported(reported.Datacenter, reported.Latencies, now, outbox),
+        SloInput.SentElsewhere sent => OnSentElsewhere(sent.Datacenter, sent.Targets, now),
+        _ => throw new UnreachableException($"unhandled {input}"),
+    };
+
     public void CheckInvariants()
     {
         foreach (var known in _known.Values)
@@ -112,6 +97,32 @@ public sealed partial class LatencyComparisons(SloConfig config)
             Invariant.Holds(known.Targets.Count <= TargetsMax);
             Invariant.Holds(known.Wanted.Count <= RequestsMax);
         }
+    }
+
+    private SloVerdict OnReported(
+        string datacenter, DatacenterSlo slo, Instant now, Outbox<TargetFinding> outbox)
+    {
+        if (!config.IsEnabled) return SloVerdict.Unknown;
+        if (!_known.TryGetValue(datacenter, out var known)) _known.Add(datacenter, known = new Known(config));
+        (known.Slo, known.HeardAt) = (slo, now);
+        Judge(datacenter, known, now);
+        known.Forget(now);
+        known.Health.Observe(BlameOf(known, now) ?? default, now);
+        var (before, after) = (known.ToldSlow, SlowTargets(known, now));
+        known.ToldSlow = after;
+        foreach (var target in after.Except(before)) outbox.Emit(new(datacenter, target, IsSlow: true));
+        foreach (var target in before.Except(after)) outbox.Emit(new(datacenter, target, IsSlow: false));
+        return SloVerdict.Accepted;
+    }
+
+    /// <summary>No second job is needed for the comparison.</summary>
+    private SloVerdict OnSentElsewhere(string datacenter, IReadOnlyList<string> targets, Instant now)
+    {
+        if (!_known.TryGetValue(datacenter, out var known)) return SloVerdict.Unknown;
+        foreach (var target in targets)
+            if (StandingOf(known, target, now) == TargetStanding.Uncompared)
+                known.Targets[target] = known.Targets[target] with { AskedAt = now };
+        return SloVerdict.Accepted;
     }
 
     private void Judge(string datacenter, Known known, Instant now)
@@ -263,9 +274,6 @@ public sealed partial class LatencyComparisons(SloConfig config)
         }
     }
 }
-
-/// <summary>A target became slow for a datacenter, or recovered.</summary>
-public readonly record struct TargetFinding(string Datacenter, string Target, bool IsSlow);
 
 /// <summary>A datacenter's latencies as a gate sees them.</summary>
 /// <param name="Summary">With its age.</param>

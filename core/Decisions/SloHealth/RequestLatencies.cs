@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
@@ -6,6 +7,7 @@ namespace Hyperscale.Det.Decisions.SloHealth;
 /// keeps them.</summary>
 [Fingerprinted]
 public sealed partial class RequestLatencies(SloConfig config)
+    : IMachine<LatencyInput, LatencyEffect, BucketVerdict>
 {
     // The current bucket may have started in the last window.
     private const int WindowsMin = 2;
@@ -16,20 +18,41 @@ public sealed partial class RequestLatencies(SloConfig config)
     [NotInFingerprint("follows from _requests")]
     private int _owners;
 
-    /// <summary>Takes the latencies that an attempt reports.</summary>
-    /// <param name="request">See <see cref="RequestName"/>.</param>
-    /// <param name="target">The job's target.</param>
-    /// <param name="attempt">The attempt's number. Reports of earlier attempts are ignored.</param>
-    /// <param name="revision">Revision of the attempt's report.</param>
-    public BucketVerdict Put(
-        string request,
-        LatencySlo target,
-        LatencyOwner owner,
-        long attempt,
-        long revision,
-        LatencyBucket bucket,
-        Instant now)
+    /// <summary>It has no timers: old windows are dropped when a heartbeat is due.</summary>
+    public Instant NextDeadline => Instant.Never;
+
+    public BucketVerdict Step(LatencyInput input, Instant now, Outbox<LatencyEffect> outbox)
     {
+        if (!config.IsEnabled) return BucketVerdict.Accepted;
+        switch (input)
+        {
+            case LatencyInput.Measured measured:
+                var verdict = OnMeasured(measured, now);
+                if (verdict == BucketVerdict.Full)
+                    outbox.Emit(new LatencyEffect.TellDropped(measured.Attempt));
+                return verdict;
+            case LatencyInput.HeartbeatDue:
+                outbox.Emit(new LatencyEffect.TellGates(Report(now)));
+                return BucketVerdict.Accepted;
+            default:
+                throw new UnreachableException($"unhandled {input}");
+        }
+    }
+
+    public void CheckInvariants()
+    {
+        Invariant.Holds(_owners <= SloLimits.OwnersMax);
+        Invariant.Holds(_owners == _requests.Values.Sum(request => request.Recent.Owners));
+        foreach (var request in _requests.Values) request.Recent.CheckInvariants();
+    }
+
+    private BucketVerdict OnMeasured(LatencyInput.Measured measured, Instant now)
+    {
+        var ((slot, workflow, attempt), request, wanted, revision, bucket) = measured;
+        var target = config.Target.With(wanted.P50Ms, wanted.P95Ms, wanted.P99Ms);
+        if (target.IsNone || bucket.Latency.Count == 0) return BucketVerdict.Accepted;
+
+        var owner = new LatencyOwner(slot.Job, slot.Slot, slot.Epoch, workflow);
         if (_owners == SloLimits.OwnersMax) Forget(now);
         _requests.TryGetValue(request, out var known);
         if (_owners == SloLimits.OwnersMax && known?.Recent.Knows(owner) != true) return BucketVerdict.Full;
@@ -42,8 +65,7 @@ public sealed partial class RequestLatencies(SloConfig config)
         return verdict;
     }
 
-    /// <summary>The report for the gates.</summary>
-    public DatacenterSlo Report(Instant now)
+    private DatacenterSlo Report(Instant now)
     {
         Forget(now);
         var all = new TDigest(config.TDigestDelta, config.TDigestMaxUnmerged);
@@ -65,13 +87,6 @@ public sealed partial class RequestLatencies(SloConfig config)
                 .. told.OrderByDescending(one => one.Count).Take(SloLimits.RequestsMax)
                     .Select(one => Newest(one.Name, one.Request, now)),
             ]);
-    }
-
-    public void CheckInvariants()
-    {
-        Invariant.Holds(_owners <= SloLimits.OwnersMax);
-        Invariant.Holds(_owners == _requests.Values.Sum(request => request.Recent.Owners));
-        foreach (var request in _requests.Values) request.Recent.CheckInvariants();
     }
 
     /// <summary>Uses only as many recent windows as needed, so that datacenters are compared for the same

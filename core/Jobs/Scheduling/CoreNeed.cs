@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scheduling;
@@ -17,6 +18,10 @@ public readonly record struct CoreNeed(int Cores, int Workers = 1)
 
     /// <summary>What all parts of a workflow need together.</summary>
     public static CoreNeed Of(WorkflowSpec workflow) => new(workflow.Cores, workflow.Part.Count);
+
+    public static CoreNeed Of(CoreBid bid) => new(bid.Cores, bid.Workers);
+
+    public CoreBid BidIn(string datacenter, WallTime submitted) => new(datacenter, submitted, Cores, Workers);
 
     public override string ToString() => Workers == 1
         ? Counted(Cores, "core")

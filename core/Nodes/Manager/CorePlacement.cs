@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -158,7 +157,7 @@ internal sealed partial class CorePlacement(
     /// <summary>The free cores that are offered to slots which wait for other datacenters.</summary>
     public IEnumerable<CoreBid> Offered() => _offered.SelectMany(offer =>
         offer.Value.IsDue && context.Ledger.Find(offer.Key) is { } slot
-            ? CoreBid.For(context.Datacenter, slot.Turn.Submitted, AskOf(slot).Needs)
+            ? AskOf(slot).Needs.Select(need => need.BidIn(context.Datacenter, slot.Turn.Submitted))
             : []);
 
     /// <summary>Every ready workflow of a slot that is wanted can be placed.</summary>

@@ -1,98 +1,59 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>What a manager knows of the resources in its datacenter: its workers by their heartbeats, other
-/// managers' views by gossip. Every manager keeps this, leading or not, and a restart loses it.</summary>
+/// <summary>Steps the <see cref="ManagerResourceGossip"/>, and carries out its effects.</summary>
 [Fingerprinted]
-internal sealed partial class DatacenterResources
+internal sealed partial class DatacenterResources(NodeId self, IReadOnlyList<NodeId> managers, int workersMax)
 {
-    private readonly NodeId _self;
-    private readonly IReadOnlyList<NodeId> _managers;
-    private readonly NodeHealthTracker<WorkerResourceReport> _workers;
-    private readonly ManagerClusterResourceView _view = new();
-    private readonly ManagerResourceGossip _gossip;
-    private StateVersion _version;
+    private readonly ManagerResourceGossip _machine = new(self, managers, workersMax);
+    private readonly Outbox<GossipEffect> _effects = new();
 
-    public DatacenterResources(NodeId self, IReadOnlyList<NodeId> managers, int workersMax)
-    {
-        (_self, _managers) = (self, managers);
-        _workers = new NodeHealthTracker<WorkerResourceReport>(
-            ManagerClusterResourceView.Staleness, workersMax);
-        _gossip = new ManagerResourceGossip([.. managers.Where(manager => manager != self)]);
-    }
+    public Instant NextDeadline => _machine.NextDeadline;
 
-    public Instant NextDeadline => _gossip.NextDeadline;
+    /// <inheritdoc cref="ManagerResourceGossip.Views"/>
+    public IEnumerable<ManagerLocalView> Views(Instant now) => _machine.Views(now);
 
-    public void Start(NodeInput.Started started, Instant now)
-    {
-        _version = new StateVersion(started.Boot.Starts, 0);
-        _gossip.Start(_self, started.Boot, started.Seed, now);
-    }
+    public void Start(NodeInput.Started started, Instant now) =>
+        Step(new GossipInput.Started(started.Boot, started.Seed), now);
 
-    /// <summary>All current views with their age, by manager.</summary>
-    public IEnumerable<ManagerLocalView> Views(Instant now) => _view.Views(now);
-
-    /// <summary>A worker reported its resource use.</summary>
     public void OnHeartbeat(NodeId worker, Message.WorkerHeartbeat heartbeat, Instant now)
     {
         if (heartbeat.Resources is { } report)
-            _workers.Observe(worker, new StateVersion(0, heartbeat.Sequence), report, now);
+            Step(new GossipInput.WorkerReported(worker, heartbeat.Sequence, report), now);
     }
 
-    /// <summary>Another manager sent its view.</summary>
-    public NodeVerdict OnGossiped(NodeId from, Message.ResourcesGossiped gossiped, Instant now)
-    {
-        if (!_managers.Contains(from)) return NodeVerdict.Unknown;
-        var isNews = false;
-        foreach (var view in gossiped.Views)
+    public NodeVerdict OnGossiped(NodeId from, Message.ResourcesGossiped gossiped, Instant now) =>
+        Step(new GossipInput.Gossiped(from, gossiped.Views), now) switch
         {
-            // After a restart, others may know a newer version of this manager's own view.
-            if (view.Manager == _self) _version = _version.Over(view.Version);
-            if (view.Manager == _self || !_managers.Contains(view.Manager)) continue;
-            isNews |= _view.Merge(view, now) == TrackerVerdict.Accepted;
-        }
+            GossipVerdict.Accepted => NodeVerdict.Accepted,
+            GossipVerdict.Stale => NodeVerdict.Stale,
+            GossipVerdict.Unknown => NodeVerdict.Unknown,
+        };
 
-        return isNews ? NodeVerdict.Accepted : NodeVerdict.Stale;
-    }
-
-    /// <summary>Gossips to a few other managers when that is due.</summary>
     public void Tick(WorkerRoster roster, Turn turn)
     {
-        var peers = _gossip.TakePeers(turn.Now);
-        if (peers.Count == 0) return;
-        Refresh(turn.Now);
-        var message = new Message.ResourcesGossiped(_gossip.Choose(_self, [.. _view.Views(turn.Now)]))
-        {
-            WorkersHeard = roster.CountHeard(turn.Now),
-        };
+        if (NextDeadline > turn.Now) return;
+        Step(new GossipInput.Tick(), turn.Now);
+        if (_effects.Effects is not [GossipEffect.Gossip(var peers, var views)]) return;
+        var message = new Message.ResourcesGossiped(views) { WorkersHeard = roster.CountHeard(turn.Now) };
         foreach (var peer in peers) turn.Send(peer, message);
     }
 
-    /// <summary>What the gates are told now; null if nothing is known yet.</summary>
+    /// <summary>What a heartbeat tells the gates; null if nothing is known yet.</summary>
     public ClusterResources? Now(Instant now)
     {
-        Refresh(now);
-        var resources = _view.Resources(now);
-        return resources.Workers == 0 ? null : resources;
+        Step(new GossipInput.HeartbeatDue(), now);
+        return _effects.Effects is [GossipEffect.TellGates(var resources)] ? resources : null;
     }
 
-    public void CheckInvariants()
-    {
-        _workers.CheckInvariants();
-        _view.CheckInvariants();
-    }
+    public void CheckInvariants() => _machine.CheckInvariants();
 
-    private void Refresh(Instant now)
+    private GossipVerdict Step(GossipInput input, Instant now)
     {
-        _workers.Expire(now);
-        _view.Expire(now);
-        _version = _version with { Number = _version.Number + 1 };
-        var workers = _workers.Fresh(now).Take(ManagerLocalView.WorkersMax)
-            .Select(worker => WorkerAggregate.Of(worker.Node, worker.Version.Number, worker.State));
-        _view.Merge(new ManagerLocalView(_self, _version, [.. workers], Duration.Zero), now);
+        _effects.Clear();
+        return _machine.Step(input, now, _effects);
     }
 }

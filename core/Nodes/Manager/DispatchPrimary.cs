@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;

@@ -1,10 +1,10 @@
 using CsCheck;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;

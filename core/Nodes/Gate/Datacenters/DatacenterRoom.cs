@@ -1,8 +1,12 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
+
+/// <summary>A job with a reserved slot that waits for cores.</summary>
+internal sealed record WaitingJob(WallTime Submitted, JobSpec Spec, JobNeeds Needs);
 
 /// <summary>The idle cores of a datacenter by its last heartbeat, less what this gate moved there.</summary>
 [Fingerprinted]
@@ -59,7 +63,7 @@ internal sealed partial class DatacenterRoom
         if (job.Spec.Datacenters.Count == 1) return true;
         var left = _free.Copy();
         foreach (var older in _told.Offered.Where(bid => bid.Submitted <= job.Submitted))
-            left.TryTake([older.Need]);
+            left.TryTake([CoreNeed.Of(older)]);
         return left.Fits(needs, mayUseKept);
     }
 

@@ -13,8 +13,10 @@ public sealed partial class DatacenterRouting
     /// datacenter, or recovered.</summary>
     public IEnumerable<TelemetryEvent> TakeLatencies(Message.ManagerHeartbeat heartbeat, Instant now)
     {
-        if (!heartbeat.IsPrimary || heartbeat.Slo is not { } slo || !_config.Slo.IsEnabled) return [];
-        return _slo.OnHeartbeat(heartbeat.Datacenter, slo, now).Select(finding =>
+        if (!heartbeat.IsPrimary || heartbeat.Slo is not { } slo) return [];
+        var findings = new Outbox<TargetFinding>();
+        _slo.Step(new SloInput.Reported(heartbeat.Datacenter, slo), now, findings);
+        return findings.Effects.Select(finding =>
             new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));
     }
 

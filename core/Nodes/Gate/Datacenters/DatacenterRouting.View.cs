@@ -63,23 +63,13 @@ public sealed partial class DatacenterRouting
     /// <summary>Cores that gates have dispatched there, and that no heartbeat shows yet.</summary>
     public long DebitedIn(string datacenter, Instant now) => _capacity.DebitedIn(_names[datacenter], now);
 
-    /// <summary>Whether a waiting slot may move to another datacenter that has cores for it. If the job
-    /// prefers only the first one, the shorter wait must be worth it.</summary>
-    /// <param name="wait">Time waited so far plus the expected wait.</param>
+    /// <inheritdoc cref="GateCapacity.MayLeave"/>
     public bool MayLeave(JobSpec spec, string from, string to, int cores, Duration wait, Instant now)
     {
-        if (!_config.Capacity.IsSpilloverEnabled) return false;
-        var preferred = spec.Datacenters.Preferred;
-        if (!preferred.Contains(from) || preferred.Contains(to)) return true;
-        var home = CandidateOf(from);
-        var full = home.Capacity with { AvailableCores = 0, EstimatedWait = wait, IsFresh = true };
-        return SpilloverEvaluator.Evaluate(
-            _config.Capacity, cores, home with { Capacity = full }, [CandidateOf(to)]).ShouldSpill;
+        return _capacity.MayLeave(PlaceOf(from), PlaceOf(to), cores, wait, now);
 
-        // Only cores and distance count here; health was judged when the job was routed.
-        SpilloverCandidate CandidateOf(string name) => new(
-            _capacity.View(_names[name], cores, DatacenterHealth.Healthy, now, isKept: false),
-            RttMsOf(_topology.Datacenter(name)!));
+        SpilloverPlace PlaceOf(string name) => new(
+            _names[name], spec.Datacenters.Preferred.Contains(name), RttMsOf(_topology.Datacenter(name)!));
     }
 
     private RoutingView ViewOf(RoutingRequest request, bool isPreview, Instant now)
@@ -95,16 +85,13 @@ public sealed partial class DatacenterRouting
     {
         var name = _names[datacenter.Name];
         var heard = _board.View(datacenter.Name, now);
-        var capacity = _capacity.View(
-            name, request.CoresRequired, DatacenterHealth.Healthy, now, isKept: !isPreview);
-        var resources = ResourcesOf(datacenter.Name, now);
-        var isPressed = resources is not null && _pressures[datacenter.Name].IsPressed;
-        var (blamed, broken) = _slo.HealthOf(datacenter.Name, now);
-        var signals = new HealthSignals(
-            HealthOf(datacenter, heard, capacity.AvailableCores, resources, now),
-            isPressed ? new HealthVerdict(DatacenterHealth.Busy, HealthReason.Resources) : default,
-            broken,
-            resources is null || heard.Workers == 0 ? null : PredictionOf(resources, blamed));
+        var capacity = _capacity.View(name, request.CoresRequired, now, isKept: !isPreview);
+        var facts = new HeardDatacenter(
+            datacenter.Managers.Count, _board.AliveManagers(datacenter, now), heard.Workers, heard.IsFresh,
+            heard.IsGathering, IsAwaited(datacenter, now), ResourcesOf(datacenter.Name, now));
+        var signals = facts.Signals(
+            _config.Slo, capacity.AvailableCores, _pressures[datacenter.Name].IsPressed,
+            _slo.HealthOf(datacenter.Name, now));
         var verdict = signals.Hard;
         return new DatacenterCandidate(
             name,
@@ -112,36 +99,12 @@ public sealed partial class DatacenterRouting
             verdict.Reason,
             !heard.IsFresh || !_board.IsAnyHeardSince(datacenter, now - SilenceMax),
             datacenter.Managers.Count,
-            datacenter.Managers.Count(manager => IsShut(manager, now)),
+            datacenter.Managers.Count(manager => _routes.IsShut(manager, _board.HeardAt(manager), now)),
             RttMsOf(datacenter))
         {
             SloLevel = _slo.ViewOf(datacenter.Name, now)?.Level,
             Targets = _slo.StandingOf(datacenter.Name, request.Targets, now),
             Signals = signals,
-        };
-    }
-
-    private SloPrediction? PredictionOf(ClusterResources resources, SlowRatios blamed)
-    {
-        var (cpu, memory, used) = (resources.CpuPressure, resources.MemoryPressure, resources.Used);
-        var score = ResourceAwareSloPredictor.Predict(
-            _config.Slo,
-            blamed,
-            new ResourcePressure(cpu, Pressure.Of(used.CpuDeviation, 100.0 * resources.Cores)),
-            new ResourcePressure(memory, Pressure.Of(used.MemoryDeviation, resources.MemoryTotalBytes)));
-        return score is { } predicted ? new SloPrediction(predicted, cpu, memory) : null;
-    }
-
-    /// <summary>Whether a manager gets no new jobs. With a half-open circuit it gets some only if it was
-    /// heard after the circuit opened. Until then, repeated older requests test it.</summary>
-    private bool IsShut(NodeId manager, Instant now)
-    {
-        var circuit = _circuits[manager];
-        return circuit.StateAt(now) switch
-        {
-            CircuitState.Closed => false,
-            CircuitState.Open => true,
-            CircuitState.HalfOpen => !_board.IsHeardSince(manager, circuit.OpenedAt!.Value),
         };
     }
 
@@ -154,40 +117,17 @@ public sealed partial class DatacenterRouting
     private bool IsAwaited(DatacenterTopology datacenter, Instant now) =>
         now - _startedAt < _config.ManagerStaleness && !_board.Knows(datacenter);
 
-    private HealthVerdict HealthOf(
-        DatacenterTopology datacenter,
-        DatacenterView heard,
-        int availableCores,
-        ClusterResources? resources,
-        Instant now)
-    {
-        var alive = _board.AliveManagers(datacenter, now);
-        if (!heard.IsFresh)
-        {
-            return alive > 0 || IsAwaited(datacenter, now)
-                ? new HealthVerdict(DatacenterHealth.Degraded, HealthReason.NotHeard)
-                : new HealthVerdict(DatacenterHealth.Unhealthy, HealthReason.NoAliveManager);
-        }
-
-        if (heard.IsGathering) return new HealthVerdict(DatacenterHealth.Degraded, HealthReason.Gathering);
-        var overBudget = Math.Min(resources?.OverBudget ?? 0, heard.Workers);
-        return DatacenterHealthClassifier.Classify(
-            datacenter.Managers.Count, alive, heard.Workers, heard.Workers - overBudget, availableCores);
-    }
-
     /// <summary>Takes the resources of a heartbeat. Returns an event if the datacenter came under high
     /// pressure or recovered.</summary>
     public TelemetryEvent.DatacenterPressed? TakePressure(
         NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
     {
         if (heartbeat.Resources is not { } told) return null;
-        var pressure = _pressures[heartbeat.Datacenter];
-        var before = pressure.IsPressed;
-        pressure.Observe(from, told, now);
-        if (pressure.IsPressed == before) return null;
-        var known = pressure.At(now)!;
-        return new TelemetryEvent.DatacenterPressed(
-            heartbeat.Datacenter, pressure.IsPressed, known.CpuPressure, known.MemoryPressure);
+        var effects = new Outbox<PressureEffect>();
+        _pressures[heartbeat.Datacenter].Step(new PressureInput(from, told), now, effects);
+        return effects.Effects is [var (isPressed, known)]
+            ? new(heartbeat.Datacenter, isPressed, known.CpuPressure, known.MemoryPressure)
+            : null;
     }
 
     /// <summary>What is known of a datacenter's resources; null if nothing is.</summary>

@@ -1,9 +1,9 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
-using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -95,16 +95,19 @@ internal sealed partial class GateSlots
             case JobCommand.SlotReported report: Reports.ConcludeReport(report, verdict, before, turn); break;
             case JobCommand.SlotSaved saved: Reports.ConcludeSaving(saved.Slot, turn); break;
             case JobCommand.SlotLost lost: _losses.ConcludeLoss(lost.Slot, verdict, before, turn); break;
-            case JobCommand.RetryCounted counted: _retries.Step(
-                new BudgetInput.Committed(counted.Attempt), turn); break;
+            case JobCommand.RetryCounted counted:
+                _retries.Step(new BudgetInput.Committed(counted.Attempt), turn);
+                break;
             case JobCommand.DeadlineReached or JobCommand.OnceStarted:
                 Deadlines.Take(new DeadlineInput.DeadlineCommitted(id), turn.Now);
                 break;
-            case JobCommand.CancelRequested: Deadlines.Take(
-                new DeadlineInput.CancelCommitted(id), turn.Now); break;
+            case JobCommand.CancelRequested:
+                Deadlines.Take(new DeadlineInput.CancelCommitted(id), turn.Now);
+                break;
             case JobCommand.JobUnplaceable: Works.Find(id)?.IsUnplaceableProposed = false; break;
-            case JobCommand.JobWithdrawn: _withdrawals.Take(
-                new WithdrawalInput.Committed(id), turn.Now); break;
+            case JobCommand.JobWithdrawn:
+                _withdrawals.Take(new WithdrawalInput.Committed(id), turn.Now);
+                break;
             case JobCommand.JobResumed: Works.Find(id)?.IsResumeProposed = false; break;
             default: break;
         }
@@ -134,7 +137,7 @@ internal sealed partial class GateSlots
     /// <inheritdoc cref="SlotDriver.OnPeerLost"/>
     public void OnPeerLost(NodeId peer, Turn turn) => _driver.OnPeerLost(peer, turn);
 
-    /// <inheritdoc cref="SlotMoves.OnBids"/>
+    /// <summary>Another gate wants cores for its waiting slots.</summary>
     public void OnBids(NodeId gate, IReadOnlyList<CoreBid> bids, Instant now) =>
         _moves.OnBids(gate, bids, now);
 

@@ -65,8 +65,10 @@ internal sealed partial class JobWithdrawals(
             ? new PendingJob(
                 replicas.Clock.Since(found.Submitted, now),
                 found.IsCancelling,
-                works.Find(
-                    job)?.Slots.Any(slot => slot.Proposed is SlotProposal.Start or SlotProposal.Wait) == true)
+                works.Find(job)?.Slots.Any(IsAboutToSettle) == true)
             : null;
+
+        private static bool IsAboutToSettle(SlotWork slot) =>
+            slot.Proposed is SlotProposal.Start or SlotProposal.Wait;
     }
 }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
@@ -16,6 +17,10 @@ internal sealed partial class JobWork
     private JobNeeds? _needs;
 
     public IReadOnlyList<SlotWork> Slots { get; private set; } = [];
+
+    /// <summary>What it needs of a datacenter; null unless a slot of it has waited for cores.</summary>
+    [field: NotInFingerprint("follows from the job")]
+    public WaitingJob? Waiting { get; set; }
 
     /// <summary>How long it may run; null until it is computed.</summary>
     [field: NotInFingerprint("follows from the job")]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
@@ -98,7 +99,7 @@ internal sealed class SlotDriver(
         var slot = job.Slots[place.Slot];
         var work = works.Of(job, slot);
         var isOver = job.IsEnded || job.IsCancelling;
-        if (isOver || job.Slots.All(one => one.Stage != SlotStage.Assigned)) moves.Forget(job.Id);
+        if (isOver || job.Slots.All(one => one.Stage != SlotStage.Assigned)) moves.Forget(job.Id, turn.Now);
         losses.Watch(job, slot, turn.Now);
         if (work.Proposed == SlotProposal.None)
         {
@@ -117,7 +118,7 @@ internal sealed class SlotDriver(
         // A submission is not answered with a wait that a move is about to end.
         if (work.Phase is not Phase.Queued || !moves.OnMustWait(job, turn)) Drive(place, turn);
         else if (work.Proposed == SlotProposal.None)
-            works.Timers.Wait(place, turn.Now + (SlotMoves.BidTime * 2));
+            works.Timers.Wait(place, turn.Now + (SlotSpillover.BidTime * 2));
     }
 
     /// <summary>How many entries about a job with work are proposed and not committed.</summary>
@@ -138,9 +139,8 @@ internal sealed class SlotDriver(
     /// <summary>Another gate leads the job's group and goes on with it.</summary>
     public JobWork Release(JobId id, Instant now)
     {
-        var work = works.Release(id);
         Leave(id, now);
-        return work;
+        return works.Release(id);
     }
 
     /// <summary>The datacenter gave the slot up: it goes elsewhere, or is offered again later.</summary>
@@ -191,7 +191,7 @@ internal sealed class SlotDriver(
     {
         deadlines.Take(new DeadlineInput.Left(id), now);
         withdrawals.Take(new WithdrawalInput.Left(id), now);
-        moves.Forget(id);
+        moves.Forget(id, now);
     }
 
     private SlotWork WorkAt(SlotPlace place) => works.Find(place.Job)!.Slots[place.Slot];

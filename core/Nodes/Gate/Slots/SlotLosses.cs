@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
@@ -71,9 +70,8 @@ internal sealed partial class SlotLosses(
         var work = works.Of(job, slot);
         work.ReportedAt = turn.Now;
         var interval = ProgressPace.SavingIntervalOf(job.Spec.Workflows.Count * job.Spec.Datacenters.Count);
-        if (slot.Saved is { } saved && replicas.Clock.Since(saved.At, turn.Now) >= interval)
-            Save(job, slot, new JobCommand.SlotSaved(
-                slot.KeyIn(job.Id), [], NumbersOf(job, slot, work)), turn);
+        if (slot.Saved is not { } saved || replicas.Clock.Since(saved.At, turn.Now) < interval) return;
+        Save(job, slot, new JobCommand.SlotSaved(slot.KeyIn(job.Id), [], NumbersOf(job, slot, work)), turn);
     }
 
     /// <summary>Whether the datacenter has only stopped for lack of a gate. Its part then moves too, and its

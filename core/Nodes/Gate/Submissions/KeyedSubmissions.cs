@@ -3,7 +3,6 @@ using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -115,8 +114,9 @@ internal sealed partial class KeyedSubmissions(
         {
             switch (effect)
             {
-                case KeyEffect.Answer(
-                    var caller, var says): turn.Answer(caller, ResponseOf(says, turn.Now)); break;
+                case KeyEffect.Answer(var caller, var says):
+                    turn.Answer(caller, ResponseOf(says, turn.Now));
+                    break;
                 case KeyEffect.CountRepeat(var found):
                     turn.Tell(new TelemetryEvent.SubmissionRepeated(found.ToString()));
                     break;
@@ -176,8 +176,10 @@ internal sealed partial class KeyedSubmissions(
     private ClientResponse ResponseOf(KeyAnswer answer, Instant now) => answer switch
     {
         KeyAnswer.Accepted(var job, var isRepeat) =>
-            new ClientResponse.Accepted(
-                job, isRepeat, IsDeduplicated: true) { Notes = statuses.NotesOn(job, now) },
+            new ClientResponse.Accepted(job, isRepeat, IsDeduplicated: true)
+            {
+                Notes = statuses.NotesOn(job, now),
+            },
         KeyAnswer.Rejected(var reason, var isRepeat) => new ClientResponse.Rejected(reason, isRepeat),
         KeyAnswer.Pending => new ClientResponse.Pending(Refusals.RetryAfter),
         KeyAnswer.Reused(var job, var known, var given) => new ClientResponse.KeyReused(job, known, given),

@@ -78,8 +78,8 @@ public sealed record LedgerJob(
     /// not cancelled.</summary>
     public JobState ShownState => IsCancelling && CancelledAt is null ? JobState.Running : State;
 
-    public CountedRetries Retries { get; init; } = new(
-        Terms.RetryBudget, Terms.RetryBudgetPerWorkflow, [], []);
+    public CountedRetries Retries { get; init; } =
+        new(Terms.RetryBudget, Terms.RetryBudgetPerWorkflow, [], []);
 
     /// <summary>The data that decides whether the job is complete.</summary>
     public BestEffortState BestEffort => new(

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 

@@ -109,10 +109,10 @@ internal sealed class RetryWorld : LedgerWorld
     private void Start(JobSpec spec, JobTerms terms)
     {
         var slots = Enumerable.Range(0, spec.Datacenters.Count).ToList();
+        string[] names = [.. slots.Select(slot => $"dc{slot}")];
         JobCommand[] entries =
         [
-            new JobCommand.JobCreated(
-                spec, null, terms) { Datacenters = [.. slots.Select(slot => $"dc{slot}")] },
+            new JobCommand.JobCreated(spec, null, terms) { Datacenters = names },
             .. slots.Select(slot => new JobCommand.SlotStarting(new SlotKey(Job, slot, 1))),
         ];
         foreach (var entry in entries)
@@ -153,8 +153,8 @@ internal sealed class RetryWorld : LedgerWorld
         {
             switch (effect)
             {
-                case BudgetEffect.ProposeCount(
-                    var next) when _log.TryPropose(new JobCommand.RetryCounted(next), Wall):
+                case BudgetEffect.ProposeCount(var next) when _log.HasRoom:
+                    _log.TryPropose(new JobCommand.RetryCounted(next), Wall);
                     Rules.Spec.Step("Counts", next);
                     break;
                 case BudgetEffect.ProposeCount(var next):

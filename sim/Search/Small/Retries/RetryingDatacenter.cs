@@ -94,8 +94,9 @@ internal sealed class RetryingDatacenter
         switch (command)
         {
             case DispatchCommand.AttemptStarted when followsHandover: break;
-            case DispatchCommand.AttemptEnded { Outcome.IsHandedOver: true }: _world.Rules.Meet(
-                Handover); break;
+            case DispatchCommand.AttemptEnded { Outcome.IsHandedOver: true }:
+                _world.Rules.Meet(Handover);
+                break;
             case DispatchCommand.AttemptStarted(var attempt, _, _):
                 Show("Commit", attempt);
                 Spec.Step("Dispatch", Counted(attempt));
@@ -144,8 +145,8 @@ internal sealed class RetryingDatacenter
     }
 
     private void OnGranted(RetryInput.GrantCommitted grant) => _world.Rules.Require(
-        RetryTruth.GrantStarts, Step(grant)
-            .Any(effect => effect is RetryEffect.StartAttempt) == grant.IsApplied,
+        RetryTruth.GrantStarts,
+        Step(grant).Any(effect => effect is RetryEffect.StartAttempt) == grant.IsApplied,
         () => $"nobody finds a core for {grant.Next}, or it has no grant");
 
     private IReadOnlyList<RetryEffect> Step(RetryInput input)

@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 
@@ -83,11 +84,13 @@ internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip
             new ActiveDispatch(job.Id, 0, Manager, job.Work.Cores, job.Start, job.Work.Duration, default))];
         List<PendingWorkflow> pending = [.. Jobs.Where(job => job.Start == Instant.Never)
             .Select(job => new PendingWorkflow(job.Work.Cores, job.Work.Duration))];
+        var told = new Outbox<LatencyEffect>();
+        _latencies.Step(new LatencyInput.HeartbeatDue(), now, told);
         return new(
             name, Boot, ++_version, IsPrimary: true, View: 1, 1, Cores, FreeAt(now), Cores, pending.Count)
         {
             Capacity = HeartbeatCapacity.Of(Cores, active, pending, now),
-            Slo = _latencies.Report(now),
+            Slo = ((LatencyEffect.TellGates)told[0]).Latencies,
             Coordinate = _place.Own,
             Rtt = roundTrip,
         };
@@ -104,8 +107,9 @@ internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip
         var (slo, http) = (job.Spec.Slo!, job.Work.Http!);
         var bucket = (now - job.Start).Nanoseconds / Slo.WindowDuration.Nanoseconds;
         var latency = LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 1000)]);
-        _latencies.Put(
-            RequestName.Of(http.Method, http.Url), Slo.Target.With(slo.P50Ms, slo.P95Ms, slo.P99Ms),
-            new LatencyOwner(job.Id, 0, 1, 0), 1, _version, new LatencyBucket(bucket, latency), now);
+        var measured = new LatencyInput.Measured(
+            new AttemptKey(new SlotKey(job.Id, 0, 1), 0, 1), RequestName.Of(http.Method, http.Url),
+            new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), _version, new LatencyBucket(bucket, latency));
+        _latencies.Step(measured, now, new());
     }
 }

@@ -1,7 +1,6 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 

@@ -83,7 +83,7 @@ public sealed class ResourceViewTests
     [Fact]
     public void A_message_has_the_own_view_and_of_the_others_what_fits_in_turn()
     {
-        var gossip = new ManagerResourceGossip([]);
+        var gossip = new GossipRounds([]);
         var names = Enumerable.Range(0, 10).Select(i => $"m{i}").ToList();
         List<ManagerLocalView> views = [.. names.Select(name => ViewOf(name, 1, Many(3000)))];
 
@@ -92,7 +92,7 @@ public sealed class ResourceViewTests
         {
             var chosen = gossip.Choose(NodeId.Of("m4"), views);
             Assert.Contains(chosen, view => view.Manager.Name == "m4");
-            Assert.InRange(chosen.Sum(view => view.Workers.Count), 1, ManagerResourceGossip.WorkersMax);
+            Assert.InRange(chosen.Sum(view => view.Workers.Count), 1, GossipRounds.WorkersMax);
             Assert.Equal(chosen.OrderBy(view => view.Manager), chosen);
             told.AddRange(chosen.Select(view => view.Manager.Name).Where(name => name != "m4"));
         }
@@ -109,7 +109,7 @@ public sealed class ResourceViewTests
             [.. Enumerable.Range(0, 256).Select(i => ViewOf($"{new string('m', 60)}{i:d3}", 1, workers))];
 
         var message = new Message.ResourcesGossiped(
-            new ManagerResourceGossip([]).Choose(views[0].Manager, views));
+            new GossipRounds([]).Choose(views[0].Manager, views));
 
         Assert.InRange(Encoded.Of(message).Length, 1 << 20, Frame.PayloadBytesMax / 4);
         Assert.Throws<InvariantViolationException>(() => Encoded.Of(new Message.ResourcesGossiped(views)));
@@ -170,7 +170,7 @@ public sealed class ResourceViewTests
     public void Gossip_goes_to_three_others_every_two_seconds()
     {
         var others = Enumerable.Range(0, 5).Select(i => NodeId.Of($"m{i}")).ToList();
-        var gossip = new ManagerResourceGossip(others);
+        var gossip = new GossipRounds(others);
         gossip.Start(NodeId.Of("m9"), new BootId(1), seed: 7, Noon);
         Assert.Empty(gossip.TakePeers(Noon + Duration.FromSeconds(1)));
 

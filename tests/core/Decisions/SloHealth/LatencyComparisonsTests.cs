@@ -89,7 +89,7 @@ public sealed class LatencyComparisonsTests
         Hear("east", 0, Met(Shop, p95: 900));
         Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
 
-        _slo.OnSentElsewhere("east", [Shop], At(1));
+        _slo.Step(new SloInput.SentElsewhere("east", [Shop]), At(1), new());
         for (var second = 2; second < 1801; second += 5)
         {
             Hear("east", second, Met(Shop, p95: 900));
@@ -200,9 +200,10 @@ public sealed class LatencyComparisonsTests
     private IReadOnlyList<TargetFinding> Hear(string datacenter, int at, params RequestLatency[] requests)
     {
         var summary = new SloSummary(1, 1, 1, 100, 1, Duration.Zero);
-        var told = _slo.OnHeartbeat(datacenter, new DatacenterSlo(summary, requests), At(at));
+        var told = new Outbox<TargetFinding>();
+        _slo.Step(new SloInput.Reported(datacenter, new DatacenterSlo(summary, requests)), At(at), told);
         _slo.CheckInvariants();
-        return told;
+        return told.Effects;
     }
 
     private static RequestLatency Met(

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 
@@ -17,7 +18,7 @@ public sealed class RequestLatenciesTests
         Put("a", job: 1, revision: 2, ms: 10, samples: 150, at: 1);
         Put("a", job: 1, revision: 1, ms: 10, samples: 100, at: 2);
 
-        var report = _latencies.Report(At(3));
+        var report = Report(At(3));
         Assert.Equal(160, Assert.Single(report.Requests).Samples);
         Assert.Equal((160u, 10f), (report.Summary.Samples, report.Summary.P99Ms));
     }
@@ -28,7 +29,7 @@ public sealed class RequestLatenciesTests
         Put("a", job: 1, revision: 1, ms: 10, samples: 1, at: 0, new LatencySlo(null, 300, null));
         Put("a", job: 2, revision: 1, ms: 10, samples: 1, at: 0, new LatencySlo(40, 900, null));
 
-        Assert.Equal(new LatencySlo(40, 300, null), Assert.Single(_latencies.Report(At(1)).Requests).Target);
+        Assert.Equal(new LatencySlo(40, 300, null), Assert.Single(Report(At(1)).Requests).Target);
     }
 
     [Fact]
@@ -36,7 +37,7 @@ public sealed class RequestLatenciesTests
     {
         for (var i = 1; i <= 150; i++) Put($"r{i}", job: i, revision: 1, ms: 10, samples: i, at: 0);
 
-        var told = _latencies.Report(At(1)).Requests;
+        var told = Report(At(1)).Requests;
         Assert.Equal(
             Enumerable.Range(51, 100).Reverse().Select(i => $"r{i}"), told.Select(one => one.Request));
     }
@@ -47,11 +48,11 @@ public sealed class RequestLatenciesTests
         for (var minute = 0; minute < 5; minute++)
             Put("a", job: 1, minute + 1, ms: 10 * (minute + 1), samples: 40, at: 60 * minute, bucket: minute);
 
-        var told = Assert.Single(_latencies.Report(At(299)).Requests);
+        var told = Assert.Single(Report(At(299)).Requests);
         Assert.Equal((120, 50f), (told.Samples, told.P99Ms));
         Assert.Equal((S(180), S(0)), (told.From, told.Until));
         // The newest are two windows old.
-        told = Assert.Single(_latencies.Report(At(360)).Requests);
+        told = Assert.Single(Report(At(360)).Requests);
         Assert.Equal((120, S(120)), (told.Samples, told.Until));
     }
 
@@ -60,9 +61,9 @@ public sealed class RequestLatenciesTests
     {
         Put("a", job: 1, revision: 1, ms: 10, samples: 100, at: 0);
 
-        Assert.Single(_latencies.Report(At(299)).Requests);
-        Assert.Empty(_latencies.Report(At(300)).Requests);
-        Assert.Equal(0u, _latencies.Report(At(700)).Summary.Samples);
+        Assert.Single(Report(At(299)).Requests);
+        Assert.Empty(Report(At(300)).Requests);
+        Assert.Equal(0u, Report(At(700)).Summary.Samples);
     }
 
     [Fact]
@@ -81,9 +82,19 @@ public sealed class RequestLatenciesTests
     private BucketVerdict Put(
         string request, int job, long revision, int ms, int samples, long at, LatencySlo? target = null,
         int bucket = 0) =>
-        _latencies.Put(
-            request, target ?? Target, new LatencyOwner(new JobId(0, job), 0, 1, 0), attempt: 1, revision,
-            new LatencyBucket(bucket, LatencyDigest.From([(ms * 1_000, samples)])), At(at));
+        _latencies.Step(
+            new LatencyInput.Measured(
+                new AttemptKey(new SlotKey(new JobId(0, job), 0, 1), 0, 1), request, target ?? Target,
+                revision,
+                new LatencyBucket(bucket, LatencyDigest.From([(ms * 1_000, samples)]))),
+            At(at), new());
+
+    private DatacenterSlo Report(Instant now)
+    {
+        var effects = new Outbox<LatencyEffect>();
+        _latencies.Step(new LatencyInput.HeartbeatDue(), now, effects);
+        return Assert.IsType<LatencyEffect.TellGates>(Assert.Single(effects.Effects)).Latencies;
+    }
 
     private static Duration S(long seconds) => Duration.FromSeconds(seconds);
 

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -150,7 +149,7 @@ public sealed class ManagerRetryTests
     {
         Run();
         _bench.Finish(Worker1, Attempt(), Failed);
-        var backoff = _bench.Node.Ledger.FindRetry(Second)!.RetryAt - _bench.Wall;
+        var backoff = _bench.Node.Ledger.RetriesOf(Second.Slot, 0)!.Value.Waiting!.Value.DueAt - _bench.Wall;
         Assert.True(backoff > Duration.FromMilliseconds(50));
 
         _bench.Pass(backoff - Duration.FromMilliseconds(1));

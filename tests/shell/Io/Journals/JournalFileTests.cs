@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Membership;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Threading.Channels;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;

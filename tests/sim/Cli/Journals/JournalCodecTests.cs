@@ -3,7 +3,6 @@ using CsCheck;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.RouteLearning;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;

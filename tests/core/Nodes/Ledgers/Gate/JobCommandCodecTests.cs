@@ -3,7 +3,6 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol.JobCodec;

@@ -1,5 +1,4 @@
 using CsCheck;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Gate;

@@ -1,6 +1,5 @@
 using CsCheck;
 using Hyperscale.Det.Foundations.Files;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Gate;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using CsCheck;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Gate;

@@ -5,13 +5,13 @@ using static Hyperscale.Det.Tests.Core.Decisions.RouteLearning.RoutingSamples;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.RouteLearning;
 
-public sealed class GateJobManagerTests
+public sealed class RecordedDispatchesTests
 {
     private static readonly DatacenterName East = DatacenterName.Of("east");
     private static readonly DatacenterName West = DatacenterName.Of("west");
     private static readonly JobId Job = new(0, 1);
 
-    private readonly GateJobManager _jobs = new();
+    private readonly RecordedDispatches _jobs = new();
 
     [Fact]
     public void A_result_finds_its_dispatch_once()
@@ -74,10 +74,10 @@ public sealed class GateJobManagerTests
     [Fact]
     public void Of_too_many_dispatches_the_oldest_make_room()
     {
-        for (var i = 0; i <= GateJobManager.DispatchesMax; i++)
+        for (var i = 0; i <= RecordedDispatches.DispatchesMax; i++)
             _jobs.Sent(new JobId(0, i), 0, East, At(100), At(0));
 
-        Assert.Equal(GateJobManager.DispatchesMax, _jobs.Count);
+        Assert.Equal(RecordedDispatches.DispatchesMax, _jobs.Count);
         Assert.False(_jobs.TryEnd(new JobId(0, 0), 0, East, out _));
         Assert.True(_jobs.TryEnd(new JobId(0, 1), 0, East, out _));
     }

@@ -1,0 +1,51 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
+
+namespace Hyperscale.Det.Decisions.RouteLearning;
+
+/// <summary>What a gate has heard of a datacenter, and the health that follows from it.</summary>
+/// <param name="IsFresh">Whether its leading manager was heard lately.</param>
+/// <param name="IsGathering">Whether a new leader is still finding its workers.</param>
+/// <param name="IsAwaited">Whether the gate has only just started, and has not heard of it yet.</param>
+/// <param name="Resources">Null if nothing is known.</param>
+public readonly record struct HeardDatacenter(
+    int Managers, int AliveManagers, int Workers, bool IsFresh, bool IsGathering, bool IsAwaited,
+    ClusterResources? Resources)
+{
+    /// <param name="isPressed">Whether its workers are under high pressure.</param>
+    /// <param name="latencies">What <see cref="LatencyComparisons.HealthOf"/> says of it.</param>
+    public HealthSignals Signals(
+        SloConfig config, int availableCores, bool isPressed,
+        (SlowRatios Blamed, SloRule Broken) latencies) => new(
+        HealthWith(availableCores),
+        isPressed && Resources is not null
+            ? new HealthVerdict(DatacenterHealth.Busy, HealthReason.Resources)
+            : default,
+        latencies.Broken,
+        Resources is null || Workers == 0 ? null : PredictionOf(config, Resources, latencies.Blamed));
+
+    private static SloPrediction? PredictionOf(
+        SloConfig config, ClusterResources resources, SlowRatios blamed)
+    {
+        var (cpu, memory, used) = (resources.CpuPressure, resources.MemoryPressure, resources.Used);
+        var score = ResourceAwareSloPredictor.Predict(
+            config,
+            blamed,
+            new ResourcePressure(cpu, Pressure.Of(used.CpuDeviation, 100.0 * resources.Cores)),
+            new ResourcePressure(memory, Pressure.Of(used.MemoryDeviation, resources.MemoryTotalBytes)));
+        return score is { } predicted ? new SloPrediction(predicted, cpu, memory) : null;
+    }
+
+    private HealthVerdict HealthWith(int availableCores)
+    {
+        if (!IsFresh)
+            return AliveManagers > 0 || IsAwaited
+                ? new HealthVerdict(DatacenterHealth.Degraded, HealthReason.NotHeard)
+                : new HealthVerdict(DatacenterHealth.Unhealthy, HealthReason.NoAliveManager);
+        if (IsGathering) return new HealthVerdict(DatacenterHealth.Degraded, HealthReason.Gathering);
+        var overBudget = Math.Min(Resources?.OverBudget ?? 0, Workers);
+        return DatacenterHealthClassifier.Classify(
+            Managers, AliveManagers, Workers, Workers - overBudget, availableCores);
+    }
+}

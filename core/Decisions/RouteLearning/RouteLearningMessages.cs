@@ -1,0 +1,63 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.RouteLearning;
+
+// ---- Where jobs go, and what is learned from them, at each gate: GateJobManager
+
+public abstract record RouteInput
+{
+    private RouteInput() { }
+
+    /// <summary>A new job needs datacenters.</summary>
+    public sealed record Submitted(RoutingRequest Request, RoutingView View) : RouteInput;
+
+    /// <summary>A slot was sent to its datacenter for the first time.</summary>
+    /// <param name="Deadline">Of its job.</param>
+    public sealed record Dispatched(SentSlot Slot, Instant Deadline) : RouteInput;
+
+    /// <summary>The slot's result has arrived.</summary>
+    /// <param name="Held">How long the datacenter had the slot, by its own clock.</param>
+    public sealed record Finished(SentSlot Slot, Duration Held) : RouteInput;
+
+    /// <summary>That result is committed.</summary>
+    public sealed record Reported(SentSlot Slot, bool HasCompleted) : RouteInput;
+
+    /// <summary>The slot has left its datacenter without a result.</summary>
+    /// <param name="IsUnanswered">Whether the datacenter was silent. A refusal is an answer.</param>
+    public sealed record Released(SentSlot Slot, bool IsUnanswered) : RouteInput;
+
+    /// <summary>The job has ended without the slot's result.</summary>
+    /// <param name="IsUnanswered">Whether its deadline passed while the datacenter was silent.</param>
+    public sealed record Abandoned(SentSlot Slot, bool IsUnanswered) : RouteInput;
+
+    /// <summary>A manager has answered, with whatever answer.</summary>
+    public sealed record Answered(NodeId Manager) : RouteInput;
+
+    /// <summary>A command to a manager was not answered in time.</summary>
+    public sealed record Unanswered(NodeId Manager) : RouteInput;
+}
+
+/// <param name="Datacenter">Null if the slot has none that this gate knows.</param>
+public readonly record struct SentSlot(JobId Job, int Slot, DatacenterName? Datacenter);
+
+public abstract record RouteEffect
+{
+    private RouteEffect() { }
+
+    public sealed record Place(RoutingDecision Decision) : RouteEffect;
+
+    /// <summary>Tells operators that a result has changed the datacenter's estimate.</summary>
+    public sealed record TellLearned(DatacenterName Datacenter) : RouteEffect;
+
+    /// <summary>Tells operators that what was learned of the datacenter is too old now.</summary>
+    public sealed record TellForgotten(string Datacenter) : RouteEffect;
+}
+
+public enum RouteVerdict : byte
+{
+    Accepted,
+
+    /// <summary>This gate has not sent the slot there, or knows no such manager.</summary>
+    Unknown,
+}

@@ -1,0 +1,75 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Jobs.Scheduling;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>Shows <see cref="SlotSpillover"/> the waiting slots of a gate, and the idle cores that it has
+/// heard of.</summary>
+internal sealed class SpilloverView(
+    Topology topology, JobLedger jobs, NodeReplicas replicas, JobWorks works, JobWithdrawals withdrawals,
+    DatacenterBoard board, DatacenterRouting routing) : ISpilloverView
+{
+    public bool LeadsAll => replicas.Led.Count == topology.LedgerGroups;
+
+    public bool HasIdleCores(Instant now) => board.Rooms(now).Any();
+
+    public List<IDraftRoom> DraftRooms(Instant now) =>
+        [.. board.Rooms(now).Select(room => new Draft(room.Draft(routing.DebitedIn(room.Name, now)), works))];
+
+    public IEnumerable<QueuedSlot> QueuedOf(JobId job, Instant now)
+    {
+        if (!jobs.TryGet(job, out var found) || withdrawals.IsWithdrawing(job)) yield break;
+        var spare = found.Slots.Count - found.Terms.MinDcs;
+        foreach (var slot in found.Slots)
+            if (works.Of(found, slot) is { Phase: Phase.Queued queued, Proposed: SlotProposal.None } work)
+                yield return new QueuedSlot(
+                    job, slot.Slot, slot.Datacenter, queued.CoresAt, work.MovedAt, spare);
+    }
+
+    public IReadOnlyList<string> RankingFor(QueuedSlot slot, Instant now)
+    {
+        var job = jobs[slot.Job];
+        return routing.RankingFor(
+            SlotPlacement.Routed(job, job.Slots[slot.Slot]), works.Of(job).ShapeOf(job.Spec), now);
+    }
+
+    public bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now)
+    {
+        var job = jobs[slot.Job];
+        var wait = replicas.Clock.Since(job.Submitted, now)
+            + Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CoreWait.Unknown);
+        return !works.Of(job).UsedByOthers(job, slot.Slot).Contains(to.Name)
+            && SlotPlacement.IsEligible(SlotPlacement.Routed(job, job.Slots[slot.Slot]), to.Name)
+            && !SlotPlacement.IsTooSmall(board.View(to.Name, now), job.Spec)
+            && routing.MayLeave(job.Spec, slot.Datacenter, to.Name, ((Draft)to).CoresFor(job.Id), wait, now);
+    }
+
+    private sealed class Draft(DatacenterRoom room, JobWorks works) : IDraftRoom
+    {
+        public string Name => room.Name;
+
+        public Instant At => room.At;
+
+        public bool IsUsedUp => room.Left <= 0;
+
+        public int CoresFor(JobId job) => (int)CoreAsk.CoresOf(room.BeginningOf(Of(job).Needs));
+
+        public bool Fits(JobId job, Instant now) =>
+            Of(job) is var waiting && SlotPlacement.IsEligible(waiting.Spec, Name) && room.Fits(waiting, now);
+
+        public IReadOnlyList<CoreBid> Take(JobId job, Instant now)
+        {
+            var (submitted, needs) = (Of(job).Submitted, room.BeginningOf(Of(job).Needs));
+            room.Take(needs, submitted, now);
+            return [.. needs.Select(need => need.BidIn(Name, submitted))];
+        }
+
+        public void Take(CoreBid bid, Instant now) => room.Take([CoreNeed.Of(bid)], bid.Submitted, now);
+
+        private WaitingJob Of(JobId job) => works.Find(job)!.Waiting!;
+    }
+}
