@@ -33,10 +33,10 @@ internal sealed partial class JobClock(JobTimes job)
         for (var i = 0; i < job.Slots.Count; i++)
         {
             if (i == _slots.Count) _slots.Add(null);
-            var (epoch, age, hasOutcome) = job.Slots[i];
-            // The ledger forgets the start of a slot with its outcome. The slots that a job needs start
-            // together.
-            if (hasOutcome) age = job.Ran;
+            var (epoch, age, ran) = job.Slots[i];
+            // The ledger forgets the start of a slot with its outcome. This is the latest that it can have
+            // been.
+            age += ran ?? Duration.Zero;
             _slots[i] = Of(i, epoch) ?? (age is { } time ? new SlotClock(epoch, now, now - time) : null);
         }
     }
@@ -69,7 +69,7 @@ internal sealed partial class JobClock(JobTimes job)
         var (end, waitsUntil) = (Instant.Zero, _waitsUntil!.Value);
         for (var i = 0; i < _slots.Count; i++)
         {
-            if (Job.Slots[i].HasOutcome) continue;
+            if (Job.Slots[i].Ran is not null) continue;
             end = Instant.Later(end, _slots[i]?.EndAfter(Job.Term, waitsUntil, silentAfter) ?? waitsUntil);
         }
 

@@ -19,9 +19,6 @@ public sealed record JobTimes(
     EnoughDatacenters? BestEffort,
     IReadOnlyList<SlotTimes> Slots)
 {
-    /// <summary>The time since its first slot started.</summary>
-    public Duration Ran { get; init; }
-
     /// <summary>Whether its slots are being stopped.</summary>
     public bool IsCancelling { get; init; }
 
@@ -46,8 +43,9 @@ public enum JobActivity : byte
 /// parts that moved.</summary>
 public readonly record struct EnoughDatacenters(int MinDcs, int Of);
 
-/// <param name="Age">The time since its start; null before that. It is not used after its outcome.</param>
-public readonly record struct SlotTimes(int Epoch, Duration? Age, bool HasOutcome);
+/// <param name="Age">The time since its start, or since its outcome; null before its start.</param>
+/// <param name="Ran">For how long it has surely run, by its outcome; null without one.</param>
+public readonly record struct SlotTimes(int Epoch, Duration? Age, Duration? Ran);
 
 /// <param name="WaitsForCores">Whether a workflow that is ready has no core.</param>
 /// <param name="Works">Whether any workflow runs.</param>

@@ -13,7 +13,7 @@ internal sealed partial class JobDeadlines(
     BestEffortManager machine, GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works,
     LoadEnds loadEnds, JobWithdrawals withdrawals)
 {
-    // A job that is in a hurry to start still wants its clean-up, which may be behind that of others.
+    // After steps clean up, so they may wait this long even if their job has a shorter maxWait.
     private static readonly Duration AfterWaitMin = Duration.FromMinutes(5);
 
     private readonly BestEffortManager _machine = machine;
@@ -93,8 +93,7 @@ internal sealed partial class JobDeadlines(
         {
             var hasStarted = slot.Stage is SlotStage.Starting or SlotStage.Reported or SlotStage.Lost;
             slots[slot.Slot] = new SlotTimes(
-                slot.Epoch, hasStarted ? replicas.Clock.Since(slot.Since, now) : null,
-                slot.Outcome is not null);
+                slot.Epoch, hasStarted ? replicas.Clock.Since(slot.Since, now) : null, slot.Ran);
         }
 
         var activity = AreStepsDue(job) ? JobActivity.StepsDue
@@ -108,7 +107,6 @@ internal sealed partial class JobDeadlines(
             job.Id, activity, maxWait, since, replicas.Clock.Since(since, now), term,
             job.Terms.Deadline is null ? null : new(job.Terms.MinDcs, spec.Datacenters.Count), slots)
         {
-            Ran = replicas.Clock.Since(job.Since, now),
             IsCancelling = job.IsCancelling,
             IsWatched = spec.BestEffort is { Enabled: true },
         };

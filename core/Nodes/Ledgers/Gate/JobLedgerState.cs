@@ -218,6 +218,10 @@ public sealed partial record LedgerSlot(
     /// <summary>Null unless its part may move, and may have run.</summary>
     public SavedSlot? Saved { get; init; }
 
+    /// <summary>The longest load that its outcome tells of; null without an outcome.</summary>
+    public Duration? Ran =>
+        Outcome?.Workflows.Select(result => result.Outcome.Stats.Ran).DefaultIfEmpty().Max();
+
     internal SlotOutcome? Numbers => Outcome ?? Saved?.Numbers;
 
     internal long Bytes => Numbers is { } numbers ? JobFields.Measure(numbers, JobFields.Write).Bytes : 0;

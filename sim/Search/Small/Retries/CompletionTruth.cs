@@ -33,13 +33,7 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules r
 
     private Instant Deadline => _cancelledAt + CancelTerm ?? DeadlineFrom(_startedAt);
 
-    public void OnNewLeader(Instant now)
-    {
-        _newsAt = now;
-        // It takes the job's start for that of a slot which has reported.
-        for (var slot = 0; slot < slots; slot++)
-            if (_hasCompleted[slot] is not null) _startedAt[slot] = _startedAt.Min();
-    }
+    public void OnNewLeader(Instant now) => _newsAt = now;
 
     public void OnApplied(JobCommand command, WallTime stamp, Instant now)
     {

@@ -136,7 +136,9 @@ internal sealed class CompletionWorld : LedgerWorld
 
     private void Report(SlotKey slot, SlotState state)
     {
-        Propose(new JobCommand.SlotReported(slot, new SlotOutcome(state, $"{state}", [])));
+        var stats = AttemptStats.None with { Ran = Wall - Job.Slots[slot.Slot].Since };
+        var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
+        Propose(new JobCommand.SlotReported(slot, new SlotOutcome(state, $"{state}", [result])));
         Rules.Spec.Step("Report", slot.Slot + 1, x: state == SlotState.Completed ? "ok" : "bad");
     }
 
@@ -185,15 +187,13 @@ internal sealed class CompletionWorld : LedgerWorld
     {
         var job = Job;
         var slots = job.Slots.Select(slot => new SlotTimes(
-            slot.Epoch, slot.Stage == SlotStage.Assigned ? null : Wall - slot.Since,
-            slot.Outcome is not null));
+            slot.Epoch, slot.Stage == SlotStage.Assigned ? null : Wall - slot.Since, slot.Ran));
         var isBestEffort = job.Terms.Deadline is not null;
         var times = new JobTimes(
             Id, JobActivity.Load, CompletionTruth.MaxWait, job.Submitted, Wall - job.Submitted,
             CompletionTruth.Term,
             isBestEffort ? new(job.Terms.MinDcs, job.Slots.Count) : null, [.. slots])
         {
-            Ran = Wall - job.Since,
             IsCancelling = job.IsCancelling,
             IsWatched = isBestEffort,
         };

@@ -10,20 +10,19 @@ public sealed class BestEffortManagerTests
 
     private readonly BestEffortManager _machine = new(BestEffortConfig.Standard, Second, Second * 15);
 
-    [Fact]
-    public void A_new_leader_counts_the_deadline_from_the_start_and_not_from_a_result()
+    [Theory]
+    [InlineData(45, 10)]
+    [InlineData(15, 40)]
+    public void A_new_leader_counts_the_deadline_from_the_last_needed_start(int ran, int left)
     {
-        SlotTimes[] slots = [new(1, Second * 50, HasOutcome: false), new(1, Second * 5, HasOutcome: true)];
+        SlotTimes[] slots = [new(1, Age: Second * 50, Ran: null), new(1, Age: Second * 5, Ran: Second * ran)];
         var job = new JobTimes(
-            Job, JobActivity.Load, Second * 600, default, Second * 50, Second * 60, new(MinDcs: 2, Of: 2),
-            slots)
-        {
-            Ran = Second * 50,
-        };
+            Job, JobActivity.Load, MaxWait: Second * 600, default, Waited: Second * 50, Term: Second * 60,
+            new(MinDcs: 2, Of: 2), slots);
         var now = Instant.Zero + (Second * 100);
 
         _machine.Step(new DeadlineInput.Changed(job), now, new Outbox<DeadlineEffect>());
 
-        Assert.Equal(now + (Second * 10), _machine.NextDeadline);
+        Assert.Equal(now + (Second * left), _machine.NextDeadline);
     }
 }
