@@ -48,17 +48,17 @@ public sealed partial class DecisionTraceTests : IDisposable
     }
 
     [Theory(Explicit = true)]
-    [InlineData("keys", "a-pending-key-is-answered", "Answer")]
-    [InlineData("retries", "a-retry-is-granted-before-it-is-counted", "Answers")]
+    [InlineData("keys", "a-pending-key-is-answered", "Answer.*job")]
+    [InlineData("retries", "a-retry-is-granted-before-it-is-counted", "Answers.*grant")]
     [InlineData("completion", "one-datacenter-fewer-is-enough", "Commit")]
-    public async Task The_trace_of_a_mutant_is_rejected(string profile, string mutant, string action)
+    public async Task The_trace_of_a_mutant_is_rejected(string profile, string mutant, string step)
     {
         var files = await TracesOf(profile, seeds: 10, "--mutant", mutant);
 
         var (exitCode, output, _) = await ModelChecker.CheckTraces(files);
 
         Assert.Equal(1, exitCode);
-        Assert.Contains($"rejected: <<\"{action}\"", output, StringComparison.Ordinal);
+        Assert.Matches($"rejected: <<\"{step}", output);
     }
 
     private async Task<string[]> TracesOf(string profile, int seeds, params string[] more)

@@ -12,7 +12,9 @@ namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 public sealed partial class CountedRetries(
     int total, int perWorkflow, IReadOnlyList<int> shares, IReadOnlyList<AttemptKey> newest)
 {
-    private readonly IReadOnlyList<int> _shares = shares;
+    // Without zeros at its end, so that equal budgets have equal fingerprints.
+    private readonly int[] _shares =
+        shares.Count == 0 ? [] : [.. shares.Reverse().SkipWhile(share => share == 0).Reverse()];
 
     /// <summary>The newest counted attempt of each workflow in each slot.</summary>
     public IReadOnlyList<AttemptKey> Newest { get; } = newest;
@@ -20,7 +22,7 @@ public sealed partial class CountedRetries(
     public int Left => total - _shares.Sum();
 
     /// <summary>Retries that a slot has taken of the budget.</summary>
-    public int ShareOf(int slot) => slot < _shares.Count ? _shares[slot] : 0;
+    public int ShareOf(int slot) => slot < _shares.Length ? _shares[slot] : 0;
 
     /// <summary>Retries of a workflow, over all datacenters.</summary>
     public int OfWorkflow(int workflow) =>
@@ -81,7 +83,7 @@ public sealed partial class CountedRetries(
     private CountedRetries With(int slot, int share, IReadOnlyList<AttemptKey> attempts) => new(
         total,
         perWorkflow,
-        [.. Enumerable.Range(0, Math.Max(_shares.Count, slot + 1))
+        [.. Enumerable.Range(0, Math.Max(_shares.Length, slot + 1))
             .Select(i => i == slot ? share : ShareOf(i))],
         attempts);
 }

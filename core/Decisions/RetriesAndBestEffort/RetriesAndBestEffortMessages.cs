@@ -117,7 +117,8 @@ public enum BudgetVerdict : byte
 {
     Accepted,
 
-    /// <summary>The retry is counted, or its entry is on its way.</summary>
+    /// <summary>Nothing new is proposed: the retry is counted and granted, or its entry is on its
+    /// way.</summary>
     Duplicate,
 
     Denied,
@@ -172,7 +173,8 @@ public abstract record DeadlineEffect
 {
     private DeadlineEffect() { }
 
-    /// <summary>Proposes the entry that says that the job's time is over.</summary>
+    /// <summary>Proposes the entry that says that the job's time is over. If its <c>before</c> or
+    /// <c>after</c> steps are due, the entry starts them.</summary>
     public sealed record ProposeDeadline(JobId Job) : DeadlineEffect;
 
     /// <summary>Ends a job of which nothing has started. It is repeated until the job has ended.</summary>

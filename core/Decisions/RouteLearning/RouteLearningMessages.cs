@@ -12,7 +12,7 @@ public abstract record RouteInput
     /// <summary>A new job needs datacenters.</summary>
     public sealed record Submitted(RoutingRequest Request, RoutingView View) : RouteInput;
 
-    /// <summary>A slot was sent to its datacenter for the first time.</summary>
+    /// <summary>A slot was sent to its datacenter. A repeat changes nothing.</summary>
     /// <param name="Deadline">Of its job.</param>
     public sealed record Dispatched(SentSlot Slot, Instant Deadline) : RouteInput;
 

@@ -217,7 +217,7 @@ internal sealed class KeyWorld : LedgerWorld
 
     private (KeyVerdict Verdict, IReadOnlyList<KeyEffect> Effects) Step(int gate, KeyInput input)
     {
-        var step = Step(_gates[gate], input);
+        var step = Step(_gates[gate], input, $"gate {gate}");
         foreach (var effect in step.Effects)
         {
             if (effect is KeyEffect.Answer(var caller, var says)) Answer(gate, caller, says);

@@ -111,7 +111,8 @@ internal sealed class KeyedDatacenter
 
     private void Step(ManagerKeyInput input)
     {
-        foreach (var expiry in _world.Step(_machine, input).Effects.OfType<ManagerKeyEffect.ProposeExpiry>())
+        var (_, effects) = _world.Step(_machine, input, Name);
+        foreach (var expiry in effects.OfType<ManagerKeyEffect.ProposeExpiry>())
         {
             Apply(new DispatchCommand.KeysExpired(expiry.Retention));
             Step(new ManagerKeyInput.ExpiryCommitted());

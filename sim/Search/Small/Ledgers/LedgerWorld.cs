@@ -33,12 +33,12 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
 
     /// <summary>Steps a machine, and checks its invariants.</summary>
     public (TVerdict Verdict, IReadOnlyList<TEffect> Effects) Step<TInput, TEffect, TVerdict>(
-        IMachine<TInput, TEffect, TVerdict> machine, TInput input)
+        IMachine<TInput, TEffect, TVerdict> machine, TInput input, string at = "gate")
         where TVerdict : struct, Enum
     {
         var effects = new Outbox<TEffect>();
         var verdict = machine.Step(input, _now, effects);
-        Rules.Trace?.Write($"    {_now} {input}: {verdict}\n");
+        Rules.Trace?.Write($"    {_now} {at}: {input}: {verdict}\n");
         foreach (var effect in effects) Rules.Trace?.Write($"        {effect}\n");
         machine.CheckInvariants();
         return (verdict, effects.Effects);

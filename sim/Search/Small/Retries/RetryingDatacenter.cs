@@ -151,7 +151,7 @@ internal sealed class RetryingDatacenter
 
     private IReadOnlyList<RetryEffect> Step(RetryInput input)
     {
-        var effects = _world.Step(_machine, input).Effects;
+        var effects = _world.Step(_machine, input, $"datacenter {_slot.Slot}").Effects;
         var action = input is RetryInput.Answered ? "TakesAnswer" : "Denies";
         foreach (var effect in effects)
         {

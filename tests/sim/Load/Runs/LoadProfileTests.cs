@@ -68,13 +68,14 @@ public sealed class LoadProfileTests
     }
 
     [Theory]
-    [InlineData("run --profile load --tla-traces traces", "--tla-traces")]
-    [InlineData("replay --profile load --seed 1 --html run.html", "--html")]
-    public async Task An_option_about_clusters_is_refused(string line, string option)
+    [InlineData(
+        "run --profile load --tla-traces traces", "--tla-traces: the profile load has no TLA+ module")]
+    [InlineData("replay --profile load --seed 1 --html run.html", "--html is about the nodes of a cluster")]
+    public async Task An_option_about_clusters_is_refused(string line, string reason)
     {
         var (exitCode, output) = await SimCall.Run(line.Split(' '));
 
         Assert.Equal(2, exitCode);
-        Assert.Contains($"{option} is about the nodes of a cluster", output, StringComparison.Ordinal);
+        Assert.Contains(reason, output, StringComparison.Ordinal);
     }
 }
