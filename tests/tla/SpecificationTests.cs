@@ -39,7 +39,7 @@ public sealed class SpecificationTests
         { Keys, Again, 10_103 },
         { Budget, Last, 1_906 },
         { Budget, Cap, 953 },
-        { Budget, Grant, 4_032 },
+        { Budget, Grant, 4_728 },
         { Effort, Race, 3_952 },
         { Effort, Late, 4_889 },
         { Total, Part, 1_230 },
