@@ -17,6 +17,9 @@ public sealed partial class KeyWithdrawals(
 
     public Instant NextDeadline => _dueAt.NextDeadline;
 
+    /// <summary>Its entries that are not committed yet.</summary>
+    public int Proposed => _proposed.Count;
+
     /// <summary>Whether the job's withdrawal is proposed and not committed.</summary>
     public bool IsWithdrawing(JobId job) => _proposed.Contains(job);
 

@@ -27,6 +27,9 @@ public sealed partial class BestEffortManager(
 
     public Instant NextDeadline => _lookAt.NextDeadline;
 
+    /// <summary>Its entries that are not committed yet.</summary>
+    public int Proposed => _expiring.Count;
+
     /// <summary>Whether the job has a timer, or the entry of its deadline is on its way.</summary>
     public bool Watches(JobId job) => _lookAt.TryGet(job, out _) || IsExpiring(job);
 

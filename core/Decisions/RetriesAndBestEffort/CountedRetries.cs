@@ -69,8 +69,8 @@ public sealed partial class CountedRetries(
     public void CheckInvariants()
     {
         Invariant.Holds(Left >= 0);
-        Invariant.Holds(_shares.All(share => share >= 0));
-        Invariant.Holds(Newest.All(retry => OfWorkflow(retry.Workflow) <= perWorkflow));
+        foreach (var share in _shares) Invariant.Holds(share >= 0);
+        foreach (var retry in Newest) Invariant.Holds(OfWorkflow(retry.Workflow) <= perWorkflow);
     }
 
     private int NewestOf(SlotKey slot, int workflow) => Newest

@@ -17,6 +17,9 @@ public sealed partial class RetryBudgetGate(IBudgetLedger ledger)
     /// <summary>It has no timers, because managers ask again.</summary>
     public Instant NextDeadline => Instant.Never;
 
+    /// <summary>Its entries that are not committed yet.</summary>
+    public int Proposed => _askers.Count;
+
     /// <summary>How many entries about the job are proposed and not committed.</summary>
     public int ProposedFor(JobId job) =>
         _askers.Count == 0 ? 0 : _askers.Keys.Count(next => next.Slot.Job == job);

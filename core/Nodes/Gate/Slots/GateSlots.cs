@@ -58,7 +58,8 @@ internal sealed partial class GateSlots
         Instant.Sooner(Deadlines.NextDeadline, _withdrawals.NextDeadline));
 
     /// <summary>Entries that are not committed yet.</summary>
-    public int Proposed => Works.Jobs.Sum(_driver.ProposedFor);
+    public int Proposed =>
+        Works.All.Sum(work => work.Proposed) + Deadlines.Proposed + _withdrawals.Proposed + _retries.Proposed;
 
     /// <summary>This gate now leads the group. A job that has ended is taken over too while a datacenter may
     /// still hold cores for it.</summary>

@@ -24,8 +24,9 @@ internal sealed partial class JobDeadlines(
     /// <inheritdoc cref="BestEffortManager.Watches"/>
     public bool Watches(JobId job) => _machine.Watches(job);
 
-    /// <summary>How many of its entries about the job are proposed and not committed.</summary>
-    public int ProposedFor(JobId job) => _machine.IsExpiring(job) ? 1 : 0;
+    public int Proposed => _machine.Proposed;
+
+    public bool IsExpiring(JobId job) => _machine.IsExpiring(job);
 
     /// <inheritdoc cref="BestEffortManager.ClockOf"/>
     public SlotClock? ClockOf(SlotKey slot) => _machine.ClockOf(slot);

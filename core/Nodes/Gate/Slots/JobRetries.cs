@@ -13,6 +13,8 @@ internal sealed partial class JobRetries(JobLedger jobs, NodeReplicas replicas, 
     private readonly RetryBudgetGate _machine = new(jobs);
     private readonly Outbox<BudgetEffect> _effects = new();
 
+    public int Proposed => _machine.Proposed;
+
     /// <inheritdoc cref="RetryBudgetGate.ProposedFor"/>
     public int ProposedFor(JobId job) => _machine.ProposedFor(job);
 

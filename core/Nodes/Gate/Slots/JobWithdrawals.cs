@@ -17,6 +17,8 @@ internal sealed partial class JobWithdrawals(
 
     public Instant NextDeadline => _machine.NextDeadline;
 
+    public int Proposed => _machine.Proposed;
+
     /// <inheritdoc cref="KeyWithdrawals.IsWithdrawing"/>
     public bool IsWithdrawing(JobId job) => _machine.IsWithdrawing(job);
 

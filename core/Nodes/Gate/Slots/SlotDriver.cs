@@ -121,17 +121,14 @@ internal sealed class SlotDriver(
             works.Timers.Wait(place, turn.Now + (SlotSpillover.BidTime * 2));
     }
 
-    /// <summary>How many entries about a job with work are proposed and not committed.</summary>
-    public int ProposedFor(JobId id) => works.Find(id)!.Proposed + retries.ProposedFor(id)
-        + deadlines.ProposedFor(id) + (withdrawals.IsWithdrawing(id) ? 1 : 0);
-
     /// <summary>Drops the work of a finished job once none of its entries is in flight.</summary>
     public void Forget(JobId id, Instant now)
     {
         if (works.Find(id) is not { } work) return;
         List<SlotPlace> places = [.. work.Slots.Select((_, slot) => new SlotPlace(id, slot))];
         if (!jobs.TryGet(id, out _)) places.ForEach(works.Timers.Remove);
-        if (ProposedFor(id) > 0 || places.Exists(works.Timers.Has)) return;
+        if (work.Proposed + retries.ProposedFor(id) > 0 || deadlines.IsExpiring(id)) return;
+        if (withdrawals.IsWithdrawing(id) || places.Exists(works.Timers.Has)) return;
         Leave(id, now);
         works.Remove(id);
     }

@@ -10,11 +10,16 @@ namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 public sealed partial class DispatchLedger : IRetryLedger
 {
     /// <inheritdoc/>
-    public IEnumerable<AttemptKey> WaitingRetries =>
-        from slot in _slots.Values
-        from workflow in slot.Workflows.Index()
-        where workflow.Item.State == WorkflowState.Retrying
-        select new AttemptKey(slot.Key, workflow.Index, workflow.Item.Attempts + 1);
+    public IEnumerable<AttemptKey> WaitingRetries
+    {
+        get
+        {
+            foreach (var slot in _slots.Values)
+                for (var i = 0; i < slot.Workflows.Count; i++)
+                    if (slot.Workflows[i] is { State: WorkflowState.Retrying } waiting)
+                        yield return new AttemptKey(slot.Key, i, waiting.Attempts + 1);
+        }
+    }
 
     /// <inheritdoc/>
     public WorkflowRetries? RetriesOf(SlotKey slot, int workflow)
