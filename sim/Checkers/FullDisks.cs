@@ -39,7 +39,9 @@ public sealed class FullDiskLeadsNobody() : ReplicaChecker("full-disk-leads-nobo
         if (replica.Commit == lead.Commit || host.Log?.ShortSince is not { } full) return;
         var others = MembersOf(host, replica.Group).Where(other => other != host && IsNormal(other, replica));
         if (others.Count() < replica.Quorum) return;
-        var since = Instant.Later(Instant.Later(full, lead.Since), _lastStart);
+        // Nobody takes the lead from it while the others are full too.
+        var room = others.Select(other => other.Log!.RoomSince).Order().ElementAt(replica.Quorum - 1);
+        var since = new[] { full, lead.Since, _lastStart, Instant.Sooner(room, World.Now) }.Max();
         Require(World.Now - since < Bound,
             $"{host.Id} commits op {replica.Commit} of group {replica.Group} as its primary since "
             + $"{lead.Since}; its disk is full since {full}");

@@ -21,7 +21,7 @@ public sealed class TidyTests
         ["Hyperscale.Det.Shell.Load.Generator.Loop.Link"] = 465,
         ["Hyperscale.Det.Shell.Load.Generator.Loop.SocketConnection"] = 502,
         ["Hyperscale.Det.Sim.Cluster.SimHost"] = 839,
-        ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 620,
+        ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 576,
         ["Hyperscale.Det.Sim.Cluster.Plans.Profile"] = 407,
         ["Hyperscale.Det.Tests.Core.Jobs.JobGens"] = 426,
         ["Hyperscale.Det.Tests.Core.Foundations.Replication.ReplicaPeersTests"] = 429,

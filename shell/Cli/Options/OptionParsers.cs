@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Net;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Io.Ports;
 
 namespace Hyperscale.Det.Shell.Cli.Options;
 
@@ -27,9 +28,6 @@ internal static class OptionParsers
             description,
             (string text, out Duration value) =>
                 Duration.TryParse(text, out value) && value.ToTimeSpan() <= max);
-
-    public static TimeSpan ToTimeSpan(this Duration duration) =>
-        TimeSpan.FromMicroseconds(duration.Nanoseconds / 1000);
 
     /// <summary>A part of 1, in thousandths.</summary>
     public static Option<int> PerMille(string name, string description) =>

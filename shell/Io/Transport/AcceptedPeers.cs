@@ -60,7 +60,7 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
         try
         {
             if (older is not null) await older.Way.Ended;
-            if (hasMissed) context.Mailbox.Signal(new NodeInput.PeerLost(peer));
+            if (hasMissed) context.ReportLoss(peer);
             known?.Offer(entry.Way);
             Workers.OnConnected(hello, address, session);
             ShellLog.PeerAccepted(context.Logger, context.Self, peer, address, hello.Boot);
@@ -70,7 +70,8 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
             Workers.OnDisconnected(peer, session, hasLeft: frames.End != "");
             ShellLog.PeerDisconnected(context.Logger, context.Self, peer.Name, address, reason);
             Leave(peer, entry);
-            if (queue is not null) context.TellLost(peer, queue, session.HasSent);
+            if (queue is not null && (context.DropQueue(peer, queue) || session.HasSent))
+                context.ReportLoss(peer);
         }
         finally
         {

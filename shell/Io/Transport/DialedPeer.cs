@@ -1,51 +1,59 @@
+using System.Diagnostics;
 using System.Net.Sockets;
+using System.Threading.Channels;
+using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Telemetry;
 
 namespace Hyperscale.Det.Shell.Io.Transport;
 
-/// <summary>A peer whose address is known: connected to once there is something to send, and again whenever
-/// the connection is lost.</summary>
-/// <remarks>A connection that the peer opened serves as well, so one of the two nodes may be behind a
-/// firewall. Messages stay on one connection until it ends. While the peer cannot be reached, calls fail at
-/// once so that their callers can ask elsewhere; other messages wait for a while.</remarks>
-internal sealed class DialedPeer
+/// <summary>Runs the <see cref="PeerLink"/> to a peer whose address is known, on real sockets.</summary>
+/// <remarks>One lock covers each step and its change of the queue, so the link knows what the queue
+/// holds.</remarks>
+internal sealed class DialedPeer : IInboundView
 {
     private readonly NodeId _peer;
     private readonly object _gate = new();
     private readonly IReadOnlyDictionary<NodeId, PeerAddress> _addresses;
     private readonly TransportContext _context;
     private readonly SendQueue _queue;
-    private readonly Backoff _backoff;
-    private volatile bool _isUnreachable;
-    private volatile bool _isClosed;
-    private TimeSpan _wait;
-    private long? _outageStarted;
-    private PeerAddress _address;
-    private bool _isRedialDue;
-    private InboundConnection? _offered;
-    private CancellationTokenSource? _connecting;
+    private readonly PeerLink _link;
+    private readonly Outbox<LinkEffect> _effects = new();
+    private readonly long _origin;
+
+    // The effects that take time. The link waits for the end of one before it asks for the next.
+    private readonly Channel<LinkEffect> _work = Channel.CreateBounded<LinkEffect>(1);
+    private InboundConnection? _inbound;
+    private TaskCompletionSource _dialCancelled = new();
 
     public DialedPeer(
         NodeId peer, IReadOnlyDictionary<NodeId, PeerAddress> addresses, TransportContext context)
     {
-        _peer = peer;
-        (_addresses, _address) = (addresses, addresses[peer]);
-        _context = context;
-        var options = context.Options;
-        _queue = new SendQueue(options.QueueMessagesMax, options.QueueBytesMax);
-        _backoff = new Backoff(options.BackoffMin, options.BackoffMax, Random.Shared.NextDouble);
+        (_peer, _addresses, _context, _origin) = (peer, addresses, context, context.Time.GetTimestamp());
+        _queue = new SendQueue(context.Options.QueueMessagesMax, context.Options.QueueBytesMax);
+        _link = new PeerLink(context.Options.Link, this, new Rng((ulong)Random.Shared.NextInt64()));
     }
 
-    // What broke the last connection may have broken a silent one too, and its end comes only later.
-    private bool HasLivelyOffer
+    Duration? IInboundView.SilentFor =>
+        _inbound is { IsFree: true } inbound ? inbound.Session.SilentFor.ToDuration() : null;
+
+    private Instant Now => Instant.Zero + _context.Time.GetElapsedTime(_origin).ToDuration();
+
+    /// <summary>What is left of the pause before the next dial; null if there is none.</summary>
+    private TimeSpan? Pause
     {
         get
         {
-            lock (_gate) return _offered?.Session.SilentFor < _context.Options.SilenceMax / 2;
+            Instant end;
+            lock (_gate) end = _link.NextDeadline;
+            // Timers count whole milliseconds.
+            return end == Instant.Never
+                ? null
+                : TimeSpan.FromMilliseconds(Math.Max(0, (end - Now).Milliseconds) + 1);
         }
     }
 
@@ -53,180 +61,190 @@ internal sealed class DialedPeer
     /// <returns>The queue, to be woken; null when the message is lost.</returns>
     public SendQueue? Enqueue(ReadOnlySpan<byte> payload, Message message)
     {
-        var call = message as Message.ClientCall;
-        var isLost = (call is not null && _isUnreachable) || !_queue.TryAdd(payload, message);
-        if (isLost && call is not null) _context.Mailbox.Signal(new NodeInput.SendFailed(_peer, call));
-        return isLost ? null : _queue;
+        lock (_gate)
+        {
+            var verdict = Step(LinkInput.Sent.Of(message is Message.ClientCall));
+            if (verdict == LinkVerdict.Accepted && _queue.TryAdd(payload, message)) return _queue;
+        }
+
+        if (message is Message.ClientCall) _context.Mailbox.Signal(new NodeInput.SendFailed(_peer, message));
+        return null;
     }
 
     /// <summary>The peer has just connected here.</summary>
-    public void Offer(InboundConnection way)
+    public void Offer(InboundConnection inbound)
     {
         lock (_gate)
         {
-            _offered = way;
-            _ = _connecting?.CancelAsync();
+            _inbound = inbound;
+            Step(new LinkInput.PeerConnected());
         }
-
-        _backoff.Reset();
     }
 
     /// <summary>Sends what is queued, as far as the peer can be reached, and ends.</summary>
     public void Close()
     {
-        _isClosed = true;
+        Step(new LinkInput.Closed());
         _queue.Close();
-        _backoff.Reset();
     }
 
     public void Abort() => _queue.Abort();
 
-    /// <summary>Connects and sends until closed; never throws.</summary>
+    /// <summary>Connects and sends until closed.</summary>
     public async Task RunAsync(PeerHandshake handshake, CancellationToken cancellation)
     {
         try
         {
-            while (_isRedialDue || await _queue.WaitAsync(cancellation))
-            {
-                // Who woke this has other things to do than to dial.
-                await Task.Yield();
-                _isRedialDue = false;
-                if (HasLivelyOffer && await TryOfferedAsync()) continue;
-                if (await ServeAsync(handshake, cancellation)) continue;
-                if (_isClosed) return;
-                _isUnreachable = true;
-                await _backoff.WaitAsync(_wait, _context.Time, cancellation);
-                _isUnreachable = false;
-            }
+            for (LinkEffect work; (work = await NextWorkAsync(cancellation)) != LinkEffect.Stop;)
+                await (work == LinkEffect.Dial ? DialAsync(handshake, cancellation) : UseInboundAsync());
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
         }
     }
 
-    /// <summary>Sends over the connection that the peer opened, to its end; false if there is none.</summary>
-    private async Task<bool> TryOfferedAsync()
+    private LinkVerdict Step(LinkInput input)
     {
-        InboundConnection? way;
-        lock (_gate) (way, _offered) = (_offered, null);
-        if (way is null || !way.TryUse(_queue)) return false;
-        _outageStarted = null;
-        await way.Ended;
-        _context.TellLost(_peer, _queue, way.Session.HasSent);
-        return true;
+        lock (_gate)
+        {
+            _effects.Clear();
+            var verdict = _link.Step(input, Now, _effects);
+            foreach (var effect in _effects) CarryOut(effect);
+            return verdict;
+        }
     }
 
-    /// <summary>One connection, from the dial to its end; false when the next one has to wait.</summary>
-    private async Task<bool> ServeAsync(PeerHandshake handshake, CancellationToken cancellation)
+    private void CarryOut(LinkEffect effect)
     {
-        (_wait, _address) = (_backoff.Next(), _addresses[_peer]);
+        switch (effect)
+        {
+            case LinkEffect.CancelDial: _dialCancelled.TrySetResult(); break;
+            case LinkEffect.DropQueue: _context.DropQueue(_peer, _queue); break;
+            case LinkEffect.ReportLoss: _context.ReportLoss(_peer); break;
+            case LinkEffect.Dial or LinkEffect.UseInbound or LinkEffect.Stop:
+                _dialCancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                Invariant.Holds(_work.Writer.TryWrite(effect));
+                break;
+            default: throw new UnreachableException($"unhandled {effect}");
+        }
+    }
+
+    private async Task<LinkEffect> NextWorkAsync(CancellationToken cancellation)
+    {
+        var next = _work.Reader.ReadAsync(cancellation).AsTask();
+        while (!next.IsCompleted && Pause is { } pause)
+        {
+            await ((Task)next.WaitAsync(pause, _context.Time, cancellation))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Step(new LinkInput.Tick());
+        }
+
+        return await next;
+    }
+
+    private async Task UseInboundAsync()
+    {
+        InboundConnection inbound;
+        lock (_gate) inbound = _inbound!;
+        if (inbound.TryUse(_queue)) await inbound.Ended;
+        Step(new LinkInput.Ended(inbound.Session.HasSent, IsBroken: false));
+    }
+
+    /// <summary>One connection, from the dial to its end.</summary>
+    private async Task DialAsync(PeerHandshake handshake, CancellationToken cancellation)
+    {
+        var address = _addresses[_peer];
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        if (!_context.Sockets.TryAdd(socket)) return false;
         using var connection = new PeerConnection(socket);
         using var frames = new FrameReader(connection);
-        try
-        {
-            var greeting = await DialAsync(handshake, connection, frames, cancellation);
-            if (greeting.Hello is { } hello) return await ServeAsync(connection, frames, hello, cancellation);
-        }
-        finally
-        {
-            _context.Sockets.Close(socket);
-        }
-
-        if (await TryOfferedAsync()) return true;
-        OnUnreachable();
-        return false;
-    }
-
-    private async Task<Greeting> DialAsync(
-        PeerHandshake handshake, PeerConnection connection, FrameReader frames,
-        CancellationToken cancellation)
-    {
         using var late = new CancellationTokenSource(_context.Options.HandshakeWithin, _context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
+        Hello? hello = null;
+        string? fault = null;
         try
         {
-            if (!await TryConnectAsync(connection.Socket, either.Token))
-                return new Greeting(null, _peer.Name, "the peer connected first");
-            SocketSettings.Apply(connection.Socket, _context.Options);
-            var greeting = await handshake.DialAsync(connection, frames, _peer, either.Token);
-            if (greeting.Hello is not null) return greeting;
-            _context.Metrics.Refused();
-            ShellLog.PeerRefused(
-                _context.Logger, _context.Self, _peer.Name, _address.ToString(), greeting.Fault);
-            return greeting;
+            if (_context.Sockets.TryAdd(socket) && await TryConnectAsync(socket, address, either.Token))
+                hello = Accept(await handshake.DialAsync(connection, frames, _peer, either.Token), address);
         }
-        catch (SocketException e)
+        catch (Exception e) when (FaultOf(e, cancellation) is { } reason)
         {
-            return OnDialFailed(SocketFaults.Describe(e.SocketErrorCode));
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return OnDialFailed(Greeting.Late(_context.Options.HandshakeWithin).Fault);
-        }
-        catch (ObjectDisposedException)
-        {
-            return OnDialFailed("closed by this node");
-        }
-    }
-
-    /// <summary>False if the peer connected here meanwhile: a firewall may never answer.</summary>
-    /// <remarks>A handshake is never given up for that, or both nodes could give up theirs.</remarks>
-    private async Task<bool> TryConnectAsync(Socket socket, CancellationToken cancellation)
-    {
-        using var connecting = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        try
-        {
-            lock (_gate) _connecting = connecting;
-            if (HasLivelyOffer) return false;
-            await socket.ConnectAsync(_address.Host, _address.Port, connecting.Token);
-            return true;
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return false;
+            fault = reason;
         }
         finally
         {
-            lock (_gate) _connecting = null;
+            if (hello is null) _context.Sockets.Close(socket);
         }
+
+        if (hello is null) OnDialFailed(address, fault);
+        else await ServeAsync(connection, frames, hello, address, cancellation);
     }
 
-    private async Task<bool> ServeAsync(
-        PeerConnection connection, FrameReader frames, Hello hello, CancellationToken cancellation)
+    /// <summary>False if the link cancelled the dial.</summary>
+    private async Task<bool> TryConnectAsync(Socket socket, PeerAddress address, CancellationToken late)
     {
-        _outageStarted = null;
-        var started = _context.Time.GetTimestamp();
-        ShellLog.PeerConnected(_context.Logger, _context.Self, _peer, _address.ToString(), hello.Boot);
-        _context.Metrics.Connected(1);
-        var session = new PeerSession(connection, frames, hello, _context);
-        var reason = await session.RunAsync(Task.FromResult<SendQueue?>(_queue), cancellation);
-        _context.Metrics.Connected(-1);
-        ShellLog.PeerDisconnected(
-            _context.Logger, _context.Self, _peer.Name, _address.ToString(), reason);
-        _context.TellLost(_peer, _queue, session.HasSent);
-        // A peer that hangs up soon is not asked again at once; one that was there for long is.
-        if (_context.Time.GetElapsedTime(started) < _context.Options.BackoffMax) return false;
-        _backoff.Reset();
-        // The network broke it, and the peer may have no other way to this node.
-        _isRedialDue = frames.End == "" && !_isClosed;
+        Task cancelled;
+        lock (_gate) cancelled = _dialCancelled.Task;
+        if (cancelled.IsCompleted) return false;
+        using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(late);
+        var connecting = socket.ConnectAsync(address.Host, address.Port, giveUp.Token).AsTask();
+        if (await Task.WhenAny(connecting, cancelled) == cancelled)
+        {
+            await giveUp.CancelAsync();
+            await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return false;
+        }
+
+        await connecting;
+        SocketSettings.Apply(socket, _context.Options);
         return true;
     }
 
-    private Greeting OnDialFailed(string reason)
+    private Hello? Accept(Greeting greeting, PeerAddress address)
     {
-        _context.Metrics.DialFailed();
-        ShellLog.DialFailed(_context.Logger, _context.Self, _peer, _address.ToString(), reason, _wait);
-        return new Greeting(null, _peer.Name, reason);
+        if (greeting.Hello is not null) return greeting.Hello;
+        _context.Metrics.Refused();
+        ShellLog.PeerRefused(_context.Logger, _context.Self, _peer.Name, address.ToString(), greeting.Fault);
+        return null;
     }
 
-    private void OnUnreachable()
+    private async Task ServeAsync(
+        PeerConnection connection, FrameReader frames, Hello hello, PeerAddress address,
+        CancellationToken cancellation)
     {
-        _isUnreachable = true;
-        var now = _context.Time.GetTimestamp();
-        _outageStarted ??= now;
-        var isOld = _context.Time.GetElapsedTime(_outageStarted.Value, now) >= _context.Options.KeepMax;
-        if (isOld || _queue.HasCalls) _context.TellLost(_peer, _queue, mayHaveLeft: false);
+        var session = new PeerSession(connection, frames, hello, _context);
+        try
+        {
+            Step(new LinkInput.Connected());
+            ShellLog.PeerConnected(_context.Logger, _context.Self, _peer, address.ToString(), hello.Boot);
+            _context.Metrics.Connected(1);
+            var reason = await session.RunAsync(Task.FromResult<SendQueue?>(_queue), cancellation);
+            _context.Metrics.Connected(-1);
+            ShellLog.PeerDisconnected(_context.Logger, _context.Self, _peer.Name, address.ToString(), reason);
+        }
+        finally
+        {
+            _context.Sockets.Close(connection.Socket);
+        }
+
+        Step(new LinkInput.Ended(session.HasSent, IsBroken: frames.End == ""));
     }
+
+    /// <param name="fault">Null if the network did nothing wrong.</param>
+    private void OnDialFailed(PeerAddress address, string? fault)
+    {
+        Step(new LinkInput.DialFailed());
+        if (fault is null) return;
+        _context.Metrics.DialFailed();
+        ShellLog.DialFailed(
+            _context.Logger, _context.Self, _peer, address.ToString(), fault, Pause ?? TimeSpan.Zero);
+    }
+
+    private string? FaultOf(Exception e, CancellationToken cancellation) => e switch
+    {
+        SocketException socket => SocketFaults.Describe(socket.SocketErrorCode),
+        OperationCanceledException when !cancellation.IsCancellationRequested =>
+            Greeting.Late(_context.Options.HandshakeWithin).Fault,
+        ObjectDisposedException => "closed by this node",
+        _ => null,
+    };
 }

@@ -17,6 +17,9 @@ internal sealed class InboundConnection(PeerSession session)
     /// <summary>Ends when the connection has ended and no longer uses the queue.</summary>
     public Task Ended => _ended.Task;
 
+    /// <summary>Whether it can still take a queue.</summary>
+    public bool IsFree => !_queue.Task.IsCompleted;
+
     /// <summary>Has the connection send from a queue; false if it is too late for that.</summary>
     public bool TryUse(SendQueue queue) => _queue.TrySetResult(queue);
 

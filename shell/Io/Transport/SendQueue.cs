@@ -15,15 +15,6 @@ internal sealed class SendQueue(int messagesMax, int bytesMax)
     private SendDrops _drops;
     private bool _isClosed;
 
-    /// <summary>Whether calls are among what waits.</summary>
-    public bool HasCalls
-    {
-        get
-        {
-            lock (_gate) return _filling.Calls.Count > 0;
-        }
-    }
-
     /// <summary>Adds a message, which leaves with the next <see cref="Wake"/> at the latest; false when it is
     /// lost, because the queue is full (which is counted) or closed.</summary>
     public bool TryAdd(ReadOnlySpan<byte> payload, Message message)

@@ -27,6 +27,6 @@ internal static class SocketSettings
         // Linux's TCP_USER_TIMEOUT, in milliseconds: how long data or those probes may go unconfirmed.
         socket.SetRawSocketOption(
             (int)SocketOptionLevel.Tcp, UnconfirmedMax,
-            BitConverter.GetBytes((int)options.SilenceMax.TotalMilliseconds));
+            BitConverter.GetBytes((int)options.Link.SilenceMax.Milliseconds));
     }
 }

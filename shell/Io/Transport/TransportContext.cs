@@ -33,24 +33,24 @@ internal sealed record TransportContext(
         }
     }
 
-    /// <summary>Tells the node what became of what it sent and nobody took: calls by name, everything else as
-    /// the loss of the peer.</summary>
-    /// <param name="mayHaveLeft">Whether something was sent before that the peer may not have
-    /// received.</param>
-    public void TellLost(NodeId peer, SendQueue queue, bool mayHaveLeft)
+    /// <summary>Empties a queue, and tells the node of each call in it that it never left.</summary>
+    /// <returns>Whether other messages were lost.</returns>
+    public bool DropQueue(NodeId peer, SendQueue queue)
     {
         var batch = queue.Take();
         foreach (var call in batch.Calls) Mailbox.Signal(new NodeInput.SendFailed(peer, call));
-        var isLost = mayHaveLeft || batch.Messages > batch.Calls.Count;
+        var hasOthers = batch.Messages > batch.Calls.Count;
         queue.Return(batch);
-        isLost |= LogDrops(peer, queue);
-        if (isLost) Mailbox.Signal(new NodeInput.PeerLost(peer));
+        return LogDrops(peer, queue) || hasOthers;
     }
+
+    /// <summary>Tells the node that a peer may have missed messages.</summary>
+    public void ReportLoss(NodeId peer) => Mailbox.Signal(new NodeInput.PeerLost(peer));
 
     /// <summary>Tells the node that its peer was too slow for it, when it was.</summary>
     public void TellDrops(NodeId peer, SendQueue queue)
     {
-        if (LogDrops(peer, queue)) Mailbox.Signal(new NodeInput.PeerLost(peer));
+        if (LogDrops(peer, queue)) ReportLoss(peer);
     }
 
     private bool LogDrops(NodeId peer, SendQueue queue)

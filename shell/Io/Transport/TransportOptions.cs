@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 
@@ -9,10 +10,7 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 /// <param name="SessionsMax">Connections that peers may hold open here at once.</param>
 /// <param name="HandshakeWithin">From the start of a connection to the peer's hello.</param>
 /// <param name="StallMax">How long a peer may take to read one part of what is sent.</param>
-/// <param name="WorkerLease">How long a worker goes on without a manager. Connections are replaced well
-/// within it.</param>
-/// <param name="KeepMax">How long messages wait for a peer that cannot be reached; nodes send again what is
-/// older and still matters.</param>
+/// <param name="WorkerLease">How long a worker goes on without a manager.</param>
 /// <param name="FlushWithin">How long a stop may go on sending what is queued.</param>
 public sealed record TransportOptions(
     int QueueMessagesMax,
@@ -21,9 +19,7 @@ public sealed record TransportOptions(
     TimeSpan HandshakeWithin,
     TimeSpan StallMax,
     Duration WorkerLease,
-    TimeSpan BackoffMin,
-    TimeSpan BackoffMax,
-    TimeSpan KeepMax,
+    LinkConfig Link,
     TimeSpan FlushWithin)
 {
     public static readonly TransportOptions Default = new(
@@ -33,18 +29,10 @@ public sealed record TransportOptions(
         HandshakeWithin: TimeSpan.FromSeconds(5),
         StallMax: TimeSpan.FromSeconds(10),
         WorkerLease: ManagerConfig.Default.LeaseTerm,
-        BackoffMin: TimeSpan.FromMilliseconds(100),
-        BackoffMax: SilenceOf(ManagerConfig.Default.LeaseTerm),
-        KeepMax: TimeSpan.FromSeconds(2),
+        Link: LinkConfig.For(ManagerConfig.Default.LeaseTerm),
         FlushWithin: TimeSpan.FromSeconds(1));
 
     /// <summary>Whether all peers are at 127.0.0.1. Then no port is open to the network, so a laptop's
     /// firewall asks nothing.</summary>
     public bool IsLocal { get; init; }
-
-    /// <inheritdoc cref="LinkTimes.SilenceMax"/>
-    public TimeSpan SilenceMax => SilenceOf(WorkerLease);
-
-    private static TimeSpan SilenceOf(Duration lease) =>
-        TimeSpan.FromMilliseconds(LinkTimes.SilenceMax(lease).Milliseconds);
 }

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Io.Ports;
 
 namespace Hyperscale.Det.Shell.Io.Transport;
 
@@ -23,9 +23,9 @@ internal sealed class WorkerIds(TransportContext context)
             lock (_gate)
             {
                 if (!_holders.TryGetValue(peer.Node, out var holder)) return null;
-                var waited = DurationOf(context.Time.GetElapsedTime(began));
+                var waited = context.Time.GetElapsedTime(began).ToDuration();
                 var verdict = new IdHolder(holder.Boot, holder.SilentFor, holder.IsContested)
-                    .Judge(peer.Boot, waited, LinkTimes.SilenceMax(lease), lease);
+                    .Judge(peer.Boot, waited, context.Options.Link.SilenceMax, lease);
                 if (verdict == IdVerdict.Free) return null;
                 if (verdict == IdVerdict.Taken)
                 {
@@ -67,11 +67,8 @@ internal sealed class WorkerIds(TransportContext context)
         }
     }
 
-    private static Duration DurationOf(TimeSpan time) =>
-        Duration.FromMilliseconds((long)time.TotalMilliseconds);
-
     private sealed record Holder(BootId Boot, string Address, PeerSession Session, bool IsContested)
     {
-        public Duration SilentFor => DurationOf(Session.SilentFor);
+        public Duration SilentFor => Session.SilentFor.ToDuration();
     }
 }

@@ -41,6 +41,9 @@ public sealed class SimLog(
     /// <summary>Since when it waits for free space; null if it does not.</summary>
     public Instant? ShortSince { get; private set; }
 
+    /// <summary>Since when its disk has room; never while it is full.</summary>
+    public Instant RoomSince { get; private set; } = Instant.Zero;
+
     /// <summary>Added to the time of every sync.</summary>
     public Duration Stall { get; set; } = Duration.Zero;
 
@@ -186,7 +189,7 @@ public sealed class SimLog(
                     break;
                 case DiskCommand.CreateFile or DiskCommand.GrowFile when ShortSince is not null:
                     directory.Execute(command);
-                    ShortSince = null;
+                    (ShortSince, RoomSince) = (null, scheduler.Now);
                     owner.OnSpaceChanged(isFull: false);
                     break;
                 default:
@@ -240,7 +243,7 @@ public sealed class SimLog(
 
         scheduler.After(Duration.FromSeconds(1), new RoomDue(this, node, life));
         if (ShortSince is not null) return;
-        ShortSince = scheduler.Now;
+        (ShortSince, RoomSince) = (scheduler.Now, Instant.Never);
         owner.OnSpaceChanged(isFull: true);
     }
 

@@ -16,11 +16,6 @@ public sealed class Connection(long id, int dialler, int listener)
 
     public int Listener { get; } = listener;
 
-    public bool IsEstablished { get; private set; }
-
-    /// <summary>Whether it was given up before it was established.</summary>
-    public bool IsAbandoned { get; set; }
-
     public Direction FromDialler { get; } = new();
 
     public Direction FromListener { get; } = new();
@@ -32,13 +27,8 @@ public sealed class Connection(long id, int dialler, int listener)
     /// <summary>Number of the process at this end.</summary>
     public int LifeOf(int node) => _lives[node == Dialler ? 0 : 1];
 
-    public void SetDiallerLife(int life) => _lives[0] = life;
-
-    public void Establish(int listenerLife)
-    {
-        IsEstablished = true;
-        _lives[1] = listenerLife;
-    }
+    public void Establish(int diallerLife, int listenerLife, Instant now) =>
+        (_lives[0], _lives[1], FromDialler.HeardAt) = (diallerLife, listenerLife, now);
 
     /// <summary>Whether this end knows that the connection has ended.</summary>
     public bool IsOverAt(int node) => _isOver[node == Dialler ? 0 : 1];
@@ -49,7 +39,7 @@ public sealed class Connection(long id, int dialler, int listener)
 /// <summary>One direction of a connection.</summary>
 public sealed class Direction
 {
-    /// <summary>Messages that wait for the connection, or behind one that is stuck.</summary>
+    /// <summary>Messages that are stuck.</summary>
     public List<InFlight> Waiting { get; } = [];
 
     /// <summary>How many messages were sent and have not arrived, including waiting ones.</summary>
@@ -60,8 +50,11 @@ public sealed class Direction
     /// <summary>Whether messages on their way are lost.</summary>
     public bool IsCut { get; set; }
 
-    /// <summary>Whether a short queue dropped messages, and the sender does not know it yet.</summary>
-    public bool HasDropped { get; set; }
+    /// <summary>Whether its sender has given it a message.</summary>
+    public bool HasSent { get; set; }
+
+    /// <summary>When its receiver got the last message, or the hello.</summary>
+    public Instant HeardAt { get; set; }
 
     /// <summary>Whether nothing gets through at the moment.</summary>
     public bool IsStalled { get; set; }

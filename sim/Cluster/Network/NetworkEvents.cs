@@ -40,22 +40,23 @@ internal sealed class DatagramArrival(SimNetwork network, InFlight message) : Ar
 }
 
 /// <summary>The result of a connection attempt.</summary>
-internal sealed class ConnectDue(SimNetwork network, Connection connection, int tries)
+internal sealed class ConnectDue(SimNetwork network, SimLink link, Connection connection, int tries)
     : SimEvent(connection.Dialler)
 {
     public override ulong Identity => (3UL << 60) | (ulong)connection.Id;
 
-    public override void Fire() => network.OnConnectDue(connection, tries);
+    public override void Fire() => network.OnConnectDue(link, connection, tries);
 
     public override string ToString() => $"connection {connection.Id} to {connection.Listener}";
 }
 
 /// <summary>An end notices that its connection has ended.</summary>
-internal sealed class EndNoticed(SimNetwork network, Connection connection, int node) : SimEvent(node)
+internal sealed class EndNoticed(SimNetwork network, Connection connection, int node, bool isBroken = true)
+    : SimEvent(node)
 {
     public override ulong Identity => (4UL << 60) | ((ulong)Lane << 40) | (ulong)connection.Id;
 
-    public override void Fire() => network.OnEndNoticed(connection, Lane);
+    public override void Fire() => network.OnEndNoticed(connection, Lane, isBroken);
 
     public override string ToString() => $"connection {connection.Id} is noticed to be broken";
 }

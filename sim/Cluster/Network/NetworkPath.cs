@@ -17,6 +17,7 @@ public sealed class NetworkPath
     private readonly ulong _fateSeed;
     private readonly long _base;
     private long _asides;
+    private ulong _backoffSeed;
 
     public NetworkPath(int from, int to, string name, Duration least, ulong seed, NetworkOptions options)
     {
@@ -27,6 +28,7 @@ public sealed class NetworkPath
         _latencySeed = Rng.Draw(seed, "latency", name);
         _asideSeed = Rng.Draw(seed, "aside", name);
         _fateSeed = Rng.Draw(seed, "fate", name);
+        _backoffSeed = Rng.Draw(seed, "backoff", name) >> 1;
     }
 
     public int From { get; }
@@ -45,15 +47,13 @@ public sealed class NetworkPath
     /// <summary>Messages sent so far.</summary>
     public long Sent { get; private set; }
 
-    /// <summary>Failed connection attempts since the last successful one.</summary>
-    public int ConnectFailures { get; set; }
-
-    public Instant NextConnect { get; set; } = Instant.Zero;
-
     /// <summary>Connections opened so far.</summary>
     public long Dials { get; set; }
 
     public long NextNumber() => Sent++;
+
+    /// <summary>Random numbers for the pauses between the dials of the sender's next process.</summary>
+    public Rng NextBackoffs() => new(_backoffSeed++);
 
     /// <summary>The time of message n in one direction: the base, typically half as much again, and a tail in
     /// which each doubling is rarer.</summary>

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -9,9 +8,8 @@ namespace Hyperscale.Det.Sim.Cluster.Network;
 /// <summary>Opens and closes connections.</summary>
 public sealed partial class SimNetwork
 {
-    private static readonly Duration BackoffMin = Duration.FromMilliseconds(50);
+    // The first pause before the system sends an unanswered dial again.
     private static readonly Duration RetryMin = Duration.FromSeconds(1);
-    private const int BackoffDoublingsMax = 5;
 
     private readonly List<(Connection Connection, Direction Direction)> _stalled = [];
 
@@ -36,12 +34,12 @@ public sealed partial class SimNetwork
         ResumeStalled();
     }
 
-    /// <summary>Breaks the connection between two nodes; false if there is none.</summary>
+    /// <summary>Breaks the connections between two nodes; false if there is none.</summary>
     public bool Reset(int a, int b)
     {
-        if (_open[(a * _nodes) + b] is not { IsEstablished: true } connection) return false;
-        Reset(connection, a);
-        return true;
+        List<Connection> connections = [.. _links[(a * _nodes) + b]?.Connections ?? []];
+        foreach (var connection in connections) Reset(connection, a);
+        return connections.Count > 0;
     }
 
     /// <summary>All open connections lose what is sent from now on, and nobody is told. Each end sends
@@ -49,7 +47,7 @@ public sealed partial class SimNetwork
     public void ForgetConnections()
     {
         var notice = Duration.FromSeconds(1) + _options.StallLimit;
-        foreach (var connection in _open.OfType<Connection>().Where(open => open.IsEstablished).Distinct())
+        foreach (var connection in _links.OfType<SimLink>().SelectMany(link => link.Connections).Distinct())
             Break(connection, notice, notice);
     }
 
@@ -59,52 +57,69 @@ public sealed partial class SimNetwork
     {
         for (var peer = 0; peer < _nodes; peer++)
         {
-            if (_open[(node * _nodes) + peer] is not { } connection) continue;
-            _open[(node * _nodes) + peer] = null;
-            connection.EndAt(node);
-            if (!connection.IsEstablished)
+            foreach (var connection in _links[(node * _nodes) + peer]?.Connections ?? [])
             {
-                connection.IsAbandoned = true;
-                continue;
+                connection.EndAt(node);
+                if (extent == CrashExtent.Machine || connection.IsOverAt(peer)) continue;
+                var farewell = _scheduler.Now + PathOf(node, peer).AsideLatency();
+                farewell = Instant.Later(farewell, connection.DirectionFrom(node).LastArrival + Gap);
+                _scheduler.At(farewell, new EndNoticed(this, connection, peer, isBroken: false));
             }
 
-            if (extent == CrashExtent.Machine || connection.IsOverAt(peer)) continue;
-            var path = PathOf(node, peer);
-            var farewell = _scheduler.Now + path.AsideLatency();
-            farewell = Instant.Later(farewell, connection.DirectionFrom(node).LastArrival + Gap);
-            _scheduler.At(farewell, new EndNoticed(this, connection, peer));
+            _links[(node * _nodes) + peer]?.End();
+            _links[(node * _nodes) + peer] = null;
         }
     }
 
     /// <summary>A machine runs again, so messages of its peers can reach it.</summary>
     public void OnMachineUp() => ResumeStalled();
 
-    internal void OnConnectDue(Connection connection, int tries)
+    internal Connection Dial(SimLink link)
     {
+        var (path, back) = (link.Path, PathOf(link.Path.To, link.Path.From));
+        var id = ((long)path.From << 48) | ((long)path.To << 32) | path.Dials++;
+        var connection = new Connection(id, path.From, path.To);
+        _scheduler.After(
+            path.AsideLatency() + back.AsideLatency(), new ConnectDue(this, link, connection, 0));
+        return connection;
+    }
+
+    internal void OnConnectDue(SimLink link, Connection connection, int tries)
+    {
+        if (link.Dialing != connection) return;
         var (from, to) = (connection.Dialler, connection.Listener);
-        if (connection.IsAbandoned || connection.LifeOf(from) != _ends.Life(from)) return;
         var isReachable = PathOf(from, to).Blocks == 0 && PathOf(to, from).Blocks == 0
             && _ends.IsMachineUp(to);
         if (isReachable && _ends.IsListening(to))
         {
-            Establish(connection);
+            Establish(link, connection);
             return;
         }
 
         var wait = RetryMin * (1L << tries);
-        if (isReachable || wait > _options.ConnectTimeout) FailToConnect(connection);
-        else _scheduler.After(wait, new ConnectDue(this, connection, tries + 1));
+        if (!isReachable && wait <= _options.ConnectTimeout)
+        {
+            _scheduler.After(wait, new ConnectDue(this, link, connection, tries + 1));
+            return;
+        }
+
+        _coverage.Sometimes(Probe.ConnectionRefused);
+        link.OnDialFailed();
     }
 
-    internal void OnEndNoticed(Connection connection, int node)
+    internal void Tell(int node, NodeInput input)
+    {
+        if (input is NodeInput.SendFailed) _coverage.Sometimes(Probe.CallNeverLeft);
+        _ends.Post(node, input);
+    }
+
+    internal void OnEndNoticed(Connection connection, int node, bool isBroken)
     {
         if (connection.IsOverAt(node) || connection.LifeOf(node) != _ends.Life(node)) return;
         connection.EndAt(node);
         connection.DirectionFrom(node).IsCut = true;
-        var peer = connection.PeerOf(node);
-        if (_open[(node * _nodes) + peer] == connection) _open[(node * _nodes) + peer] = null;
         _coverage.Sometimes(Probe.ConnectionBroken);
-        _ends.Post(node, new NodeInput.PeerLost(_names[peer]));
+        LinkOf(node, connection.PeerOf(node)).OnEnded(connection, isBroken);
     }
 
     internal void OnStallLimit(Connection connection, Direction direction, Instant since)
@@ -136,79 +151,22 @@ public sealed partial class SimNetwork
         }
     }
 
-    private Connection Dial(int from, int to)
-    {
-        var path = PathOf(from, to);
-        var connection = new Connection(((long)path.From << 48) | ((long)to << 32) | path.Dials++, from, to);
-        connection.SetDiallerLife(_ends.Life(from));
-        _open[(from * _nodes) + to] = connection;
-        var back = PathOf(to, from);
-        var roundTrip = path.AsideLatency() + back.AsideLatency();
-        var start = Instant.Later(_scheduler.Now, path.NextConnect);
-        _scheduler.At(start + roundTrip, new ConnectDue(this, connection, 0));
-        return connection;
-    }
+    private SimLink LinkOf(int from, int to) => _links[(from * _nodes) + to] ??=
+        new SimLink(this, _scheduler, PathOf(from, to), _names[to], _linkConfig);
 
-    private void Establish(Connection connection)
+    private void Establish(SimLink link, Connection connection)
     {
         var (from, to) = (connection.Dialler, connection.Listener);
-        PathOf(from, to).ConnectFailures = 0;
-        PathOf(from, to).NextConnect = _scheduler.Now;
-        connection.Establish(_ends.Life(to));
-        var other = _open[(to * _nodes) + from];
-        _open[(to * _nodes) + from] = connection;
-        if (other is { IsEstablished: true })
+        connection.Establish(_ends.Life(from), _ends.Life(to), _scheduler.Now);
+        link.OnConnected();
+        if (LinkOf(to, from).Inbound is { } older)
         {
             // The listener's end of an older connection was half-open, because its peer gave it up.
             _coverage.Sometimes(Probe.HalfOpenConnectionNoticed);
-            OnEndNoticed(other, to);
+            OnEndNoticed(older, to, isBroken: true);
         }
 
-        foreach (var item in TakeWaiting(connection.FromDialler))
-            Launch(connection, connection.FromDialler, item);
-        if (other is not { IsEstablished: false }) return;
-
-        // Both nodes connected at the same time. Keep one connection and move the waiting messages to it.
-        other.IsAbandoned = true;
-        foreach (var item in TakeWaiting(other.FromDialler))
-        {
-            connection.FromListener.InFlight++;
-            Launch(connection, connection.FromListener, item);
-        }
-    }
-
-    private static InFlight[] TakeWaiting(Direction direction)
-    {
-        var waiting = direction.Waiting.ToArray();
-        direction.Waiting.Clear();
-        return waiting;
-    }
-
-    private void FailToConnect(Connection connection)
-    {
-        var (from, to) = (connection.Dialler, connection.Listener);
-        _coverage.Sometimes(Probe.ConnectionRefused);
-        var path = PathOf(from, to);
-        path.NextConnect = _scheduler.Now + (BackoffMin * (1L << path.ConnectFailures));
-        path.ConnectFailures = Math.Min(path.ConnectFailures + 1, BackoffDoublingsMax);
-        _open[(from * _nodes) + to] = null;
-        connection.IsAbandoned = true;
-        var isLost = false;
-        foreach (var item in TakeWaiting(connection.FromDialler))
-        {
-            // Only for calls can the host say that they never left.
-            if (item.Bytes.TryDecode(out var message) && message is Message.ClientCall)
-            {
-                _coverage.Sometimes(Probe.CallNeverLeft);
-                _ends.Post(from, new NodeInput.SendFailed(_names[to], message));
-            }
-            else
-            {
-                isLost = true;
-            }
-        }
-
-        if (isLost) _ends.Post(from, new NodeInput.PeerLost(_names[to]));
+        LinkOf(to, from).OnPeerConnected(connection);
     }
 
     private void Reset(Connection connection, int node)

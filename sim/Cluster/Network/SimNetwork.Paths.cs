@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
@@ -25,20 +24,21 @@ public sealed partial class SimNetwork
     }
 
     /// <summary>As in the shell, the sender learns of all drops at once, when its queue has moved.</summary>
-    private bool FitsShortQueue(NetworkPath path, Direction direction)
+    private bool FitsShortQueue(SimLink link)
     {
+        var path = link.Path;
         var full = path.Faults!.OfType<PlannedFault.ShortQueue>()
-            .FirstOrDefault(queue => direction.InFlight >= queue.MessagesMax);
+            .FirstOrDefault(queue => link.Held >= queue.MessagesMax);
         if (full is null) return true;
         _coverage.Fired(full.Family);
-        if (direction.HasDropped) return false;
-        direction.HasDropped = true;
-        var life = _ends.Life(path.From);
-        var moved = Instant.Later(direction.LastArrival, _scheduler.Now + DropNoticeMin);
+        if (link.HasDropped) return false;
+        link.HasDropped = true;
+        var lastArrival = link.Sending?.DirectionFrom(path.From).LastArrival ?? Instant.Zero;
+        var moved = Instant.Later(lastArrival, _scheduler.Now + DropNoticeMin);
         _scheduler.At(moved, new PlainEvent(path.From, (ulong)path.To, "a full queue has moved", () =>
         {
-            direction.HasDropped = false;
-            if (life == _ends.Life(path.From)) _ends.Post(path.From, new NodeInput.PeerLost(_names[path.To]));
+            link.HasDropped = false;
+            link.ReportLoss();
         }));
         return false;
     }

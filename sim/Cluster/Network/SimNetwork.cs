@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
@@ -25,7 +26,8 @@ public sealed partial class SimNetwork
     private readonly IReadOnlyList<NodeId> _names;
     private readonly CoverageBoard _coverage;
     private readonly NetworkPath[] _paths;
-    private readonly Connection?[] _open;
+    private readonly SimLink?[] _links;
+    private readonly LinkConfig _linkConfig;
     private readonly SortedMap<(int From, int To, long Number), DeliveryOverride> _overrides = [];
     private readonly FieldWriter _writer = new();
     private readonly int _nodes;
@@ -46,7 +48,8 @@ public sealed partial class SimNetwork
         _nodes = names.Count;
         _faultsEnd = Instant.Zero + plan.FaultsEnd;
         _paths = new NetworkPath[_nodes * _nodes];
-        _open = new Connection?[_nodes * _nodes];
+        _links = new SimLink?[_nodes * _nodes];
+        _linkConfig = LinkConfig.For(plan.Options.Manager.LeaseTerm);
         for (var from = 0; from < _nodes; from++)
         {
             for (var to = 0; to < _nodes; to++)
@@ -72,21 +75,18 @@ public sealed partial class SimNetwork
     public void Send(int from, int to, Message message)
     {
         Invariant.Holds(from != to);
-        var item = Encode(PathOf(from, to), message);
-        var connection = _open[(from * _nodes) + to] ?? Dial(from, to);
-        var direction = connection.DirectionFrom(from);
-        if (item.Path.Faults is not null && !FitsShortQueue(item.Path, direction)) return;
-        if (direction.InFlight >= _options.QueueMax)
+        var link = LinkOf(from, to);
+        var item = Encode(link.Path, message);
+        if (!link.Accepts(message) || (link.Path.Faults is not null && !FitsShortQueue(link))) return;
+        if (link.Held >= _options.QueueMax)
         {
             // The sender's queue is full. The message is lost, and the sender is told.
-            _ends.Post(from, new NodeInput.PeerLost(_names[to]));
+            link.ReportLoss();
             return;
         }
 
-        direction.InFlight++;
-        InFlightMax = Math.Max(InFlightMax, direction.InFlight);
-        if (connection.IsEstablished) Launch(connection, direction, item);
-        else direction.Waiting.Add(item);
+        InFlightMax = Math.Max(InFlightMax, link.Held + 1);
+        link.Add(item);
     }
 
     /// <summary>Sends one datagram.</summary>
@@ -156,9 +156,39 @@ public sealed partial class SimNetwork
         }
 
         direction.InFlight--;
-        if (direction.IsCut && _open[(item.Path.To * _nodes) + item.Path.From] != connection)
+        if (direction.IsCut && connection.IsOverAt(item.Path.To))
             _coverage.Sometimes(Probe.StragglerDelivered);
         Arrive(connection, direction, item);
+    }
+
+    internal void Launch(Connection connection, InFlight item)
+    {
+        var direction = connection.DirectionFrom(item.Path.From);
+        direction.HasSent = true;
+        if (direction.IsCut) return;
+        var change = Override(item);
+        if (Befalls(item, Fate.Loss, _options.LossPerMillion) || change?.Lose == true)
+        {
+            _coverage.Fired(FaultFamily.Loss);
+            _coverage.Sometimes(Probe.MessageLost);
+            LoseFrom(connection, item);
+            return;
+        }
+
+        var arrival = _scheduler.Now + item.Path.Latency(item.Number, _isHealed);
+        arrival += change?.Delay ?? Duration.Zero;
+        if (item.Path.Faults is not null && !PassesFaults(item, connection, ref arrival))
+        {
+            LoseFrom(connection, item);
+            return;
+        }
+
+        arrival = Instant.Later(arrival, direction.LastArrival + Gap);
+        direction.LastArrival = arrival;
+        direction.InFlight++;
+        var first = new StreamArrival(this, connection, direction, item, isStraggler: false);
+        _scheduler.At(arrival, first);
+        if (Doubles(item, change)) Repeat(first, arrival + DuplicateDelay(item));
     }
 
     private void Arrive(Connection connection, Direction direction, InFlight item)
@@ -177,6 +207,7 @@ public sealed partial class SimNetwork
 
     private void Deliver(Connection connection, InFlight item)
     {
+        connection.DirectionFrom(item.Path.From).HeardAt = _scheduler.Now;
         if (TryDecode(item, out var message))
             _ends.Post(item.Path.To, new NodeInput.Received(_names[item.Path.From], message));
         else
@@ -185,40 +216,6 @@ public sealed partial class SimNetwork
 
     private bool Reaches(Connection connection, InFlight item) =>
         _ends.IsListening(item.Path.To) && connection.LifeOf(item.Path.To) == _ends.Life(item.Path.To);
-
-    private void Launch(Connection connection, Direction direction, InFlight item)
-    {
-        if (direction.IsCut)
-        {
-            direction.InFlight--;
-            return;
-        }
-
-        var change = Override(item);
-        if (Befalls(item, Fate.Loss, _options.LossPerMillion) || change?.Lose == true)
-        {
-            direction.InFlight--;
-            _coverage.Fired(FaultFamily.Loss);
-            _coverage.Sometimes(Probe.MessageLost);
-            LoseFrom(connection, item);
-            return;
-        }
-
-        var arrival = _scheduler.Now + item.Path.Latency(item.Number, _isHealed);
-        arrival += change?.Delay ?? Duration.Zero;
-        if (item.Path.Faults is not null && !PassesFaults(item, connection, ref arrival))
-        {
-            direction.InFlight--;
-            LoseFrom(connection, item);
-            return;
-        }
-
-        arrival = Instant.Later(arrival, direction.LastArrival + Gap);
-        direction.LastArrival = arrival;
-        var first = new StreamArrival(this, connection, direction, item, isStraggler: false);
-        _scheduler.At(arrival, first);
-        if (Doubles(item, change)) Repeat(first, arrival + DuplicateDelay(item));
-    }
 
     private InFlight Encode(NetworkPath path, Message message)
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Shell.Io.Ports;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
 

@@ -4,6 +4,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Security;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Joining;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -191,9 +192,10 @@ public sealed class PeerTransportTests
     [Fact]
     public async Task A_newer_connection_of_a_peer_replaces_an_older_one_that_is_silent()
     {
+        var lease = Duration.FromSeconds(2);
         await using var manager = TestPeer.Listening(
             Manager, NodeRole.Manager,
-            options: TestPeer.Quick with { WorkerLease = Duration.FromSeconds(2) });
+            options: TestPeer.Quick with { WorkerLease = lease, Link = LinkConfig.For(lease) });
         await using var older = TestPeer.Dialing(Worker, NodeRole.Worker, TestPeer.Addresses(manager));
         older.Send(Manager, TestPeer.Slot(1));
         Assert.Equal(TestPeer.Slot(1), await manager.NextMessageAsync());
@@ -209,8 +211,8 @@ public sealed class PeerTransportTests
     public async Task What_waited_too_long_for_a_peer_is_told_lost()
     {
         var nobody = new Dictionary<NodeId, PeerAddress> { [Manager] = UnusedAddress() };
-        await using var gate = TestPeer.Dialing(
-            GateOne, NodeRole.Gate, nobody, TestPeer.Quick with { KeepMax = TimeSpan.Zero });
+        var hasty = TestPeer.Quick with { Link = TestPeer.Quick.Link with { KeepMax = Duration.Zero } };
+        await using var gate = TestPeer.Dialing(GateOne, NodeRole.Gate, nobody, hasty);
         gate.Send(Manager, TestPeer.Slot(1));
         Assert.Equal(new NodeInput.PeerLost(Manager), await gate.NextAsync<NodeInput.PeerLost>());
     }
@@ -221,10 +223,10 @@ public sealed class PeerTransportTests
         var port = TestPeer.AnyPort();
         port.Dispose();
         var absent = new Dictionary<NodeId, PeerAddress> { [GateTwo] = PeerAddress.Of(port.Address) };
+        var hour = Duration.FromMinutes(60);
         var patient = TestPeer.Quick with
         {
-            BackoffMin = TimeSpan.FromHours(1),
-            BackoffMax = TimeSpan.FromHours(1),
+            Link = TestPeer.Quick.Link with { BackoffMin = hour, BackoffMax = hour },
         };
         await using var one = TestPeer.Listening(GateOne, NodeRole.Gate, absent, options: patient);
         one.Send(GateTwo, TestPeer.Slot(1));

@@ -27,8 +27,11 @@ internal sealed class TestPeer : IAsyncDisposable
 
     public static readonly TransportOptions Quick = TransportOptions.Default with
     {
-        BackoffMin = TimeSpan.FromMilliseconds(10),
-        BackoffMax = TimeSpan.FromMilliseconds(100),
+        Link = TransportOptions.Default.Link with
+        {
+            BackoffMin = Duration.FromMilliseconds(10),
+            BackoffMax = Duration.FromMilliseconds(100),
+        },
     };
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -16,7 +17,7 @@ public sealed class ForgottenConnectionTests
 
     [Fact]
     public void A_workflow_goes_on_if_hosts_dial_again_in_time() =>
-        Assert.Equal(1, AttemptsWith(LinkTimes.SilenceMax(Lease)));
+        Assert.Equal(1, AttemptsWith(LinkConfig.For(Lease).SilenceMax));
 
     [Fact]
     public void A_workflow_is_tried_again_if_hosts_wait_as_long_as_the_lease() =>

@@ -36,7 +36,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public void A_lost_message_breaks_its_stream_and_both_ends_are_told()
+    public void A_lost_message_breaks_its_stream_and_its_sender_is_told()
     {
         using var network = Network(CalmPlan.Network with { LossPerMillion = 100_000 });
 
@@ -49,7 +49,7 @@ public sealed class StreamTests
         Assert.True(network.Arrived.Count < 100);
         Assert.Equal(network.Arrived.Order(), network.Arrived);
         Assert.Distinct(network.Arrived);
-        Assert.True(network.LostAtGate > 0 && network.LostAtManager > 0);
+        Assert.True(network.LostAtGate > 0);
         Assert.True(network.World.Coverage.Count(FaultFamily.Loss) > 0);
     }
 
@@ -100,7 +100,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public void A_reset_loses_what_is_in_flight_and_both_ends_are_told()
+    public void A_reset_loses_what_is_in_flight_and_only_an_end_that_has_sent_is_told()
     {
         using var network = Network(CalmPlan.Network, Late(0));
 
@@ -110,7 +110,7 @@ public sealed class StreamTests
         network.RunFor(Long);
 
         Assert.Empty(network.Arrived);
-        Assert.Equal((1, 1), (network.LostAtGate, network.LostAtManager));
+        Assert.Equal((1, 0), (network.LostAtGate, network.LostAtManager));
         Assert.True(network.World.Coverage.Count(FaultFamily.ConnectionLoss) > 0);
     }
 
@@ -195,6 +195,21 @@ public sealed class StreamTests
         Assert.Equal(1, network.LostAtGate);
         Assert.IsType<Protocol.Message.ClientCall>(Assert.Single(network.FailedAtGate).Message);
         Assert.True(network.World.Coverage.Count(Probe.ConnectionRefused) > 0);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(6, false)]
+    public void A_message_waits_a_short_time_for_a_process_that_is_down(int seconds, bool arrives)
+    {
+        var crash = Crash(CrashExtent.Process) with { Restart = Duration.FromSeconds(seconds) };
+        using var network = Network(CalmPlan.Smallest.With(crash));
+        network.RunFor(Duration.FromSeconds(1));
+
+        network.Send();
+        network.RunFor(Long);
+
+        Assert.Equal(arrives ? (1, 0) : (0, 1), (network.Arrived.Count, network.LostAtGate));
     }
 
     [Fact]

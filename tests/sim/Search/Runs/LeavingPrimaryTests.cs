@@ -100,7 +100,6 @@ public sealed class LeavingPrimaryTests
         Probe.MessageLost,
         Probe.MemberSuspected,
         Probe.SuspicionContradicted,
-        Probe.SlotRefused,
         Probe.RequestForwarded,
     ];
 
