@@ -6,11 +6,11 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 public sealed class LeavingPrimaryTests
 {
-    // Seed 11 of profile files, made smaller.
+    // A primary commits entries, drops them and leaves its view, all in one step. That depends on the seed.
     private const string World = """
         {
           "format": 1,
-          "seed": 11,
+          "seed": 8,
           "profile": "files",
           "topology": {
             "gates": 2,
@@ -84,24 +84,7 @@ public sealed class LeavingPrimaryTests
           "goodput": null }
         """;
 
-    // What the run met before it failed. Keep those that the bug needs.
-    private static readonly Probe[] Situations =
-    [
-        Probe.SegmentRolled,
-        Probe.SegmentSealed,
-        Probe.SnapshotStored,
-        Probe.LogWaitedForRoom,
-        Probe.LogFoundRoom,
-        Probe.ExitViewWithoutQuorum,
-        Probe.ConnectionRefused,
-        Probe.ConnectionBroken,
-        Probe.HalfOpenConnectionNoticed,
-        Probe.MessageDuplicated,
-        Probe.MessageLost,
-        Probe.MemberSuspected,
-        Probe.SuspicionContradicted,
-        Probe.RequestForwarded,
-    ];
+    private static readonly Probe[] Situations = [Probe.LogWaitedForRoom, Probe.ExitViewWithoutQuorum];
 
     [Fact]
     public void The_rule_one_history_holds()
