@@ -12,8 +12,6 @@ namespace Hyperscale.Det.Sim.Search.Small.Keys;
 /// <summary>One key that clients submit again and again at two gates, with two job files.</summary>
 internal sealed class KeyWorld : LedgerWorld
 {
-    public const string EntryLost = "an entry is lost with its leader";
-    public const string LogFull = "a log has no room";
     public const string Withdrawn = "a job is withdrawn";
 
     private const string Postponed = "a submission waits for the lease";
@@ -177,7 +175,7 @@ internal sealed class KeyWorld : LedgerWorld
             return false;
         }
 
-        if (job is null) Rules.Spec.End();
+        if (job is null || _jobs.Count == KeyedJobs.TracedMax) Rules.Spec.End();
         Rules.Spec.Step("Submit", x: payload);
         return true;
     }

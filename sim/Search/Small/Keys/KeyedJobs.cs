@@ -30,6 +30,8 @@ internal sealed class KeyedJobs : IPendingJobs
     public Instant NextDeadline =>
         Instant.Sooner(_withdrawals.NextDeadline, Datacenters.Min(dc => dc.NextDeadline));
 
+    public int Count => _made.Count;
+
     public JobId Last => _made.LastOrDefault();
 
     public LedgerJob? Open => _world.Ledger.Live.FirstOrDefault();
@@ -81,7 +83,6 @@ internal sealed class KeyedJobs : IPendingJobs
         if (command is JobCommand.JobRefused) return;
         if (command is JobCommand.JobCreated && isApplied) _made.Add(id);
         if (command is JobCommand.JobWithdrawn && isApplied) _world.Rules.Meet(KeyWorld.Withdrawn);
-        if (_made.Count > TracedMax) _world.Rules.Spec.End();
         var key = _world.Standing switch
         {
             { Standing: KeyStanding.Free } => "free",

@@ -7,6 +7,9 @@ namespace Hyperscale.Det.Sim.Search.Small.Ledgers;
 /// <see cref="ModelLog{TCommand}"/> replicates them.</summary>
 internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
 {
+    public const string EntryLost = "an entry is lost with its leader";
+    public const string LogFull = "a log has no room";
+
     public static readonly Duration Second = Duration.FromSeconds(1);
 
     /// <summary>How soon machines ask or propose again.</summary>

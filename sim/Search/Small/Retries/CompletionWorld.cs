@@ -17,7 +17,7 @@ internal sealed class CompletionWorld : LedgerWorld
     public static readonly string[] Counted =
     [
         CompletionTruth.NotEarly, CompletionTruth.InTime, CompletionTruth.TrueEnd, CompletionTruth.EndStays,
-        CompletionTruth.Ends, RetryWorld.EntryLost, RetryWorld.LogFull, Race,
+        CompletionTruth.Ends, EntryLost, LogFull, Race,
     ];
 
     private static readonly JobId Id = new(0, 1);
@@ -130,7 +130,7 @@ internal sealed class CompletionWorld : LedgerWorld
 
     private bool Propose(JobCommand command)
     {
-        if (!_log.HasRoom) Rules.Meet(RetryWorld.LogFull);
+        if (!_log.HasRoom) Rules.Meet(LogFull);
         return _log.TryPropose(command, Wall);
     }
 
@@ -175,7 +175,7 @@ internal sealed class CompletionWorld : LedgerWorld
     private void ChangeLeader(Rng dice)
     {
         Step(_machine, new DeadlineInput.Left(Id));
-        Rules.Meet(RetryWorld.EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
+        Rules.Meet(EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
         Rules.Spec.Step("ViewChange");
         // A gate can also lead again.
         if (dice.Chance(1, 2)) _machine = NewMachine();

@@ -12,8 +12,6 @@ namespace Hyperscale.Det.Sim.Search.Small.Retries;
 /// retries.</summary>
 internal sealed class RetryWorld : LedgerWorld
 {
-    public const string EntryLost = "an entry is lost with its leader";
-    public const string LogFull = "a log has no room";
 
     public static readonly string[] Counted =
     [

@@ -80,7 +80,7 @@ internal sealed class RetryingDatacenter
 
     public void ChangeLeader(Rng dice)
     {
-        _world.Rules.Meet(RetryWorld.EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
+        _world.Rules.Meet(LedgerWorld.EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
         Spec.Step("ViewChange", _slot.Slot + 1);
         _machine = new RetryBudgetManager(_ledger, LedgerWorld.Resend);
         Step(new RetryInput.LeadWon(_world.Wall));
@@ -182,7 +182,7 @@ internal sealed class RetryingDatacenter
     private bool Propose(AttemptKey next, DispatchCommand command)
     {
         if (_log.TryPropose(command, _world.Wall)) return true;
-        _world.Rules.Meet(RetryWorld.LogFull);
+        _world.Rules.Meet(LedgerWorld.LogFull);
         Step(new RetryInput.NotProposed(next));
         return false;
     }
