@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
@@ -72,6 +73,10 @@ public sealed partial record AttemptOutcome(
     /// unique rows are left.</summary>
     public bool MayBeRetried(WorkflowSpec workflow) =>
         IsRetriedIn(workflow) && (IsUntouched || Next is not null || workflow.UniqueRows is null);
+
+    /// <inheritdoc cref="EndedAttempt"/>
+    public NextAttempt NextIn(WorkflowSpec workflow, bool isCancelled) =>
+        new EndedAttempt(MayBeRetried(workflow), IsHandedOver, isCancelled).Next;
 
     /// <summary>The outcome of an attempt that no other follows, with the reason for that if it is a special
     /// one.</summary>

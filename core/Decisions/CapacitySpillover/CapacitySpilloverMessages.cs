@@ -99,9 +99,12 @@ public interface ISpilloverView
     /// <summary>The datacenters that the slot may use, best first.</summary>
     IReadOnlyList<string> RankingFor(QueuedSlot slot, Instant now);
 
-    /// <summary>Whether the slot may use the datacenter, and <see cref="GateCapacity.MayLeave"/> lets it
-    /// go.</summary>
-    bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now);
+    /// <summary>Whether the job allows the datacenter, has no other slot there, and fits its
+    /// workers.</summary>
+    bool MayUse(QueuedSlot slot, string datacenter, Instant now);
+
+    /// <summary>What <see cref="GateCapacity.MayLeave"/> says of the move.</summary>
+    bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now);
 }
 
 /// <summary>The idle cores of a datacenter by its last heartbeat.</summary>
@@ -123,8 +126,9 @@ public interface IDraftRoom
     void Take(CoreBid bid, Instant now);
 }
 
-/// <param name="CoresAt">When its datacenter expects cores for it.</param>
+/// <param name="Waited">The time since its job was submitted.</param>
+/// <param name="CoresAt">When its datacenter expects cores for it; never if it cannot tell.</param>
 /// <param name="MovedAt">When it last left a datacenter; null if never.</param>
 /// <param name="Spare">How many of its job's slots the job can do without.</param>
 public readonly record struct QueuedSlot(
-    JobId Job, int Slot, string Datacenter, Instant CoresAt, Instant? MovedAt, int Spare);
+    JobId Job, int Slot, string Datacenter, Duration Waited, Instant CoresAt, Instant? MovedAt, int Spare);

@@ -123,9 +123,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
         var staying = 0;
         foreach (var slot in gate.QueuedOf(job, now).OrderByDescending(one => one.CoresAt))
         {
-            // After a refusal or a lost race only news of the datacenter is worth another try.
-            var open = rooms.FindAll(room =>
-                room.Name != slot.Datacenter && !(room.At <= slot.MovedAt) && gate.MayGo(slot, room, now));
+            var open = rooms.FindAll(room => MayGo(slot, room, now));
             if (open.Count == 0 && ++staying > slot.Spare) break;
             if (open.Count == 0) continue;
             var ranking = open.Count == 1 ? [] : gate.RankingFor(slot, now);
@@ -133,6 +131,15 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
             rooms.Remove(best);
             yield return new Move(new SlotPlace(job, slot.Slot), best.Name, best.Take(job, now));
         }
+    }
+
+    private bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now)
+    {
+        if (to.Name == slot.Datacenter || !gate.MayUse(slot, to.Name, now)) return false;
+        // After a refusal or a lost race only news of the datacenter is worth another try.
+        if (to.At <= slot.MovedAt) return false;
+        var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
+        return gate.MayLeave(slot, to, slot.Waited + left, now);
     }
 
     private sealed record Move(SlotPlace Place, string To, IReadOnlyList<CoreBid> Bids);

@@ -115,7 +115,7 @@ public sealed partial class BestEffortManager(
         else if (clock.IsUnstarted)
         {
             _lookAt.Set(job.Id, now + retryInterval);
-            outbox.Emit(new DeadlineEffect.GiveUp(job.Id, job.MaxWait));
+            outbox.Emit(new DeadlineEffect.GiveUp(job.Id, job.Patience));
         }
         else
         {

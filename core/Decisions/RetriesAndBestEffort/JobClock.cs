@@ -29,7 +29,7 @@ internal sealed partial class JobClock(JobTimes job)
         if (job.WaitsSince != Job.WaitsSince) _waitsUntil = null;
         Job = job;
         if (job.Activity != JobActivity.Load || job.IsCancelling) return;
-        _waitsUntil ??= now + (job.MaxWait - Duration.Shorter(job.Waited, job.MaxWait));
+        _waitsUntil ??= now + (job.Patience - Duration.Shorter(job.Waited, job.Patience));
         for (var i = 0; i < job.Slots.Count; i++)
         {
             if (i == _slots.Count) _slots.Add(null);
@@ -50,7 +50,7 @@ internal sealed partial class JobClock(JobTimes job)
     {
         if (Job.Activity == JobActivity.StepsDue) return now;
         // Nothing can be late yet, so this time keeps moving on.
-        if (Job.Activity == JobActivity.Paused) return now + Job.MaxWait + BestEffortManager.CancelTerm;
+        if (Job.Activity == JobActivity.Paused) return now + Job.Patience + BestEffortManager.CancelTerm;
         if (Job.IsCancelling) return _cancelUntil ?? now + BestEffortManager.CancelTerm;
         return Job.BestEffort is { } enough ? EndOfBestEffort(enough) : EndOfSlots(silentAfter);
     }

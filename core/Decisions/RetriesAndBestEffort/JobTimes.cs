@@ -3,8 +3,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 
 /// <summary>What the deadline of a job depends on.</summary>
-/// <param name="MaxWait">How long it may wait for cores.</param>
-/// <param name="WaitsSince">The stamp from which that counts.</param>
+/// <param name="MaxWait">The job's own limit for its wait for cores, or the default.</param>
+/// <param name="WaitsSince">The stamp from which its wait counts.</param>
 /// <param name="Waited">The time since that stamp.</param>
 /// <param name="Term">How long it may run: as a whole with <paramref name="BestEffort"/>, otherwise in each
 /// slot.</param>
@@ -19,6 +19,15 @@ public sealed record JobTimes(
     EnoughDatacenters? BestEffort,
     IReadOnlyList<SlotTimes> Slots)
 {
+    // After steps clean up, so they may wait this long even if their job has a shorter maxWait.
+    private static readonly Duration AfterWaitMin = Duration.FromMinutes(5);
+
+    /// <summary>Whether it runs the <c>after</c> steps of another job.</summary>
+    public bool IsAfter { get; init; }
+
+    /// <summary>How long it may wait for cores.</summary>
+    public Duration Patience => IsAfter ? Duration.Longer(MaxWait, AfterWaitMin) : MaxWait;
+
     /// <summary>Whether its slots are being stopped.</summary>
     public bool IsCancelling { get; init; }
 

@@ -61,7 +61,7 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         RouteInput.Dispatched dispatched => OnDispatched(dispatched, now),
         RouteInput.Finished finished => OnFinished(finished, now),
         RouteInput.Reported reported => OnReported(reported, now, outbox),
-        RouteInput.Released released => End(released.Slot, released.IsUnanswered, now),
+        RouteInput.Released released => OnReleased(released, now),
         RouteInput.Abandoned abandoned => OnAbandoned(abandoned, now),
         RouteInput.Answered answered => OnAnswered(answered.Manager, now),
         RouteInput.Unanswered unanswered => OnUnanswered(unanswered.Manager, now),
@@ -116,9 +116,12 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         return RouteVerdict.Accepted;
     }
 
+    private RouteVerdict OnReleased(RouteInput.Released released, Instant now) =>
+        End(released.Slot, isUnanswered: released.Why is Departure.Unconfirmed or Departure.Lost, now);
+
     private RouteVerdict OnAbandoned(RouteInput.Abandoned abandoned, Instant now)
     {
-        var verdict = End(abandoned.Slot, abandoned.IsUnanswered, now);
+        var verdict = End(abandoned.Slot, isUnanswered: abandoned.IsTimeout && !abandoned.IsHeard, now);
         // The slot may have moved on since this gate sent it.
         _dispatches.Forget(abandoned.Slot.Job, abandoned.Slot.Slot);
         return verdict;

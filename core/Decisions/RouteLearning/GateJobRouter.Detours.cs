@@ -77,7 +77,7 @@ public sealed partial class GateJobRouter
         if (isOtherSlow && !isHomeSlow) return null;
         if (other.Signals.LatencyHealth < home.Signals.LatencyHealth) return DetourReason.LatencyHealth;
         if (home.Targets == TargetStanding.Uncompared && mayCompare) return DetourReason.Uncompared;
-        // Workers that have not reported give no confidence in any pressure, which makes a score of 1.
+        // A datacenter without a prediction counts as one that just meets its targets.
         var gain = home.Signals.Prediction?.Score - (other.Signals.Prediction?.Score ?? 1);
         return request.HasSlo && gain >= ResourceAwareSloPredictor.Margin ? DetourReason.Predicted : null;
     }

@@ -24,12 +24,12 @@ public abstract record RouteInput
     public sealed record Reported(SentSlot Slot, bool HasCompleted) : RouteInput;
 
     /// <summary>The slot has left its datacenter without a result.</summary>
-    /// <param name="IsUnanswered">Whether the datacenter was silent. A refusal is an answer.</param>
-    public sealed record Released(SentSlot Slot, bool IsUnanswered) : RouteInput;
+    public sealed record Released(SentSlot Slot, Departure Why) : RouteInput;
 
     /// <summary>The job has ended without the slot's result.</summary>
-    /// <param name="IsUnanswered">Whether its deadline passed while the datacenter was silent.</param>
-    public sealed record Abandoned(SentSlot Slot, bool IsUnanswered) : RouteInput;
+    /// <param name="IsTimeout">Whether its deadline has ended it.</param>
+    /// <param name="IsHeard">Whether the datacenter's heartbeats still arrive.</param>
+    public sealed record Abandoned(SentSlot Slot, bool IsTimeout, bool IsHeard) : RouteInput;
 
     /// <summary>A manager has answered, with whatever answer.</summary>
     public sealed record Answered(NodeId Manager) : RouteInput;
@@ -40,6 +40,21 @@ public abstract record RouteInput
 
 /// <param name="Datacenter">Null if the slot has none that this gate knows.</param>
 public readonly record struct SentSlot(JobId Job, int Slot, DatacenterName? Datacenter);
+
+/// <summary>Why a slot has left its datacenter.</summary>
+public enum Departure : byte
+{
+    Refused,
+
+    /// <summary>It was reserved, and has moved to cores that are free sooner.</summary>
+    Spilled,
+
+    /// <summary>It has moved before the datacenter confirmed the reservation.</summary>
+    Unconfirmed,
+
+    /// <summary>It ran a part of a total, and the datacenter was lost.</summary>
+    Lost,
+}
 
 public abstract record RouteEffect
 {

@@ -21,13 +21,14 @@ internal sealed partial class ManagerRetries(
     public void Start() => Step(new RetryInput.LeadWon(context.Stamp()));
 
     /// <summary>The entry that ends an attempt holds the backoff, so that every manager knows it.</summary>
-    public Duration BackoffAfter(AttemptKey attempt, AttemptOutcome outcome) => NeedsRetry(attempt, outcome)
-        ? RetryBackoff.Draw(attempt.Attempt - context.Ledger.Find(attempt)!.Handovers, rng)
-        : default;
+    public Duration BackoffAfter(AttemptKey attempt, AttemptOutcome outcome) =>
+        outcome.NextIn(context.Ledger.SpecOf(attempt), isCancelled: false) == NextAttempt.Retry
+            ? RetryBackoff.Draw(attempt.Attempt - context.Ledger.Find(attempt)!.Handovers, rng)
+            : default;
 
     public void OnAttemptEnded(SlotRecord slot, AttemptKey ended, AttemptOutcome outcome)
     {
-        if (NeedsRetry(ended, outcome) && slot.CancelReason is null)
+        if (outcome.NextIn(context.Ledger.SpecOf(ended), slot.CancelReason is not null) == NextAttempt.Retry)
             Step(new RetryInput.AttemptFailed(ended, context.Stamp()));
     }
 
@@ -47,9 +48,6 @@ internal sealed partial class ManagerRetries(
     }
 
     public void CheckInvariants() => _machine.CheckInvariants();
-
-    private bool NeedsRetry(AttemptKey ended, AttemptOutcome outcome) =>
-        !outcome.IsHandedOver && outcome.MayBeRetried(context.Ledger.SpecOf(ended));
 
     private NodeVerdict Step(RetryInput input)
     {

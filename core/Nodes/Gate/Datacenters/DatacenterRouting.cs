@@ -105,15 +105,13 @@ public sealed partial class DatacenterRouting
         return [.. Preview(request, now).Ranking.Select(score => score.Datacenter)];
     }
 
-    /// <summary>A command about a slot is being sent to its datacenter.</summary>
-    /// <param name="isReservation">Whether it reserves the slot; if not, the datacenter already has
-    /// it.</param>
-    /// <param name="sent">How often it was sent, this time included. No earlier one was answered.</param>
-    public void OnSending(
-        SlotDispatch dispatch, DatacenterTopology datacenter, bool isReservation, int sent, Instant now)
+    /// <summary>The datacenter is asked to reserve the slot. Repeats of that question do not count.</summary>
+    public void OnDispatched(SlotDispatch dispatch, DatacenterTopology datacenter, Instant now)
     {
-        if (sent > 1) OnUnanswered(_board.ManagerFor(datacenter, sent - 2), now);
-        else if (isReservation) OnDispatched(dispatch, datacenter, now);
+        var ((job, slot, shape, deadline), name) = (dispatch, _names[datacenter.Name]);
+        var manager = _board.ManagerFor(datacenter, silences: 0);
+        Step(new RouteInput.Dispatched(new SentSlot(job, slot, name), deadline), now);
+        Step(new CapacityInput.Dispatched(job, slot, name, manager, shape.CoresAtOnce), now);
     }
 
     /// <summary>A command to the manager was not answered in time.</summary>
@@ -130,12 +128,11 @@ public sealed partial class DatacenterRouting
             _board.OnAlive(manager, now);
     }
 
-    /// <summary>The datacenter gave the slot up without a result.</summary>
-    /// <param name="isFailure">Whether the datacenter did not answer.</param>
-    public void OnReleased(JobId job, int slot, string datacenter, bool isFailure, Instant now)
+    /// <summary>The slot has left its datacenter without a result.</summary>
+    public void OnReleased(JobId job, int slot, string datacenter, Departure why, Instant now)
     {
         Step(new CapacityInput.Released(job, slot), now);
-        Step(new RouteInput.Released(Sent(job, slot, datacenter), isFailure), now);
+        Step(new RouteInput.Released(Sent(job, slot, datacenter), why), now);
     }
 
     /// <summary>The datacenter reported the slot's result.</summary>
@@ -158,8 +155,8 @@ public sealed partial class DatacenterRouting
     public void OnEndedWithout(JobId job, int slot, string datacenter, bool isTimeout, Instant now)
     {
         Step(new CapacityInput.Released(job, slot), now);
-        var isUnanswered = isTimeout && !_board.View(datacenter, now).IsFresh;
-        Step(new RouteInput.Abandoned(Sent(job, slot, datacenter), isUnanswered), now);
+        var isHeard = _board.View(datacenter, now).IsFresh;
+        Step(new RouteInput.Abandoned(Sent(job, slot, datacenter), isTimeout, isHeard), now);
     }
 
     /// <summary>Takes another gate's dispatches; false if newer ones are known.</summary>
@@ -180,14 +177,6 @@ public sealed partial class DatacenterRouting
         _slo.CheckInvariants();
         foreach (var pressure in _pressures.Values) pressure.CheckInvariants();
         CheckDecisions();
-    }
-
-    private void OnDispatched(SlotDispatch dispatch, DatacenterTopology datacenter, Instant now)
-    {
-        var ((job, slot, shape, deadline), name) = (dispatch, _names[datacenter.Name]);
-        var manager = _board.ManagerFor(datacenter, silences: 0);
-        Step(new RouteInput.Dispatched(new SentSlot(job, slot, name), deadline), now);
-        Step(new CapacityInput.Dispatched(job, slot, name, manager, shape.CoresAtOnce), now);
     }
 
     private SentSlot Sent(JobId job, int slot, string datacenter) =>

@@ -37,8 +37,7 @@ internal sealed partial class GateSlots
         _losses = new SlotLosses(config, jobs, replicas, Works, board, routing);
         _driver = new SlotDriver(
             topology, config, jobs, replicas, Works, Deadlines, _withdrawals, _retries, _moves, starts,
-            _losses,
-            board, routing);
+            _losses, board, routing);
         Reports = new ManagerReports(
             topology, config, jobs, replicas, Works, Deadlines, _retries, _moves, starts, _driver, board,
             routing, new ThresholdWatch(replicas, Works, Deadlines), _losses, releases);

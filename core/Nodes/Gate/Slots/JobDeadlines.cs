@@ -13,9 +13,6 @@ internal sealed partial class JobDeadlines(
     BestEffortManager machine, GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works,
     LoadEnds loadEnds, JobWithdrawals withdrawals)
 {
-    // After steps clean up, so they may wait this long even if their job has a shorter maxWait.
-    private static readonly Duration AfterWaitMin = Duration.FromMinutes(5);
-
     private readonly BestEffortManager _machine = machine;
     private readonly Outbox<DeadlineEffect> _effects = new();
 
@@ -100,14 +97,13 @@ internal sealed partial class JobDeadlines(
         var activity = AreStepsDue(job) ? JobActivity.StepsDue
             : job.Once?.Child is not null || (job.IsHeld && !job.IsCancelling) ? JobActivity.Paused
             : JobActivity.Load;
-        var maxWait = Duration.Longer(
-            job.Terms.MaxWait ?? config.Capacity.JobMaxWait,
-            job.Parent is not null && spec.Workflows[0].IsAfter ? AfterWaitMin : Duration.Zero);
+        var maxWait = job.Terms.MaxWait ?? config.Capacity.JobMaxWait;
         var term = works.Of(job).Term ??= JobDeadline.Of(spec, job.Terms, config.DefaultDeadlineAllowance);
         return new JobTimes(
             job.Id, activity, maxWait, since, replicas.Clock.Since(since, now), term,
             job.Terms.Deadline is null ? null : new(job.Terms.MinDcs, spec.Datacenters.Count), slots)
         {
+            IsAfter = job.Parent is not null && spec.Workflows[0].IsAfter,
             IsCancelling = job.IsCancelling,
             IsWatched = spec.BestEffort is { Enabled: true },
         };

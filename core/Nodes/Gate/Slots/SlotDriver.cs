@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -147,9 +148,7 @@ internal sealed class SlotDriver(
         if (works.EndProposal(released.Slot) is not { } work || verdict != JobVerdict.Applied) return;
         var datacenter = before!.Slots[released.Slot.Slot].Datacenter;
         turn.Tell(new TelemetryEvent.SlotRefused(released.Slot, datacenter, released.Reason));
-        var isFailure = work.Phase is Phase.Asking { Since: { } asked }
-            && turn.Now - asked >= config.ManagerStaleness && !board.View(datacenter, turn.Now).IsFresh;
-        routing.OnReleased(before.Id, released.Slot.Slot, datacenter, isFailure, turn.Now);
+        routing.OnReleased(before.Id, released.Slot.Slot, datacenter, Departure.Refused, turn.Now);
         work.Phase = new Phase.Unplaced("", turn.Now + RetryIntervalAfter(released.Slot.Epoch));
         work.MovedAt = turn.Now;
     }
@@ -319,9 +318,9 @@ internal sealed class SlotDriver(
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);
-        var shape = slot.Moved is null ? works.Of(job).ShapeOf(job.Spec) : JobShape.Of(job.WorkflowsOf(slot));
-        var dispatch = new SlotDispatch(job.Id, slot.Slot, shape, deadlines.EndOf(job, turn.Now));
-        routing.OnSending(dispatch, datacenter, command == SlotCommand.Reserve, work.Sent, turn.Now);
+        if (work.Sent > 1) routing.OnUnanswered(board.ManagerFor(datacenter, work.Sent - 2), turn.Now);
+        else if (command == SlotCommand.Reserve)
+            routing.OnDispatched(DispatchOf(job, slot, turn.Now), datacenter, turn.Now);
         turn.Send(manager, command switch
         {
             SlotCommand.Reserve => new Message.ReserveSlot(
@@ -335,6 +334,11 @@ internal sealed class SlotDriver(
         });
         works.Timers.Ask(place, manager, turn.Now + config.ResendAfter(work.Sent));
     }
+
+    private SlotDispatch DispatchOf(LedgerJob job, LedgerSlot slot, Instant now) => new(
+        job.Id, slot.Slot,
+        slot.Moved is null ? works.Of(job).ShapeOf(job.Spec) : JobShape.Of(job.WorkflowsOf(slot)),
+        deadlines.EndOf(job, now));
 
     /// <summary>Datacenters get no terms, so the spec carries the limit that applies. Of the job's
     /// <c>before</c> and <c>after</c> steps they get only the values.</summary>

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
@@ -109,7 +110,7 @@ internal sealed partial class SlotLosses(
         if (works.EndProposal(key) is null || verdict != JobVerdict.Applied) return;
         var datacenter = before!.Slots[key.Slot].Datacenter;
         turn.Tell(new TelemetryEvent.SlotRefused(key, datacenter, Reason));
-        routing.OnReleased(key.Job, key.Slot, datacenter, true, turn.Now);
+        routing.OnReleased(key.Job, key.Slot, datacenter, Departure.Lost, turn.Now);
     }
 
     private void Save(LedgerJob job, LedgerSlot slot, JobCommand.SlotSaved command, Turn turn)

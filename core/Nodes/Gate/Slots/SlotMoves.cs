@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
@@ -73,7 +74,8 @@ internal sealed partial class SlotMoves(
         var next = moved.Slot with { Epoch = moved.Slot.Epoch + 1 };
         turn.Tell(new TelemetryEvent.SlotAssigned(next, moved.Datacenter));
         work.MovedAt = turn.Now;
-        routing.OnReleased(moved.Slot.Job, moved.Slot.Slot, from, work.Phase is Phase.Asking, turn.Now);
+        var why = work.Phase is Phase.Asking ? Departure.Unconfirmed : Departure.Spilled;
+        routing.OnReleased(moved.Slot.Job, moved.Slot.Slot, from, why, turn.Now);
         if (topology.Datacenter(from) is { } left)
             turn.Send(board.ManagerFor(left, silences: 0), new Message.CancelSlot(
                 moved.Slot, replicas.FenceOf(moved.Slot.Job.Group), $"the slot waits in {moved.Datacenter}"));

@@ -24,10 +24,11 @@ internal sealed class SpilloverView(
     {
         if (!jobs.TryGet(job, out var found) || withdrawals.IsWithdrawing(job)) yield break;
         var spare = found.Slots.Count - found.Terms.MinDcs;
+        var waited = replicas.Clock.Since(found.Submitted, now);
         foreach (var slot in found.Slots)
             if (works.Of(found, slot) is { Phase: Phase.Queued queued, Proposed: SlotProposal.None } work)
                 yield return new QueuedSlot(
-                    job, slot.Slot, slot.Datacenter, queued.CoresAt, work.MovedAt, spare);
+                    job, slot.Slot, slot.Datacenter, waited, queued.CoresAt, work.MovedAt, spare);
     }
 
     public IReadOnlyList<string> RankingFor(QueuedSlot slot, Instant now)
@@ -37,16 +38,16 @@ internal sealed class SpilloverView(
             SlotPlacement.Routed(job, job.Slots[slot.Slot]), works.Of(job).ShapeOf(job.Spec), now);
     }
 
-    public bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now)
+    public bool MayUse(QueuedSlot slot, string datacenter, Instant now)
     {
         var job = jobs[slot.Job];
-        var wait = replicas.Clock.Since(job.Submitted, now)
-            + Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CoreWait.Unknown);
-        return !works.Of(job).UsedByOthers(job, slot.Slot).Contains(to.Name)
-            && SlotPlacement.IsEligible(SlotPlacement.Routed(job, job.Slots[slot.Slot]), to.Name)
-            && !SlotPlacement.IsTooSmall(board.View(to.Name, now), job.Spec)
-            && routing.MayLeave(job.Spec, slot.Datacenter, to.Name, ((Draft)to).CoresFor(job.Id), wait, now);
+        return !works.Of(job).UsedByOthers(job, slot.Slot).Contains(datacenter)
+            && SlotPlacement.IsEligible(SlotPlacement.Routed(job, job.Slots[slot.Slot]), datacenter)
+            && !SlotPlacement.IsTooSmall(board.View(datacenter, now), job.Spec);
     }
+
+    public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now) => routing.MayLeave(
+        jobs[slot.Job].Spec, slot.Datacenter, to.Name, ((Draft)to).CoresFor(slot.Job), wait, now);
 
     private sealed class Draft(DatacenterRoom room, JobWorks works) : IDraftRoom
     {

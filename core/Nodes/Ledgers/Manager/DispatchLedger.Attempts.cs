@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -93,11 +94,9 @@ public sealed partial class DispatchLedger
         workflow.Saved = null;
         var outcome = ended.Outcome.WithOutputWithin(SlotOutputBytesMax / slot.Workflows.Count);
         var spec = slot.Spec.Workflows[key.Workflow];
-        if (outcome.MayBeRetried(spec) && slot.CancelReason is null)
-        {
-            if (outcome.IsHandedOver) HandOver(slot, key.Workflow, outcome, stamp);
-            else TryAgain(slot, key, outcome, stamp, ended.Backoff);
-        }
+        var next = outcome.NextIn(spec, isCancelled: slot.CancelReason is not null);
+        if (next == NextAttempt.Free) HandOver(slot, key.Workflow, outcome, stamp);
+        else if (next == NextAttempt.Retry) TryAgain(slot, key, outcome, stamp, ended.Backoff);
         else
         {
             workflow.State = WorkflowState.Ended;

@@ -181,10 +181,10 @@ internal sealed class RouterWorld : SmallWorld
         if (chosen is null) return null;
         var job = new ModelJob(new JobId(0, ++_jobs), spec, _now, chosen.Overhead) { Fails = fails };
         var dispatch = new SlotDispatch(job.Id, 0, JobShape.Of(spec.Workflows), _now + (Second * 3600));
-        _routing.OnSending(dispatch, chosen.Topology, isReservation: true, sent: 1, _now);
+        _routing.OnDispatched(dispatch, chosen.Topology, _now);
         if (chosen.SilentSince is not null)
         {
-            _routing.OnReleased(job.Id, 0, chosen.Name, isFailure: true, _now);
+            _routing.OnReleased(job.Id, 0, chosen.Name, Departure.Unconfirmed, _now);
             _learned.OnUnanswered(chosen.Name, job, _now);
             return chosen;
         }

@@ -129,7 +129,7 @@ public sealed class DatacenterRoutingTests
         var shape = new JobShape(Duration.FromSeconds(9), CoresAtOnce: 3);
         var dispatch = new SlotDispatch(job, 0, shape, At(60));
 
-        _routing.OnSending(dispatch, Cluster.Datacenters[1], isReservation: true, sent: 1, At(1));
+        _routing.OnDispatched(dispatch, Cluster.Datacenters[1], At(1));
         Assert.Equal(3, _routing.DebitedIn("west", At(1)));
         _routing.OnReserved(job, 0, hasCores, At(1));
 
