@@ -37,6 +37,8 @@ internal sealed partial class JobClock(JobTimes job)
             // The ledger forgets the start of a slot with its outcome. This is the latest that it can have
             // been.
             age += ran ?? Duration.Zero;
+            // The time since its backup does not count against a job that an operator has resumed.
+            if (job.IsRestored && age > job.Waited) age = job.Waited;
             _slots[i] = Of(i, epoch) ?? (age is { } time ? new SlotClock(epoch, now, now - time) : null);
         }
     }

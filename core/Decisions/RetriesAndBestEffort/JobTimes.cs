@@ -28,6 +28,9 @@ public sealed record JobTimes(
     /// <summary>How long it may wait for cores.</summary>
     public Duration Patience => IsAfter ? Duration.Longer(MaxWait, AfterWaitMin) : MaxWait;
 
+    /// <summary>Whether it was held after a restore. It then waits since it was resumed.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>Whether its slots are being stopped.</summary>
     public bool IsCancelling { get; init; }
 

@@ -104,6 +104,7 @@ internal sealed partial class JobDeadlines(
             job.Terms.Deadline is null ? null : new(job.Terms.MinDcs, spec.Datacenters.Count), slots)
         {
             IsAfter = job.Parent is not null && spec.Workflows[0].IsAfter,
+            IsRestored = job.IsRestored,
             IsCancelling = job.IsCancelling,
             IsWatched = spec.BestEffort is { Enabled: true },
         };

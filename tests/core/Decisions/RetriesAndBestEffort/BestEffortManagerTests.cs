@@ -25,4 +25,18 @@ public sealed class BestEffortManagerTests
 
         Assert.Equal(now + (Second * left), _machine.NextDeadline);
     }
+
+    [Fact]
+    public void A_restored_job_has_its_whole_term_although_a_slot_failed_before_the_backup()
+    {
+        SlotTimes[] slots = [new(1, Age: Second * 86_400, Ran: Second), new(1, Age: null, Ran: null)];
+        var job = new JobTimes(
+            Job, JobActivity.Load, MaxWait: Second * 600, default, Waited: Second * 2, Term: Second * 60,
+            new(MinDcs: 1, Of: 2), slots);
+        var now = Instant.Zero + (Second * 100);
+
+        _machine.Step(new DeadlineInput.Changed(job with { IsRestored = true }), now, new());
+
+        Assert.Equal(now + (Second * 58), _machine.NextDeadline);
+    }
 }
