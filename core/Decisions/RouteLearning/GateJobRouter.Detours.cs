@@ -38,13 +38,13 @@ public sealed partial class GateJobRouter
 
     /// <summary>Replaces each primary that is slow, or is expected to be, with the next datacenter that is
     /// better.</summary>
-    /// <remarks>If a datacenter cannot be compared with others, one job goes elsewhere to make the
-    /// comparison. A job in several datacenters makes it by itself.</remarks>
+    /// <remarks>If a datacenter cannot be compared with others, one job with an slo goes elsewhere to
+    /// make the comparison. A job in several datacenters makes it by itself.</remarks>
     private List<LatencyDetour> AvoidSlow(
         RoutingRequest request, RoutingView view, int eligible, int primaries, bool isKept)
     {
         var detours = new List<LatencyDetour>();
-        var mayCompare = isKept && request.Count == 1;
+        var mayCompare = isKept && request is { Count: 1, HasSlo: true };
         for (var i = 0; i < primaries; i++)
         {
             var home = view.Datacenters[_ranked[i].Index];

@@ -86,6 +86,7 @@ public sealed partial class LatencyComparisons(SloConfig config)
     public SloVerdict Step(SloInput input, Instant now, Outbox<TargetFinding> outbox) => input switch
     {
         SloInput.Reported reported => OnReported(reported.Datacenter, reported.Latencies, now, outbox),
+        SloInput.SentElsewhere { HasSlo: false } => SloVerdict.Unknown,
         SloInput.SentElsewhere sent => OnSentElsewhere(sent.Datacenter, sent.Targets, now),
         _ => throw new UnreachableException($"unhandled {input}"),
     };

@@ -41,7 +41,9 @@ public abstract record SloInput
     public sealed record Reported(string Datacenter, DatacenterSlo Latencies) : SloInput;
 
     /// <summary>A job with these targets has left the datacenter out, so that they can be compared.</summary>
-    public sealed record SentElsewhere(string Datacenter, IReadOnlyList<string> Targets) : SloInput;
+    /// <param name="HasSlo">Whether its latencies are measured.</param>
+    public sealed record SentElsewhere(string Datacenter, IReadOnlyList<string> Targets, bool HasSlo)
+        : SloInput;
 }
 
 /// <summary>The effect: tells operators that a target became slow for a datacenter, or has

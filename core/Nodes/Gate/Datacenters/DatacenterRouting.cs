@@ -90,7 +90,7 @@ public sealed partial class DatacenterRouting
             : [.. _effects.Effects.OfType<RouteEffect.TellForgotten>().Select(told => told.Datacenter)];
         var decision = ((RouteEffect.Place)_effects.Effects[^1]).Decision;
         foreach (var detour in decision.Detours)
-            _slo.Step(new SloInput.SentElsewhere(detour.Left, request.Targets), now, new());
+            _slo.Step(new SloInput.SentElsewhere(detour.Left, request.Targets, request.HasSlo), now, new());
         return decision;
     }
 

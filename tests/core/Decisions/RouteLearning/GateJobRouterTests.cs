@@ -335,14 +335,15 @@ public sealed class GateJobRouterTests
     {
         DatacenterCandidate[] all =
             [Dc("a", 10, targets: TargetStanding.Uncompared), Dc("b", 50), Dc("c", 90)];
-        Assert.Equal(["a"], _router.Preview(Request(), View(all), At(0)).Primaries);
+        var judged = new RoutingRequest(1, 1, [], []) { HasSlo = true };
+        Assert.Equal(["a"], _router.Preview(judged, View(all), At(0)).Primaries);
 
-        var decision = Route(Request(), all);
+        var decision = Route(judged, all);
         Assert.Equal((RoutingReason.Probe, "b"), (decision.Reason, decision.Primaries.Single()));
         Assert.Equal(
             "a would get the job if its latencies were compared with others already",
             RoutingExplanation.Alternatives(decision)[0].Text);
-        Assert.Equal(["a", "b"], Route(Request(count: 2), all).Primaries);
+        Assert.Equal(["a", "b"], Route(new(2, 1, [], []) { HasSlo = true }, all).Primaries);
     }
 
     private static DatacenterCandidate Nearer(DatacenterCandidate dc, double scale) => dc with

@@ -89,7 +89,10 @@ public sealed class LatencyComparisonsTests
         Hear("east", 0, Met(Shop, p95: 900));
         Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
 
-        _slo.Step(new SloInput.SentElsewhere("east", [Shop]), At(1), new());
+        _slo.Step(new SloInput.SentElsewhere("east", [Shop], HasSlo: false), At(1), new());
+        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
+
+        _slo.Step(new SloInput.SentElsewhere("east", [Shop], HasSlo: true), At(1), new());
         for (var second = 2; second < 1801; second += 5)
         {
             Hear("east", second, Met(Shop, p95: 900));

@@ -45,6 +45,8 @@ public sealed class GateSloTests
         Beat(GateBench.West, p95Ms: null);
         Beat(GateBench.East, p95Ms: 900);
 
+        // Nobody would measure this one.
+        Assert.Equal("east", RouteOf(JudgedJob() with { Slo = null }).Primaries.Single());
         var compared = RouteOf(JudgedJob());
         Assert.Equal((RoutingReason.Probe, "west"), (compared.Reason, compared.Primaries.Single()));
         Assert.Equal("east", RouteOf(JudgedJob()).Primaries.Single());
