@@ -58,7 +58,7 @@ public sealed partial class RequestLatencies(SloConfig config)
         if (_owners == SloLimits.OwnersMax && known?.Recent.Knows(owner) != true) return BucketVerdict.Full;
         if (known is null)
             _requests.Add(request, known = new Request(new WindowedDigest<LatencyOwner>(config)));
-        known.Target = known.Target.Strictest(target);
+        known.Want(target, config.EvaluationWindow, now);
         var before = known.Recent.Owners;
         var verdict = known.Recent.Put(owner, attempt, revision, bucket, now);
         _owners += known.Recent.Owners - before;
@@ -118,11 +118,23 @@ public sealed partial class RequestLatencies(SloConfig config)
         foreach (var name in gone) _requests.Remove(name);
     }
 
-    private sealed class Request(WindowedDigest<LatencyOwner> recent)
+    [Fingerprinted]
+    private sealed partial class Request(WindowedDigest<LatencyOwner> recent)
     {
+        private LatencySlo _current;
+        private LatencySlo _previous;
+        private Instant _currentUntil;
+
         public WindowedDigest<LatencyOwner> Recent { get; } = recent;
 
-        /// <summary>The strictest target of its jobs.</summary>
-        public LatencySlo Target { get; set; }
+        /// <summary>The strictest target of its recent jobs.</summary>
+        public LatencySlo Target => _current.Strictest(_previous);
+
+        /// <summary>The target counts for one to two periods.</summary>
+        public void Want(LatencySlo target, Duration period, Instant now)
+        {
+            if (now >= _currentUntil) (_previous, _current, _currentUntil) = (_current, target, now + period);
+            else _current = _current.Strictest(target);
+        }
     }
 }

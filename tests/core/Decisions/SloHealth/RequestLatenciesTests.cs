@@ -32,6 +32,18 @@ public sealed class RequestLatenciesTests
         Assert.Equal(new LatencySlo(40, 300, null), Assert.Single(Report(At(1)).Requests).Target);
     }
 
+    [Theory]
+    [InlineData(9, 20)]
+    [InlineData(10, 900)]
+    public void The_target_of_an_ended_job_expires_while_another_job_goes_on(int minutes, int p95Ms)
+    {
+        Put("a", job: 1, revision: 1, ms: 10, samples: 1, at: 0, new LatencySlo(null, 20, null));
+        for (var i = 0; i <= minutes; i++)
+            Put("a", job: 2, i + 1, ms: 10, samples: 1, at: 60 * i, new(null, 900, null), bucket: i);
+
+        Assert.Equal(p95Ms, Assert.Single(Report(At(60 * minutes)).Requests).Target.P95Ms);
+    }
+
     [Fact]
     public void The_hundred_busiest_requests_are_told()
     {
