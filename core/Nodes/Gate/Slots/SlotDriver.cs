@@ -318,9 +318,10 @@ internal sealed class SlotDriver(
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);
-        if (work.Sent > 1) routing.OnUnanswered(board.ManagerFor(datacenter, work.Sent - 2), turn.Now);
+        if (work.Sent > 1) routing.OnUnanswered(work.Asked, turn.Now);
         else if (command == SlotCommand.Reserve)
             routing.OnDispatched(DispatchOf(job, slot, turn.Now), datacenter, turn.Now);
+        work.Asked = manager;
         turn.Send(manager, command switch
         {
             SlotCommand.Reserve => new Message.ReserveSlot(

@@ -67,6 +67,9 @@ internal sealed partial class SlotWork
     /// <summary>How often the unanswered command was sent.</summary>
     public int Sent { get; private set; }
 
+    /// <summary>The manager that got it last.</summary>
+    public NodeId Asked { get; set; }
+
     /// <summary>When the datacenter last reported on the slot, or asked about it.</summary>
     public Instant HeardAt { get; set; }
 

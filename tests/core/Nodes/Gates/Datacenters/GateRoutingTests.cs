@@ -110,6 +110,22 @@ public sealed class GateRoutingTests
     }
 
     [Fact]
+    public void Commands_that_an_earlier_primary_did_not_answer_are_no_errors_of_the_next_one()
+    {
+        var gate = new GateBench();
+        gate.Heartbeat("east", East);
+        for (var i = 0; i < ManagerCircuit.ErrorsMax; i++) gate.Submit(Specs.Job());
+        gate.Pass(GateConfig.Default.ResendInterval);
+
+        gate.Receive(GateBench.EastSecond, new Message.ManagerHeartbeat(
+            "east", new BootId(1), Version: 1, IsPrimary: true, View: 2, Workers: 1, CoresTotal: 4,
+            CoresFree: 4, LargestWorkerCores: 4, QueuedWorkflows: 0));
+        gate.Pass(GateConfig.Default.ResendInterval);
+
+        Assert.DoesNotContain(Preview(gate).Excluded, excluded => excluded.Datacenter == "east");
+    }
+
+    [Fact]
     public void A_datacenter_that_defers_a_slot_answers_and_is_asked_again()
     {
         Hear(_bench);
