@@ -117,11 +117,11 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
     }
 
     private RouteVerdict OnReleased(RouteInput.Released released, Instant now) =>
-        End(released.Slot, isUnanswered: released.Why is Departure.Unconfirmed or Departure.Lost, now);
+        End(released.Slot, isSilent: released.Why is Departure.Unconfirmed or Departure.Lost, now);
 
     private RouteVerdict OnAbandoned(RouteInput.Abandoned abandoned, Instant now)
     {
-        var verdict = End(abandoned.Slot, isUnanswered: abandoned.IsTimeout && !abandoned.IsHeard, now);
+        var verdict = End(abandoned.Slot, isSilent: abandoned.IsTimeout && !abandoned.IsHeard, now);
         // The slot may have moved on since this gate sent it.
         _dispatches.Forget(abandoned.Slot.Job, abandoned.Slot.Slot);
         return verdict;
@@ -136,15 +136,16 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
 
     private RouteVerdict OnUnanswered(NodeId manager, Instant now)
     {
-        _circuits[manager].OnError(now);
+        if (!_circuits.TryGetValue(manager, out var circuit)) return RouteVerdict.Unknown;
+        circuit.OnError(now);
         return RouteVerdict.Accepted;
     }
 
     /// <summary>Silence counts as the slowest result.</summary>
-    private RouteVerdict End(SentSlot slot, bool isUnanswered, Instant now)
+    private RouteVerdict End(SentSlot slot, bool isSilent, Instant now)
     {
         if (TakeDispatch(slot) is not { } dispatch) return RouteVerdict.Unknown;
-        if (isUnanswered) _latencies.Penalize(dispatch.Datacenter, dispatch.Sequence, now);
+        if (isSilent) _latencies.Penalize(dispatch.Datacenter, dispatch.Sequence, now);
         return RouteVerdict.Accepted;
     }
 

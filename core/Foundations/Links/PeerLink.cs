@@ -14,11 +14,11 @@ public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rn
     private Phase _phase;
     private bool _isClosed;
 
-    // Which kinds of messages were accepted since the queue was last dropped.
+    // Which kinds of messages were accepted since the queue was last dropped. They may have left since.
     private bool _hasCalls;
     private bool _hasOthers;
 
-    // The longest pause after the current dial; zero while no dial has failed.
+    // The longest pause after the last dial. Each dial doubles it, and a sign of the peer makes it zero.
     private Duration _backoff;
     private Instant _connectedAt;
     private Instant _unreachableSince = Instant.Never;
@@ -55,7 +55,7 @@ public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rn
 
     public void CheckInvariants()
     {
-        Invariant.Holds(_phase != Phase.Idle || !(_hasCalls || _hasOthers));
+        Invariant.Holds(_phase is not (Phase.Idle or Phase.Stopped) || !(_hasCalls || _hasOthers));
         Invariant.Holds(_phase != Phase.Pausing || !_hasCalls);
         Invariant.Holds((_phase == Phase.Pausing) == (NextDeadline != Instant.Never));
         Invariant.Holds(!_isClosed || _phase is not (Phase.Idle or Phase.Pausing));
@@ -90,8 +90,9 @@ public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rn
         }
 
         _unreachableSince = Instant.Sooner(_unreachableSince, now);
-        if (_hasCalls || now - _unreachableSince >= config.KeepMax) DropQueue(hasSent: false, outbox);
-        Pause(now, outbox);
+        var mayWait = !_hasCalls && !_isClosed && now - _unreachableSince < config.KeepMax;
+        if (!mayWait) DropQueue(hasSent: false, outbox);
+        BackOff(now, outbox);
     }
 
     private void OnPeerConnected(Outbox<LinkEffect> outbox)
@@ -108,7 +109,7 @@ public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rn
         DropQueue(ended.HasSent, outbox);
         if (_phase == Phase.Inbound) Resume(outbox);
         // A peer that hangs up soon is not dialed again at once.
-        else if (now - _connectedAt < config.BackoffMax) Pause(now, outbox);
+        else if (now - _connectedAt < config.BackoffMax) BackOff(now, outbox);
         else OnGoodConnectionEnded(ended.IsBroken, outbox);
     }
 
@@ -134,7 +135,7 @@ public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rn
     private void Connect(Outbox<LinkEffect> outbox)
     {
         // What broke the last connection may have broken a silent one too, and its end comes only later.
-        if (inbound.SilentFor < config.SilenceMax / 2)
+        if (inbound.SilentFor is { } silence && silence < config.SilenceMax / 2)
         {
             UseInbound(outbox);
             return;
@@ -152,7 +153,7 @@ public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rn
 
     /// <summary>Each pause is shortened at random by up to a half, so that nodes do not dial in
     /// step.</summary>
-    private void Pause(Instant now, Outbox<LinkEffect> outbox)
+    private void BackOff(Instant now, Outbox<LinkEffect> outbox)
     {
         if (_isClosed) Enter(Phase.Stopped, LinkEffect.Stop, outbox);
         else if (_backoff == Duration.Zero) Resume(outbox);

@@ -79,7 +79,7 @@ public static partial class ShellLog
     [LoggerMessage(24, LogLevel.Debug,
         "{Node}: cannot reach {Peer} at {Address}: {Reason}; next try in {Wait}")]
     public static partial void DialFailed(
-        ILogger logger, NodeId node, NodeId peer, string address, string reason, TimeSpan wait);
+        ILogger logger, NodeId node, NodeId peer, string address, string reason, Duration wait);
 
     [LoggerMessage(25, LogLevel.Warning,
         "{Node}: {Peer} reads too slowly: dropped {Messages} messages with {Bytes} bytes")]

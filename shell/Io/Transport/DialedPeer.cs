@@ -235,8 +235,9 @@ internal sealed class DialedPeer : IInboundView
         Step(new LinkInput.DialFailed());
         if (fault is null) return;
         _context.Metrics.DialFailed();
-        ShellLog.DialFailed(
-            _context.Logger, _context.Self, _peer, address.ToString(), fault, Pause ?? TimeSpan.Zero);
+        // Without a pause the node is stopping, or the peer has connected to it.
+        if (Pause?.ToDuration() is { } pause)
+            ShellLog.DialFailed(_context.Logger, _context.Self, _peer, address.ToString(), fault, pause);
     }
 
     private string? FaultOf(Exception e, CancellationToken cancellation) => e switch

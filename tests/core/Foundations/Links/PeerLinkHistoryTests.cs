@@ -108,7 +108,7 @@ public sealed class PeerLinkHistoryTests
             _link.CheckInvariants();
             Assert.False(_isLossUntold);
             var hasNextTry = _isDialing || _isConnected || _link.NextDeadline <= _now + Config.BackoffMax;
-            Assert.True(_queue.Count == 0 || hasNextTry || _isStopped);
+            Assert.True(_queue.Count == 0 || hasNextTry);
         }
 
         private void CarryOut(LinkEffect effect)

@@ -153,7 +153,7 @@ public sealed class PeerLinkTests : IInboundView
     {
         When(Message, Failed);
 
-        Assert.Equal([Dial, Stop], When(new LinkInput.Closed(), Failed, Message));
+        Assert.Equal([Dial, DropQueue, ReportLoss, Stop], When(new LinkInput.Closed(), Failed, Message));
         Assert.Equal(LinkVerdict.Refused, _verdict);
     }
 
