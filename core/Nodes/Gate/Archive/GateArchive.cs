@@ -73,7 +73,7 @@ internal sealed partial class GateArchive
         Waiters++;
         if (_files.TryLoad(file, turn)) return NodeVerdict.Accepted;
         TakeReaders(file);
-        return turn.TurnAway(asked.Caller, Refusals.SlowDisk);
+        return turn.TurnAway(asked, Refusals.SlowDisk);
     }
 
     public NodeVerdict Receive(NodeId from, Message.OfFile message, Turn turn)

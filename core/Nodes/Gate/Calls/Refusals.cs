@@ -23,6 +23,21 @@ internal static class Refusals
         return NodeVerdict.Overloaded;
     }
 
+    /// <summary>The same for a request that may have been at another gate before.</summary>
+    public static NodeVerdict TurnAway(this Turn turn, Asked asked, string reason)
+    {
+        turn.Answer(asked, new ClientResponse.Unavailable(reason, RetryAfter));
+        return NodeVerdict.Overloaded;
+    }
+
+    /// <summary>Never says that nothing was done if another gate may have carried the request out.</summary>
+    public static void Answer(this Turn turn, Asked asked, ClientResponse response) => turn.Answer(
+        asked.Caller,
+        asked is { MayBeDone: true, Request: ClientRequest.SubmitJob or ClientRequest.CancelJob }
+            && response is ClientResponse.Unavailable unavailable
+            ? new ClientResponse.OutcomeUnknown(unavailable.Reason)
+            : response);
+
     /// <summary>Refuses a job that the cluster cannot run.</summary>
     public static NodeVerdict RefuseJob(
         this Turn turn, Caller caller, JobSpec spec, IReadOnlyList<JobFault> faults)

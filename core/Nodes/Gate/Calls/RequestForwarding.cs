@@ -53,8 +53,8 @@ internal sealed partial class RequestForwarding(
         var leader = LeaderOf(group);
         if (leader == self) return Postpone(asked, turn);
         if (asked.Hops >= HopsMax)
-            return turn.TurnAway(asked.Caller, $"{asked.Hops} gates passed it on and none could answer");
-        if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+            return turn.TurnAway(asked, $"{asked.Hops} gates passed it on and none could answer");
+        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         Call(asked, leader, null, turn);
         return NodeVerdict.Misdirected;
@@ -63,7 +63,7 @@ internal sealed partial class RequestForwarding(
     /// <summary>Waits until a gate is known that can answer.</summary>
     public NodeVerdict Postpone(Asked asked, Turn turn)
     {
-        if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
         _postponed.Add(asked, turn.Now);
         return NodeVerdict.Accepted;
     }
@@ -125,22 +125,14 @@ internal sealed partial class RequestForwarding(
     {
         while (_calls.TryPop(turn.Now, out var call))
             Abandon(call, $"{call.To} did not answer within {config.ForwardDeadline}", turn);
-        while (_postponed.TryPop(turn.Now, out var request)) GiveUp(request, WhyNobodyLed, turn);
+        while (_postponed.TryPop(turn.Now, out var request)) turn.TurnAway(request, WhyNobodyLed);
     }
 
     /// <summary>This gate stops: answers everybody who waits for another gate.</summary>
     public void Stop(Turn turn)
     {
         while (_calls.TryPop(Instant.Never, out var call)) Abandon(call, Refusals.Stopping, turn);
-        while (_postponed.TryPop(Instant.Never, out var request)) GiveUp(request, Refusals.Stopping, turn);
-    }
-
-    /// <summary>Ends a request. The outcome is unknown if another gate may have carried it out.</summary>
-    public static void GiveUp(Asked asked, string reason, Turn turn)
-    {
-        if (asked is { MayBeDone: true, Request: ClientRequest.SubmitJob or ClientRequest.CancelJob })
-            turn.Answer(asked.Caller, new ClientResponse.OutcomeUnknown(reason));
-        else turn.TurnAway(asked.Caller, reason);
+        while (_postponed.TryPop(Instant.Never, out var request)) turn.TurnAway(request, Refusals.Stopping);
     }
 
     public void CheckInvariants()

@@ -37,7 +37,7 @@ internal sealed class ClientRequests(
         var verdict = forwarding.Take(from, answer, turn, out var call);
         if (call is null) return verdict;
         submissions.Learn(call.Asked, answer.Response, turn);
-        turn.Answer(call.Asked.Caller, answer.Response);
+        turn.Answer(call.Asked, answer.Response);
         return verdict;
     }
 
@@ -76,6 +76,6 @@ internal sealed class ClientRequests(
     private void Repeat(Asked asked, Turn turn)
     {
         if (asked.Until > turn.Now) OnAsked(asked, turn);
-        else RequestForwarding.GiveUp(asked, $"no answer within {config.ForwardDeadline}", turn);
+        else turn.TurnAway(asked, $"no answer within {config.ForwardDeadline}");
     }
 }

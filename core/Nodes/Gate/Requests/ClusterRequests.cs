@@ -36,7 +36,7 @@ internal sealed class ClusterRequests(
             UnsearchedUntil = list.Filter is null ? null : jobs.UnlistedUntil(replicas.Led),
         };
         var others = list.LocalOnly ? [] : forwarding.OtherMembers;
-        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         var part = list with { Limit = limit, LocalOnly = true };
         var gather = new ListGather(asked, own, others, part, list.LocalOnly ? 0 : topology.LedgerGroups);
@@ -46,7 +46,7 @@ internal sealed class ClusterRequests(
     public NodeVerdict OnGetCluster(Asked asked, ClientRequest.GetCluster cluster, Turn turn)
     {
         List<NodeId> others = cluster.LocalOnly ? [] : [.. topology.Gates.Where(gate => gate != self)];
-        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         if (cluster.Drain is { } order) Carry(asked, order, cluster.LocalOnly, turn);
         var own = new GateReplicas(self, [.. replicas.Groups.Select(replica => StateOf(replica, turn.Now))]);

@@ -55,7 +55,7 @@ internal sealed partial class JobRequests(
 
         return load.HasRoom
             ? archive.Read(asked, job, file, OnFound, turn)
-            : turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+            : turn.TurnAway(asked, Refusals.TooManyRequests);
     }
 
     /// <summary>Answers those who watch a job that changed.</summary>
@@ -120,7 +120,7 @@ internal sealed partial class JobRequests(
         ClientRequest.GetJob => OnGetJob(asked.Caller, job, turn),
         ClientRequest.ExplainJob => OnExplainJob(asked.Caller, job, turn),
         ClientRequest.WatchJob watch => OnWatchJob(asked.Caller, job, watch.AfterRevision, turn),
-        ClientRequest.CancelJob => OnCancelJob(asked.Caller, job, turn),
+        ClientRequest.CancelJob => OnCancelJob(asked, job, turn),
         _ => throw new UnreachableException($"unhandled {asked.Request}"),
     };
 
@@ -160,23 +160,23 @@ internal sealed partial class JobRequests(
         return NodeVerdict.Accepted;
     }
 
-    private NodeVerdict OnCancelJob(Caller caller, LedgerJob job, Turn turn)
+    private NodeVerdict OnCancelJob(Asked asked, LedgerJob job, Turn turn)
     {
         var after = statuses.AfterWithoutWorker(job, turn.Now);
         if (after is null && (job.IsEnded || job.IsCancelling))
         {
-            turn.Answer(caller, new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now)));
+            turn.Answer(asked, new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now)));
             return NodeVerdict.Duplicate;
         }
 
-        if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
+        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
         var (id, work) = ((after ?? job).Id, works.Of(after ?? job));
         if (!work.IsCancelProposed && !works.Propose(id, new JobCommand.CancelRequested(id), turn))
-            return turn.TurnAway(caller, Refusals.SlowDisk);
+            return turn.TurnAway(asked, Refusals.SlowDisk);
 
         (work.IsCancelProposed, work.CancelledJob) = (true, job.Id);
         deadlines.Take(new DeadlineInput.CancelProposed(id), turn.Now);
-        work.CancelCallers.Add(caller);
+        work.CancelCallers.Add(asked.Caller);
         _cancelCallers++;
         return NodeVerdict.Accepted;
     }

@@ -25,7 +25,7 @@ internal sealed class JobPlacement(
     /// already, because no datacenter can take the job.</summary>
     /// <param name="key">What the job takes; null without a key.</param>
     public PlacedJob? Place(
-        Caller caller, ClientRequest.SubmitJob submit, IdempotencyReservedEvent? key, Turn turn,
+        Asked asked, ClientRequest.SubmitJob submit, IdempotencyReservedEvent? key, Turn turn,
         out NodeVerdict refusal)
     {
         var spec = submit.Spec;
@@ -34,7 +34,7 @@ internal sealed class JobPlacement(
         refusal = NodeVerdict.Accepted;
         if (SlotPlacement.TooLarge(spec, terms.MinDcs, views) is { } fault)
         {
-            refusal = turn.RefuseJob(caller, spec, [fault]);
+            refusal = turn.RefuseJob(asked.Caller, spec, [fault]);
             return null;
         }
 
@@ -43,7 +43,7 @@ internal sealed class JobPlacement(
         if (decision.Outcome == RoutingOutcome.Failed)
         {
             TellRouted(spec, decision, turn);
-            refusal = turn.TurnAway(caller, JobLimits.Clip(
+            refusal = turn.TurnAway(asked, JobLimits.Clip(
                 $"no datacenter can take the job: {RoutingExplanation.Failure(decision)}"));
             return null;
         }

@@ -55,15 +55,15 @@ internal sealed partial class JobSubmissions(
             return forwarding.Pass(asked, (int)_rng.Below(topology.LedgerGroups), turn);
         if (files.Check(asked, spec, turn) is { } waits) return waits;
         var group = PickGroup();
-        if (load.WhyFull(group) is { } full) return turn.TurnAway(asked.Caller, full);
-        if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+        if (load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
+        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
-        if (placement.Place(asked.Caller, submit, null, turn, out var refusal) is not { } job)
+        if (placement.Place(asked, submit, null, turn, out var refusal) is not { } job)
             return refusal;
         if (job.Entry is not { } entry) return turn.RefuseJob(asked.Caller, spec, job.Faults);
 
         var id = new JobId(group, replicas.NextOp(group));
-        if (!replicas.Propose(group, entry, turn)) return turn.TurnAway(asked.Caller, Refusals.SlowDisk);
+        if (!replicas.Propose(group, entry, turn)) return turn.TurnAway(asked, Refusals.SlowDisk);
         _creations.Add(id, asked.Caller);
         placement.Remember(id, job);
         return NodeVerdict.Accepted;

@@ -41,7 +41,7 @@ internal sealed partial class KeyedSubmissions(
             (_, [KeyEffect.Forward(var group)]) => forwarding.Pass(asked, group, turn),
             (_, [KeyEffect.Postpone]) => forwarding.Postpone(asked, turn),
             (KeyVerdict.Free, _) => Check(asked, submit, new(key, payload, SourceOf(asked)), turn),
-            (KeyVerdict.Full, _) => turn.TurnAway(asked.Caller, "this gate has too many pending submissions"),
+            (KeyVerdict.Full, _) => turn.TurnAway(asked, "this gate has too many pending submissions"),
             (KeyVerdict.Refused, _) => NodeVerdict.Refused,
             _ => NodeVerdict.Duplicate,
         };
@@ -150,22 +150,22 @@ internal sealed partial class KeyedSubmissions(
         {
             // A missing file or datacenter or a larger worker may come later, so the key stays free.
             if (files.Check(asked, submit.Spec, turn) is { } waits) return waits;
-            job = placement.Place(caller, submit, wanted, turn, out var refusal);
+            job = placement.Place(asked, submit, wanted, turn, out var refusal);
             if (job is null) return refusal;
             faults = job.Faults;
         }
 
         JobId? id = job?.Entry is null ? null : new JobId(group, replicas.NextOp(group));
-        if (id is not null && load.WhyFull(group) is { } full) return turn.TurnAway(caller, full);
+        if (id is not null && load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
         if (load.HasRoom) Step(new KeyInput.Checked(caller, wanted, id), turn);
         if (_effects.Effects is not [KeyEffect.Propose])
-            return turn.TurnAway(caller, Refusals.TooManyRequests);
+            return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         var entry = job?.Entry ?? JobCommandCodec.Encode(new JobCommand.JobRefused(wanted, Describe(faults)));
         if (!replicas.Propose(group, entry, turn))
         {
             Step(new KeyInput.NotProposed(wanted.Key, id), turn);
-            return turn.TurnAway(caller, Refusals.SlowDisk);
+            return turn.TurnAway(asked, Refusals.SlowDisk);
         }
 
         if (id is null) return NodeVerdict.Refused;

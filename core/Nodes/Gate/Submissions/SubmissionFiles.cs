@@ -37,14 +37,14 @@ internal sealed partial class SubmissionFiles(
         if (missing.Find(file => _faults.ContainsKey(file.Id)) is { } lost)
         {
             var (why, lack) = (_faults[lost.Id].Fault, _faults[lost.Id].Lack);
-            if (lack == FileLack.NoRoom) return turn.TurnAway(asked.Caller, $"{lost.Name} must wait: {why}");
+            if (lack == FileLack.NoRoom) return turn.TurnAway(asked, $"{lost.Name} must wait: {why}");
             var fault = new JobFault("$.files", JobLimits.Clip(
                 $"{lost.Name} is on no gate: {why}; send it with PUT /v1/files/{lost.Sha256}, "
                 + "then submit the job again"));
             return turn.RefuseJob(asked.Caller, spec, [fault]);
         }
 
-        if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
         _waiting.Add(asked, turn.Now);
         return NodeVerdict.Accepted;
     }
@@ -78,8 +78,7 @@ internal sealed partial class SubmissionFiles(
     public void FireDue(Turn turn)
     {
         while (_waiting.TryPop(turn.Now, out var asked))
-            RequestForwarding.GiveUp(
-                asked, $"the job's files did not arrive within {config.ForwardDeadline}", turn);
+            turn.TurnAway(asked, $"the job's files did not arrive within {config.ForwardDeadline}");
         if (_reviewAt > turn.Now) return;
         _reviewAt = Instant.Never;
         foreach (var file in jobs.LiveFiles) files.Want(file, turn);
@@ -88,7 +87,7 @@ internal sealed partial class SubmissionFiles(
     /// <summary>This gate stops.</summary>
     public void Stop(Turn turn)
     {
-        foreach (var asked in _waiting.TakeAll()) RequestForwarding.GiveUp(asked, Refusals.Stopping, turn);
+        foreach (var asked in _waiting.TakeAll()) turn.TurnAway(asked, Refusals.Stopping);
     }
 
     public void CheckInvariants() => _waiting.CheckInvariants();

@@ -150,6 +150,25 @@ public sealed class GateForwardingTests
             Answer(again, new ClientResponse.NotFound(new JobId(0, 1))));
     }
 
+    [Theory]
+    [InlineData(false, typeof(ClientResponse.Unavailable))]
+    [InlineData(true, typeof(ClientResponse.OutcomeUnknown))]
+    public void A_refusal_says_that_nothing_was_done_only_if_no_earlier_try_is_open(bool isLost, Type told)
+    {
+        var call = Call(_bench.Ask(new ClientRequest.CancelJob(new JobId(0, 1))));
+        if (isLost)
+        {
+            _bench.When(new NodeInput.PeerLost(_owner));
+            _bench.Forget();
+            _bench.Pass(_bench.Config.ResendInterval);
+            call = Call(_bench.History);
+        }
+
+        Answer(call, new ClientResponse.Unavailable("too many requests", Duration.FromSeconds(1)));
+
+        Assert.IsType(told, Assert.Single(_bench.Replies));
+    }
+
     [Fact]
     public void A_submission_that_arrives_twice_is_carried_out_once_and_answered_twice()
     {
