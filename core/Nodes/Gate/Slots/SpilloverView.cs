@@ -3,7 +3,6 @@ using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
-using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
