@@ -30,14 +30,14 @@ public sealed partial class TraceTests : IDisposable
     [Fact]
     public async Task Exported_runs_and_every_action_are_accepted()
     {
-        var run = await SimProcess.Run("run", "--seeds", "2", "--twice-every", "2", "--tla-traces", _folder);
+        var run = await SimProcess.Run("run", "--seeds", "2", "--twice-every", "1", "--tla-traces", _folder);
         Write("every-action", WithEveryAction.Value.Lines());
 
         var (exitCode, output, error) = await ModelChecker.CheckTraces(Directory.GetFiles(_folder));
 
         Assert.Equal(0, run.ExitCode);
         Assert.True(exitCode == 0, output + error);
-        Assert.Matches(@"smoke-2\.trace: accepted: \d{3,} steps", output);
+        Assert.Matches(@"smoke-1\.trace: accepted: \d{3,} steps", output);
     }
 
     [Theory]
