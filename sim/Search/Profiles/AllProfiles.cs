@@ -17,7 +17,7 @@ public static class AllProfiles
     public static IReadOnlyList<(string Profile, IReadOnlyList<ulong> Seeds)> InCi =>
     [
         ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
-        ("harsh", [RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(80)),
+        ("harsh", [RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(105)),
         ("one-fault", First(60)), ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
         ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(400)),
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
