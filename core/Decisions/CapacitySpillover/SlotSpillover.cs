@@ -135,9 +135,10 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     private bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now)
     {
-        if (to.Name == slot.Datacenter || !gate.MayUse(slot, to.Name, now)) return false;
+        if (to.Name == slot.Datacenter) return false;
         // After a refusal or a lost race only news of the datacenter is worth another try.
         if (to.At <= slot.MovedAt) return false;
+        if (!gate.MayUse(slot, to.Name, now)) return false;
         var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
         return gate.MayLeave(slot, to, slot.Waited + left, now);
     }

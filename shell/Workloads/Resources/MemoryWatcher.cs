@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Workloads.Resources;
@@ -23,7 +24,7 @@ internal sealed class MemoryWatcher(Func<MemoryRoom> read)
     public static MemoryWatcher? OfProcess { get; } =
         Os.IsNative ? new(MemoryLimits.TightestOfProcess) : null;
 
-    private Instant Now => new(Stopwatch.GetElapsedTime(_started).Ticks * 100);
+    private Instant Now => Instant.Zero + Stopwatch.GetElapsedTime(_started).ToDuration();
 
     /// <param name="evict">Kills the tree at once.</param>
     public void Add(IHeldTree tree, IResourceEnforcer enforcer, long limitBytes, Action<TreeSize> evict)

@@ -10,6 +10,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
 
@@ -212,6 +213,36 @@ public sealed class GateRoutingTests
     }
 
     [Fact]
+    public void A_datacenter_that_refuses_a_slot_does_not_count_as_slow()
+    {
+        var bench = LearningAtOnce();
+        var key = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
+
+        bench.Receive(East, new Message.SlotRefused(key, "no capacity now"));
+
+        Assert.Equal(0, ObservedInEast(bench));
+    }
+
+    [Fact]
+    public void A_datacenter_that_loses_its_part_counts_as_slow()
+    {
+        var bench = LearningAtOnce();
+        var key = bench.Run(TestJob.ReadValid("""
+            { "name": "j", "datacenters": { "count": 1, "load": "total", "onLoss": "move" },
+              "workflows": [{ "name": "w", "kind": "http", "duration": "600s", "rate": 10,
+                              "http": { "url": "http://h/" } }] }
+            """));
+
+        for (var i = 0; i < 10 && bench.Job(key.Job).Slots.Count == 1; i++)
+        {
+            bench.Pass(Duration.FromSeconds(10));
+            Locate(bench, eastRttMs: 10, westRttMs: 60, rounds: 1);
+        }
+
+        Assert.InRange(ObservedInEast(bench), 1000, double.MaxValue);
+    }
+
+    [Fact]
     public void An_explanation_says_why_a_job_is_where_it_is()
     {
         Hear(_bench);
@@ -332,6 +363,7 @@ public sealed class GateRoutingTests
             },
             Coordinate = place?.Place,
             Rtt = place?.Rtt,
+            Minor = ProtocolVersion.Current.Minor,
         };
         foreach (var gate in gates.Length == 0 ? [_bench] : gates) gate.Receive(manager, heartbeat);
     }
@@ -341,6 +373,19 @@ public sealed class GateRoutingTests
 
     private static DatacenterRoutingScore ScoreOf(GateBench gate, string datacenter) =>
         Preview(gate).Ranking.Single(score => score.Datacenter == datacenter);
+
+    private GateBench LearningAtOnce()
+    {
+        var bench = new GateBench(GateBench.OneManagerEach, GateConfig.Default with
+        {
+            Routing = AdaptiveRoutingConfig.Default with { MinSamples = 1 },
+        });
+        Locate(bench, eastRttMs: 10, westRttMs: 60);
+        return bench;
+    }
+
+    private static double ObservedInEast(GateBench gate) =>
+        Preview(gate).Ranking.Single(score => score.Datacenter == "east").ObservedLatencyMs;
 
     private static RoutingReport Preview(GateBench gate, int cores = 1)
     {
