@@ -18,7 +18,6 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
 {
     private readonly SortedMap<JobId, JobRetries> _jobs = [];
 
-    // The attempt after each of these is free.
     private readonly SortedKeys<AttemptKey> _handedOver = [];
 
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -63,20 +62,9 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
 
     private void Count(AttemptKey attempt)
     {
-        var id = attempt.Slot.Job;
-        if (RetriesOf(id) is not { } job) return;
-        var key = (attempt.Slot.Slot, attempt.Workflow);
-        var retries = Enumerable.Range(1, attempt.Attempt - 1)
-            .Count(earlier => !_handedOver.Contains(attempt with { Attempt = earlier }));
-        job.Retries[key] = Math.Max(job.Retries.GetValueOrDefault(key), retries);
-        var ofWorkflow = job.Retries.Where(entry => entry.Key.Workflow == attempt.Workflow)
-            .Sum(entry => entry.Value);
-        Require(ofWorkflow <= job.Terms.RetryBudgetPerWorkflow,
-            $"with {attempt} its workflow has used {ofWorkflow} retries over all datacenters; "
-            + $"{job.Terms.RetryBudgetPerWorkflow} are allowed");
-        Require(job.Retries.Values.Sum() <= job.Terms.RetryBudget,
-            $"with {attempt} {id} has used {job.Retries.Values.Sum()} retries; "
-            + $"{job.Terms.RetryBudget} are allowed");
+        if (RetriesOf(attempt.Slot.Job) is not { } job) return;
+        var excess = job.Tally.Count(RetryTally.WithoutHandovers(attempt, _handedOver));
+        Require(excess is null, $"{excess}");
     }
 
     /// <summary>Starts to count the retries of a job.</summary>
@@ -108,7 +96,6 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
     /// <summary>The retry limits of a job, and its used retries.</summary>
     public sealed record JobRetries(JobTerms Terms, bool HasOneSlot)
     {
-        /// <summary>By slot and workflow.</summary>
-        public SortedMap<(int Slot, int Workflow), int> Retries { get; } = [];
+        public RetryTally Tally { get; } = new(Terms.RetryBudget, Terms.RetryBudgetPerWorkflow);
     }
 }

@@ -25,6 +25,18 @@ public sealed class ViewsAgree(Func<SimHost, IReadOnlyList<ManagerLocalView>?> v
     {
     }
 
+    /// <summary>What one manager does not know yet of another; null if it is up to date.</summary>
+    internal static string? Lag(
+        NodeId manager, IEnumerable<ManagerLocalView> views, NodeId other,
+        IEnumerable<ManagerLocalView> theirs)
+    {
+        if (Find(theirs, other) is not { } truth) return null;
+        if (Find(views, other) is not { } known) return $"{manager} knows nothing of {other}";
+        if (known.Version.Life != truth.Version.Life)
+            return $"{manager} knows {known.Version} of {other}, which is at {truth.Version}";
+        return known.Age > AgeMax ? $"{manager} knows nothing new of {other} for {known.Age}" : null;
+    }
+
     protected override string? Disagreement()
     {
         foreach (var host in World.Hosts)
@@ -34,17 +46,13 @@ public sealed class ViewsAgree(Func<SimHost, IReadOnlyList<ManagerLocalView>?> v
             {
                 if (!other.IsRunning || viewsOf(other) is not { } theirs) continue;
                 if (other.Place.Datacenter != host.Place.Datacenter || other.Id == host.Id) continue;
-                if (Find(theirs, other.Id) is not { } truth) continue;
-                if (Find(views, other.Id) is not { } known) return $"{host.Id} knows nothing of {other.Id}";
-                if (known.Version.Life != truth.Version.Life)
-                    return $"{host.Id} knows {known.Version} of {other.Id}, which is at {truth.Version}";
-                if (known.Age > AgeMax) return $"{host.Id} knows nothing new of {other.Id} for {known.Age}";
+                if (Lag(host.Id, views, other.Id, theirs) is { } lag) return lag;
             }
         }
 
         return null;
     }
 
-    private static ManagerLocalView? Find(IReadOnlyList<ManagerLocalView> views, NodeId manager) =>
+    private static ManagerLocalView? Find(IEnumerable<ManagerLocalView> views, NodeId manager) =>
         views.FirstOrDefault(view => view.Manager == manager);
 }

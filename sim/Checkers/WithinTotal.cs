@@ -11,8 +11,6 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <remarks>It counts what the load machines sent, and knows nothing of how a total is divided.</remarks>
 public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
 {
-    private static readonly Duration Window = Duration.FromSeconds(5);
-
     private readonly List<SimProcess> _loads = [];
 
     public override void OnProcessEnded(SimProcess process)
@@ -27,14 +25,10 @@ public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
             if (!World.Clients.Accepted.TryGetValue(same.Key.Job, out var job)) continue;
             if (!job.Spec.Datacenters.HasParts) continue;
             var workflow = job.Spec.Workflows.First(one => one.Name == same.Key.Name);
-            var copies = job.Spec.Datacenters.IsTotal ? 1 : job.Spec.Datacenters.Count;
             var (what, loads) = ($"workflow '{workflow.Name}' of {job.Id}", same.ToList());
-            if (workflow.Rate is { } rate) KeepsRate(what, loads, rate.Thousandths * copies);
-            else KeepsUsers(what, loads, workflow.Vus!.Value * copies);
-            // The retry of a worker repeats the iterations after its last report.
+            var excess = TotalLoad.Excess(job.Spec, loads);
+            Require(excess is null, $"{excess}");
             if (loads.Exists(load => load.Attempt.Attempt > 1)) continue;
-            Require(!(loads.Sum(RunsOf) > workflow.Iterations * copies),
-                $"{what} made {loads.Sum(RunsOf)} iterations of {workflow.Iterations * copies}");
             if (job.Ended is { } ended && IsWhole(ended)) AddsUp(what, loads, workflow, job.Spec.Datacenters);
         }
     }
@@ -47,33 +41,6 @@ public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
     private static long RunsOf(SimProcess load) => load.Machine!.Runs.Count;
 
     private static long UsersOf(SimProcess load) => load.Machine!.Runs.DistinctBy(run => run.User).Count();
-
-    private void KeepsRate(string what, List<SimProcess> loads, long thousandths)
-    {
-        var runs = loads.SelectMany(load => load.Machine!.Runs.Select(run => (run.At, Load: load)))
-            .OrderBy(run => run.At).ToList();
-        var most = (int)(thousandths * Window.Milliseconds / 1_000_000);
-        for (var (first, last) = (0, 0); last < runs.Count; last++)
-        {
-            while (runs[last].At - runs[first].At >= Window) first++;
-            var count = last - first + 1;
-            // Workers begin at different times, so each can have one more run in a window.
-            var workers = count > most ? runs[first..(last + 1)].DistinctBy(run => run.Load).Count() : 0;
-            Require(count <= most + workers,
-                $"{what} began {count} runs in the {Window} up to {runs[last].At}; its total is {most}");
-        }
-    }
-
-    private void KeepsUsers(string what, List<SimProcess> loads, int most)
-    {
-        var users = loads.SelectMany(load => load.Machine!.Runs.GroupBy(run => run.User, run => run.At))
-            .Select(user => (From: user.First(), To: user.Last())).ToList();
-        foreach (var (at, _) in users)
-        {
-            var count = users.Count(user => user.From <= at && at <= user.To);
-            Require(count <= most, $"{what} has {count} users at {at}; its total is {most}");
-        }
-    }
 
     private void AddsUp(string what, List<SimProcess> loads, WorkflowSpec workflow, DatacenterChoice places)
     {

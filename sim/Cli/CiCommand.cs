@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Coyote.Suites;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;
 
@@ -57,11 +58,10 @@ internal static class CiCommand
 
     private static bool Explore(Suite suite, int jobs)
     {
-        var (report, began) = (new CoyoteReport(folder: ".", mutant: null), Stopwatch.GetTimestamp());
-        var sampled = SuiteRunner.Run(SuiteRunner.BatchesInCi(suite), jobs);
+        var (report, began) = (new CoyoteReport(Console.Out, ".", mutant: null), Stopwatch.GetTimestamp());
+        var sampled = SuiteRunner.Run(SuiteRunner.SamplesInCi(suite), jobs);
         var goals = suite.Goals.ToDictionary(goal => $"{goal}", goal => sampled.Reached($"{goal}"));
-        var passes = report.OfSearch(suite, sampled) && IsAllUsed(goals)
-            && report.OfCompleteSearch(suite, SuiteRunner.Complete(suite, faults: 1, seed: 1).Run());
+        var passes = report.OfSample(suite, sampled) && IsAllUsed(goals);
         Console.WriteLine($"    took {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s");
         return passes;
     }

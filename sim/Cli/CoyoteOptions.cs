@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Hyperscale.Det.Sim.Search.Coyote;
-using Hyperscale.Det.Sim.Search.Small;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+using Hyperscale.Det.Sim.Search.Coyote.Suites;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -15,12 +16,12 @@ internal sealed class CoyoteOptions(string? active)
 
     private readonly Option<string> _strategy = new Option<string>("--strategy")
     {
-        Description = "Coyote: how it chooses when a fault strikes.",
+        Description = "Coyote: how it chooses the next event in a cluster.",
         DefaultValueFactory = _ => Strategy.PortfolioName,
     }.AcceptOnlyFromAmong([Strategy.PortfolioName, .. Strategy.All.Select(strategy => strategy.Name)]);
 
-    private readonly Option<int> _iterations =
-        SimCommands.NumberOption("--iterations", 500, "Coyote: schedules of each suite.", 1, 10_000_000);
+    private readonly Option<int> _iterations = SimCommands.NumberOption(
+        "--iterations", 500, "Coyote: schedules of each suite's clusters.", 1, 10_000_000);
 
     private readonly Option<int> _seed =
         SimCommands.NumberOption("--seed", 1, "Coyote: seed of the first schedule.", 0, int.MaxValue);
@@ -32,7 +33,13 @@ internal sealed class CoyoteOptions(string? active)
 
     private readonly Option<int> _complete = SimCommands.NumberOption(
         "--complete", 0,
-        "Coyote: runs all schedules of each suite's smallest cluster with up to so many faults.", 0, 3);
+        "Coyote: runs all schedules of each suite's decisions, with up to so many failures of each kind.",
+        0, 3);
+
+    private readonly Option<bool> _coverage = new("--coverage")
+    {
+        Description = "Coyote: writes its coverage report of each suite into the folder of --schedules.",
+    };
 
     private readonly Option<int> _jobs = SimCommands.JobsOption();
 
@@ -48,7 +55,8 @@ internal sealed class CoyoteOptions(string? active)
     }.AcceptExistingOnly();
 
     /// <summary>All options but <see cref="Replay"/>.</summary>
-    public Option[] OfSearch => [_suite, _strategy, _iterations, _seed, _planted, _complete, _jobs, _folder];
+    public Option[] OfSearch =>
+        [_suite, _strategy, _iterations, _seed, _planted, _complete, _coverage, _jobs, _folder];
 
     /// <summary>Returns the exit code.</summary>
     public int Run(ParseResult parsed)
@@ -60,20 +68,13 @@ internal sealed class CoyoteOptions(string? active)
         if (IsGiven(parsed, _complete) && Array.Find(ofSamples, one => IsGiven(parsed, one)) is { } unused)
             return RunCommand.Refuse($"{unused.Name} has no effect with --complete; leave it out");
         if (parsed.GetValue(_jobs) < 1) return RunCommand.Refuse("--jobs is at least 1");
-        var (passes, report) = (true, new CoyoteReport(parsed.GetRequiredValue(_folder).ToString(), active));
+        var report = new CoyoteReport(Console.Out, parsed.GetRequiredValue(_folder).ToString(), active);
+        var passes = true;
         foreach (var suite in Suite.All.Where(suite => suite.Name == (parsed.GetValue(_suite) ?? suite.Name)))
         {
-            if (parsed.GetValue(_planted))
-            {
-                foreach (var bug in suite.Bugs)
-                    passes &= report.OfHunt(suite, bug, Explore(parsed, suite, bug));
-                continue;
-            }
-
-            var result = Explore(parsed, suite, null);
-            passes &= IsGiven(parsed, _complete)
-                ? report.OfCompleteSearch(suite, result)
-                : report.OfSearch(suite, result);
+            List<Explored> results = [];
+            passes &= Explore(parsed, suite, report, results);
+            if (parsed.GetValue(_coverage)) report.OfCoverage(suite.Name, Explored.Sum(results).Report!);
         }
 
         return passes ? SimCommands.Ok : SimCommands.Failed;
@@ -82,36 +83,45 @@ internal sealed class CoyoteOptions(string? active)
     private static bool IsGiven(ParseResult parsed, Option option) =>
         parsed.GetResult(option) is { Implicit: false };
 
-    private Explored Explore(ParseResult parsed, Suite suite, PlantedBug? bug)
-    {
-        var seed = (uint)parsed.GetValue(_seed);
-        if (IsGiven(parsed, _complete))
-            return SuiteRunner.Complete(suite, parsed.GetValue(_complete), seed, bug).Run();
-        var strategy = Strategy.All.SingleOrDefault(one => one.Name == parsed.GetValue(_strategy));
-        return SuiteRunner.Run(
-            SuiteRunner.BatchesOf(suite, parsed.GetValue(_iterations), seed, strategy, bug),
-            parsed.GetValue(_jobs));
-    }
-
     private static int Follow(FileInfo file)
     {
-        if (PlanCommand.Read(file) is not { } plan) return SimCommands.Usage;
-        if (plan is not SmallPlan { Moves: { } moves } schedule)
-            return RunCommand.Refuse($"{file}: is no schedule; run it with replay --plan");
-        var result = schedule.Play(Console.Out);
-        if (result.Failure is { } failure)
-        {
-            Console.WriteLine($"broken: {failure.Message}");
-            return SimCommands.Failed;
-        }
-
-        if (result.Moves.Count < moves.Count)
-        {
+        var text = File.ReadAllText(file.FullName);
+        if (SavedSchedule.Read(text, Suite.Programs, out var fault) is not { } schedule)
+            return RunCommand.Refuse($"{file}: {fault}");
+        var failure = schedule.Replay(step => Console.WriteLine($"== {step}"), Console.Out);
+        if (failure?.Checker == EngineRun.Unfinished)
             return RunCommand.Refuse(
                 $"{file}: the nodes leave this schedule; use the version and mutant that saved it");
+        Console.WriteLine(failure is null ? "the schedule keeps the rules" : $"broken: {failure.Message}");
+        return failure is null ? SimCommands.Ok : SimCommands.Failed;
+    }
+
+    /// <summary>Returns whether the suite has passed.</summary>
+    /// <param name="results">Gets all that has run.</param>
+    private bool Explore(ParseResult parsed, Suite suite, CoyoteReport report, List<Explored> results)
+    {
+        var (count, seed) = (parsed.GetValue(_iterations), (uint)parsed.GetValue(_seed));
+        var strategy = Strategy.All.SingleOrDefault(one => one.Name == parsed.GetValue(_strategy));
+        if (IsGiven(parsed, _complete))
+        {
+            return Run(suite.Decisions.Select(program => Batch.Complete(program, parsed.GetValue(_complete))))
+                .Zip(suite.Decisions).All(one => report.OfCompleteSearch(suite.Name, one.Second, one.First));
         }
 
-        Console.WriteLine("the schedule keeps the rules");
-        return SimCommands.Ok;
+        if (!parsed.GetValue(_planted))
+            return report.OfSample(suite, Sum(SuiteRunner.Samples(suite.Clusters, count, seed, strategy)));
+        var passes = true;
+        foreach (var bug in suite.Bugs)
+            passes &= report.OfHunt(suite.Name, bug, Sum(SuiteRunner.Hunt(bug, count, seed, strategy)));
+        return passes;
+
+        Explored Sum(IEnumerable<Batch> batches) => Explored.Sum(Run(batches));
+
+        List<Explored> Run(IEnumerable<Batch> batches)
+        {
+            var each = SuiteRunner.RunEach(batches, parsed.GetValue(_jobs), parsed.GetValue(_coverage));
+            results.AddRange(each);
+            return each;
+        }
     }
 }

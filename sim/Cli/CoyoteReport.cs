@@ -1,58 +1,89 @@
-using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+using Hyperscale.Det.Sim.Search.Coyote.Suites;
+using Microsoft.Coyote;
+using Microsoft.Coyote.SystematicTesting;
 
 namespace Hyperscale.Det.Sim.Cli;
 
 /// <summary>Prints what Coyote has found, and saves a schedule that breaks a rule. Each method returns
 /// whether its search has passed.</summary>
 /// <param name="mutant">The one that is active in core; null for the real core.</param>
-internal sealed class CoyoteReport(string folder, string? mutant)
+internal sealed class CoyoteReport(TextWriter output, string folder, string? mutant)
 {
-    public bool OfSearch(Suite suite, Explored result)
+    private const int LastSteps = 40;
+
+    /// <param name="name">Of the suite, or of the test. The saved schedule has it too.</param>
+    public bool OfSample(string name, Explored result)
     {
-        if (IsBroken(suite, result)) return false;
-        Console.WriteLine($"{suite.Name}: {result.Schedules} schedules keep the rules");
+        if (IsBroken(name, result)) return false;
+        output.WriteLine(
+            $"{name}: {result.Schedules} schedules keep the rules; they are a sample, with {result.Orders} "
+            + "different orders");
+        return true;
+    }
+
+    public bool OfSample(Suite suite, Explored result)
+    {
+        if (!OfSample(suite.Name, result)) return false;
         foreach (var goal in suite.Goals)
         {
             var count = result.Reached($"{goal}");
-            Console.WriteLine($"    {goal}: {(count > 0 ? $"{count}" : "never; raise --iterations")}");
+            output.WriteLine($"    {goal}: {(count > 0 ? $"{count}" : "never; raise --iterations")}");
         }
 
         return true;
     }
 
-    public bool OfCompleteSearch(Suite suite, Explored result)
+    public bool OfCompleteSearch(string name, TestProgram program, Explored result)
     {
-        if (IsBroken(suite, result)) return false;
-        Console.WriteLine(
-            $"{suite.Name}: all {result.Schedules} schedules of '{suite.Smallest.Name}' keep the rules");
+        if (IsBroken(name, result)) return false;
+        output.WriteLine(
+            $"{name}: all {result.Schedules} schedules of '{program.Name}' keep the rules; they pass "
+            + $"{result.States} states");
+        output.WriteLine($"    at most: {result.Bounds}");
         return true;
     }
 
-    public bool OfHunt(Suite suite, PlantedBug bug, Explored result)
+    public bool OfHunt(string name, PlantedBug bug, Explored result)
     {
-        var isFound = result.Failure is { } failure && bug.Breaks.Contains(failure.Checker);
+        var isFound = result.Failure?.Checker == bug.Breaks;
         var end = result.Failure is null ? $"not found in {result.Schedules} schedules; raise --iterations"
             : $"{(isFound ? "found" : "another rule is broken")} in schedule {result.Schedules}: "
                 + result.Failure.Message;
-        Console.WriteLine($"{suite.Name}: {bug.Name}: {end}");
-        Save(result, bug.Name);
+        output.WriteLine($"{name}: {bug.Name}: {end}");
+        if (result.Broken is { } schedule) Save(schedule, bug.Name);
         return isFound;
     }
 
-    private bool IsBroken(Suite suite, Explored result)
+    /// <summary>Lets Coyote write which states and events of actors and monitors were reached.</summary>
+    public void OfCoverage(string name, TestReport report)
+    {
+        var configuration = Configuration.Create().WithActivityCoverageReported().WithTelemetryEnabled(false);
+        using var engine = TestingEngine.Create(configuration, () => { });
+        engine.TestReport = report;
+        engine.TryEmitCoverageReports(folder, name, out var files);
+        output.WriteLine($"    coverage: {string.Join(", ", files)}");
+    }
+
+    private bool IsBroken(string name, Explored result)
     {
         if (result.Failure is null) return false;
-        Console.WriteLine($"{suite.Name}: broken in schedule {result.Schedules}: {result.Failure.Message}");
-        Save(result, suite.Name);
+        output.WriteLine($"{name}: broken in schedule {result.Schedules}: {result.Failure.Message}");
+        if (result.Broken is not { } schedule) return true;
+        List<string> steps = [];
+        schedule.Replay(steps.Add);
+        output.WriteLine(
+            $"    the {(steps.Count > LastSteps ? "last " : "")}steps of '{schedule.Program.Name}':");
+        foreach (var step in steps.TakeLast(LastSteps)) output.WriteLine($"        {step}");
+        Save(schedule, name);
         return true;
     }
 
-    private void Save(Explored result, string name)
+    private void Save(SavedSchedule schedule, string name)
     {
-        if (result.Broken is not { } schedule) return;
         var path = Path.Combine(folder, $"{name}.schedule");
         File.WriteAllText(path, schedule.Write());
         var option = mutant is null ? "" : $" --mutant {mutant}";
-        Console.WriteLine($"    hyperscale-sim explore --coyote --replay {PathArgument.Of(path)}{option}");
+        output.WriteLine($"    hyperscale-sim explore --coyote --replay {PathArgument.Of(path)}{option}");
     }
 }

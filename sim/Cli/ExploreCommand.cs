@@ -18,7 +18,7 @@ internal static class ExploreCommand
         var mutant = SimCommands.MutantOption();
         var coyote = new Option<bool>("--coyote")
         {
-            Description = "Runs small clusters and small worlds instead, with faults that Coyote places.",
+            Description = "Lets Coyote order the events of small clusters and of single decisions instead.",
         };
         var suites = new CoyoteOptions(active);
         Option[] ofReplicas = [replicas, views, entries, crashes, ticks, states];

@@ -86,8 +86,8 @@ internal static class RunCommand
         Refuse($"--seeds is at least 1, and the last seed is at most {ulong.MaxValue}");
 
     internal static int RefuseWithoutCluster(Option option) => Refuse(
-        $"{option.Name} is about the nodes of a cluster, and does not work for loads, small worlds and "
-        + "Coyote's schedules; leave it out");
+        $"{option.Name} is about the nodes of a cluster, and does not work for loads and small worlds; "
+        + "leave it out");
 
     private static int RefuseWithoutModule(Option option, IProfile worlds) => Refuse(
         $"{option.Name}: the profile {worlds.Name} has no TLA+ module; use a profile of clusters, or one of "

@@ -88,8 +88,8 @@ public sealed class World : INetworkEnds
     /// <summary>A run that lasts longer is cut off, and its end is not checked.</summary>
     public Instant GiveUpAt { get; init; } = Instant.Never;
 
-    /// <summary>Changes or drops what the network tells a node, to plant a bug; null for no bug.</summary>
-    internal Func<SimHost, NodeInput, NodeInput?>? Distort { get; init; }
+    /// <summary>Changes what the network tells a node, to plant a bug; null for no bug.</summary>
+    internal Func<SimHost, NodeInput, NodeInput>? Distort { get; init; }
 
     /// <summary>Runs to the end of the plan.</summary>
     /// <exception cref="CheckFailedException">A rule was broken.</exception>
@@ -127,7 +127,12 @@ public sealed class World : INetworkEnds
     /// <summary>Handles the next event.</summary>
     public void Step()
     {
-        if (Scheduler.Take() is not { } simEvent) return;
+        if (Scheduler.Take() is { } simEvent) Fire(simEvent);
+    }
+
+    /// <summary>Handles an event that was taken from the scheduler, now or earlier.</summary>
+    internal void Fire(SimEvent simEvent)
+    {
         Trace?.OnEvent(Now, simEvent);
         try
         {
@@ -160,10 +165,8 @@ public sealed class World : INetworkEnds
 
     int INetworkEnds.Life(int node) => _hosts[node].Life;
 
-    void INetworkEnds.Post(int node, NodeInput input)
-    {
-        if ((Distort is null ? input : Distort(_hosts[node], input)) is { } given) _hosts[node].Post(given);
-    }
+    void INetworkEnds.Post(int node, NodeInput input) =>
+        _hosts[node].Post(Distort?.Invoke(_hosts[node], input) ?? input);
 
     /// <param name="build">Another build of core; null for the running one.</param>
     internal INode CreateNode(NodePlace place, string? build) => build is null

@@ -19,4 +19,14 @@ public record WorldResult(RunFailure? Failure, ulong Hash, long Events, Duration
 
 /// <summary>The broken rule, and how it was broken.</summary>
 /// <param name="Detail">The stack trace.</param>
-public sealed record RunFailure(string Checker, string Message, string Detail);
+public sealed record RunFailure(string Checker, string Message, string Detail)
+{
+    /// <summary>A broken rule, a broken assertion of core, or any other exception of a machine.</summary>
+    internal static RunFailure Of(Exception e)
+    {
+        if (e is CheckFailedException broken)
+            return new RunFailure(broken.Checker, e.Message, e.InnerException is null ? e.Message : $"{e}");
+        var rule = e is InvariantViolationException ? "invariants" : "no-exception";
+        return new RunFailure(rule, $"{rule}: {e.GetType().Name}: {e.Message}", $"{rule}: {e}");
+    }
+}

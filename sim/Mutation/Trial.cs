@@ -1,5 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+using Hyperscale.Det.Sim.Search.Coyote.Suites;
 using Hyperscale.Det.Sim.Search.Profiles;
 
 namespace Hyperscale.Det.Sim.Mutation;
@@ -8,16 +10,20 @@ namespace Hyperscale.Det.Sim.Mutation;
 internal enum TrialKind : byte { Seeds, Coyote, Tests }
 
 /// <summary>One check that can catch a mutant: a seed, some schedules of a Coyote suite, or a test.</summary>
-/// <param name="Name">The profile, suite or test.</param>
+/// <param name="Name">The profile, program or test.</param>
 internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 {
     /// <summary>The seeds that CI runs.</summary>
     public static IEnumerable<Trial> OfCi => AllProfiles.InCi.SelectMany(set =>
         set.Seeds.Select(seed => new Trial(TrialKind.Seeds, set.Profile, (int)seed)));
 
-    /// <summary>The batches of schedules that CI runs, each by its first seed.</summary>
-    public static IEnumerable<Trial> OfCoyote => Suite.All.SelectMany(suite => SuiteRunner.BatchesInCi(suite)
-        .Select(batch => new Trial(TrialKind.Coyote, suite.Name, (int)batch.Seed)));
+    /// <summary>The batches of schedules that CI runs, each by its program and seed.</summary>
+    public static IEnumerable<Trial> OfCoyote =>
+        Batches.Select(batch => new Trial(TrialKind.Coyote, batch.Program.Name, (int)batch.Seed));
+
+    private static IEnumerable<Batch> Batches => Suite.All.SelectMany(suite =>
+        suite.Decisions.Select(program => Batch.Complete(program, faults: 1))
+            .Concat(SuiteRunner.SamplesInCi(suite)));
 
     /// <summary>The broken rule and the run's hash. It has only common types, because the caller is another
     /// copy of the simulator.</summary>
@@ -28,9 +34,8 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
     }
 
     /// <summary>The broken rule; null if there is none.</summary>
-    public static string? RunSchedules(string suite, int seed) =>
-        SuiteRunner.BatchesInCi(Suite.All.Single(one => one.Name == suite))
-            .Single(batch => batch.Seed == seed).Run().Failure?.Checker;
+    public static string? RunSchedules(string program, int seed) =>
+        Batches.Single(batch => batch.Program.Name == program && batch.Seed == seed).Run().Failure?.Checker;
 
     public override string ToString() =>
         Kind == TrialKind.Tests ? Name : string.Create(CultureInfo.InvariantCulture, $"{Name} {Seed}");

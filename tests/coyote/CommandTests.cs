@@ -14,7 +14,7 @@ public sealed class CommandTests : IDisposable
 
     [Fact]
     public Task Another_process_replays_a_saved_schedule() =>
-        FindAndReplay(["--planted"], SimCommands.Ok, [], "broken: one-job-per-");
+        FindAndReplay(["--planted"], SimCommands.Ok, [], "broken: KeyHasOneAnswer");
 
     // It compiles core twice.
     [Fact(Explicit = true)]
@@ -37,10 +37,60 @@ public sealed class CommandTests : IDisposable
         Assert.Contains(reason, output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_coverage_report_has_the_states_of_the_monitors()
+    {
+        var (exitCode, output) = await Search("--iterations", "3", "--coverage");
+
+        Assert.True(exitCode == SimCommands.Ok, output);
+        var report = File.ReadAllText(Path.Combine(_folder.FullName, $"{Searched}.coverage.txt"));
+        Assert.Contains("State: AnswerIsOwed", report, StringComparison.Ordinal);
+        Assert.Contains("ConnectionActor", report, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("explore --coyote --replay", "as older releases saved it")]
+    [InlineData("shrink --plan", "search again with explore --coyote")]
+    public async Task A_schedule_of_an_older_release_is_refused_with_the_next_step(
+        string command, string step)
+    {
+        var file = Path.Combine(_folder.FullName, "old.schedule");
+        File.WriteAllText(file, """{ "format": 1, "profile": "one key", "seed": 1, "moves": ["go on"] }""");
+
+        var (exitCode, output) = await SimCall.Run([.. command.Split(' '), file]);
+
+        Assert.Equal(SimCommands.Usage, exitCode);
+        Assert.Contains(step, output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("one key at one gate", "another program", "this version has no program")]
+    [InlineData("one key at one gate, a-pending-key-is-free", "three gates", "the nodes leave this schedule")]
+    [InlineData("sp(Pause)", "sp(Sleep)", "is damaged")]
+    [InlineData("\"Settings\"", "\"Other\"", "is damaged")]
+    [InlineData("next(", "nest(", "is damaged")]
+    [InlineData("]", "", "is no trace")]
+    public async Task A_trace_that_does_not_fit_is_refused(string text, string changed, string reason)
+    {
+        await Search("--planted");
+        var file = Assert.Single(_folder.GetFiles()).FullName;
+        File.WriteAllText(file, File.ReadAllText(file).Replace(text, changed, StringComparison.Ordinal));
+
+        var (exitCode, output) = await SimCall.Run("explore", "--coyote", "--replay", file);
+
+        Assert.Equal(SimCommands.Usage, exitCode);
+        Assert.Contains(reason, output, StringComparison.Ordinal);
+    }
+
+    private Task<(int ExitCode, string Output)> Search(params string[] options) => SimCall.Run(
+    [
+        "explore", "--coyote", "--suite", Searched, "--schedules", _folder.FullName, "--jobs", "1",
+        .. options,
+    ]);
+
     private async Task FindAndReplay(string[] search, int exitCode, string[] replay, string rule)
     {
-        var found = await SimCall.Run(
-            ["explore", "--coyote", "--suite", Searched, "--schedules", _folder.FullName, .. search]);
+        var found = await Search(search);
         Assert.True(found.ExitCode == exitCode, found.Output);
         var file = Assert.Single(_folder.GetFiles()).FullName;
 

@@ -265,7 +265,7 @@ public sealed class SimLog(
     /// <summary>Either a record or a snapshot.</summary>
     private readonly record struct Entry(WalRecord? Record, long Lsn, ReadOnlyMemory<byte> State);
 
-    private sealed class SyncDone(SimLog log, int node, int life, Action? then) : SimEvent(node)
+    internal sealed class SyncDone(SimLog log, int node, int life, Action? then) : SimEvent(node)
     {
         public override ulong Identity => (7UL << 60) | ((ulong)Lane << 32) | (uint)life;
 

@@ -54,6 +54,8 @@ internal sealed class ConnectDue(SimNetwork network, SimLink link, Connection co
 internal sealed class EndNoticed(SimNetwork network, Connection connection, int node, bool isBroken = true)
     : SimEvent(node)
 {
+    public int Peer => connection.PeerOf(Lane);
+
     public override ulong Identity => (4UL << 60) | ((ulong)Lane << 40) | (ulong)connection.Id;
 
     public override void Fire() => network.OnEndNoticed(connection, Lane, isBroken);

@@ -76,7 +76,7 @@ internal static class TotalPlans
         $$"""
         { "name": "total", "datacenters": { "count": {{datacenters}}, "load": "total", "onLoss": "move" },
           "variables": { "serial": { "counter": 1 } },
-          "workflows": [ { "name": "load", "kind": "http", "rate": 2, "duration": "22s",
+          "workflows": [ { "name": "load", "kind": "http", "rate": 2, "duration": "40s",
             "http": { "url": "${TARGET}/${serial}" } } ] }
         """, new Dictionary<string, string>());
 

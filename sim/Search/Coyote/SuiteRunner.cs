@@ -1,59 +1,62 @@
 using System.Collections.Concurrent;
-using Hyperscale.Det.Sim.Search.Small;
+using Hyperscale.Det.Sim.Search.Coyote.Nodes;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+using Hyperscale.Det.Sim.Search.Coyote.Suites;
+using Microsoft.Coyote;
 
 namespace Hyperscale.Det.Sim.Search.Coyote;
 
 /// <summary>Splits the schedules of a suite into batches, and runs them on several threads.</summary>
 internal static class SuiteRunner
 {
+    // Each batch has other settings. PCT learns from its first schedule how long the others are.
     private const int SchedulesInBatch = 25;
 
-    private const int FaultsInCluster = 5;
-
-    private const int FaultsInPart = 24;
-
-    /// <summary>The suite's worlds take turns. A bug is planted only in clusters.</summary>
+    /// <summary>The programs take turns.</summary>
     /// <param name="strategy">Null for the portfolio.</param>
-    public static IEnumerable<Batch> BatchesOf(
-        Suite suite, int schedules, uint seed, Strategy? strategy = null, PlantedBug? bug = null)
+    public static IEnumerable<Batch> Samples(
+        IReadOnlyList<TestProgram> programs, int schedules, uint seed, Strategy? strategy = null)
     {
-        List<(SmallProfile Worlds, int Faults)> kinds =
-        [
-            .. suite.Clusters.Select(cluster => (cluster.Worlds(bug), FaultsInCluster)),
-            .. SmallProfile.All.Where(part => bug is null && suite.Parts.Contains(part.Name))
-                .Select(part => (part, FaultsInPart)),
-        ];
-        // Even a short search gets to every world.
-        var size = Math.Clamp(schedules / kinds.Count, 1, SchedulesInBatch);
+        // Even a short search gets to every program.
+        var size = Math.Clamp(schedules / programs.Count, 1, SchedulesInBatch);
         for (var (done, batch) = (0, 0); done < schedules; done += size, batch++)
         {
-            var ((worlds, faults), round) = (kinds[batch % kinds.Count], batch / kinds.Count);
-            yield return new Batch(
-                worlds, strategy ?? Strategy.Portfolio[round % Strategy.Portfolio.Count], seed + (uint)done,
-                Math.Min(size, schedules - done), faults);
+            var chosen = strategy ?? Strategy.Portfolio[batch / programs.Count % Strategy.Portfolio.Count];
+            var configuration = chosen.Apply(Configuration.Create())
+                .WithTestingIterations((uint)Math.Min(size, schedules - done))
+                .WithRandomGeneratorSeed(seed + (uint)done);
+            yield return new Batch(programs[batch % programs.Count], configuration);
         }
     }
 
-    public static IEnumerable<Batch> BatchesInCi(Suite suite) =>
-        BatchesOf(suite, suite.SchedulesInCi, seed: 1);
+    public static IEnumerable<Batch> SamplesInCi(Suite suite) =>
+        Samples(suite.Clusters, suite.SchedulesInCi, seed: 1);
 
-    /// <summary>All schedules of the suite's smallest cluster with up to so many faults.</summary>
-    public static Batch Complete(Suite suite, int faults, uint seed, PlantedBug? bug = null) =>
-        new(suite.Smallest.Worlds(bug), Strategy.DepthFirst, seed, int.MaxValue, faults);
+    /// <summary>A program of decisions is searched to its end, and a cluster is sampled.</summary>
+    public static IEnumerable<Batch> Hunt(
+        PlantedBug bug, int schedules, uint seed, Strategy? strategy = null) =>
+        bug.Program is ClusterProgram
+            ? Samples([bug.Program], schedules, seed, strategy)
+            : [Batch.Complete(bug.Program, faults: 1)];
 
-    /// <summary>The result is that of one thread: it ends with the first batch that breaks a rule.</summary>
-    public static Explored Run(IEnumerable<Batch> batches, int jobs)
+    /// <summary>The results are those of one thread: they end with the first batch that breaks a
+    /// rule.</summary>
+    /// <param name="covers">Whether Coyote notes the states and events that actors and monitors
+    /// reach.</param>
+    public static List<Explored> RunEach(IEnumerable<Batch> batches, int jobs, bool covers = false)
     {
         var results = new ConcurrentDictionary<long, Explored>();
-        Parallel.ForEach(
+        var ended = Parallel.ForEach(
             Partitioner.Create(batches, EnumerablePartitionerOptions.NoBuffering),
             new ParallelOptions { MaxDegreeOfParallelism = jobs },
             (batch, loop, index) =>
             {
+                batch.Configuration.WithActivityCoverageReported(covers);
                 if ((results[index] = batch.Run()).Failure is not null) loop.Break();
             });
-        var all = new Explored();
-        foreach (var (_, result) in results.OrderBy(one => one.Key)) all.Add(result);
-        return all;
+        var last = (int)(ended.LowestBreakIteration ?? results.Count - 1);
+        return [.. Enumerable.Range(0, last + 1).Select(index => results[index])];
     }
+
+    public static Explored Run(IEnumerable<Batch> batches, int jobs) => Explored.Sum(RunEach(batches, jobs));
 }

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Runs;
-using Hyperscale.Det.Sim.Search.Coyote;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small;
 
@@ -46,12 +45,13 @@ public static class AllProfiles
     public static IWorldPlan? ReadPlan(string text, out string fault)
     {
         if (HeadOf(text, out fault) is not var (profile, hasMoves)) return null;
-        if ((Named(profile) ?? Suite.WorldsNamed(profile)) is SmallProfile small)
+        if (Named(profile) is SmallProfile small)
             return SmallPlan.Read(small, text, out fault);
         if (hasMoves)
         {
             var names = string.Join(", ", SmallProfile.All.Select(one => one.Name));
-            fault = $"profile: there is no small world '{profile}'; use one of {names}";
+            fault = $"profile: there is no small world '{profile}'; use one of {names}. "
+                + "If Coyote saved this file in an older release, search again with explore --coyote";
             return null;
         }
 
@@ -62,7 +62,7 @@ public static class AllProfiles
 
     private static ulong[] First(int count) => [.. Enumerable.Range(1, count).Select(seed => (ulong)seed)];
 
-    /// <summary>What tells the kind of a plan; null, with a fault, if the text is no JSON.</summary>
+    /// <summary>What tells the kind of a plan; null, with a fault, if the text is no plan at all.</summary>
     private static (string Profile, bool HasMoves)? HeadOf(string text, out string fault)
     {
         fault = "";
@@ -70,6 +70,12 @@ public static class AllProfiles
         {
             using var json = JsonDocument.Parse(text);
             if (json.RootElement is not { ValueKind: JsonValueKind.Object } plan) return ("", false);
+            if (plan.TryGetProperty("CoyoteVersion", out _))
+            {
+                fault = "is a trace of Coyote; follow it with explore --coyote --replay";
+                return null;
+            }
+
             var profile = plan.TryGetProperty("profile", out var name) ? $"{name}" : "";
             return (profile, plan.TryGetProperty("moves", out _));
         }

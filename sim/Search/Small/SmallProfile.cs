@@ -39,13 +39,23 @@ internal sealed record SmallProfile(
             RouterWorld.Counted, (seed, rules) => new RouterWorld(seed, rules)),
         new(
             "keys", "one idempotency key at two gates, beside what clients are told and what runs",
-            KeyWorld.Counted, (seed, rules) => new KeyWorld(seed, rules)) { HasModule = true },
+            KeyWorld.Counted, (seed, rules) => new KeyWorld(KeySettings.Draw(seed), rules))
+        {
+            HasModule = true,
+        },
         new(
             "retries", "the retries of one job in several datacenters, beside the attempts that start",
-            RetryWorld.Counted, (seed, rules) => new RetryWorld(seed, rules)) { HasModule = true },
+            RetryWorld.Counted, (seed, rules) => new RetryWorld(RetrySettings.Draw(seed), rules))
+        {
+            HasModule = true,
+        },
         new(
             "completion", "the results, deadline and cancellation of one job, beside how it must end",
-            CompletionWorld.Counted, (seed, rules) => new CompletionWorld(seed, rules)) { HasModule = true },
+            CompletionWorld.Counted,
+            (seed, rules) => new CompletionWorld(CompletionSettings.Draw(seed), rules))
+        {
+            HasModule = true,
+        },
     ];
 
     /// <summary>Whether its worlds write their runs as steps of a TLA+ module.</summary>

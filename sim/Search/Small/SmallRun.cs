@@ -73,15 +73,10 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
             run();
             return null;
         }
-        catch (CheckFailedException e)
-        {
-            return new RunFailure(e.Checker, e.Message, e.InnerException is null ? e.Message : $"{e}");
-        }
         // A machine must not throw, whatever happens. An I/O error can only be that of the trace.
         catch (Exception e) when (trace is null || e is not IOException)
         {
-            var rule = e is InvariantViolationException ? "invariants" : "no-exception";
-            return new RunFailure(rule, $"{rule}: {e.GetType().Name}: {e.Message}", $"{rule}: {e}");
+            return RunFailure.Of(e);
         }
     }
 }

@@ -7,14 +7,10 @@ namespace Hyperscale.Det.Sim.Search.Small;
 /// <param name="Act">Gets random numbers that only this kind of move uses.</param>
 /// <param name="Nodes">Those that it needs. A seed lets some of them stand still for a while.</param>
 internal sealed record Move(
-    string Name, int Weight, Func<bool> IsPossible, Action<Rng> Act, params int[] Nodes)
-{
-    /// <summary>Whether a healthy world would not do it. Coyote decides when such a move strikes.</summary>
-    public bool IsFault { get; init; }
-}
+    string Name, int Weight, Func<bool> IsPossible, Action<Rng> Act, params int[] Nodes);
 
 /// <summary>A few machines, and rules that know the truth about them. The world only offers
-/// moves. A seed, a file or Coyote chooses among them, and the same rules judge all three.</summary>
+/// moves. A seed or a file chooses among them, and the same rules judge both.</summary>
 internal abstract class SmallWorld(Rules rules)
 {
     private readonly List<Move> _moves = [];
@@ -44,11 +40,4 @@ internal abstract class SmallWorld(Rules rules)
         _moves.Add(new Move(name, weight, isPossible, act, nodes));
 
     protected void Offer(string name, int weight, Action<Rng> act) => Offer(name, weight, () => true, act);
-
-    protected void OfferFault(
-        string name, int weight, Func<bool> isPossible, Action<Rng> act, params int[] nodes) =>
-        _moves.Add(new Move(name, weight, isPossible, act, nodes) { IsFault = true });
-
-    protected void OfferFault(string name, int weight, Action<Rng> act) =>
-        OfferFault(name, weight, () => true, act);
 }

@@ -40,11 +40,11 @@ internal sealed class CoreWorld : SmallWorld
         Offer("a small job comes", 30, HasRoom, dice => Submit(1, 1, dice));
         Offer("a job comes", 20, HasRoom, dice => Submit(dice.Between(1, 4), dice.Between(1, 2), dice));
         Offer("a large job comes", 8, HasRoom, dice => Submit(dice.Pick(_sizes), dice.Between(1, 4), dice));
-        OfferFault(
+        Offer(
             "a waiting job is cancelled", 2, () => _queue.Count > 0, dice => Cancel(dice.Pick(_queue)));
         Offer("time passes", 30, dice => PassUntil(_now + dice.Between(Duration.Zero, Second * 6)));
-        OfferFault("work ends early", 5, IsBusy, dice => MoveEnd(dice.Pick(_running), _now));
-        OfferFault("work is late", 5, IsBusy, dice => Prolong(dice.Pick(_running), dice));
+        Offer("work ends early", 5, IsBusy, dice => MoveEnd(dice.Pick(_running), _now));
+        Offer("work is late", 5, IsBusy, dice => Prolong(dice.Pick(_running), dice));
 
         bool HasRoom() => _queue.Count < QueueMax;
         bool IsBusy() => _running.Count > 0;

@@ -55,10 +55,10 @@ internal sealed class DispatchWorld : SmallWorld
 
         Offer("time passes", 40, dice => PassUntil(_now + dice.Between(Duration.Zero, Second * 4)));
         Offer("a job comes", 15, () => _gate.Jobs < JobsMax, dice => _gate.Submit(Spec(dice)));
-        OfferFault("a job is cancelled", 2, () => !_gate.IsDone, _gate.Cancel);
-        OfferFault("the gate restarts", 2, _ => _gate.Restart());
+        Offer("a job is cancelled", 2, () => !_gate.IsDone, _gate.Cancel);
+        Offer("the gate restarts", 2, _ => _gate.Restart());
         foreach (var spell in Enum.GetValues<Spell>())
-            OfferFault($"{spell}", 3, dice => _spellEnds[(int)spell] = _now + (Second * dice.Between(1, 20)));
+            Offer($"{spell}", 3, dice => _spellEnds[(int)spell] = _now + (Second * dice.Between(1, 20)));
     }
 
     public override int Length => 70;
@@ -154,7 +154,7 @@ internal sealed class DispatchWorld : SmallWorld
     {
         var host = _hosts[id] = new DispatchHost(this, id, make);
         host.Start(new BootId(++_boots));
-        OfferFault($"crash {id}", 2, () => host.Node is not null, dice =>
+        Offer($"crash {id}", 2, () => host.Node is not null, dice =>
         {
             host.Crash();
             var outage = dice.Between(Duration.FromMilliseconds(1), Second * dice.Pick([1, 30]));

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Search.Monitors;
 
 namespace Hyperscale.Det.Sim.Search.Small.Guards;
 
@@ -14,7 +15,6 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
     public const string KillFollows = "sigkill-follows";
     public const string TrueUse = "true-use";
 
-    private const int DipsMax = 2;
     private const int Cpu = (int)GuardDimension.Cpu;
 
     private static readonly Duration KillAfter = Duration.FromSeconds(5);
@@ -100,7 +100,8 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
 
     private void JudgeKill(GuardDimension dimension, Instant now)
     {
-        var since = OverSince((int)dimension, 100);
+        var since = Excess.Since(_samples.ConvertAll(one =>
+            (one.At, one.Used[(int)dimension] >= 100 || (dimension == GuardDimension.Cpu && !one.IsExact))));
         rules.Require(
             FairKill, now - since >= config.GracePeriod,
             () => $"it is killed at {now} for {dimension}, which is over its budget since {since}: {Lately}");
@@ -113,19 +114,6 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
     private bool WasOver(int dimension) => _samples.TakeLast(CalmSamples(config)).Any(one =>
         one.Wanted[dimension] > 100 * config.ThrottleThreshold
         && one.At <= _samples[^1].At - config.GracePeriod);
-
-    // The first sample of the last excess that no three samples in a row interrupt.
-    private Instant OverSince(int dimension, double percent)
-    {
-        var (since, dips) = (_samples[^1].At, 0);
-        for (var i = _samples.Count - 1; i >= 0 && dips <= DipsMax; i--)
-        {
-            var isOver = _samples[i].Used[dimension] >= percent || (dimension == Cpu && !_samples[i].IsExact);
-            (since, dips) = isOver ? (_samples[i].At, 0) : (since, dips + 1);
-        }
-
-        return since;
-    }
 
     private bool AllOfLast(int count, Func<Sample, bool> holds) =>
         _samples.Count >= count && Enumerable.Range(1, count).All(back => holds(_samples[^back]));

@@ -37,11 +37,11 @@ internal sealed class GuardWorld : SmallWorld
         Begin(rng);
         Offer("a sample", 60, _ => Sample(1));
         Offer("many samples", 20, dice => Sample(dice.Between(3, 30)));
-        OfferFault("a sample is lost", 4, _ => Pass());
-        OfferFault("another workload", 1, Begin);
+        Offer("a sample is lost", 4, _ => Pass());
+        Offer("another workload", 1, Begin);
         foreach (var dimension in Enum.GetValues<GuardDimension>())
         {
-            OfferFault($"{dimension} changes", 5, dice => Want(dimension, dice.Pick(Levels)));
+            Offer($"{dimension} changes", 5, dice => Want(dimension, dice.Pick(Levels)));
             Offer($"{dimension} falls", 6, _ => Want(dimension, Levels[1]));
         }
     }

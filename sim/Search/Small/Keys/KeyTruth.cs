@@ -1,5 +1,7 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Sim.Search.Monitors;
 
 namespace Hyperscale.Det.Sim.Search.Small.Keys;
 
@@ -20,10 +22,18 @@ internal sealed class KeyTruth(KeyWorld world)
     private IdempotencyEntry? _settled;
     private SlotKey? _started;
 
-    public void OnSubmitted(Caller caller, string payload) => _waiting.Add(caller, payload);
+    public void OnSubmitted(Caller caller, string payload)
+    {
+        _waiting.Add(caller, payload);
+        world.Rules.Promises?.Tell(new SubmissionIsAnswered.Submitted(NameOf(caller)));
+    }
 
     /// <summary>The gate forwards, postpones or turns away the submission.</summary>
-    public void OnPassedOn(Caller caller) => _waiting.Remove(caller);
+    public void OnPassedOn(Caller caller)
+    {
+        _waiting.Remove(caller);
+        world.Rules.Promises?.Tell(new SubmissionIsAnswered.Answered(NameOf(caller)));
+    }
 
     /// <param name="isSure">Whether the gate leads with its lease.</param>
     /// <returns>The job file that the caller has submitted.</returns>
@@ -31,6 +41,10 @@ internal sealed class KeyTruth(KeyWorld world)
     {
         world.Rules.Require(
             OneReply, _waiting.Remove(caller, out var payload), () => $"{caller} is told {says} again");
+        world.Rules.Promises?.Tell(new SubmissionIsAnswered.Answered(NameOf(caller)));
+        if (says is KeyAnswer.Accepted or KeyAnswer.Rejected)
+            world.Rules.Promises?.Tell(
+                new KeyHasOneAnswer.Answered(KeyWorld.Key.Text, payload!, (says as KeyAnswer.Accepted)?.Job));
         var (given, standing) = (KeyWorld.FingerprintOf(payload!), world.Standing);
         var (kind, job) = says switch
         {
@@ -58,6 +72,7 @@ internal sealed class KeyTruth(KeyWorld world)
 
     public void OnStarted(SlotKey slot)
     {
+        world.Rules.Promises?.Tell(new KeyHasOneJob.Started(KeyWorld.Key.Text, slot.Job));
         world.Rules.Require(
             OneJob, _started is null && slot.Job == _settled?.Job,
             () => $"{slot} starts after {_started}; the key was settled as {_settled}");
@@ -92,4 +107,9 @@ internal sealed class KeyTruth(KeyWorld world)
             Expires, world.Standing.Standing == KeyStanding.Expired && datacenters.All(dc => dc.OldKeys == 0),
             () => $"long after the faults a datacenter has an old key, or the gates have {world.Standing}");
     }
+
+    public void AddTo(ref Fingerprint fingerprint) => fingerprint.Add(
+        $"{_settled} {_started} {string.Join(' ', _waiting.Select(one => $"{one}").Order())}");
+
+    private static string NameOf(Caller caller) => $"call {caller.Id}";
 }

@@ -15,7 +15,6 @@ internal sealed class KeyWorld : LedgerWorld
     public const string Withdrawn = "a job is withdrawn";
 
     private const string Postponed = "a submission waits for the lease";
-    private const string Invalid = "r";
 
     public static readonly string[] Counted =
     [
@@ -26,43 +25,40 @@ internal sealed class KeyWorld : LedgerWorld
     public static readonly IdempotencyKey Key = IdempotencyKey.Of("client", 1, 0);
 
     private readonly GateKeys[] _gates;
-    private readonly string[] _payloads;
-    private readonly KeyedJobs _jobs;
+    private readonly KeySettings _settings;
     private bool _hasLease = true;
     private long _calls;
 
-    public KeyWorld(ulong seed, Rules rules)
+    public KeyWorld(KeySettings settings, Rules rules)
         : base(rules)
     {
-        var rng = Rng.Stream(seed, "settings");
-        Config = new IdempotencyConfig(
-            Second * rng.Pick([8, 40]), Second * 20, Second * 10, 100, Second * 5, rng.Chance(3, 4),
-            Second * 6);
-        _payloads = rng.Pick<string[]>([["p"], ["p", "q"], ["p", "q"], ["p", "p", "q", Invalid]]);
-        var room = rng.Pick([1, 2, 8]);
-        Settings = $"{Config}; job files {string.Join(", ", _payloads)}; a log with room for {room}";
+        _settings = settings;
         rules.Spec.Begin("Idempotency", $"MaxJobs={KeyedJobs.TracedMax}");
-        (Log, Truth) = (new(room), new KeyTruth(this));
-        (_gates, _jobs) = ([NewGate(0), NewGate(1)], new KeyedJobs(this));
+        (Log, Truth) = (new(settings.Room), new KeyTruth(this));
+        (_gates, Jobs) = ([NewGate(0), NewGate(1)], new KeyedJobs(this));
         OfferMessages();
-        Offer("time passes", 8, dice => PassAndJudge(Second * dice.Between(1, 8)));
+        Offer("time passes", 8, dice => Pass(Second * dice.Between(1, 8)));
         Offer("the gates commit", 25, () => !Log.IsEmpty, _ => Commit(isLed: true), 2);
-        Offer("the job goes on", 25, () =>
-            _jobs.CanDrive, dice => _jobs.Drive(dice, mayEnd: dice.Chance(1, 3)), 3);
+        Offer("the job goes on", 25, () => Jobs.CanDrive, dice => Jobs.Drive(dice, dice.Chance(1, 3)), 3);
         Offer("the lease returns", 6, () => !_hasLease, _ => _hasLease = true);
-        OfferFault("the lease ends", 2, _ => _hasLease = false);
-        OfferFault("another gate leads", 3, ChangeLeader);
-        OfferFault("the other gate restarts", 1, _ => _gates[1 - Leader] = NewGate(1 - Leader));
-        OfferFault("a datacenter stays silent", 3, () => _jobs.IsAsking, _ => _jobs.Release("OnSilence"));
-        OfferFault("no datacenter takes the job", 2, () => _jobs.Open is not null, _ => _jobs.GiveUp());
-        OfferFault("a datacenter is full", 2, dice => dice.Pick(_jobs.Datacenters).RefusesNext = true);
-        OfferFault("reservations expire", 3, dice => dice.Pick(_jobs.Datacenters).ExpireReservations());
+        Offer("the lease ends", 2, _ => _hasLease = false);
+        Offer("another gate leads", 3, dice => ChangeLeader(dice.Between(0, Log.Count)));
+        Offer("the other gate restarts", 1, _ => RestartFollower());
+        Offer("a datacenter stays silent", 3, () => Jobs.IsAsking, _ => Jobs.Release("OnSilence"));
+        Offer("no datacenter takes the job", 2, () => Jobs.Open is not null, _ => Jobs.GiveUp());
+        Offer("a datacenter is full", 2, dice => dice.Pick(Jobs.Datacenters).RefusesNext = true);
+        Offer("reservations expire", 3, dice => dice.Pick(Jobs.Datacenters).ExpireReservations());
         foreach (var gate in (int[])[0, 1])
-            Offer($"a client submits at {gate}", 8, () =>
-                true, dice => Submit(gate, default, dice.Pick(_payloads)), gate);
+        {
+            Offer(
+                $"a client submits at {gate}", 8, () => true, dice => Submit(gate, dice.Pick(settings.Files)),
+                gate);
+        }
     }
 
-    public IdempotencyConfig Config { get; }
+    public IdempotencyConfig Config => _settings.Config;
+
+    public KeyedJobs Jobs { get; }
 
     public JobLedger Ledger { get; } = new(endedPerGroupMax: 1000);
 
@@ -76,19 +72,22 @@ internal sealed class KeyWorld : LedgerWorld
 
     public override int Length => 120;
 
-    public override string Settings { get; }
+    public override string Settings => $"{_settings}";
 
-    protected override Instant NextDeadline =>
-        Instant.Sooner(_gates.Min(gate => gate.NextDeadline), _jobs.NextDeadline);
+    public override Instant NextDeadline =>
+        Instant.Sooner(_gates.Min(gate => gate.NextDeadline), Jobs.NextDeadline);
 
     private int Leader => View % 2;
+
+    /// <summary>The connection from this gate to the other one.</summary>
+    public static string LinkFrom(int gate) => $"gate {gate} > gate {1 - gate}";
 
     public static PayloadFingerprint FingerprintOf(string payload) => new(0, payload[0]);
 
     public static string PayloadOf(PayloadFingerprint fingerprint) => $"{(char)fingerprint.Low}";
 
     /// <inheritdoc cref="KeyedJobs.NumberOf"/>
-    public int NumberOf(JobId? job) => _jobs.NumberOf(job);
+    public int NumberOf(JobId? job) => Jobs.NumberOf(job);
 
     public bool Propose(JobCommand command)
     {
@@ -96,56 +95,8 @@ internal sealed class KeyWorld : LedgerWorld
         return Log.TryPropose(command, Wall);
     }
 
-    /// <summary>A client submits until the key has expired.</summary>
-    public override void Finish()
-    {
-        var dice = new Rng(0);
-        _hasLease = true;
-        for (var round = 0; round < 100 && Standing.Standing != KeyStanding.Expired; round++)
-        {
-            if (round % 10 == 0) Submit(Leader, default, "p");
-            Settle();
-            if (_jobs.CanDrive) _jobs.Drive(dice, mayEnd: true);
-            if (round % 10 == 9) _jobs.Datacenters.ForEach(dc => dc.ExpireReservations());
-            Settle();
-            if (_jobs.Open is null || round % 5 == 4) PassAndJudge(Second * 2);
-        }
-
-        PassAndJudge(Config.PendingWaitTimeout + Config.RejectedTtl + Config.CleanupInterval);
-        Truth.JudgeEnd(_jobs.Datacenters);
-    }
-
-    public override void AddTo(ref Fingerprint fingerprint)
-    {
-        Ledger.AddTo(ref fingerprint);
-        foreach (var gate in _gates) gate.AddTo(ref fingerprint);
-        _jobs.AddTo(ref fingerprint);
-    }
-
-    protected override void Tick()
-    {
-        _jobs.Tick();
-        foreach (var gate in (int[])[0, 1])
-            if (_gates[gate].NextDeadline <= Now) Step(gate, new KeyInput.Tick());
-    }
-
-    private GateKeys NewGate(int gate) => new(new GateView(this, gate), Config, waitersMax: 3);
-
-    private void Settle()
-    {
-        DeliverAll();
-        while (!Log.IsEmpty) Commit(isLed: true);
-    }
-
-    private void PassAndJudge(Duration time)
-    {
-        var wasFree = Log.IsEmpty;
-        Pass(time);
-        if (wasFree && Log.IsEmpty) Truth.OnNothingProposed();
-    }
-
     /// <param name="from">The gate that has forwarded it; the default for a client.</param>
-    private void Submit(int gate, NodeId from, string payload)
+    public void Submit(int gate, string payload, NodeId from = default)
     {
         var (caller, fingerprint) = (new Caller(from, ++_calls), FingerprintOf(payload));
         Truth.OnSubmitted(caller, payload);
@@ -156,39 +107,21 @@ internal sealed class KeyWorld : LedgerWorld
         if (!isKept) Truth.OnPassedOn(caller);
         if (effects is [KeyEffect.Postpone]) Rules.Meet(Postponed);
         if (effects is [KeyEffect.Forward] && caller.IsLocal)
-            Send($"{payload} is forwarded", () => Submit(1 - gate, NodeId.Of($"gate-{gate}"), payload));
-    }
-
-    private bool TakeKey(int gate, Caller caller, string payload)
-    {
-        var wanted = new IdempotencyReservedEvent(Key, FingerprintOf(payload), NodeId.Of($"gate-{gate}"));
-        JobId? job = payload == Invalid ? null : new JobId(0, Log.NextOp);
-        if (Step(gate, new KeyInput.Checked(caller, wanted, job)).Effects is not [KeyEffect.Propose])
-            return false;
-        JobCommand entry = job is null
-            ? new JobCommand.JobRefused(wanted, "invalid")
-            : new JobCommand.JobCreated(
-                JobOf(1, 1), wanted, new JobTerms(0, 0, 1, null, LateResultPolicy.LogOnly));
-        if (!Propose(entry))
         {
-            Step(gate, new KeyInput.NotProposed(Key, job));
-            return false;
+            var self = NodeId.Of($"gate-{gate}");
+            Send(LinkFrom(gate), $"{payload} is forwarded", () => Submit(1 - gate, payload, self));
         }
-
-        if (job is null || _jobs.Count == KeyedJobs.TracedMax) Rules.Spec.End();
-        Rules.Spec.Step("Submit", x: payload);
-        return true;
     }
 
-    private void Commit(bool isLed)
+    public void Commit(bool isLed)
     {
         var (command, stamp) = Log.Commit();
         var wasHeld = Standing.Standing == KeyStanding.Held;
         var isApplied = Ledger.Apply(0, Log.Op, stamp, command) == JobVerdict.Applied;
-        var job = command is JobCommand.JobCreated ? new JobId(0, Log.Op) : _jobs.Last;
+        var job = command is JobCommand.JobCreated ? new JobId(0, Log.Op) : Jobs.Last;
         // An entry that only forgets the job of an expired key is not in the module.
         if (command is not JobCommand.KeysExpired || wasHeld)
-            _jobs.OnCommitted(job, command, isApplied, isLed);
+            Jobs.OnCommitted(job, command, isApplied, isLed);
         Truth.Judge();
         Ledger.CheckInvariants();
         KeyInput? input = command switch
@@ -203,14 +136,91 @@ internal sealed class KeyWorld : LedgerWorld
         if (isLed && input is not null) Step(Leader, input);
     }
 
-    private void ChangeLeader(Rng dice)
+    /// <param name="kept">How many of the proposed entries survive.</param>
+    public void ChangeLeader(long kept)
     {
         View++;
         Step(1 - Leader, new KeyInput.LeadLost(0));
-        Rules.Meet(EntryLost, Log.ChangeLeader(dice, () => Commit(isLed: false)));
+        Rules.Meet(EntryLost, Log.ChangeLeader(kept, () => Commit(isLed: false)));
         Rules.Spec.Step("ViewChange");
         Step(Leader, new KeyInput.LeadWon(0));
-        _jobs.OnNewLeader();
+        Jobs.OnNewLeader();
+    }
+
+    public void RestartFollower() => _gates[1 - Leader] = NewGate(1 - Leader);
+
+    public override void Pass(Duration time)
+    {
+        var wasFree = Log.IsEmpty;
+        base.Pass(time);
+        if (wasFree && Log.IsEmpty) Truth.OnNothingProposed();
+    }
+
+    /// <summary>A client submits until the key has expired.</summary>
+    public override void Finish()
+    {
+        var dice = new Rng(0);
+        _hasLease = true;
+        for (var round = 0; round < 100 && Standing.Standing != KeyStanding.Expired; round++)
+        {
+            if (round % 10 == 0) Submit(Leader, "p");
+            Settle();
+            if (Jobs.CanDrive) Jobs.Drive(dice, mayEnd: true);
+            if (round % 10 == 9) Jobs.Datacenters.ForEach(dc => dc.ExpireReservations());
+            Settle();
+            if (Jobs.Open is null || round % 5 == 4) Pass(Second * 2);
+        }
+
+        Pass(Config.PendingWaitTimeout + Config.RejectedTtl + Config.CleanupInterval);
+        Truth.JudgeEnd(Jobs.Datacenters);
+    }
+
+    public override void AddTo(ref Fingerprint fingerprint)
+    {
+        base.AddTo(ref fingerprint);
+        fingerprint.Add((long)View);
+        fingerprint.Add(_hasLease);
+        Log.AddTo(ref fingerprint);
+        Ledger.AddTo(ref fingerprint);
+        Truth.AddTo(ref fingerprint);
+        foreach (var gate in _gates) gate.AddTo(ref fingerprint);
+        Jobs.AddTo(ref fingerprint);
+    }
+
+    protected override void Tick()
+    {
+        Jobs.Tick();
+        foreach (var gate in (int[])[0, 1])
+            if (_gates[gate].NextDeadline <= Now) Step(gate, new KeyInput.Tick());
+    }
+
+    private GateKeys NewGate(int gate) => new(new GateView(this, gate), Config, waitersMax: 3);
+
+    private void Settle()
+    {
+        DeliverAll();
+        while (!Log.IsEmpty) Commit(isLed: true);
+    }
+
+    private bool TakeKey(int gate, Caller caller, string payload)
+    {
+        var wanted = new IdempotencyReservedEvent(Key, FingerprintOf(payload), NodeId.Of($"gate-{gate}"));
+        JobId? job = payload == KeySettings.Invalid ? null : new JobId(0, Log.NextOp);
+        if (Step(gate, new KeyInput.Checked(caller, wanted, job)).Effects is not [KeyEffect.Propose])
+            return false;
+        JobCommand entry = job is null
+            ? new JobCommand.JobRefused(wanted, "invalid")
+            : new JobCommand.JobCreated(
+                JobOf(1, 1), wanted, new JobTerms(0, 0, 1, null, LateResultPolicy.LogOnly));
+        if (!Propose(entry))
+        {
+            Step(gate, new KeyInput.NotProposed(Key, job));
+            return false;
+        }
+
+        if (job is null || Jobs.Count == KeyedJobs.TracedMax) Rules.Spec.End();
+        Rules.Spec.Step("Submit", x: payload);
+        return true;
     }
 
     private (KeyVerdict Verdict, IReadOnlyList<KeyEffect> Effects) Step(int gate, KeyInput input)
@@ -239,7 +249,8 @@ internal sealed class KeyWorld : LedgerWorld
                 or KeyAnswer.Unknown => null,
             _ => throw new UnreachableException($"unhandled {says}"),
         };
-        if (!caller.IsLocal && seen is not null) Send($"{says} goes back", () => Step(1 - gate, seen));
+        if (caller.IsLocal || seen is null) return;
+        Send(LinkFrom(gate), $"{says} for {PayloadOf(payload)} goes back", () => Step(1 - gate, seen));
     }
 
     private sealed class GateView(KeyWorld world, int gate) : IKeyLedger

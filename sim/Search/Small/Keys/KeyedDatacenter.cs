@@ -31,6 +31,9 @@ internal sealed class KeyedDatacenter
 
     public string Name { get; }
 
+    /// <summary>The connection from the leading gate.</summary>
+    public string Link => $"gates > datacenter {Name}";
+
     public bool RefusesNext { get; set; }
 
     /// <summary>Keys of jobs that have left.</summary>
@@ -95,6 +98,7 @@ internal sealed class KeyedDatacenter
 
     public void AddTo(ref Fingerprint fingerprint)
     {
+        fingerprint.Add($"{_reserved.Count} {_refused.Count} {_started.Count} {RefusesNext}");
         _ledger.AddTo(ref fingerprint);
         _machine.AddTo(ref fingerprint);
     }

@@ -42,6 +42,8 @@ internal sealed class KeyedJobs : IPendingJobs
 
     public bool IsAsking => CanDrive && Slot.Stage == SlotStage.Assigned;
 
+    public bool IsRunning => Open is not null && Datacenters.Exists(dc => dc.HasStarted(SlotKey));
+
     private LedgerSlot Slot => Open!.Slots[0];
 
     private SlotKey SlotKey => Slot.KeyIn(Open!.Id);
@@ -67,9 +69,9 @@ internal sealed class KeyedJobs : IPendingJobs
             Propose("Assign", new JobCommand.SlotAssigned(key with { Epoch = key.Epoch + 1 }, name), name);
         }
         else if (dc.HasRefused(key)) Release("OnRefused");
-        else if (!dc.HasReserved(key)) Send("SendReserve", dc.OnReserve);
+        else if (!dc.HasReserved(key)) Send("SendReserve", dc, dc.OnReserve);
         else if (Slot.Stage == SlotStage.Assigned) Propose("OnReserved", new JobCommand.SlotStarting(key));
-        else if (!dc.HasStarted(key) || !mayEnd) Send("SendStart", dc.OnStart);
+        else if (!dc.HasStarted(key) || !mayEnd) Send("SendStart", dc, dc.OnStart);
         else Propose(
             "OnFinished", new JobCommand.SlotReported(key, new SlotOutcome(SlotState.Completed, "done", [])));
     }
@@ -125,11 +127,11 @@ internal sealed class KeyedJobs : IPendingJobs
         _world.Rules.Spec.Step(action, _made.Count, x: datacenter);
     }
 
-    private void Send(string action, Action<LedgerJob, SlotKey, int> arrive)
+    private void Send(string action, KeyedDatacenter to, Action<LedgerJob, SlotKey, int> arrive)
     {
         var (job, key, fence) = (Open!, SlotKey, _world.View);
         if (_sent.Add((action, key, fence))) _world.Rules.Spec.Step(action, _made.Count);
-        _world.Send($"{action} {key}, fence {fence}", () => arrive(job, key, fence));
+        _world.Send(to.Link, $"{action} {key}, fence {fence}", () => arrive(job, key, fence));
     }
 
     private void Step(WithdrawalInput input)

@@ -17,7 +17,7 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
 
     private const int MessagesMax = 12;
 
-    private readonly List<(string Name, Action Arrive)> _messages = [];
+    private readonly List<Letter> _messages = [];
     private Instant _now;
 
     public override Instant Now => _now;
@@ -25,26 +25,47 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
     public WallTime Wall => new((_now - Instant.Zero).Milliseconds);
 
     /// <summary>The soonest of its machines.</summary>
-    protected abstract Instant NextDeadline { get; }
+    public abstract Instant NextDeadline { get; }
 
-    /// <summary>A message arrives at any later time, twice, or never.</summary>
-    public void Send(string name, Action arrive)
+    /// <summary>A seed lets the message arrive at any later time, twice, or never.</summary>
+    /// <param name="link">Its connection. Coyote keeps the order within each.</param>
+    /// <param name="name">Says all that it contains.</param>
+    public void Send(string link, string name, Action arrive)
     {
         if (_messages.Count == MessagesMax) _messages.RemoveAt(0);
-        _messages.Add((name, arrive));
+        _messages.Add(new Letter(link, name, arrive));
     }
 
-    /// <summary>Steps a machine, and checks its invariants.</summary>
+    /// <summary>The oldest message on a connection; null if there is none.</summary>
+    public string? NextOn(string link) => _messages.Find(message => message.Link == link)?.Name;
+
+    public void DeliverNext(string link) => Deliver(TakeNext(link));
+
+    public void LoseNext(string link) => TakeNext(link);
+
+    /// <inheritdoc cref="Rules.Step"/>
     public (TVerdict Verdict, IReadOnlyList<TEffect> Effects) Step<TInput, TEffect, TVerdict>(
         IMachine<TInput, TEffect, TVerdict> machine, TInput input, string at = "gate")
-        where TVerdict : struct, Enum
+        where TVerdict : struct, Enum => Rules.Step(machine, input, _now, at);
+
+    /// <summary>Lets time pass, and ticks the machines on the way.</summary>
+    public virtual void Pass(Duration time)
     {
-        var effects = new Outbox<TEffect>();
-        var verdict = machine.Step(input, _now, effects);
-        Rules.Trace?.Write($"    {_now} {at}: {input}: {verdict}\n");
-        foreach (var effect in effects) Rules.Trace?.Write($"        {effect}\n");
-        machine.CheckInvariants();
-        return (verdict, effects.Effects);
+        var end = _now + time;
+        while (NextDeadline <= end)
+        {
+            _now = Instant.Later(_now, NextDeadline);
+            Tick();
+        }
+
+        _now = end;
+    }
+
+    public override void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(_now);
+        foreach (var (link, name, _) in _messages.OrderBy(message => message.Link, StringComparer.Ordinal))
+            fingerprint.Add($"{link}: {name}");
     }
 
     protected static JobSpec JobOf(int slots, int workflows, BestEffortSpec? bestEffort = null) => new(
@@ -61,9 +82,8 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
     protected void OfferMessages()
     {
         Offer("a message arrives", 30, () => _messages.Count > 0, dice => Deliver(Take(dice)));
-        OfferFault(
-            "a message arrives twice", 6, () => _messages.Count > 0, dice => Deliver(dice.Pick(_messages)));
-        OfferFault("a message is lost", 4, () => _messages.Count > 0, dice => Take(dice));
+        Offer("a message arrives twice", 6, () => _messages.Count > 0, dice => Deliver(dice.Pick(_messages)));
+        Offer("a message is lost", 4, () => _messages.Count > 0, dice => Take(dice));
     }
 
     protected void DeliverAll()
@@ -73,29 +93,22 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
         all.ForEach(Deliver);
     }
 
-    protected void Pass(Duration time)
-    {
-        var end = _now + time;
-        while (NextDeadline <= end)
-        {
-            _now = Instant.Later(_now, NextDeadline);
-            Tick();
-        }
-
-        _now = end;
-    }
-
-    private void Deliver((string Name, Action Arrive) message)
+    private void Deliver(Letter message)
     {
         Rules.Trace?.Write($"    {message.Name}\n");
         message.Arrive();
     }
 
-    private (string Name, Action Arrive) Take(Rng dice)
+    private Letter Take(Rng dice) => TakeAt((int)dice.Below(_messages.Count));
+
+    private Letter TakeNext(string link) => TakeAt(_messages.FindIndex(message => message.Link == link));
+
+    private Letter TakeAt(int at)
     {
-        var at = (int)dice.Below(_messages.Count);
         var message = _messages[at];
         _messages.RemoveAt(at);
         return message;
     }
+
+    private sealed record Letter(string Link, string Name, Action Arrive);
 }

@@ -11,6 +11,8 @@ internal sealed class ModelLog<TCommand>(int room)
 
     public IEnumerable<TCommand> Proposed => _proposed.Select(entry => entry.Command);
 
+    public int Count => _proposed.Count;
+
     public bool IsEmpty => _proposed.Count == 0;
 
     public bool HasRoom => _proposed.Count < room;
@@ -33,14 +35,20 @@ internal sealed class ModelLog<TCommand>(int room)
         return _proposed.Dequeue();
     }
 
-    /// <summary>The first entries survive, and are committed before the next leader begins.</summary>
+    /// <param name="kept">So many entries survive, and are committed before the next leader begins.</param>
     /// <param name="commit">Calls <see cref="Commit"/>, and tells no machine.</param>
     /// <returns>How many were lost.</returns>
-    public int ChangeLeader(Rng rng, Action commit)
+    public int ChangeLeader(long kept, Action commit)
     {
-        for (var kept = rng.Between(0, _proposed.Count); kept > 0; kept--) commit();
+        for (; kept > 0; kept--) commit();
         var lost = _proposed.Count;
         _proposed.Clear();
         return lost;
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Op);
+        foreach (var entry in _proposed) fingerprint.Add($"{entry}");
     }
 }

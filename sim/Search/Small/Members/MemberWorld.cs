@@ -35,17 +35,17 @@ internal sealed class MemberWorld : SmallWorld
         _group = new SwimGroup((int)_rng.Between(2, 7), seed, rules: rules);
         Offer("a moment passes", 40, rng => _group.Run(rng.Between(Duration.Zero, Second)));
         Offer("seconds pass", 40, rng => _group.Run(rng.Between(Second, Second * 15)));
-        OfferFault("messages are lost", 4, rng => Lose((int)rng.Between(5, 60)));
+        Offer("messages are lost", 4, rng => Lose((int)rng.Between(5, 60)));
         Offer("the network heals", 10, _ => Heal());
         foreach (var i in Enumerable.Range(0, Size))
         {
-            OfferFault($"crash {i}", 3, () => _group.Members[i] is not null, _ => _group.Crash(i));
+            Offer($"crash {i}", 3, () => _group.Members[i] is not null, _ => _group.Crash(i));
             Offer($"start {i}", 5, _ => _group.Start(i));
-            OfferFault(
+            Offer(
                 $"start {i} without its disk", 1, rng => _group.Start(i, 1000 + (ulong)rng.Below(1 << 20)));
-            OfferFault($"isolate {i}", 2, _ => _group.Passes = (from, to, _) => from != i && to != i);
-            OfferFault($"split after {i}", 2, _ => _group.Passes = (from, to, _) => from <= i == to <= i);
-            OfferFault($"mute {i}", 2, _ => _group.Passes = (from, _, byStream) => from != i || byStream);
+            Offer($"isolate {i}", 2, _ => _group.Passes = (from, to, _) => from != i && to != i);
+            Offer($"split after {i}", 2, _ => _group.Passes = (from, to, _) => from <= i == to <= i);
+            Offer($"mute {i}", 2, _ => _group.Passes = (from, _, byStream) => from != i || byStream);
         }
     }
 

@@ -101,17 +101,17 @@ internal sealed class ReplicaWorld : SmallWorld
     private void OfferFaults(int i)
     {
         var node = _group.Nodes[i];
-        OfferFault($"crash {i}", _crashes, () => Replica(i) is not null, rng => _group.Crash(i, rng));
-        OfferFault($"lose the disk of {i}", _diskLosses, MayLoseDisk, _ => LoseDisk(i));
-        OfferFault($"cut {i} off", 3, () => Replica(i)?.IsPrimary == true && !node.IsCutOff, _ => CutOff(i));
-        OfferFault($"move {i} to the other side", 1, () => !node.IsCutOff, _ => node.IsCutOff = true);
+        Offer($"crash {i}", _crashes, () => Replica(i) is not null, rng => _group.Crash(i, rng));
+        Offer($"lose the disk of {i}", _diskLosses, MayLoseDisk, _ => LoseDisk(i));
+        Offer($"cut {i} off", 3, () => Replica(i)?.IsPrimary == true && !node.IsCutOff, _ => CutOff(i));
+        Offer($"move {i} to the other side", 1, () => !node.IsCutOff, _ => node.IsCutOff = true);
         Offer($"{i} is reached again", 5, () => node.IsCutOff, _ => node.IsCutOff = false);
-        OfferFault(
+        Offer(
             $"{i} loses its disk and reaches an old primary", 100, HasOldPrimary, _ => MeetOldPrimary(i));
-        OfferFault(
+        Offer(
             $"{i} suspects its primary", _suspicions, () => Replica(i) is not null,
             _ => _group.Suspect(i, (int)(Replica(i)!.View % Size), isSuspect: true), i);
-        OfferFault(
+        Offer(
             $"{i} suspects another", _suspicions / 8, () => Replica(i) is not null,
             rng => _group.Suspect(i, (int)rng.Below(Size), isSuspect: true), i);
         Offer($"{i} trusts all", 10, () => Replica(i) is not null, _ => TrustAll(i), i);
@@ -121,9 +121,9 @@ internal sealed class ReplicaWorld : SmallWorld
     {
         var link = $"{from}>{to}";
         Offer($"deliver {link}", 300, Has, _ => _group.Deliver(First(), keep: false), from, to);
-        OfferFault($"repeat {link}", 10, Has, _ => _group.Deliver(First(), keep: true), from, to);
-        OfferFault($"lose {link}", 10, Has, _ => _group.Drop(First()));
-        OfferFault(
+        Offer($"repeat {link}", 10, Has, _ => _group.Deliver(First(), keep: true), from, to);
+        Offer($"lose {link}", 10, Has, _ => _group.Drop(First()));
+        Offer(
             $"overtake {link}", 30, () => _group.CountUnderWay(from, to) > 1,
             _ => _group.Deliver(_group.IndexOf(from, to, isNewest: true), keep: false), from, to);
 

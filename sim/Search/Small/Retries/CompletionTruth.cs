@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Search.Monitors;
 
 namespace Hyperscale.Det.Sim.Search.Small.Retries;
 
@@ -66,6 +67,8 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules r
     /// <summary>Judges the ledger after an entry.</summary>
     public void Judge(LedgerJob job)
     {
+        rules.Promises?.Tell<JobEnds>(job.IsEnded ? new JobEnds.Ended(job.Id) : new JobEnds.Accepted(job.Id));
+        if (job.IsEnded) rules.Promises?.Tell(new JobEndsOnce.Ended(job.Id, job.State, job.Reason));
         if (_end is { } end)
         {
             rules.Require(
@@ -77,6 +80,14 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules r
         rules.Require(
             TrueEnd, job.IsEnded ? job.State == _end : _end is null,
             () => $"the job is {job.State}, and must be {_end?.ToString() ?? "open"}");
+    }
+
+    /// <summary>The ledger has the rest of its state.</summary>
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        if (_end is not null) return;
+        fingerprint.Add(_cancelledAt ?? Instant.Never);
+        fingerprint.Add(_newsAt);
     }
 
     private JobState? EndNow()

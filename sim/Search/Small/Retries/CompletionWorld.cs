@@ -23,62 +23,114 @@ internal sealed class CompletionWorld : LedgerWorld
     private static readonly JobId Id = new(0, 1);
 
     private readonly JobLedger _ledger = new(endedPerGroupMax: 1);
-    private readonly ModelLog<JobCommand> _log;
+    private readonly CompletionSettings _settings;
     private readonly CompletionTruth _truth;
     private BestEffortManager _machine = NewMachine();
 
-    public CompletionWorld(ulong seed, Rules rules)
+    public CompletionWorld(CompletionSettings settings, Rules rules)
         : base(rules)
     {
-        var rng = Rng.Stream(seed, "settings");
-        var (slots, room) = (rng.Pick([1, 2, 3, 3]), rng.Pick([1, 2, 8]));
-        var effort = rng.Chance(1, 4)
-            ? null
-            : new BestEffortSpec(true, (int)rng.Between(1, slots), CompletionTruth.Term, rng.Chance(1, 2));
-        var terms = new JobTerms(
-            0, 0, effort?.MinDcs ?? slots, effort?.Deadline, rng.Pick(Enum.GetValues<LateResultPolicy>()));
-        Settings = $"{slots} datacenters, {effort?.ToString() ?? "no best effort"}, late results: "
-            + $"{terms.LateResults}; a log with room for {room}";
+        var (slots, effort, lateResults, room) = _settings = settings;
+        var terms = new JobTerms(0, 0, effort?.MinDcs ?? slots, effort?.Deadline, lateResults);
         rules.Spec.Begin(
             "BestEffort", $"Slots={SpecTrace.Numbers(slots)}", $"Mins={{{terms.MinDcs}}}",
             $"Efforts={Only(effort is not null)}", $"Waits={Only(effort is { WaitForAll: true })}",
             $"Merges={Only(terms.LateResults == LateResultPolicy.UpdateResult)}");
-        (_log, _truth) = (new(room), new CompletionTruth(slots, effort, rules));
+        (Log, _truth) = (new(room), new CompletionTruth(slots, effort, rules));
         string[] names = [.. Enumerable.Range(0, slots).Select(slot => $"dc{slot}")];
         Propose(new JobCommand.JobCreated(JobOf(slots, 1, effort), null, terms) { Datacenters = names });
         Commit(isLed: true);
-        Offer("time passes", 12, dice => PassAndJudge(Second * dice.Between(1, 8)));
-        Offer("the gates commit", 15, () => !_log.IsEmpty, _ => Commit(isLed: true), slots);
-        OfferFault("another gate leads", 3, ChangeLeader);
-        OfferFault("a client cancels", 1, () => MayCancel, _ => Cancel());
+        Offer("time passes", 12, dice => Pass(Second * dice.Between(1, 8)));
+        Offer("the gates commit", 15, () => !Log.IsEmpty, _ => Commit(isLed: true), slots);
+        Offer("another gate leads", 3, dice => ChangeLeader(dice.Between(0, Log.Count), dice.Chance(1, 2)));
+        Offer("a client cancels", 1, () => MayCancel, _ => Cancel());
         foreach (var slot in Enumerable.Range(0, slots))
         {
-            var key = new SlotKey(Id, slot, 1);
-            Offer($"{slot} starts", 20, () =>
-                MayStart(slot), _ => Propose(new JobCommand.SlotStarting(key)), slot);
-            Offer($"{slot} completes", 4, () => MayReport(slot), _ => Report(key, SlotState.Completed), slot);
-            OfferFault($"{slot} fails", 2, () => MayReport(slot), _ => Report(key, SlotState.Failed), slot);
+            Offer($"{slot} starts", 20, () => MayStart(slot), _ => Start(slot), slot);
+            Offer(
+                $"{slot} completes", 4, () => MayReport(slot), _ => Report(slot, SlotState.Completed), slot);
+            Offer($"{slot} fails", 2, () => MayReport(slot), _ => Report(slot, SlotState.Failed), slot);
         }
     }
 
+    public ModelLog<JobCommand> Log { get; }
+
     public override int Length => 40;
 
-    public override string Settings { get; }
+    public override string Settings => $"{_settings}";
 
-    protected override Instant NextDeadline => _machine.NextDeadline;
+    public bool MayCancel =>
+        Log.HasRoom && Job is { IsEnded: false, IsCancelling: false }
+            && !IsProposed<JobCommand.CancelRequested>();
+
+    public override Instant NextDeadline => _machine.NextDeadline;
 
     private LedgerJob Job => _ledger.In(Id.Group).Single();
 
-    private bool MayCancel =>
-        _log.HasRoom && Job is { IsEnded: false, IsCancelling: false }
-            && !IsProposed<JobCommand.CancelRequested>();
+    public bool MayStart(int slot) =>
+        IsIdle(slot) && Job is { IsEnded: false, IsCancelling: false }
+            && Job.Slots[slot].Stage == SlotStage.Assigned;
+
+    public bool MayReport(int slot) => IsIdle(slot) && Job.Slots[slot].Stage == SlotStage.Starting;
+
+    public void Start(int slot) => Propose(new JobCommand.SlotStarting(new SlotKey(Id, slot, 1)));
+
+    public void Report(int slot, SlotState state)
+    {
+        var stats = AttemptStats.None with { Ran = Wall - Job.Slots[slot].Since };
+        var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
+        var outcome = new SlotOutcome(state, $"{state}", [result]);
+        Propose(new JobCommand.SlotReported(new SlotKey(Id, slot, 1), outcome));
+        Rules.Spec.Step("Report", slot + 1, x: state == SlotState.Completed ? "ok" : "bad");
+    }
+
+    public void Cancel()
+    {
+        Propose(new JobCommand.CancelRequested(Id));
+        Rules.Spec.Step("Cancel");
+        Step(_machine, new DeadlineInput.CancelProposed(Id));
+    }
+
+    public override void Pass(Duration time)
+    {
+        var isFree = Log.IsEmpty && !Job.IsEnded;
+        base.Pass(time);
+        if (isFree && Log.IsEmpty) _truth.OnNothingProposed(Now);
+    }
+
+    public void Commit(bool isLed)
+    {
+        var (command, stamp) = Log.Commit();
+        var verdict = _ledger.Apply(Id.Group, Log.Op, stamp, command);
+        if (command is JobCommand.SlotReported or JobCommand.CancelRequested or JobCommand.DeadlineReached)
+            Rules.Spec.Step(
+                "Commit", Count(SlotState.Completed), Count(SlotState.Failed), 0, StateOf(), WhyOf());
+        if (verdict == JobVerdict.Applied) _truth.OnApplied(command, stamp, Now);
+        _truth.Judge(Job);
+        _ledger.CheckInvariants();
+        if (!isLed) return;
+        if (command is JobCommand.DeadlineReached) Step(_machine, new DeadlineInput.DeadlineCommitted(Id));
+        if (command is JobCommand.CancelRequested) Step(_machine, new DeadlineInput.CancelCommitted(Id));
+        Follow();
+    }
+
+    /// <inheritdoc cref="RetryWorld.ChangeLeader"/>
+    public void ChangeLeader(long kept, bool isOther)
+    {
+        Step(_machine, new DeadlineInput.Left(Id));
+        Rules.Meet(EntryLost, Log.ChangeLeader(kept, () => Commit(isLed: false)));
+        Rules.Spec.Step("ViewChange");
+        if (isOther) _machine = NewMachine();
+        _truth.OnNewLeader(Now);
+        Follow();
+    }
 
     public override void Finish()
     {
         for (var round = 0; round < 20 && !Job.IsEnded; round++)
         {
-            PassAndJudge(Second * 10);
-            while (!_log.IsEmpty) Commit(isLed: true);
+            Pass(Second * 10);
+            while (!Log.IsEmpty) Commit(isLed: true);
         }
 
         Rules.Require(CompletionTruth.Ends, Job.IsEnded, () => "the job outlives its deadline");
@@ -86,6 +138,9 @@ internal sealed class CompletionWorld : LedgerWorld
 
     public override void AddTo(ref Fingerprint fingerprint)
     {
+        base.AddTo(ref fingerprint);
+        Log.AddTo(ref fingerprint);
+        _truth.AddTo(ref fingerprint);
         _ledger.AddTo(ref fingerprint);
         _machine.AddTo(ref fingerprint);
     }
@@ -117,70 +172,15 @@ internal sealed class CompletionWorld : LedgerWorld
 
     private static string Only(bool value) => value ? "{TRUE}" : "{FALSE}";
 
-    private bool IsProposed<TCommand>() => _log.Proposed.OfType<TCommand>().Any();
+    private bool IsProposed<TCommand>() => Log.Proposed.OfType<TCommand>().Any();
 
     private bool IsIdle(int slot) =>
-        _log.HasRoom && !_log.Proposed.Any(command => (command as IAboutSlot)?.Slot.Slot == slot);
-
-    private bool MayStart(int slot) =>
-        IsIdle(slot) && Job is { IsEnded: false, IsCancelling: false }
-            && Job.Slots[slot].Stage == SlotStage.Assigned;
-
-    private bool MayReport(int slot) => IsIdle(slot) && Job.Slots[slot].Stage == SlotStage.Starting;
+        Log.HasRoom && !Log.Proposed.Any(command => (command as IAboutSlot)?.Slot.Slot == slot);
 
     private bool Propose(JobCommand command)
     {
-        if (!_log.HasRoom) Rules.Meet(LogFull);
-        return _log.TryPropose(command, Wall);
-    }
-
-    private void Report(SlotKey slot, SlotState state)
-    {
-        var stats = AttemptStats.None with { Ran = Wall - Job.Slots[slot.Slot].Since };
-        var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
-        Propose(new JobCommand.SlotReported(slot, new SlotOutcome(state, $"{state}", [result])));
-        Rules.Spec.Step("Report", slot.Slot + 1, x: state == SlotState.Completed ? "ok" : "bad");
-    }
-
-    private void Cancel()
-    {
-        Propose(new JobCommand.CancelRequested(Id));
-        Rules.Spec.Step("Cancel");
-        Step(_machine, new DeadlineInput.CancelProposed(Id));
-    }
-
-    private void PassAndJudge(Duration time)
-    {
-        var isFree = _log.IsEmpty && !Job.IsEnded;
-        Pass(time);
-        if (isFree && _log.IsEmpty) _truth.OnNothingProposed(Now);
-    }
-
-    private void Commit(bool isLed)
-    {
-        var (command, stamp) = _log.Commit();
-        var verdict = _ledger.Apply(Id.Group, _log.Op, stamp, command);
-        if (command is JobCommand.SlotReported or JobCommand.CancelRequested or JobCommand.DeadlineReached)
-            Rules.Spec.Step(
-                "Commit", Count(SlotState.Completed), Count(SlotState.Failed), 0, StateOf(), WhyOf());
-        if (verdict == JobVerdict.Applied) _truth.OnApplied(command, stamp, Now);
-        _truth.Judge(Job);
-        _ledger.CheckInvariants();
-        if (!isLed) return;
-        if (command is JobCommand.DeadlineReached) Step(_machine, new DeadlineInput.DeadlineCommitted(Id));
-        if (command is JobCommand.CancelRequested) Step(_machine, new DeadlineInput.CancelCommitted(Id));
-        Follow();
-    }
-
-    private void ChangeLeader(Rng dice)
-    {
-        Step(_machine, new DeadlineInput.Left(Id));
-        Rules.Meet(EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
-        Rules.Spec.Step("ViewChange");
-        // A gate can also lead again.
-        if (dice.Chance(1, 2)) _machine = NewMachine();
-        _truth.OnNewLeader(Now);
-        Follow();
+        if (!Log.HasRoom) Rules.Meet(LogFull);
+        return Log.TryPropose(command, Wall);
     }
 
     private void Follow()

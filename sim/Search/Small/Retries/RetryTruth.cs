@@ -1,6 +1,8 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Search.Monitors;
 
 namespace Hyperscale.Det.Sim.Search.Small.Retries;
 
@@ -17,7 +19,7 @@ internal sealed class RetryTruth(int total, int cap, Rules rules)
     public const string AllEnd = "all-workflows-end";
 
     private readonly List<AttemptKey> _counted = [];
-    private readonly List<AttemptKey> _started = [];
+    private readonly RetryTally _started = new(total, cap);
     private readonly Dictionary<AttemptKey, bool> _isGranted = [];
     private readonly Dictionary<AttemptKey, WallTime> _dueAt = [];
 
@@ -32,6 +34,7 @@ internal sealed class RetryTruth(int total, int cap, Rules rules)
     {
         rules.Require(OneAnswer, !_counted.Contains(next), () => $"{next} is counted twice");
         _counted.Add(next);
+        rules.Promises?.Tell(new GrantedRetryStarts.Granted(next));
     }
 
     public void OnAnswered(AttemptKey next, RetryDecision decision)
@@ -48,17 +51,21 @@ internal sealed class RetryTruth(int total, int cap, Rules rules)
     public void OnStarted(AttemptKey attempt)
     {
         if (attempt.Attempt == 1) return;
-        _started.Add(attempt);
+        rules.Promises?.Tell(new RetriesKeepBudget.Started(attempt, total, cap));
         rules.Require(CountedFirst, _counted.Contains(attempt), () => $"{attempt} starts uncounted");
-        rules.Require(
-            WithinBudget, _started.Count <= total && _started.Count(IsOfWorkflow(attempt)) <= cap,
-            () => $"these retries have started: {string.Join(", ", _started)}");
+        var excess = _started.Count(attempt);
+        rules.Require(WithinBudget, excess is null, () => excess!);
+        rules.Promises?.Tell(new GrantedRetryStarts.Settled(attempt, "starts"));
     }
 
     /// <summary>A workflow has failed for good.</summary>
     public void OnGivenUp(AttemptKey last) => rules.Require(
         FairDenial, _counted.Count == total || _counted.Count(IsOfWorkflow(last)) == cap,
         () => $"{last} gets no retry, though only these are counted: {string.Join(", ", _counted)}");
+
+    /// <summary>The ledgers have the rest of its state.</summary>
+    public void AddTo(ref Fingerprint fingerprint) =>
+        fingerprint.Add(string.Join(' ', _isGranted.Select(answer => $"{answer}").Order()));
 
     private static Func<AttemptKey, bool> IsOfWorkflow(AttemptKey attempt) =>
         other => other.Workflow == attempt.Workflow;

@@ -12,7 +12,6 @@ namespace Hyperscale.Det.Sim.Search.Small.Retries;
 /// retries.</summary>
 internal sealed class RetryWorld : LedgerWorld
 {
-
     public static readonly string[] Counted =
     [
         RetryTruth.WithinBudget, RetryTruth.CountedFirst, RetryTruth.OneAnswer, RetryTruth.FairDenial,
@@ -23,57 +22,82 @@ internal sealed class RetryWorld : LedgerWorld
     private static readonly JobId Job = new(0, 1);
 
     private readonly JobLedger _ledger = new(endedPerGroupMax: 1);
-    private readonly ModelLog<JobCommand> _log;
-    private readonly RetryingDatacenter[] _datacenters;
+    private readonly RetrySettings _settings;
     private RetryBudgetGate _gate;
 
-    public RetryWorld(ulong seed, Rules rules)
+    public RetryWorld(RetrySettings settings, Rules rules)
         : base(rules)
     {
-        var rng = Rng.Stream(seed, "settings");
-        var (slots, workflows, total) = (rng.Pick([1, 2, 3]), rng.Pick([1, 2, 3]), rng.Pick([1, 2, 3, 5]));
-        var (cap, room) = ((int)rng.Between(1, Math.Min(total, 3)), rng.Pick([1, 2, 8]));
-        Settings =
-            $"{slots} datacenters, {workflows} workflows, {total} retries and {cap} for each workflow; "
-            + $"logs with room for {room}";
+        var (slots, workflows, total, cap, room) = _settings = settings;
         rules.Spec.Begin(
             "RetryBudget", $"Slots={SpecTrace.Numbers(slots)}", $"Workflows={SpecTrace.Numbers(workflows)}",
             $"Total={total}", $"Cap={cap}");
-        (_log, _gate, Truth) = (new(room), new(_ledger), new RetryTruth(total, cap, rules));
+        (Log, _gate, Truth) = (new(room), new(_ledger), new RetryTruth(total, cap, rules));
         var spec = JobOf(slots, workflows);
         Start(spec, new JobTerms(total, cap, slots, null, LateResultPolicy.LogOnly));
-        _datacenters =
+        Datacenters =
         [
             .. Enumerable.Range(0, slots).Select(slot => new RetryingDatacenter(
                 this, new SlotKey(Job, slot, 1), spec, new RetryShare(total, cap, 0), room)),
         ];
         OfferMessages();
         Offer("time passes", 12, dice => Pass(Second * dice.Between(1, 3)));
-        Offer("the gates commit", 20, () => !_log.IsEmpty, _ => Commit(isLed: true), slots);
-        OfferFault("another gate leads", 2, ChangeLeader);
-        foreach (var (i, dc) in _datacenters.Index())
+        Offer("the gates commit", 20, () => !Log.IsEmpty, _ => Commit(isLed: true), slots);
+        Offer("another gate leads", 2, dice => ChangeLeader(dice.Between(0, Log.Count), dice.Chance(1, 2)));
+        foreach (var (i, dc) in Datacenters.Index())
         {
-            Offer($"{i} commits", 25, () => dc.HasProposed, _ => dc.Commit(isLed: true), i);
+            Offer($"{i} commits", 25, () => !dc.Log.IsEmpty, _ => dc.Commit(isLed: true), i);
             Offer($"{i} starts an attempt", 20, () => dc.CanStart, dc.Start, i);
             Offer($"an attempt of {i} completes", 1, () => dc.CanEnd, dc.Complete, i);
-            OfferFault($"an attempt of {i} fails", 15, () => dc.CanEnd, dc.Fail, i);
-            OfferFault($"a worker of {i} hands over", 2, () => dc.CanEnd, dc.HandOver, i);
-            OfferFault($"another manager leads {i}", 2, dc.ChangeLeader);
+            Offer($"an attempt of {i} fails", 15, () => dc.CanEnd, dc.Fail, i);
+            Offer($"a worker of {i} hands over", 2, () => dc.CanEnd, dc.HandOver, i);
+            Offer($"another manager leads {i}", 2, dice => dc.ChangeLeader(dice.Between(0, dc.Log.Count)));
         }
     }
+
+    /// <summary>The log of the gates.</summary>
+    public ModelLog<JobCommand> Log { get; }
+
+    public IReadOnlyList<RetryingDatacenter> Datacenters { get; }
 
     public RetryTruth Truth { get; }
 
     public override int Length => 150;
 
-    public override bool IsDone => _datacenters.All(dc => dc.HasEnded);
+    public override bool IsDone => Datacenters.All(dc => dc.HasEnded);
 
-    public override string Settings { get; }
+    public override string Settings => $"{_settings}";
 
-    protected override Instant NextDeadline => _datacenters.Min(dc => dc.NextDeadline);
+    public override Instant NextDeadline => Datacenters.Min(dc => dc.NextDeadline);
 
     /// <summary>The question of a datacenter arrives.</summary>
     public void OnAsked(AttemptKey next) => Step(new BudgetInput.Asked(NodeId.Of("manager"), next));
+
+    public void Commit(bool isLed)
+    {
+        var (command, stamp) = Log.Commit();
+        var verdict = _ledger.Apply(Job.Group, Log.Op, stamp, command);
+        if (command is JobCommand.RetryCounted(var next))
+        {
+            var counted = _ledger.RetriesOf(Job)!.Newest
+                .Where(known => (known.Slot, known.Workflow) == (next.Slot, next.Workflow));
+            Rules.Spec.Step("GateCommit", next with { Attempt = counted.Sum(known => known.Attempt - 1) });
+            if (verdict == JobVerdict.Applied) Truth.OnCounted(next);
+            if (isLed) Step(new BudgetInput.Committed(next));
+        }
+
+        _ledger.CheckInvariants();
+    }
+
+    /// <param name="kept">How many of the proposed entries survive.</param>
+    /// <param name="isOther">False if the same gate leads again.</param>
+    public void ChangeLeader(long kept, bool isOther)
+    {
+        Step(new BudgetInput.LeadLost(Job.Group));
+        Rules.Meet(EntryLost, Log.ChangeLeader(kept, () => Commit(isLed: false)));
+        Rules.Spec.Step("GateViewChange");
+        if (isOther) _gate = new RetryBudgetGate(_ledger);
+    }
 
     /// <summary>Nothing is lost any more, and every attempt fails until the budget ends its
     /// workflow.</summary>
@@ -82,10 +106,10 @@ internal sealed class RetryWorld : LedgerWorld
         var dice = new Rng(0);
         for (var round = 0; round < 300 && !IsDone; round++)
         {
-            foreach (var dc in _datacenters) dc.Advance(dice);
+            foreach (var dc in Datacenters) dc.Advance(dice);
             Pass(Resend);
             DeliverAll();
-            while (!_log.IsEmpty) Commit(isLed: true);
+            while (!Log.IsEmpty) Commit(isLed: true);
             DeliverAll();
         }
 
@@ -94,14 +118,17 @@ internal sealed class RetryWorld : LedgerWorld
 
     public override void AddTo(ref Fingerprint fingerprint)
     {
+        base.AddTo(ref fingerprint);
+        Log.AddTo(ref fingerprint);
+        Truth.AddTo(ref fingerprint);
         _ledger.AddTo(ref fingerprint);
         _gate.AddTo(ref fingerprint);
-        foreach (var dc in _datacenters) dc.AddTo(ref fingerprint);
+        foreach (var dc in Datacenters) dc.AddTo(ref fingerprint);
     }
 
     protected override void Tick()
     {
-        foreach (var dc in _datacenters) dc.Tick();
+        foreach (var dc in Datacenters) dc.Tick();
     }
 
     private void Start(JobSpec spec, JobTerms terms)
@@ -115,34 +142,9 @@ internal sealed class RetryWorld : LedgerWorld
         ];
         foreach (var entry in entries)
         {
-            _log.TryPropose(entry, Wall);
+            Log.TryPropose(entry, Wall);
             Commit(isLed: false);
         }
-    }
-
-    private void Commit(bool isLed)
-    {
-        var (command, stamp) = _log.Commit();
-        var verdict = _ledger.Apply(Job.Group, _log.Op, stamp, command);
-        if (command is JobCommand.RetryCounted(var next))
-        {
-            var counted = _ledger.RetriesOf(Job)!.Newest
-                .Where(known => (known.Slot, known.Workflow) == (next.Slot, next.Workflow));
-            Rules.Spec.Step("GateCommit", next with { Attempt = counted.Sum(known => known.Attempt - 1) });
-            if (verdict == JobVerdict.Applied) Truth.OnCounted(next);
-            if (isLed) Step(new BudgetInput.Committed(next));
-        }
-
-        _ledger.CheckInvariants();
-    }
-
-    private void ChangeLeader(Rng dice)
-    {
-        Step(new BudgetInput.LeadLost(Job.Group));
-        Rules.Meet(EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
-        Rules.Spec.Step("GateViewChange");
-        // A gate can also lead again.
-        if (dice.Chance(1, 2)) _gate = new RetryBudgetGate(_ledger);
     }
 
     private void Step(BudgetInput input)
@@ -151,8 +153,8 @@ internal sealed class RetryWorld : LedgerWorld
         {
             switch (effect)
             {
-                case BudgetEffect.ProposeCount(var next) when _log.HasRoom:
-                    _log.TryPropose(new JobCommand.RetryCounted(next), Wall);
+                case BudgetEffect.ProposeCount(var next) when Log.HasRoom:
+                    Log.TryPropose(new JobCommand.RetryCounted(next), Wall);
                     Rules.Spec.Step("Counts", next);
                     break;
                 case BudgetEffect.ProposeCount(var next):
@@ -162,8 +164,8 @@ internal sealed class RetryWorld : LedgerWorld
                 case BudgetEffect.Answer(_, var next, var decision, var left):
                     Rules.Spec.Step("Answers", next, decision == RetryDecision.Granted ? "grant" : "deny");
                     Truth.OnAnswered(next, decision);
-                    Send($"{next}: {decision}", () =>
-                        _datacenters[next.Slot.Slot].OnAnswered(next, decision, left));
+                    var dc = Datacenters[next.Slot.Slot];
+                    Send(dc.Answers, $"{next}: {decision}", () => dc.OnAnswered(next, decision, left));
                     break;
                 default:
                     throw new UnreachableException($"unhandled {effect}");

@@ -20,12 +20,11 @@ internal sealed class RetryingDatacenter
     private readonly RetryWorld _world;
     private readonly SlotKey _slot;
     private readonly DispatchLedger _ledger = new();
-    private readonly ModelLog<DispatchCommand> _log;
     private RetryBudgetManager _machine;
 
     public RetryingDatacenter(RetryWorld world, SlotKey slot, JobSpec spec, RetryShare share, int room)
     {
-        (_world, _slot, _log, _machine) = (world, slot, new(room), new(_ledger, LedgerWorld.Resend));
+        (_world, _slot, Log, _machine) = (world, slot, new(room), new(_ledger, LedgerWorld.Resend));
         var gate = NodeId.Of("gate");
         _ledger.Apply(world.Wall, new DispatchCommand.SlotReserved(slot, Fence: 1, gate, spec, null, share));
         _ledger.Apply(world.Wall, new DispatchCommand.SlotStarted(slot, Fence: 1, gate));
@@ -33,7 +32,13 @@ internal sealed class RetryingDatacenter
 
     public Instant NextDeadline => _machine.NextDeadline;
 
-    public bool HasProposed => !_log.IsEmpty;
+    public ModelLog<DispatchCommand> Log { get; }
+
+    /// <summary>The connection to the leading gate.</summary>
+    public string Questions => $"datacenter {_slot.Slot} > gates";
+
+    /// <summary>The connection from the leading gate.</summary>
+    public string Answers => $"gates > datacenter {_slot.Slot}";
 
     public bool HasEnded => Slot.Outcome is not null;
 
@@ -49,7 +54,7 @@ internal sealed class RetryingDatacenter
     {
         var last = dice.Pick(Idle(WorkflowState.Ready));
         var next = last with { Attempt = last.Attempt + 1 };
-        _log.TryPropose(new DispatchCommand.AttemptStarted(next, Worker, default), _world.Wall);
+        Log.TryPropose(new DispatchCommand.AttemptStarted(next, Worker, default), _world.Wall);
         if (!IsHandedOver(next)) Spec.Step("Start", Counted(next));
     }
 
@@ -62,9 +67,9 @@ internal sealed class RetryingDatacenter
     /// <summary>Does all that it can without the gates, and lets every attempt fail.</summary>
     public void Advance(Rng dice)
     {
-        while (HasProposed || CanStart || CanEnd)
+        while (!Log.IsEmpty || CanStart || CanEnd)
         {
-            if (HasProposed) Commit(isLed: true);
+            if (!Log.IsEmpty) Commit(isLed: true);
             else if (CanStart) Start(dice);
             else Fail(dice);
         }
@@ -78,9 +83,10 @@ internal sealed class RetryingDatacenter
         if (NextDeadline <= _world.Now) Step(new RetryInput.Tick());
     }
 
-    public void ChangeLeader(Rng dice)
+    /// <param name="kept">How many of the proposed entries survive.</param>
+    public void ChangeLeader(long kept)
     {
-        _world.Rules.Meet(LedgerWorld.EntryLost, _log.ChangeLeader(dice, () => Commit(isLed: false)));
+        _world.Rules.Meet(LedgerWorld.EntryLost, Log.ChangeLeader(kept, () => Commit(isLed: false)));
         Spec.Step("ViewChange", _slot.Slot + 1);
         _machine = new RetryBudgetManager(_ledger, LedgerWorld.Resend);
         Step(new RetryInput.LeadWon(_world.Wall));
@@ -88,7 +94,7 @@ internal sealed class RetryingDatacenter
 
     public void Commit(bool isLed)
     {
-        var (command, stamp) = _log.Commit();
+        var (command, stamp) = Log.Commit();
         var followsHandover = command is DispatchCommand.AttemptStarted begun && IsHandedOver(begun.Attempt);
         var isApplied = _ledger.Apply(stamp, command) == DispatchVerdict.Accepted;
         switch (command)
@@ -129,6 +135,7 @@ internal sealed class RetryingDatacenter
 
     public void AddTo(ref Fingerprint fingerprint)
     {
+        Log.AddTo(ref fingerprint);
         _ledger.AddTo(ref fingerprint);
         _machine.AddTo(ref fingerprint);
     }
@@ -141,7 +148,7 @@ internal sealed class RetryingDatacenter
         var attempt = dice.Pick(Idle(WorkflowState.Running));
         var backoff = Duration.FromMilliseconds(
             RetryBackoff.Draw(Counted(attempt).Attempt, dice).Milliseconds);
-        _log.TryPropose(new DispatchCommand.AttemptEnded(attempt, Worker, outcome, backoff), _world.Wall);
+        Log.TryPropose(new DispatchCommand.AttemptEnded(attempt, Worker, outcome, backoff), _world.Wall);
     }
 
     private void OnGranted(RetryInput.GrantCommitted grant) => _world.Rules.Require(
@@ -160,7 +167,7 @@ internal sealed class RetryingDatacenter
                 case RetryEffect.Ask(var counted, _):
                     Spec.Step("Asks", counted);
                     _world.Truth.OnAsked(counted, _world.Wall);
-                    _world.Send($"{counted} is asked for", () => _world.OnAsked(counted));
+                    _world.Send(Questions, $"{counted} is asked for", () => _world.OnAsked(counted));
                     break;
                 case RetryEffect.ProposeGrant(var next, var cause, var isCounted):
                     if (Propose(next, new DispatchCommand.RetryGranted(next, cause, isCounted)))
@@ -181,7 +188,7 @@ internal sealed class RetryingDatacenter
 
     private bool Propose(AttemptKey next, DispatchCommand command)
     {
-        if (_log.TryPropose(command, _world.Wall)) return true;
+        if (Log.TryPropose(command, _world.Wall)) return true;
         _world.Rules.Meet(LedgerWorld.LogFull);
         Step(new RetryInput.NotProposed(next));
         return false;
@@ -206,11 +213,11 @@ internal sealed class RetryingDatacenter
     private List<AttemptKey> Idle(WorkflowState state) =>
     [
         .. Slot.Workflows.Index()
-            .Where(workflow => _log.HasRoom && workflow.Item.State == state && !IsProposed(workflow.Index))
+            .Where(workflow => Log.HasRoom && workflow.Item.State == state && !IsProposed(workflow.Index))
             .Select(workflow => new AttemptKey(_slot, workflow.Index, workflow.Item.Attempts)),
     ];
 
-    private bool IsProposed(int workflow) => _log.Proposed.Any(command =>
+    private bool IsProposed(int workflow) => Log.Proposed.Any(command =>
         ((command as DispatchCommand.AttemptStarted)?.Attempt
             ?? (command as DispatchCommand.AttemptEnded)?.Attempt)
             ?.Workflow == workflow);

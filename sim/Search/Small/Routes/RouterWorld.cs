@@ -60,14 +60,14 @@ internal sealed class RouterWorld : SmallWorld
         _learned = new LearnedOverheads(rules);
         Offer("a job comes", 60, dice => Submit(DrawJob(dice), dice.Chance(1, 8)));
         Offer("seconds pass", 40, dice => Pass(Second * dice.Between(1, 20)));
-        OfferFault("minutes pass", 1, dice => Pass(Second * dice.Between(200, 400)));
-        OfferFault("the target changes for all", 2, dice => SlowTarget(_datacenters, dice.Pick([1, 10])));
+        Offer("minutes pass", 1, dice => Pass(Second * dice.Between(200, 400)));
+        Offer("the target changes for all", 2, dice => SlowTarget(_datacenters, dice.Pick([1, 10])));
         foreach (var one in _datacenters)
         {
-            OfferFault($"{one.Name} changes", 3, dice => one.Overhead = Second * dice.Pick([1, 5, 80]) / 4);
-            OfferFault(
+            Offer($"{one.Name} changes", 3, dice => one.Overhead = Second * dice.Pick([1, 5, 80]) / 4);
+            Offer(
                 $"the target changes for {one.Name}", 1, dice => SlowTarget([one], dice.Pick([1, 10])));
-            OfferFault(
+            Offer(
                 $"{one.Name} falls silent", 1, () => one.SilentSince is null, _ => one.SilentSince = _now);
             Offer($"{one.Name} is back", 6, () => one.SilentSince is not null, _ => one.SilentSince = null);
         }

@@ -1,0 +1,102 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+
+namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
+
+/// <summary>A fault that can strike a cluster while a message is on its way.</summary>
+/// <param name="Victim">The node that it hits; null if it hits the message.</param>
+internal sealed record Fault(
+    string Name, FaultFamily Family, Func<Moment, SimHost>? Victim, Action<Moment> Strike)
+{
+    public static readonly Fault Loss = new("the message is lost", FaultFamily.Loss, null, at => at.Lose());
+
+    public static readonly Fault Delay =
+        new("the message is late", FaultFamily.Partition, null, at => at.Delay(at.Length()));
+
+    public static readonly Fault Duplicate =
+        new("the message comes again later", FaultFamily.Duplication, null, at => at.Repeat(at.Length()));
+
+    public static readonly Fault SenderCrashes = Crash("the sender crashes", Sender, CrashExtent.Process);
+
+    public static readonly Fault SilentCrash = SenderCrashes with
+    {
+        Name = "the sender crashes before the message leaves",
+        Strike = at =>
+        {
+            at.Lose();
+            SenderCrashes.Strike(at);
+        },
+    };
+
+    public static readonly Fault ReceiverCrashes =
+        Crash("the receiver crashes", Receiver, CrashExtent.Process);
+
+    /// <summary>It loses what is not synced, and its peers are not told.</summary>
+    public static readonly Fault PowerLoss = Crash("the sender loses power", Sender, CrashExtent.Machine);
+
+    public static readonly Fault TornWrite = OfNode(
+        "the receiver loses power in its next write", FaultFamily.Crash, Receiver,
+        (at, node, length) =>
+            new PlannedFault.Crash(at.Time, node, CrashPoint.DuringSync, CrashExtent.Machine, length));
+
+    public static readonly Fault DiskLoss = OfNode(
+        "the sender loses its disk", FaultFamily.DiskLoss, Sender,
+        (at, node, length) => new PlannedFault.DiskLoss(at.Time, node, DiskLossKind.Everything, length));
+
+    public static readonly Fault CutOff = OfNode(
+        "the sender is cut off", FaultFamily.Partition, Sender,
+        (at, node, length) => new PlannedFault.Partition(
+            at.Time, at.Time + length, [node], [.. at.Nodes.Except([node])], OneWay: false));
+
+    /// <summary>Until just after it has stopped its load, or until its part has moved.</summary>
+    public static readonly Fault DatacenterCutOff = new(
+        "the sender's datacenter is cut off", FaultFamily.Partition, Sender, at =>
+        {
+            var place = at.Sender.Place.Datacenter is { Length: > 0 } own ? $"{own}/" : "gate";
+            var inside = at.Nodes.Where(node => node.StartsWith(place, StringComparison.Ordinal)).ToList();
+            var until = at.Time + at.Length([16_000, 27_000, 35_000]);
+            at.Inject(new PlannedFault.Partition(
+                at.Time, until, inside, [.. at.Nodes.Except(inside)], OneWay: false));
+        });
+
+    public static readonly Fault Pause = OfNode(
+        "the receiver pauses", FaultFamily.Pause, Receiver,
+        (at, node, length) => new PlannedFault.Pause(at.Time, node, length));
+
+    public static readonly Fault Stop = OfNode(
+        "the receiver is asked to stop", FaultFamily.Stop, Receiver,
+        (at, node, length) => new PlannedFault.Stop(at.Time, node, Duration.FromSeconds(2), length));
+
+    public static readonly Fault ClockJump = OfNode(
+        "the receiver's clock jumps", FaultFamily.ClockStep, Receiver,
+        (at, node, length) => new PlannedFault.ClockStep(at.Time, node, length * 4));
+
+    public static readonly Fault[] OfMessages = [Loss, Delay, Duplicate];
+
+    public static readonly Fault[] OfLeaders =
+    [
+        SenderCrashes, SilentCrash, ReceiverCrashes, PowerLoss, TornWrite, CutOff, DiskLoss, Pause,
+        .. OfMessages,
+    ];
+
+    public static readonly Fault[] OfAnyNode =
+    [
+        SenderCrashes, SilentCrash, ReceiverCrashes, PowerLoss, TornWrite, CutOff, Pause, Stop, ClockJump,
+        .. OfMessages,
+    ];
+
+    private static SimHost Sender(Moment at) => at.Sender;
+
+    private static SimHost Receiver(Moment at) => at.Receiver;
+
+    private static Fault Crash(string name, Func<Moment, SimHost> victim, CrashExtent extent) => OfNode(
+        name, FaultFamily.Crash, victim,
+        (at, node, length) => new PlannedFault.Crash(at.Time, node, CrashPoint.Anywhere, extent, length));
+
+    private static Fault OfNode(
+        string name, FaultFamily family, Func<Moment, SimHost> victim,
+        Func<Moment, string, Duration, PlannedFault> fault) =>
+        new(name, family, victim, at => at.Inject(fault(at, victim(at).Id.Name, at.Length())));
+}

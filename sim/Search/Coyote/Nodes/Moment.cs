@@ -1,0 +1,61 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Network;
+using Hyperscale.Det.Sim.Cluster.Plans;
+
+namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
+
+/// <summary>Where a fault strikes: at one message, its sender or its receiver.</summary>
+/// <param name="length">Chooses one of some lengths.</param>
+internal sealed class Moment(
+    World world, WaitingEvents waiting, Arrival arrival, Func<IReadOnlyList<int>, Duration> length)
+{
+    public Duration Time => world.Now - Instant.Zero;
+
+    public IEnumerable<string> Nodes => world.Hosts.Select(host => host.Id.Name);
+
+    public SimHost Sender => world.Hosts[arrival.Message.Path.From];
+
+    public SimHost Receiver => world.Hosts[arrival.Message.Path.To];
+
+    /// <summary>When the fault is over.</summary>
+    public Instant Until { get; private set; } = world.Now;
+
+    /// <summary>Shorter than a round of heartbeats, shorter than a suspicion, or longer.</summary>
+    public Duration Length() => Length([20, 20, 500, 500, 5000]);
+
+    public Duration Length(IReadOnlyList<int> milliseconds) => length(milliseconds);
+
+    public void Inject(PlannedFault fault)
+    {
+        world.Faults.Inject(fault);
+        Until = Instant.Later(Until, Instant.Zero + (FaultDriver.EndOf(fault) ?? Time));
+    }
+
+    /// <summary>The copy reaches any later process, as if the sender had tried again. Nobody sends a
+    /// client's call again, so that ends with its connection.</summary>
+    public void Repeat(Duration after)
+    {
+        var isCall = arrival.Message.Kind == typeof(Message.ClientCall);
+        Until = world.Now + after;
+        world.Network.Repeat(isCall ? arrival : new DatagramArrival(world.Network, arrival.Message), Until);
+    }
+
+    /// <summary>A stream breaks with its message.</summary>
+    public void Lose()
+    {
+        if (arrival is DatagramArrival) waiting.Drop(arrival);
+        else Inject(new PlannedFault.ConnectionLoss(Time, Sender.Id.Name, Receiver.Id.Name));
+    }
+
+    /// <summary>A stream waits with all that follows. Other datagrams overtake a late one.</summary>
+    public void Delay(Duration by)
+    {
+        var (from, to) = (Sender.Id.Name, Receiver.Id.Name);
+        if (arrival is DatagramArrival && waiting.Drop(arrival)) Repeat(by);
+        else Inject(new PlannedFault.Partition(Time, Time + by, [from], [to], OneWay: true));
+    }
+
+    public override string ToString() => $"{arrival.Message.Kind.Name} from {Sender.Id} to {Receiver.Id}";
+}

@@ -1,0 +1,154 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Disk;
+using Hyperscale.Det.Sim.Cluster.Network;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+
+namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
+
+/// <summary>Takes messages and syncs out of a cluster's queue. Each waits at its connection or disk until
+/// Coyote lets it happen.</summary>
+/// <param name="actors">Gets a source for each connection and disk that is used.</param>
+internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered ordered)
+{
+    /// <summary>The time of one event. It is longer than any latency of these clusters, so no latency decides
+    /// an order.</summary>
+    public static readonly Duration Hop = Duration.FromMilliseconds(1);
+
+    private static readonly HashSet<Type> Heartbeats =
+    [
+        typeof(Message.ReplicaHeartbeat), typeof(Message.ReplicaHeartbeatAnswered),
+        typeof(Message.WorkerHeartbeat), typeof(Message.HeartbeatAnswered), typeof(Message.HeartbeatEchoed),
+    ];
+
+    private static readonly HashSet<Type> Gossip =
+    [
+        typeof(Message.Membership), typeof(Message.ResourcesGossiped), typeof(Message.DebitsTold),
+        typeof(Message.ManagerHeartbeat),
+    ];
+
+    private readonly OrderedDictionary<Channel, List<SimEvent>> _queues = [];
+
+    private enum Medium : byte { Stream, Datagrams, Disk }
+
+    /// <summary>The message that came last, also if it did not wait.</summary>
+    public Arrival? Last { get; private set; }
+
+    /// <summary>The next message of each connection.</summary>
+    public IEnumerable<Arrival> Messages =>
+        _queues.Values.Select(Enumerable.FirstOrDefault).OfType<Arrival>();
+
+    public bool IsEmpty => _queues.Values.All(queue => queue.Count == 0);
+
+    /// <summary>Lets time pass, until this moment or until one more event waits.</summary>
+    public void RunToNews(Instant until)
+    {
+        while (world.Scheduler.Next <= until)
+            if (Step()) return;
+        world.Scheduler.PassTo(until);
+    }
+
+    /// <summary>Collects all that the last event has caused.</summary>
+    public void RunHop()
+    {
+        var until = world.Now + Hop;
+        while (world.Scheduler.Next <= until) Step();
+        world.Scheduler.PassTo(until);
+    }
+
+    /// <summary>Returns whether the message was still waiting.</summary>
+    public bool Drop(Arrival message) => _queues.Values.Any(queue => queue.Remove(message));
+
+    /// <summary>All that waits happens now.</summary>
+    public void Release()
+    {
+        foreach (var queue in _queues.Values)
+            while (queue.Count > 0) FireNext(queue);
+    }
+
+    private static Channel? ChannelOf(SimEvent simEvent) => simEvent switch
+    {
+        StreamArrival { IsStraggler: false } one => new(Medium.Stream, one.Message.Path.From, one.Lane),
+        Arrival one => new(Medium.Datagrams, one.Message.Path.From, one.Lane),
+        EndNoticed end => new(Medium.Stream, end.Peer, end.Lane),
+        SimLog.SyncDone sync => new(Medium.Disk, sync.Lane, sync.Lane),
+        _ => null,
+    };
+
+    private static string TextOf(SimEvent simEvent) => simEvent switch
+    {
+        Arrival { Message: var item } when item.Bytes.TryDecode(out var message) => message switch
+        {
+            Message.Replication batch =>
+                string.Join(", ", batch.Messages.Select(one => one.Message.GetType().Name)),
+            Message.ClientCall call => call.Request.GetType().Name,
+            Message.ClientAnswer answer => answer.Response.GetType().Name,
+            _ => item.Kind.Name,
+        },
+        EndNoticed => "the connection has ended",
+        _ => $"{simEvent}",
+    };
+
+    /// <summary>Returns whether the event is one more for Coyote.</summary>
+    private bool Step()
+    {
+        var simEvent = world.Scheduler.Take()!;
+        Last = simEvent as Arrival ?? Last;
+        var (channel, isRoutine) = (ChannelOf(simEvent), IsRoutine(simEvent));
+        if (channel is null || (isRoutine && _queues.GetValueOrDefault(channel.Value) is not { Count: > 0 }))
+        {
+            world.Fire(simEvent);
+            return false;
+        }
+
+        QueueOf(channel.Value).Add(simEvent);
+        return !isRoutine;
+    }
+
+    /// <summary>Heartbeats are most of the traffic, and no node waits for a sync without records. Such an
+    /// event waits only behind another one.</summary>
+    private bool IsRoutine(SimEvent simEvent) => simEvent switch
+    {
+        Arrival { Message.Kind: var kind } =>
+            (ordered < Ordered.AlsoHeartbeats && Heartbeats.Contains(kind))
+            || (ordered < Ordered.AlsoGossip && Gossip.Contains(kind)),
+        SimLog.SyncDone =>
+            world.Hosts[simEvent.Lane].Gate is not { } log || log.DurableLsn == log.AppendedLsn,
+        _ => false,
+    };
+
+    private List<SimEvent> QueueOf(Channel channel)
+    {
+        if (_queues.TryGetValue(channel, out var known)) return known;
+        var queue = _queues[channel] = [];
+        var (from, to) = (world.Hosts[channel.From].Id, world.Hosts[channel.To].Id);
+        Action<string, Func<bool>, Action, Limit?, Func<string?>?> add =
+            channel.Medium == Medium.Disk ? actors.Add<DiskActor> : actors.Add<ConnectionActor>;
+        var name = channel.Medium switch
+        {
+            Medium.Stream => $"{from} > {to}",
+            Medium.Datagrams => $"{from} > {to}, by datagram",
+            Medium.Disk => $"the disk of {to}",
+        };
+        add(name, () => queue.Count > 0, () => FireNext(queue), null, () => TextOf(queue[0]));
+        return queue;
+    }
+
+    private void FireNext(List<SimEvent> queue)
+    {
+        do
+        {
+            var next = queue[0];
+            queue.RemoveAt(0);
+            world.Fire(next);
+        }
+        while (queue.Count > 0 && IsRoutine(queue[0]));
+    }
+
+    private readonly record struct Channel(Medium Medium, int From, int To);
+}
+
+/// <summary>Which messages wait for Coyote. Each value includes the earlier ones.</summary>
+internal enum Ordered : byte { Work, AlsoGossip, AlsoHeartbeats }

@@ -1,0 +1,94 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Hyperscale.Det.Sim.Engine;
+using Microsoft.Coyote;
+using Microsoft.Coyote.SystematicTesting;
+
+namespace Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+
+/// <summary>Coyote's trace of one schedule, and the program that it belongs to.</summary>
+/// <remarks>Its file is that trace. The name of the test in it has the rest.</remarks>
+internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int Faults, string Trace)
+{
+    private const string NameField = "TestName";
+
+    /// <summary>Null, with a fault, if the text is no trace of a known program.</summary>
+    public static SavedSchedule? Read(string text, IEnumerable<TestProgram> programs, out string fault)
+    {
+        fault = "is no trace that 'explore --coyote' has saved";
+        if (Parse(text) is not { } trace) return null;
+        if (trace.ContainsKey("moves"))
+            fault = "is a list of moves, as older releases saved it. Coyote now saves its own traces; "
+                + "search again. For a small world, use replay --plan";
+        if (NameForm().Match($"{trace[NameField]}") is not { Success: true, Groups: var name }) return null;
+        if (programs.FirstOrDefault(one => one.Name == name[1].Value) is not { } program)
+        {
+            fault = $"this version has no program '{name[1]}'; use the version that saved it";
+            return null;
+        }
+
+        fault = "is damaged: Coyote cannot read its steps or settings";
+        if (trace["Steps"] is not JsonArray { Count: > 0 } steps) return null;
+        if (!steps.All(step => StepForm().IsMatch($"{step}")) || !HasSettings(text)) return null;
+        fault = "";
+        return new SavedSchedule(program, (uint)NumberOf(name[2]), (int)NumberOf(name[3]), text);
+    }
+
+    public string Write()
+    {
+        var trace = JsonNode.Parse(Trace)!;
+        trace[NameField] = string.Create(
+            CultureInfo.InvariantCulture, $"{Program.Name}; seed {Seed}; faults {Faults}");
+        return trace.ToJsonString(new JsonSerializerOptions { WriteIndented = true, NewLine = "\n" }) + "\n";
+    }
+
+    /// <summary>Returns the broken rule, or null.</summary>
+    /// <param name="narrator">Gets each step in words.</param>
+    /// <param name="details">Gets what the machines do; null if nobody reads it.</param>
+    public RunFailure? Replay(Action<string> narrator, TextWriter? details = null)
+    {
+        var configuration = Configuration.Create().WithReproducibleTrace(Trace);
+        var batch = new Batch(Program, configuration) { Seed = Seed, Faults = Faults };
+        return new EngineRun(batch) { Narrator = narrator, Details = details }.Run().Failure;
+    }
+
+    private static JsonObject? Parse(string text)
+    {
+        try
+        {
+            return JsonNode.Parse(text, documentOptions: new() { AllowDuplicateProperties = false })
+                as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static bool HasSettings(string text)
+    {
+        try
+        {
+            var configuration = Configuration.Create().WithReproducibleTrace(text)
+                .WithTelemetryEnabled(false);
+            TestingEngine.Create(configuration, () => { }).Dispose();
+            return true;
+        }
+        // Coyote does not check what it reads.
+        catch (Exception e) when (e is JsonException or ArgumentException or NullReferenceException
+            or OverflowException)
+        {
+            return false;
+        }
+    }
+
+    private static long NumberOf(Group digits) => long.Parse(digits.Value, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"^(.+); seed ([0-9]{1,10}); faults ([0-9])$")]
+    private static partial Regex NameForm();
+
+    [GeneratedRegex(@"^op\([0-9]+:[0-9]+\),(sp\(\w+\),next\([0-9]+:[0-9]+\)|int\([0-9]+\))$")]
+    private static partial Regex StepForm();
+}

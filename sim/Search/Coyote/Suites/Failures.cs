@@ -1,0 +1,92 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Coyote.Decisions;
+using Hyperscale.Det.Sim.Search.Coyote.Nodes;
+using Hyperscale.Det.Sim.Search.Monitors;
+using Hyperscale.Det.Sim.Search.Small.Retries;
+using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
+using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
+
+namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
+
+/// <summary>Workloads and nodes fail, while budgets, guards and deadlines must hold.</summary>
+internal static class Failures
+{
+    public static readonly RetryProgram LastRetry =
+        new("two datacenters want the last retry", new(2, 1, Total: 1, Cap: 1), Failures: 1, Timers: 1)
+        {
+            ChangesGate = true,
+        };
+
+    public static readonly GuardProgram Guard = new("a workload leaks", Samples: 4);
+
+    public static readonly ClusterProgram AnyNode = new("any node fails", Gates: 1, Managers: [1], OfAnyNode)
+    {
+        Workers = [1, 1],
+        Jobs = 2,
+        WorkflowsMax = 2,
+        FailPerThousand = 300,
+        Requests = [Cancel],
+    };
+
+    public static readonly ClusterProgram Workers = new("a worker fails", Gates: 1, Managers: [1], OfAnyNode)
+    {
+        Work = Duration.FromSeconds(3),
+        RunawayPerThousand = 500,
+        Requests = [Cancel],
+        Victims = [NodeRole.Worker],
+    };
+
+    public static readonly ClusterProgram Retries =
+        AnyNode with { Name = "two datacenters retry", Managers = [1, 1], Jobs = 1, FailPerThousand = 700 };
+
+    public static readonly ClusterProgram Deadline = new("a deadline", Gates: 1, Managers: [1, 1], OfAnyNode)
+    {
+        IsBestEffort = true,
+        FailPerThousand = 300,
+        Requests = [Look, Cancel],
+    };
+
+    public static readonly ClusterProgram OnceSteps =
+        AnyNode with { Name = "before and after", HasOnceSteps = true, Jobs = 1, WorkflowsMax = 1 };
+
+    public static readonly PlantedBug GreedyManager = PlantedBug.InMessages(
+        "a-share-is-the-whole-budget", nameof(RetriesKeepBudget), Retries, new((_, message) =>
+            message is Message.ReserveSlot { Retries: { } share } reserve
+                ? reserve with { Retries = share with { Share = share.Total } }
+                : message));
+
+    public static readonly PlantedBug MuteGate = PlantedBug.InEffects(
+        "a-grant-is-not-sent", nameof(GrantedRetryStarts), LastRetry,
+        effect => effect is BudgetEffect.Answer(_, _, RetryDecision.Granted, _) ? null : effect);
+
+    public static readonly PlantedBug HopefulClient = PlantedBug.InMessages(
+        "a-client-sees-another-end", nameof(JobEndsOnce), Deadline, new((_, message) =>
+            message is Message.ClientAnswer { Response: ClientResponse.Status status } answer
+            && status.Job is { State: JobState.Failed } job
+                ? answer with { Response = status with { Job = job with { State = JobState.Completed } } }
+                : message));
+
+    public static readonly PlantedBug HarshGuard = PlantedBug.InEffects(
+        "a-throttle-kills", nameof(FairWorkloadLives), Guard,
+        effect => effect is GuardEffect.Throttle ? new GuardEffect.Terminate() : effect);
+
+    public static readonly PlantedBug MildGuard = PlantedBug.InEffects(
+        "sigkill-is-not-sent", nameof(ExcessIsStopped), Guard,
+        effect => effect is GuardEffect.Kill ? null : effect);
+
+    public static readonly Suite Suite = new(
+        "failures", [LastRetry, Guard], [AnyNode, Workers, Retries, Deadline, OnceSteps],
+        [GreedyManager, MuteGate, HopefulClient, HarshGuard, MildGuard],
+        [
+            Probe.JobBudgetExhausted, Probe.RetryAfterLostWorker, Probe.DeadlineReached, Probe.JobCancelled,
+            Probe.CancelAfterTheEnd, Probe.GuardKilled,
+        ])
+    {
+        SchedulesInCi = 625,
+    };
+}

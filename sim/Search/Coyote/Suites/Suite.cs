@@ -1,0 +1,31 @@
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Coyote.Nodes;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+
+namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
+
+/// <summary>Programs with one kind of trouble.</summary>
+/// <param name="Decisions">So small that they are searched to their end.</param>
+/// <param name="Clusters">These are sampled.</param>
+/// <param name="Goals">What schedules of its clusters have to reach, or they prove nothing.</param>
+internal sealed record Suite(
+    string Name,
+    IReadOnlyList<TestProgram> Decisions,
+    IReadOnlyList<ClusterProgram> Clusters,
+    IReadOnlyList<PlantedBug> Bugs,
+    IReadOnlyList<Probe> Goals)
+{
+    public static IReadOnlyList<Suite> All =>
+    [
+        DuplicateSubmissions.Suite, ViewChanges.Suite, Failures.Suite, GossipDelays.Suite,
+        LostDatacenters.Suite,
+        AllAtOnce.Suite,
+    ];
+
+    /// <summary>All that a saved schedule can name.</summary>
+    public static IEnumerable<TestProgram> Programs => All.SelectMany(suite =>
+        suite.Decisions.Concat(suite.Clusters).Concat(suite.Bugs.Select(bug => bug.Program)));
+
+    /// <summary>How many schedules of its clusters <c>hyperscale-sim ci</c> runs.</summary>
+    public required int SchedulesInCi { get; init; }
+}

@@ -1,0 +1,26 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Search.Small.Retries;
+
+/// <param name="Effort">Null without best effort.</param>
+/// <param name="Room">How many entries may wait for their commit.</param>
+internal sealed record CompletionSettings(
+    int Datacenters, BestEffortSpec? Effort, LateResultPolicy LateResults, int Room = 8)
+{
+    public static BestEffortSpec Enough(int datacenters, bool waitForAll) =>
+        new(true, datacenters, CompletionTruth.Term, waitForAll);
+
+    public static CompletionSettings Draw(ulong seed)
+    {
+        var rng = Rng.Stream(seed, "settings");
+        var (slots, room) = (rng.Pick([1, 2, 3, 3]), rng.Pick([1, 2, 8]));
+        var effort = rng.Chance(1, 4) ? null : Enough((int)rng.Between(1, slots), rng.Chance(1, 2));
+        return new CompletionSettings(slots, effort, rng.Pick(Enum.GetValues<LateResultPolicy>()), room);
+    }
+
+    public override string ToString() =>
+        $"{Datacenters} datacenters, {Effort?.ToString() ?? "no best effort"}, late results: {LateResults}; "
+        + $"a log with room for {Room}";
+}

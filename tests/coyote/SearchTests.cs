@@ -1,0 +1,148 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Coyote.Nodes;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+using Hyperscale.Det.Sim.Search.Coyote.Suites;
+using Hyperscale.Det.Sim.Search.Monitors;
+using Microsoft.Coyote;
+
+namespace Hyperscale.Det.Tests.Exploration;
+
+/// <summary>How Coyote searches a program.</summary>
+public sealed class SearchTests
+{
+    public static TheoryData<string> Strategies => [.. Strategy.All.Select(strategy => strategy.Name)];
+
+    [Fact]
+    public void A_complete_search_ends_in_every_order_of_its_sources()
+    {
+        var program = new Letters("aab", "x");
+
+        var result = Batch.Complete(program, faults: 0).Run();
+
+        Assert.Null(result.Failure);
+        Assert.Equal(["aabx", "aaxb", "axab", "xaab"], program.Ends);
+    }
+
+    [Fact]
+    public void A_complete_search_goes_on_from_each_state_only_once()
+    {
+        // 90 orders pass 27 states, over 54 steps. Each schedule but the first takes one of the 28 steps that
+        // lead to a known state.
+        var result = Batch.Complete(new Letters("aa", "bb", "cc") { StateOf = Sorted }, faults: 0).Run();
+
+        Assert.Equal((null, 27, 29), (result.Failure, result.States, result.Schedules));
+    }
+
+    [Fact]
+    public void An_event_that_another_one_takes_away_does_not_happen()
+    {
+        var program =
+            new Letters("ab", "x", "y") { MayFollow = (made, next) => next < 'x' || !made.Contains('a') };
+
+        Assert.Null(Batch.Complete(program, faults: 0).Run().Failure);
+        Assert.Equal(["ab", "xab", "xyab", "yab", "yxab"], program.Ends);
+    }
+
+    [Fact]
+    public void A_program_that_draws_numbers_of_its_own_fails()
+    {
+        var program = new Letters("a") { StateOf = _ => $"{Guid.NewGuid()}" };
+
+        Assert.Equal("uncontrolled", new Batch(program, Configuration.Create()).Run().Failure?.Checker);
+    }
+
+    [Fact]
+    public void A_call_from_a_thread_that_Coyote_does_not_control_fails()
+    {
+        var program = new Letters("a")
+        {
+            OnEvent = stage =>
+            {
+                var thread = new Thread(() => stage.Below(2));
+                thread.Start();
+                thread.Join();
+            },
+        };
+
+        var failure = new Batch(program, Configuration.Create()).Run().Failure;
+
+        Assert.Contains("is not intercepted and controlled", failure?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_schedule_that_a_bound_cuts_short_does_not_pass()
+    {
+        var bounded = Configuration.Create().WithMaxSchedulingSteps(2, 2);
+
+        Assert.Equal(EngineRun.Unfinished, new Batch(new Letters("aaaa"), bounded).Run().Failure?.Checker);
+    }
+
+    [Fact]
+    public void Coyote_alone_gives_one_cluster_many_orders()
+    {
+        var calm = DuplicateSubmissions.ThreeGates with { Faults = [], Requests = [] };
+
+        var result = new Batch(calm, Configuration.Create().WithTestingIterations(10)).Run();
+
+        Assert.Equal((null, 10), (result.Failure, result.Orders));
+    }
+
+    [Theory]
+    [MemberData(nameof(Strategies))]
+    public void Every_strategy_finds_a_bug_and_replays_it(string name)
+    {
+        var (bug, strategy) = (DuplicateSubmissions.HastyGate, Strategy.All.Single(one => one.Name == name));
+
+        var found = SuiteRunner.Run(SuiteRunner.Hunt(bug, schedules: 500, seed: 1, strategy), jobs: 1);
+
+        Assert.Equal(bug.Breaks, found.Failure?.Checker);
+        Assert.Equal(found.Failure!.Message, found.Broken!.Replay(_ => { })?.Message);
+    }
+
+    [Fact]
+    public void The_result_does_not_depend_on_the_number_of_threads()
+    {
+        var batches = SuiteRunner.Hunt(DuplicateSubmissions.HastyGate, schedules: 100, seed: 1);
+
+        var (one, three) = (SuiteRunner.Run(batches, jobs: 1), SuiteRunner.Run(batches, jobs: 3));
+
+        Assert.Equal((one.Schedules, one.Broken!.Write()), (three.Schedules, three.Broken!.Write()));
+    }
+
+    [Fact]
+    public void Even_a_short_search_visits_every_cluster_of_its_suite()
+    {
+        var batches = SuiteRunner.Samples(Failures.Suite.Clusters, schedules: 12, seed: 1).ToList();
+
+        Assert.Equal(12, batches.Sum(batch => batch.Configuration.TestingIterations));
+        Assert.Equal(Failures.Suite.Clusters, batches.Select(batch => batch.Program).Distinct());
+    }
+
+    [Fact]
+    public void Every_monitor_has_a_planted_bug() => Assert.Equal(
+        typeof(Promise).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Promise)))
+            .Select(type => type.Name).Order(),
+        Suite.All.SelectMany(suite => suite.Bugs).Select(bug => bug.Breaks).Distinct().Order());
+
+    [Fact]
+    public void A_saved_schedule_names_only_one_program() =>
+        Assert.Distinct(Suite.Programs.Select(program => program.Name));
+
+    [Fact]
+    public void A_cluster_has_formed_when_its_jobs_come()
+    {
+        foreach (var program in Suite.All.SelectMany(suite => suite.Clusters))
+        {
+            var world = new World(program.PlanOf(seed: 1), AllCheckers.Create());
+
+            world.RunUntil(Instant.Zero + ClusterProgram.Formed + Duration.FromMilliseconds(100));
+
+            Assert.True(world.Clients.Accepted.Count > 0, program.Name);
+        }
+    }
+
+    private static string Sorted(string made) => string.Concat(made.Order());
+}

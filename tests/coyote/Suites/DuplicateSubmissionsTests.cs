@@ -1,0 +1,26 @@
+using static Hyperscale.Det.Sim.Search.Coyote.Suites.DuplicateSubmissions;
+
+namespace Hyperscale.Det.Tests.Exploration.Suites;
+
+/// <summary>A key makes one job and has one answer, however its submissions race.</summary>
+public sealed class DuplicateSubmissionsTests(ITestOutputHelper output) : SuiteTests(output)
+{
+    [Fact]
+    public void Three_submissions_make_one_job_in_every_order() => EveryScheduleHolds(ThreeSubmissions);
+
+    [Fact]
+    public void A_repeat_is_answered_whenever_the_timers_fire() => EveryScheduleHolds(ImpatientRepeat);
+
+    [Fact]
+    public void One_real_gate_keeps_a_key_through_repeats_and_restarts() =>
+        SampleHolds(OneGate, Pct(schedules: 20));
+
+    [Fact]
+    public void Three_real_gates_give_the_same_answer() => SampleHolds(ThreeGates, Pct(schedules: 20));
+
+    [Fact]
+    public void Two_keys_stay_apart_while_their_jobs_are_routed() => SampleHolds(TwoKeys, Pct(schedules: 20));
+
+    [Fact]
+    public void A_gate_that_takes_a_pending_key_for_free_is_found() => MonitorFinds(HastyGate);
+}

@@ -1,0 +1,45 @@
+using static Hyperscale.Det.Sim.Search.Coyote.Suites.Failures;
+
+namespace Hyperscale.Det.Tests.Exploration.Suites;
+
+/// <summary>Budgets, guards and deadlines hold, whatever fails.</summary>
+public sealed class FailuresTests(ITestOutputHelper output) : SuiteTests(output)
+{
+    [Fact]
+    public void Only_one_datacenter_gets_the_last_retry_in_every_order() => EveryScheduleHolds(LastRetry);
+
+    [Fact]
+    public void A_guard_kills_only_a_lasting_excess_in_every_order() => EveryScheduleHolds(Guard);
+
+    [Fact]
+    public void Real_jobs_end_when_any_node_fails() => SampleHolds(AnyNode, Pct(schedules: 20));
+
+    [Fact]
+    public void A_real_worker_guards_its_workloads_through_restarts() =>
+        SampleHolds(Workers, Pct(schedules: 20));
+
+    [Fact]
+    public void Two_real_datacenters_share_one_retry_budget() => SampleHolds(Retries, Pct(schedules: 20));
+
+    [Fact]
+    public void A_real_job_ends_once_when_results_race_with_its_deadline() =>
+        SampleHolds(Deadline, Pct(schedules: 20));
+
+    [Fact]
+    public void Steps_before_and_after_the_load_run_once() => SampleHolds(OnceSteps, Pct(schedules: 20));
+
+    [Fact]
+    public void A_datacenter_that_takes_the_whole_budget_is_found() => MonitorFinds(GreedyManager);
+
+    [Fact]
+    public void A_grant_that_never_leaves_the_gate_is_found() => MonitorFinds(MuteGate);
+
+    [Fact]
+    public void A_client_that_sees_another_end_is_found() => MonitorFinds(HopefulClient);
+
+    [Fact]
+    public void A_guard_that_kills_below_the_budget_is_found() => MonitorFinds(HarshGuard);
+
+    [Fact]
+    public void A_guard_that_sends_no_sigkill_is_found() => MonitorFinds(MildGuard);
+}

@@ -1,0 +1,23 @@
+using static Hyperscale.Det.Sim.Search.Coyote.Suites.GossipDelays;
+
+namespace Hyperscale.Det.Tests.Exploration.Suites;
+
+/// <summary>Late news never replaces newer news, and all nodes agree in the end.</summary>
+public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(output)
+{
+    [Fact]
+    public void Managers_agree_after_a_restart_in_every_order() => EveryScheduleHolds(Restart);
+
+    [Fact]
+    public void A_gate_learns_the_newest_use_in_every_order_of_heartbeats() => EveryScheduleHolds(Heartbeats);
+
+    [Fact]
+    public void Three_real_managers_agree_on_members_and_resources() =>
+        SampleHolds(Managers, Pct(schedules: 20));
+
+    [Fact]
+    public void Three_real_gates_share_the_free_cores() => SampleHolds(Gates, Pct(schedules: 10));
+
+    [Fact]
+    public void A_manager_that_is_silent_after_its_restart_is_found() => MonitorFinds(OldNews);
+}

@@ -1,0 +1,29 @@
+using static Hyperscale.Det.Sim.Search.Coyote.Suites.ViewChanges;
+
+namespace Hyperscale.Det.Tests.Exploration.Suites;
+
+/// <summary>A new leader keeps what the last one has promised.</summary>
+public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(output)
+{
+    [Fact]
+    public void A_key_outlives_its_leader_in_every_order() => EveryScheduleHolds(Key);
+
+    [Fact]
+    public void A_retry_outlives_its_manager_in_every_order() => EveryScheduleHolds(Retry);
+
+    [Fact]
+    public void Three_real_gates_keep_a_key() => SampleHolds(Gates, Pct(schedules: 20));
+
+    [Fact]
+    public void Three_real_gates_make_one_job_of_a_submission_without_a_key() =>
+        SampleHolds(GatesWithoutKeys, Pct(schedules: 20));
+
+    [Fact]
+    public void Three_real_managers_keep_the_retry_budget() => SampleHolds(Managers, Pct(schedules: 20));
+
+    [Fact]
+    public void A_new_leader_that_forgets_keys_is_found() => MonitorFinds(ForgetfulLeader);
+
+    [Fact]
+    public void An_old_leader_that_leaves_its_clients_waiting_is_found() => MonitorFinds(SilentLeader);
+}
