@@ -20,16 +20,16 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     public IReadOnlyList<MutantScore> Run(IReadOnlyList<Mutant> mutants, Action<MutantScore> onDone)
     {
         var switched = new List<string>();
-        var images = MutantCompiler.Compile(mutants, switched, out var fault);
-        if (mutants.FirstOrDefault(mutant => !switched.Contains(mutant.Name)) is { } left)
-            throw new InvalidDataException($"mutant {left.Name} cannot have a switch. {fault}");
+        var images = MutantCompiler.Compile(mutants, switched, out _);
         var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(images, tests)).ToList();
         MutatedSimulator.Share(simulators, kinds.SelectMany(kind => TrialsOf(kind, simulators[0])), Measure);
         var scores = new ConcurrentDictionary<Mutant, MutantScore>();
         MutatedSimulator.Share(simulators, mutants, (simulator, mutant) =>
         {
             var number = switched.IndexOf(mutant.Name) + 1;
-            var catches = kinds.ToDictionary(kind => kind, kind => Try(simulator, number, kind));
+            var own = number > 0 ? null : MutatedSimulator.Load(mutant, out var fault, tests)
+                ?? throw new InvalidDataException($"mutant {mutant.Name} does not compile. {fault}");
+            var catches = kinds.ToDictionary(kind => kind, kind => Try(simulator, own, number, kind));
             onDone(scores[mutant] = new MutantScore(mutant, catches));
         });
         return [.. mutants.Select(mutant => scores[mutant])];
@@ -49,13 +49,14 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         _unmutated[trial] = (result, simulator.TakeHits());
     }
 
-    private Catch Try(MutatedSimulator simulator, int number, TrialKind kind)
+    /// <param name="own">The build of a mutant that can have no switch. Its number is 0.</param>
+    private Catch Try(MutatedSimulator simulator, MutatedSimulator? own, int number, TrialKind kind)
     {
         var (outcome, spent) = (Outcome.NotReached, TimeSpan.Zero);
         foreach (var (trial, usual) in Reaching(number, kind))
         {
             if (spent >= budget) break;
-            var result = simulator.SwitchTo(number).Run(trial, usual.RoundsMax);
+            var result = (own ?? simulator.SwitchTo(number)).Run(trial, usual.RoundsMax);
             spent += result.Took;
             if (result.Broken is { } rule && IsToBlame(simulator, trial))
                 return new Catch(Outcome.Caught, spent, $"{trial}: {rule.Split('\n')[0]}");
@@ -71,9 +72,10 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         || simulator.SwitchTo(0).Run(trial).Broken is null;
 
     private IEnumerable<(Trial Trial, TrialResult Usual)> Reaching(int number, TrialKind kind) => _unmutated
-        .Where(one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
-        .OrderByDescending(one =>
-            (kind == TrialKind.Tests ? 1 : one.Value.Hits[number]) / one.Value.Result.Took.TotalSeconds)
+        .Where(one => one.Key.Kind == kind && one.Value.Result.Broken is null)
+        .Where(one => number == 0 || one.Value.Hits[number] > 0)
+        .OrderByDescending(one => (kind == TrialKind.Tests || number == 0 ? 1 : one.Value.Hits[number])
+            / one.Value.Result.Took.TotalSeconds)
         .Select(one => (one.Key, one.Value.Result));
 }
 

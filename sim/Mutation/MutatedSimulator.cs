@@ -34,8 +34,8 @@ public sealed class MutatedSimulator
     internal IEnumerable<string> TestNames => MutatedTest.NamesIn(_context.Tests);
 
     /// <summary>Null, with a fault, if the change cannot be made or does not compile.</summary>
-    public static MutatedSimulator? Load(Mutant mutant, out string fault) =>
-        MutantCompiler.Compile(mutant, out fault) is { } image ? new MutatedSimulator([image]) : null;
+    public static MutatedSimulator? Load(Mutant mutant, out string fault, string? tests = null) =>
+        MutantCompiler.Compile(mutant, out fault) is { } image ? new MutatedSimulator([image], tests) : null;
 
     /// <summary>Runs seeds until one fails.</summary>
     public MutantDeath? FirstFailure(string profile, ulong from, long count)

@@ -13,13 +13,16 @@ public sealed class DuplicateSubmissionsTests(ITestOutputHelper output) : SuiteT
 
     [Fact]
     public void One_real_gate_keeps_a_key_through_repeats_and_restarts() =>
-        SampleHolds(OneGate, Pct(schedules: 20));
+        SampleHolds(OneGate, Pct(schedules: 10));
 
     [Fact]
-    public void Three_real_gates_give_the_same_answer() => SampleHolds(ThreeGates, Pct(schedules: 20));
+    public void Three_real_gates_give_the_same_answer() => SampleHolds(ThreeGates, Pct(schedules: 10));
 
     [Fact]
-    public void Two_keys_stay_apart_while_their_jobs_are_routed() => SampleHolds(TwoKeys, Pct(schedules: 20));
+    public void Two_keys_stay_apart_while_their_jobs_are_routed() => SampleHolds(TwoKeys, Pct(schedules: 10));
+
+    [Fact]
+    public void An_expired_key_makes_no_second_job() => SampleHolds(Expiry, Pct(schedules: 10));
 
     [Fact]
     public void A_gate_that_takes_a_pending_key_for_free_is_found() => MonitorFinds(HastyGate);

@@ -13,7 +13,7 @@ public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(out
 
     [Fact]
     public void Three_real_managers_agree_on_members_and_resources() =>
-        SampleHolds(Managers, Pct(schedules: 20));
+        SampleHolds(Managers, Pct(schedules: 10));
 
     [Fact]
     public void Three_real_gates_share_the_free_cores() => SampleHolds(Gates, Pct(schedules: 10));

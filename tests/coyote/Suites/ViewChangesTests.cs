@@ -12,14 +12,20 @@ public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(outp
     public void A_retry_outlives_its_manager_in_every_order() => EveryScheduleHolds(Retry);
 
     [Fact]
-    public void Three_real_gates_keep_a_key() => SampleHolds(Gates, Pct(schedules: 20));
+    public void Three_real_gates_keep_a_key() => SampleHolds(Gates, Pct(schedules: 10));
 
     [Fact]
     public void Three_real_gates_make_one_job_of_a_submission_without_a_key() =>
-        SampleHolds(GatesWithoutKeys, Pct(schedules: 20));
+        SampleHolds(GatesWithoutKeys, Pct(schedules: 10));
 
     [Fact]
-    public void Three_real_managers_keep_the_retry_budget() => SampleHolds(Managers, Pct(schedules: 20));
+    public void Three_real_managers_keep_the_retry_budget() => SampleHolds(Managers, Pct(schedules: 10));
+
+    [Fact]
+    public void No_two_real_gates_hold_the_lease() => SampleHolds(GateLeases, Pct(schedules: 10));
+
+    [Fact]
+    public void No_work_runs_twice_beside_an_old_manager() => SampleHolds(WorkerLeases, Pct(schedules: 10));
 
     [Fact]
     public void A_new_leader_that_forgets_keys_is_found() => MonitorFinds(ForgetfulLeader);

@@ -8,7 +8,8 @@ using Hyperscale.Det.Sim.Search.Small.Ledgers;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Decisions;
 
-/// <summary>The gossip of two managers about one worker, and what a gate makes of it.</summary>
+/// <summary>The gossip of two managers about one worker, and what a gate makes of it. A third
+/// manager has told manager 0 of itself, and is gone.</summary>
 internal sealed class GossipWorld : LedgerWorld
 {
     private const string NewsMoveOn = "news-move-on";
@@ -17,6 +18,7 @@ internal sealed class GossipWorld : LedgerWorld
     private const int RoundsToAgree = 3;
 
     private static readonly NodeId[] Names = [NodeId.Of("manager-0"), NodeId.Of("manager-1")];
+    private static readonly NodeId Gone = NodeId.Of("manager-2");
     private static readonly NodeId Worker = NodeId.Of("worker");
 
     private readonly ManagerResourceGossip[] _managers = new ManagerResourceGossip[Names.Length];
@@ -32,6 +34,7 @@ internal sealed class GossipWorld : LedgerWorld
         _late = late;
         Restart(0);
         Restart(1);
+        Step(0, new GossipInput.Gossiped(Gone, [new(Gone, new StateVersion(1, 1), [], Duration.Zero)]));
         ChangeUse();
     }
 
@@ -57,21 +60,19 @@ internal sealed class GossipWorld : LedgerWorld
 
     public void Restart(int manager)
     {
-        _managers[manager] = new ManagerResourceGossip(Names[manager], Names, workersMax: 1);
+        _managers[manager] = new ManagerResourceGossip(Names[manager], [.. Names, Gone], workersMax: 1);
         Step(manager, new GossipInput.Started(new BootId((ulong)++_lives[manager]), Seed: 1));
     }
 
     public override void Finish()
     {
-        for (var round = 0; round < RoundsToAgree; round++)
-        {
-            Report();
-            Pass(GossipRounds.Interval);
-            DeliverAll();
-        }
-
+        GossipUntil(Now + (GossipRounds.Interval * RoundsToAgree));
+        var difference = Difference();
+        GossipUntil(Now + ManagerClusterResourceView.Staleness);
+        if (_managers.Any(manager => manager.Views(Now).Any(view => view.Manager == Gone)))
+            difference ??= $"the view of {Gone} does not expire";
         Rules.Promises!.Tell<GossipConverges>(
-            Difference() is { } how ? new GossipConverges.Differs(how) : new GossipConverges.Agrees());
+            difference is null ? new GossipConverges.Agrees() : new GossipConverges.Differs(difference));
     }
 
     public override void AddTo(ref Fingerprint fingerprint)
@@ -93,6 +94,16 @@ internal sealed class GossipWorld : LedgerWorld
     private static string TextOf(ManagerLocalView view) =>
         $"{view.Manager} at {view.Version}, {view.Age} old, "
         + $"with {string.Join(' ', view.Workers.Select(worker => $"{worker.Usage.CpuPercent}%"))}";
+
+    private void GossipUntil(Instant end)
+    {
+        while (Now < end)
+        {
+            Report();
+            Pass(GossipRounds.Interval);
+            DeliverAll();
+        }
+    }
 
     private void Report()
     {

@@ -45,7 +45,7 @@ internal sealed class ClusterActors : ActorWorld
         };
         _busyUntil = Instant.Zero + ClusterProgram.Formed;
         _world.RunUntil(_busyUntil - (WaitingEvents.Hop / 2));
-        var usual = program.OrdersGossip ? Ordered.AlsoGossip : Ordered.Work;
+        var usual = program.Orders;
         _waiting = new WaitingEvents(_world, this, stage.Pick([usual, usual, usual, Ordered.AlsoHeartbeats]));
         ChooseLead();
         Add<TimerActor>("time passes", () => stage.Turns >= _lead.From || !HasOtherEvents, PassTime);
@@ -110,7 +110,7 @@ internal sealed class ClusterActors : ActorWorld
         var possible = (
             from arrival in _waiting.Messages.DefaultIfEmpty(_waiting.Last)
             where arrival is not null
-            let at = new Moment(_world, _waiting, arrival, Length)
+            let at = new Moment(_world, _waiting, arrival, () => Length(_program.Outages))
             from fault in _program.Faults
             where fault.Victim?.Invoke(at) is not { } victim
                 || (victim.IsRunning && _program.Victims.Contains(victim.Place.Role))
@@ -133,7 +133,7 @@ internal sealed class ClusterActors : ActorWorld
         void Ask()
         {
             // A late one can find its key expired.
-            var at = Now + Length([0, 0, 0, 0, 500, 5000]);
+            var at = Now + Length(_program.HasShortKeys ? [0, 2000, 5000] : [0, 0, 0, 0, 500, 5000]);
             var (client, job) = (_stage.Pick([0, 1]), _stage.Pick([.. Enumerable.Range(0, _program.Jobs)]));
             _world.Clients.Inject(request.Of(at - Instant.Zero, client, job));
             _busyUntil = Instant.Later(_busyUntil, at);

@@ -41,6 +41,9 @@ internal sealed record ClusterProgram(
 
     public bool HasKeys { get; init; } = true;
 
+    /// <summary>Whether all keys are of one client, and expire a second after their job.</summary>
+    public bool HasShortKeys { get; init; }
+
     public bool IsBestEffort { get; init; }
 
     public bool HasOnceSteps { get; init; }
@@ -48,8 +51,12 @@ internal sealed record ClusterProgram(
     /// <summary>Whether the datacenters share a total that outlasts a move.</summary>
     public bool HasTotal { get; init; }
 
-    /// <summary>Whether every schedule orders gossip and the heartbeats of managers.</summary>
-    public bool OrdersGossip { get; init; }
+    /// <summary>What every schedule orders.</summary>
+    public Ordered Orders { get; init; }
+
+    /// <summary>How long a fault lasts, in milliseconds. The usual ones are shorter than a round of
+    /// heartbeats, shorter than a suspicion, and longer.</summary>
+    public IReadOnlyList<int> Outages { get; init; } = [20, 20, 500, 500, 5000];
 
     /// <summary>Each has its own actor.</summary>
     public IReadOnlyList<Request> Requests { get; init; } = [];
@@ -83,8 +90,11 @@ internal sealed record ClusterProgram(
         // Any message or sync can be late, so no checker may expect a quiet cluster.
         FaultFamily[] always =
             [FaultFamily.Workload, FaultFamily.Hedge, FaultFamily.Partition, FaultFamily.DiskStall];
+        var keys = drawn.Gate.Idempotency;
+        if (HasShortKeys) keys = keys with { CommittedTtl = Second, CleanupInterval = Second / 2 };
         return drawn with
         {
+            Gate = drawn.Gate with { Idempotency = keys },
             Families = [.. always.Union(Faults.Select(fault => fault.Family))],
             Network =
                 drawn.Network with { LocalLatency = moment, WanLatencyMin = moment, WanLatencyMax = moment },
@@ -93,7 +103,7 @@ internal sealed record ClusterProgram(
             {
                 BootTime = WaitingEvents.Hop * 5,
                 BatchCost = Duration.Zero,
-                LookInterval = OrdersGossip ? Second : null,
+                LookInterval = Orders > Ordered.Work ? Second : null,
             },
             Workload = drawn.Workload with
             {
@@ -117,7 +127,8 @@ internal sealed record ClusterProgram(
             RetryBudgetPerWorkflow: 2, IsBestEffort ? effort : null, [.. workflows]);
         if (HasOnceSteps) job = job with { Before = Second / 10, After = Second / 10 };
         if (HasTotal) job = job with { Written = TotalPlans.Smallest(count) };
-        var key = rng.Chance(1, 2) ? $"key {number}" : IdempotencyKey.Of("client-1", number, seed).Text;
+        var hasSequence = rng.Chance(1, 2) || HasShortKeys;
+        var key = hasSequence ? IdempotencyKey.Of("client-1", number + 1, seed).Text : $"key {number}";
         return new PlannedOperation.Submit(
             Formed, Client: number % 2, job, Watches: true, HasKeys ? key : null);
     }

@@ -45,20 +45,19 @@ internal sealed record Fault(
         "the sender loses its disk", FaultFamily.DiskLoss, Sender,
         (at, node, length) => new PlannedFault.DiskLoss(at.Time, node, DiskLossKind.Everything, length));
 
-    public static readonly Fault CutOff = OfNode(
-        "the sender is cut off", FaultFamily.Partition, Sender,
-        (at, node, length) => new PlannedFault.Partition(
-            at.Time, at.Time + length, [node], [.. at.Nodes.Except([node])], OneWay: false));
+    public static readonly Fault CutOff =
+        new("the sender is cut off", FaultFamily.Partition, Sender, at => at.CutOff([at.Sender.Id.Name]));
 
-    /// <summary>Until just after it has stopped its load, or until its part has moved.</summary>
+    /// <summary>So an old leader still reaches a worker or a client.</summary>
+    public static readonly Fault PairCutOff = new(
+        "sender and receiver are cut off together", FaultFamily.Partition, Sender,
+        at => at.CutOff([at.Sender.Id.Name, at.Receiver.Id.Name]));
+
     public static readonly Fault DatacenterCutOff = new(
         "the sender's datacenter is cut off", FaultFamily.Partition, Sender, at =>
         {
             var place = at.Sender.Place.Datacenter is { Length: > 0 } own ? $"{own}/" : "gate";
-            var inside = at.Nodes.Where(node => node.StartsWith(place, StringComparison.Ordinal)).ToList();
-            var until = at.Time + at.Length([16_000, 27_000, 35_000]);
-            at.Inject(new PlannedFault.Partition(
-                at.Time, until, inside, [.. at.Nodes.Except(inside)], OneWay: false));
+            at.CutOff([.. at.Nodes.Where(node => node.StartsWith(place, StringComparison.Ordinal))]);
         });
 
     public static readonly Fault Pause = OfNode(

@@ -7,9 +7,8 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 
 /// <summary>Where a fault strikes: at one message, its sender or its receiver.</summary>
-/// <param name="length">Chooses one of some lengths.</param>
-internal sealed class Moment(
-    World world, WaitingEvents waiting, Arrival arrival, Func<IReadOnlyList<int>, Duration> length)
+/// <param name="length">Chooses how long it lasts.</param>
+internal sealed class Moment(World world, WaitingEvents waiting, Arrival arrival, Func<Duration> length)
 {
     public Duration Time => world.Now - Instant.Zero;
 
@@ -22,10 +21,12 @@ internal sealed class Moment(
     /// <summary>When the fault is over.</summary>
     public Instant Until { get; private set; } = world.Now;
 
-    /// <summary>Shorter than a round of heartbeats, shorter than a suspicion, or longer.</summary>
-    public Duration Length() => Length([20, 20, 500, 500, 5000]);
+    public Duration Length() => length();
 
-    public Duration Length(IReadOnlyList<int> milliseconds) => length(milliseconds);
+    /// <summary>These nodes reach only each other.</summary>
+    public void CutOff(IReadOnlyList<string> inside) =>
+        Inject(new PlannedFault.Partition(
+            Time, Time + Length(), inside, [.. Nodes.Except(inside)], OneWay: false));
 
     public void Inject(PlannedFault fault)
     {

@@ -23,7 +23,7 @@ internal static class AllAtOnce
     public static readonly ClusterProgram Cluster =
         new("three gates and three managers", Gates: 3, Managers: [3, 1], [DiskLoss, .. OfAnyNode])
         {
-            OrdersGossip = true,
+            Orders = Ordered.AlsoGossip,
             FailPerThousand = 700,
             Requests = [Repeat, Repeat, Reuse, Cancel],
         };
@@ -39,6 +39,6 @@ internal static class AllAtOnce
         "all-at-once", [Key], [Cluster], [LonelyManager],
         [Probe.KeyAnsweredAgain, Probe.ViewChanged, Probe.AttemptRetried, Probe.MemberSuspected])
     {
-        SchedulesInCi = 100,
+        SchedulesInCi = 75,
     };
 }

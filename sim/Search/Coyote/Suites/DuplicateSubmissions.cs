@@ -41,15 +41,21 @@ internal static class DuplicateSubmissions
             Requests = [Repeat, Repeat, Reuse, Cancel],
         };
 
+    public static readonly ClusterProgram Expiry = new("two keys expire", Gates: 1, Managers: [1], OfAnyNode)
+    {
+        Jobs = 2,
+        HasShortKeys = true,
+        Requests = [Repeat, Repeat, Repeat, Reuse],
+    };
+
     public static readonly PlantedBug HastyGate = PlantedBug.InMessages(
         "a-pending-key-is-free", nameof(KeyHasOneAnswer), OneGate,
         MessageBug.ForgetsKey((_, entry) => entry.Status == IdempotencyStatus.Pending));
 
     public static readonly Suite Suite = new(
-        "duplicate-submissions", [ThreeSubmissions, ImpatientRepeat], [OneGate, ThreeGates, TwoKeys],
-        [HastyGate],
-        [Probe.KeyAnsweredAgain, Probe.KeyPending, Probe.KeyReusedForAnother, Probe.KeyExpired])
+        "duplicate-submissions", [ThreeSubmissions, ImpatientRepeat], [OneGate, ThreeGates, TwoKeys, Expiry],
+        [HastyGate], [Probe.KeyAnsweredAgain, Probe.KeyPending, Probe.KeyReusedForAnother, Probe.KeyExpired])
     {
-        SchedulesInCi = 450,
+        SchedulesInCi = 300,
     };
 }

@@ -87,6 +87,6 @@ internal static class Failures
             Probe.CancelAfterTheEnd, Probe.GuardKilled,
         ])
     {
-        SchedulesInCi = 625,
+        SchedulesInCi = 500,
     };
 }

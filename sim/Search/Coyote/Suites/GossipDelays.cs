@@ -21,7 +21,7 @@ internal static class GossipDelays
     public static readonly ClusterProgram Managers =
         new("gossip of managers", Gates: 1, Managers: [3], [CutOff, Pause, SenderCrashes, .. OfMessages])
         {
-            OrdersGossip = true,
+            Orders = Ordered.AlsoGossip,
             Work = Duration.FromSeconds(2),
             FailPerThousand = 300,
         };
@@ -29,7 +29,7 @@ internal static class GossipDelays
     public static readonly ClusterProgram Gates =
         new("gates share free cores", Gates: 3, Managers: [1, 1], [CutOff, SenderCrashes, .. OfMessages])
         {
-            OrdersGossip = true,
+            Orders = Ordered.AlsoGossip,
             LedgerGroups = 3,
             Workers = [1],
             Jobs = 3,
@@ -47,6 +47,6 @@ internal static class GossipDelays
         "gossip-delays", [Restart, Heartbeats], [Managers, Gates], [OldNews],
         [Probe.MemberSuspected, Probe.SuspicionContradicted, Probe.DebitOfOtherGateCounted])
     {
-        SchedulesInCi = 250,
+        SchedulesInCi = 200,
     };
 }

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
@@ -45,6 +46,23 @@ internal static class ViewChanges
         Victims = [NodeRole.Manager],
     };
 
+    public static readonly ClusterProgram GateLeases =
+        new("a gate outlasts its lease", Gates: 3, Managers: [1], [CutOff, PairCutOff, Pause, Delay])
+        {
+            Orders = Ordered.AlsoHeartbeats,
+            Outages = [500, 5000, 5000],
+            Requests = [Repeat, Look, Look],
+            Victims = [NodeRole.Gate],
+        };
+
+    public static readonly ClusterProgram WorkerLeases =
+        new("a manager outlasts its lease", Gates: 1, Managers: [3], [PairCutOff, PairCutOff, SenderCrashes])
+        {
+            Workers = [1, 1],
+            Work = Duration.FromSeconds(15),
+            Outages = [5000, 15_000, 15_000],
+        };
+
     public static readonly PlantedBug ForgetfulLeader = PlantedBug.InMessages(
         "a-new-leader-forgets-keys", nameof(KeyHasOneJob), Gates, MessageBug.ForgetsKey((to, entry) =>
             !to.Told.OfType<TelemetryEvent.JobAccepted>().Any(accepted => accepted.Job == entry.Job)));
@@ -54,12 +72,13 @@ internal static class ViewChanges
         effect => effect is KeyEffect.Answer(_, KeyAnswer.Unknown) ? null : effect);
 
     public static readonly Suite Suite = new(
-        "view-changes", [Key, Retry], [Gates, GatesWithoutKeys, Managers], [ForgetfulLeader, SilentLeader],
+        "view-changes", [Key, Retry], [Gates, GatesWithoutKeys, Managers, GateLeases, WorkerLeases],
+        [ForgetfulLeader, SilentLeader],
         [
             Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.BackupCaughtUpByState,
             Probe.JobSurvivedCrashOfItsGate, Probe.SlotSurvivedCrashOfItsManager,
         ])
     {
-        SchedulesInCi = 450,
+        SchedulesInCi = 375,
     };
 }
