@@ -69,6 +69,7 @@ public sealed class CommandTests : IDisposable
     [InlineData("sp(Pause)", "sp(Sleep)", "is damaged")]
     [InlineData("\"Settings\"", "\"Other\"", "is damaged")]
     [InlineData("next(", "nest(", "is damaged")]
+    [InlineData("seed 1", "seed 99999999991", "is no trace")]
     [InlineData("]", "", "is no trace")]
     public async Task A_trace_that_does_not_fit_is_refused(string text, string changed, string reason)
     {

@@ -55,6 +55,25 @@ public sealed class SearchTests
     }
 
     [Fact]
+    public void A_complete_search_notices_such_numbers_in_any_order()
+    {
+        var program = new Letters("aa", "bb") { StateOf = made => made == "b" ? $"{Guid.NewGuid()}" : made };
+
+        Assert.Equal("uncontrolled", Batch.Complete(program, faults: 0).Run().Failure?.Checker);
+    }
+
+    [Fact]
+    public void A_replay_says_when_it_goes_on_beyond_its_trace()
+    {
+        var broken = new Letters("aa", "bb") { OnEvent = _ => throw new InvalidOperationException() };
+        var saved = Batch.Complete(broken, faults: 0).Run().Broken!;
+        List<string> steps = [];
+
+        Assert.Null((saved with { Program = broken with { OnEvent = null } }).Replay(steps.Add));
+        Assert.StartsWith("the trace ends after 1 choices", steps[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_call_from_a_thread_that_Coyote_does_not_control_fails()
     {
         var program = new Letters("a")
@@ -115,9 +134,8 @@ public sealed class SearchTests
     [Fact]
     public void Even_a_short_search_visits_every_cluster_of_its_suite()
     {
-        var batches = SuiteRunner.Samples(Failures.Suite.Clusters, schedules: 12, seed: 1).ToList();
+        var batches = SuiteRunner.Samples(Failures.Suite.Clusters, schedules: 2, seed: 1);
 
-        Assert.Equal(12, batches.Sum(batch => batch.Configuration.TestingIterations));
         Assert.Equal(Failures.Suite.Clusters, batches.Select(batch => batch.Program).Distinct());
     }
 

@@ -18,14 +18,16 @@ internal static class SuiteRunner
         IReadOnlyList<TestProgram> programs, int schedules, uint seed, Strategy? strategy = null)
     {
         // Even a short search gets to every program.
+        schedules = Math.Max(schedules, programs.Count);
         var size = Math.Clamp(schedules / programs.Count, 1, SchedulesInBatch);
         for (var (done, batch) = (0, 0); done < schedules; done += size, batch++)
         {
-            var chosen = strategy ?? Strategy.Portfolio[batch / programs.Count % Strategy.Portfolio.Count];
+            var (round, program) = Math.DivRem(batch, programs.Count);
+            var chosen = strategy ?? Strategy.Portfolio[(round + program) % Strategy.Portfolio.Count];
             var configuration = chosen.Apply(Configuration.Create())
                 .WithTestingIterations((uint)Math.Min(size, schedules - done))
                 .WithRandomGeneratorSeed(seed + (uint)done);
-            yield return new Batch(programs[batch % programs.Count], configuration);
+            yield return new Batch(programs[program], configuration);
         }
     }
 

@@ -1,11 +1,9 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Search.Monitors;
 
 namespace Hyperscale.Det.Sim.Search.Small;
 
 /// <summary>Judges the rules of a small world, and counts how often each had something to judge.</summary>
-internal sealed class Rules
+internal sealed partial class Rules
 {
     private readonly Dictionary<string, long> _counts = [];
 
@@ -18,9 +16,6 @@ internal sealed class Rules
     /// <summary>Empty unless the world has a TLA+ module.</summary>
     public SpecTrace Spec { get; init; } = new();
 
-    /// <summary>Coyote's monitors; null unless Coyote runs the world.</summary>
-    public Promises? Promises { get; init; }
-
     /// <summary>A planted bug. It changes an effect of a machine, or drops it by returning null. Only a
     /// monitor judges such a run, so that it can be seen to fail.</summary>
     public Func<object, object?>? Bug { get; init; }
@@ -32,22 +27,5 @@ internal sealed class Rules
     {
         Meet(rule);
         if (!holds && Bug is null) throw new CheckFailedException(rule, otherwise());
-    }
-
-    /// <summary>Steps a machine, and checks its invariants.</summary>
-    /// <param name="at">The machine's node, for the trace.</param>
-    public (TVerdict Verdict, IReadOnlyList<TEffect> Effects) Step<TInput, TEffect, TVerdict>(
-        IMachine<TInput, TEffect, TVerdict> machine, TInput input, Instant now, string at)
-        where TVerdict : struct, Enum
-    {
-        var outbox = new Outbox<TEffect>();
-        var verdict = machine.Step(input, now, outbox);
-        var effects = Bug is null
-            ? outbox.Effects
-            : [.. outbox.Effects.Select(effect => Bug(effect!)).OfType<TEffect>()];
-        Trace?.Write($"    {now} {at}: {input}: {verdict}\n");
-        foreach (var effect in effects) Trace?.Write($"        {effect}\n");
-        machine.CheckInvariants();
-        return (verdict, effects);
     }
 }

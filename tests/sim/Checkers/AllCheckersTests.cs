@@ -10,8 +10,8 @@ public sealed class AllCheckersTests
     {
         var checkers = typeof(Checker).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Checker)) && !type.IsAbstract)
-            // These have no rule: they only record a run, for its page and for planted bugs.
-            .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents"));
+            // These have no rule: they only record a run, for its page, planted bugs and monitors.
+            .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents" or "PromiseWatcher"));
 
         Assert.Empty(checkers.Except(AllCheckers.Create().Select(checker => checker.GetType())));
     }

@@ -38,6 +38,7 @@ internal sealed record GuardProgram(string Name, int Samples) : TestProgram(Name
 
         private readonly GuardedWorkload _workload = new(Limits) { Obeys = true, IgnoresTerm = true };
         private readonly ResourceGuard _guard = new(Limits, Config, Instant.Zero, false);
+        private bool _isSignalled;
 
         public LateSamples(Rules rules)
             : base(rules) => ChangeUse();
@@ -95,8 +96,12 @@ internal sealed record GuardProgram(string Name, int Samples) : TestProgram(Name
         {
             foreach (var effect in Step(_guard, input, "guard").Effects.TakeWhile(_ => IsRunning))
             {
-                if (effect is GuardEffect.Terminate)
+                if (effect is GuardEffect.Terminate or GuardEffect.Kill && !_isSignalled)
+                {
+                    _isSignalled = true;
                     Rules.Promises!.Tell(new FairWorkloadLives.Killed(Config.GracePeriod));
+                }
+
                 _workload.Take(effect);
                 if (!IsRunning) Rules.Promises!.Tell(new ExcessIsStopped.Ended());
             }

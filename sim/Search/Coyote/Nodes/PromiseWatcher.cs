@@ -18,6 +18,7 @@ internal sealed class PromiseWatcher(Promises promises)
     : Checker("promises", CheckerViews.Sent | CheckerViews.Effects)
 {
     private readonly Dictionary<JobId, Message.ReserveSlot> _jobs = [];
+    private readonly Dictionary<ClientRequest, string> _requests = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _submitted = [];
     private readonly HashSet<string> _answered = [];
     private readonly SortedKeys<AttemptKey> _handedOver = [];
@@ -28,8 +29,10 @@ internal sealed class PromiseWatcher(Promises promises)
     {
         if (request is ClientRequest.CancelJob cancel && _cancelled.Add(cancel.Job))
             SettleRetries(attempt => attempt.Slot.Job == cancel.Job, "is cancelled");
-        if (request is ClientRequest.SubmitJob { Spec.Name: var name } && _submitted.Add(KeyOf(name)))
-            promises.Tell(new SubmissionIsAnswered.Submitted(KeyOf(name)));
+        if (request is not ClientRequest.SubmitJob { Spec.Name: var name }) return;
+        // Each request needs some answer, and its key a final one.
+        promises.Tell(new SubmissionIsAnswered.Submitted(_requests[request] = $"request {requestId}"));
+        if (_submitted.Add(KeyOf(name))) promises.Tell(new SubmissionIsAnswered.Submitted(KeyOf(name)));
     }
 
     public override void OnAnswer(
@@ -84,6 +87,7 @@ internal sealed class PromiseWatcher(Promises promises)
 
     private void OnAnswered(ClientRequest.SubmitJob submit, ClientResponse response)
     {
+        promises.Tell(new SubmissionIsAnswered.Answered(_requests[submit]));
         var (file, job) = (submit.Spec.Name, (response as ClientResponse.Accepted)?.Job);
         if (job is { } accepted) promises.Tell(new JobEnds.Accepted(accepted));
         var isFinal = response is ClientResponse.Accepted or ClientResponse.Rejected;

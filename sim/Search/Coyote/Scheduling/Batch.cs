@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Engine;
 using Microsoft.Coyote;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Scheduling;
@@ -31,7 +32,7 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
         // that changes.
         configuration.WithTestingIterations(1);
         if (new EngineRun(this).Run().FirstState != explored.FirstState)
-            explored.Fail(EngineRun.Uncontrolled("two runs with the same choices differ"));
+            explored.Fail(RunFailure.Of(Uncontrolled.Runs()));
         configuration.WithTestingIterations(schedules);
         return explored;
     }

@@ -24,8 +24,8 @@ internal sealed class DepthFirst
 
     private readonly HashSet<ulong> _states = [];
 
-    // The first order of turns that has led to each state.
-    private readonly HashSet<ulong> _paths = [];
+    // Each state, by the first order of turns that has led to it.
+    private readonly Dictionary<ulong, ulong> _stateOf = [];
 
     public int States => _states.Count;
 
@@ -39,8 +39,12 @@ internal sealed class DepthFirst
 
     /// <summary>Whether the search goes on from here: the state is new, or this path was the first to
     /// it.</summary>
-    public bool Enter(ulong path, Func<ulong> state) =>
-        _paths.Contains(path) || (_states.Add(state()) && _paths.Add(path));
+    public bool Enter(ulong path, ulong state)
+    {
+        if (!_stateOf.TryGetValue(path, out var known))
+            return _states.Add(state) && _stateOf.TryAdd(path, state);
+        return known == state ? true : throw Uncontrolled.Runs();
+    }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
     private static extern Configuration WithDFSStrategy(Configuration settings);

@@ -36,9 +36,6 @@ internal sealed class EngineRun(Batch batch)
     /// <summary>Gets what the machines do; null if nobody reads it.</summary>
     public TextWriter? Details { get; init; }
 
-    public static RunFailure Uncontrolled(string what) =>
-        new("uncontrolled", $"uncontrolled: {what}; Coyote must make every choice", what);
-
     public Explored Run()
     {
         using var engine = TestingEngine.Create(_configuration, Begin);
@@ -65,7 +62,7 @@ internal sealed class EngineRun(Batch batch)
         }
 
         if (engine.TestReport.UncontrolledInvocations.FirstOrDefault() is { } call)
-            _explored.Fail(Uncontrolled(call));
+            _explored.Fail(RunFailure.Of(Uncontrolled.Of(call)));
         if (unfinished > 0)
             _explored.Fail(
                 new(Unfinished, $"{Unfinished}: Coyote has ended {unfinished} schedules early", ""));

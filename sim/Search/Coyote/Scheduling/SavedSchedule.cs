@@ -23,6 +23,7 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
             fault = "is a list of moves, as older releases saved it. Coyote now saves its own traces; "
                 + "search again. For a small world, use replay --plan";
         if (NameForm().Match($"{trace[NameField]}") is not { Success: true, Groups: var name }) return null;
+        if (!uint.TryParse(name[2].Value, CultureInfo.InvariantCulture, out var seed)) return null;
         if (programs.FirstOrDefault(one => one.Name == name[1].Value) is not { } program)
         {
             fault = $"this version has no program '{name[1]}'; use the version that saved it";
@@ -33,7 +34,7 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
         if (trace["Steps"] is not JsonArray { Count: > 0 } steps) return null;
         if (!steps.All(step => StepForm().IsMatch($"{step}")) || !HasSettings(text)) return null;
         fault = "";
-        return new SavedSchedule(program, (uint)NumberOf(name[2]), (int)NumberOf(name[3]), text);
+        return new SavedSchedule(program, seed, int.Parse(name[3].Value, CultureInfo.InvariantCulture), text);
     }
 
     public string Write()
@@ -51,7 +52,11 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
     {
         var configuration = Configuration.Create().WithReproducibleTrace(Trace);
         var batch = new Batch(Program, configuration) { Seed = Seed, Faults = Faults };
-        return new EngineRun(batch) { Narrator = narrator, Details = details }.Run().Failure;
+        var result = new EngineRun(batch) { Narrator = narrator, Details = details }.Run();
+        var saved = JsonNode.Parse(Trace)!["Steps"]!.AsArray().Count;
+        if (result.Report!.TotalExploredFairSteps + result.Report.TotalExploredUnfairSteps > saved)
+            narrator($"the trace ends after {saved} choices; Coyote has made the later ones anew");
+        return result.Failure;
     }
 
     private static JsonObject? Parse(string text)
@@ -84,9 +89,7 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
         }
     }
 
-    private static long NumberOf(Group digits) => long.Parse(digits.Value, CultureInfo.InvariantCulture);
-
-    [GeneratedRegex(@"^(.+); seed ([0-9]{1,10}); faults ([0-9])$")]
+    [GeneratedRegex(@"^(.+); seed ([0-9]+); faults ([0-9])$")]
     private static partial Regex NameForm();
 
     [GeneratedRegex(@"^op\([0-9]+:[0-9]+\),(sp\(\w+\),next\([0-9]+:[0-9]+\)|int\([0-9]+\))$")]

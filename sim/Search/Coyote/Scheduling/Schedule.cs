@@ -109,7 +109,7 @@ internal sealed class Schedule(IActorRuntime runtime, Stage stage, DepthFirst? s
 
     private void EndIfKnown(Func<ulong> state)
     {
-        if (search is null || search.Enter(_path.Value + (ulong)_dismissed, state)) return;
+        if (search is null || search.Enter(_path.Value + (ulong)_dismissed, state())) return;
         (IsOver, _isAbandoned) = (true, true);
         DepthFirst.EndSchedule();
     }

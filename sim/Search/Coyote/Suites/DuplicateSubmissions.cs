@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;

@@ -7,7 +7,6 @@ using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
-using Hyperscale.Det.Sim.Search.Small.Retries;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
 
@@ -73,7 +72,7 @@ internal static class Failures
 
     public static readonly PlantedBug HarshGuard = PlantedBug.InEffects(
         "a-throttle-kills", nameof(FairWorkloadLives), Guard,
-        effect => effect is GuardEffect.Throttle ? new GuardEffect.Terminate() : effect);
+        effect => effect is GuardEffect.Throttle ? new GuardEffect.Kill() : effect);
 
     public static readonly PlantedBug MildGuard = PlantedBug.InEffects(
         "sigkill-is-not-sent", nameof(ExcessIsStopped), Guard,

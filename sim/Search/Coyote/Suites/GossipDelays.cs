@@ -6,7 +6,6 @@ using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
-using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 

@@ -7,7 +7,6 @@ using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
 using Hyperscale.Det.Sim.Search.Small.Retries;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
-using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 
