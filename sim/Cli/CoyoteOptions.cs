@@ -92,6 +92,8 @@ internal sealed class CoyoteOptions(string? active)
         if (failure?.Checker == EngineRun.Unfinished)
             return RunCommand.Refuse(
                 $"{file}: the nodes leave this schedule; use the version and mutant that saved it");
+        // The stack trace, if a machine has thrown.
+        if (failure?.Checker is "invariants" or "no-exception") Console.WriteLine(failure.Detail);
         Console.WriteLine(failure is null ? "the schedule keeps the rules" : $"broken: {failure.Message}");
         return failure is null ? SimCommands.Ok : SimCommands.Failed;
     }

@@ -30,7 +30,7 @@ internal sealed class ClusterActors : ActorWorld
     private Instant _busyUntil;
 
     // From this turn on, timers may overtake waiting events, for this time in all.
-    private (int From, Duration Left) _lead;
+    private (int From, Duration Left) _overtaking;
 
     public ClusterActors(ClusterProgram program, Stage stage)
     {
@@ -47,8 +47,8 @@ internal sealed class ClusterActors : ActorWorld
         _world.RunUntil(_busyUntil - (WaitingEvents.Hop / 2));
         var usual = program.Orders;
         _waiting = new WaitingEvents(_world, this, stage.Pick([usual, usual, usual, Ordered.AlsoHeartbeats]));
-        ChooseLead();
-        Add<TimerActor>("time passes", () => stage.Turns >= _lead.From || !HasOtherEvents, PassTime);
+        ChooseOvertaking();
+        Add<TimerActor>("time passes", () => stage.Turns >= _overtaking.From || !HasOtherEvents, PassTime);
         AddFailures();
         foreach (var (number, request) in program.Requests.Index()) AddClient(number, request);
     }
@@ -83,15 +83,15 @@ internal sealed class ClusterActors : ActorWorld
     private Duration Length(IReadOnlyList<int> milliseconds) =>
         Duration.FromMilliseconds(_stage.Pick(milliseconds));
 
-    private void ChooseLead() => _lead = (Sleep(), Length([20, 300, 300, 1200, 1200, 4000]));
+    private void ChooseOvertaking() => _overtaking = (Sleep(), Length([20, 300, 300, 1200, 1200, 4000]));
 
     private void PassTime()
     {
         var (began, overtakes) = (Now, HasOtherEvents);
-        _waiting.RunToNews(Now + (overtakes ? Duration.Shorter(_lead.Left, QuietMax) : QuietMax));
+        _waiting.RunToNews(Now + (overtakes ? Duration.Shorter(_overtaking.Left, QuietMax) : QuietMax));
         if (!overtakes) return;
-        _lead.Left -= Now - began + WaitingEvents.Hop;
-        if (_lead.Left <= Duration.Zero) ChooseLead();
+        _overtaking.Left -= Now - began + WaitingEvents.Hop;
+        if (_overtaking.Left <= Duration.Zero) ChooseOvertaking();
     }
 
     private void AddFailures()
@@ -110,8 +110,8 @@ internal sealed class ClusterActors : ActorWorld
         var possible = (
             from arrival in _waiting.Messages.DefaultIfEmpty(_waiting.Last)
             where arrival is not null
-            let at = new Moment(_world, _waiting, arrival, () => Length(_program.Outages))
             from fault in _program.Faults
+            let at = new Moment(_world, _waiting, arrival, () => Length(fault.Outages ?? _program.Outages))
             where fault.Victim?.Invoke(at) is not { } victim
                 || (victim.IsRunning && _program.Victims.Contains(victim.Place.Role))
             select (fault, at)).ToList();

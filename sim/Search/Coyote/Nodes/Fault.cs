@@ -58,7 +58,11 @@ internal sealed record Fault(
         {
             var place = at.Sender.Place.Datacenter is { Length: > 0 } own ? $"{own}/" : "gate";
             at.CutOff([.. at.Nodes.Where(node => node.StartsWith(place, StringComparison.Ordinal))]);
-        });
+        })
+    {
+        // Until just after it has stopped its load, or until its part has moved.
+        Outages = [16_000, 27_000, 35_000],
+    };
 
     public static readonly Fault Pause = OfNode(
         "the receiver pauses", FaultFamily.Pause, Receiver,
@@ -85,6 +89,9 @@ internal sealed record Fault(
         SenderCrashes, SilentCrash, ReceiverCrashes, PowerLoss, TornWrite, CutOff, Pause, Stop, ClockJump,
         .. OfMessages,
     ];
+
+    /// <summary>Null for those of the program.</summary>
+    public IReadOnlyList<int>? Outages { get; private init; }
 
     private static SimHost Sender(Moment at) => at.Sender;
 

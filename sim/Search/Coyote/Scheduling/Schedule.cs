@@ -109,6 +109,7 @@ internal sealed class Schedule(IActorRuntime runtime, Stage stage, DepthFirst? s
 
     private void EndIfKnown(Func<ulong> state)
     {
+        // The last turn also dismisses its actor, so one path can have two states.
         if (search is null || search.Enter(_path.Value + (ulong)_dismissed, state())) return;
         (IsOver, _isAbandoned) = (true, true);
         DepthFirst.EndSchedule();

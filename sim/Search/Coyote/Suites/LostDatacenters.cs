@@ -29,13 +29,12 @@ internal static class LostDatacenters
         ChangesLeader = true,
     };
 
-    public static readonly ClusterProgram Total =
-        new("a total moves", Gates: 1, Managers: [1, 1], [DatacenterCutOff, SenderCrashes, Stop])
-        {
-            HasTotal = true,
-            // Until just after it has stopped its load, or until its part has moved.
-            Outages = [500, 16_000, 27_000, 35_000],
-        };
+    public static readonly ClusterProgram Total = new(
+        "a total moves", Gates: 1, Managers: [1, 1],
+        [DatacenterCutOff, DatacenterCutOff, SenderCrashes, Stop])
+    {
+        HasTotal = true,
+    };
 
     /// <summary>A datacenter goes on without a gate for longer than the gates assume.</summary>
     public static readonly PlantedBug StubbornDatacenter = PlantedBug.InMessages(
@@ -53,6 +52,6 @@ internal static class LostDatacenters
         [Probe.PartMoved, Probe.LateNumbersOfMovedPart])
     {
         // Each lasts a minute of virtual time.
-        SchedulesInCi = 25,
+        SchedulesInCi = 50,
     };
 }
