@@ -21,6 +21,13 @@ public sealed class GateRoutingTests
     private static readonly NodeId West = GateBench.West;
     private static readonly IdempotencyKey Key = KeyGens.Opaque("order-1");
 
+    private static readonly JobSpec Movable = TestJob.ReadValid("""
+        { "name": "j", "datacenters": { "count": 1, "load": "total", "onLoss": "move" },
+          "stopWithoutGate": "15s",
+          "workflows": [{ "name": "w", "kind": "http", "duration": "600s", "rate": 10,
+                          "http": { "url": "http://h/" } }] }
+        """);
+
     private readonly SortedDictionary<NodeId, long> _beats = [];
     private readonly GateBench _bench = new(GateBench.OneManagerEach);
 
@@ -224,14 +231,23 @@ public sealed class GateRoutingTests
     }
 
     [Fact]
+    public void A_part_moves_only_after_the_lease_of_its_workers_and_a_tenth_for_clocks()
+    {
+        var bench = LearningAtOnce();
+        var key = bench.Run(Movable);
+
+        bench.Pass(Duration.FromSeconds(27));
+        Assert.Single(bench.Job(key.Job).Slots);
+
+        bench.Pass(Duration.FromSeconds(1));
+        Assert.Equal(2, bench.Job(key.Job).Slots.Count);
+    }
+
+    [Fact]
     public void A_datacenter_that_loses_its_part_counts_as_slow()
     {
         var bench = LearningAtOnce();
-        var key = bench.Run(TestJob.ReadValid("""
-            { "name": "j", "datacenters": { "count": 1, "load": "total", "onLoss": "move" },
-              "workflows": [{ "name": "w", "kind": "http", "duration": "600s", "rate": 10,
-                              "http": { "url": "http://h/" } }] }
-            """));
+        var key = bench.Run(Movable);
 
         for (var i = 0; i < 10 && bench.Job(key.Job).Slots.Count == 1; i++)
         {
