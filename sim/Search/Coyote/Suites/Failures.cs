@@ -34,8 +34,9 @@ internal static class Failures
 
     public static readonly ClusterProgram Workers = new("a worker fails", Gates: 1, Managers: [1], OfAnyNode)
     {
-        Work = Duration.FromSeconds(3),
-        RunawayPerThousand = 500,
+        WorkflowsMax = 2,
+        Work = Duration.FromSeconds(4),
+        RunawayPerThousand = 1000,
         Requests = [Cancel],
         Victims = [NodeRole.Worker],
     };
