@@ -170,6 +170,9 @@ public sealed record ManagerConfig(
     /// a fifth, because clock rates may differ by up to a tenth.</summary>
     public Duration DeadAfter => LeaseTerm + (LeaseTerm / 5);
 
+    /// <summary>After this time without a heartbeat, a worker gets no new work.</summary>
+    public Duration SilentAfter => LeaseTerm / 2;
+
     /// <summary>How long a new primary waits for its workers. They find it within two heartbeats.</summary>
     public Duration GatherTerm => LeaseTerm / 5;
 

@@ -30,6 +30,9 @@ internal sealed partial class NodeDrain
     /// <summary>Whether the node gets no new work.</summary>
     public bool IsDraining { get; private set; }
 
+    /// <summary>Whether its process is asked to stop.</summary>
+    public bool IsStopping => _isStopAsked;
+
     /// <summary>What the node waits for, as it tells others: empty if it may stop, null if it does not
     /// drain.</summary>
     public string? Told { get; private set; }

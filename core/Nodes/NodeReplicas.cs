@@ -56,6 +56,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// everything.</summary>
     public string? Fault { get; private set; }
 
+    /// <inheritdoc cref="Message.ReplicaHeartbeat.Misses"/>
+    public IReadOnlyList<string> Misses { get; set; } = [];
+
     public Instant NextDeadline => _replicas.NextDeadline;
 
     /// <summary>This node's replicas, one for each of its groups.</summary>
@@ -183,6 +186,12 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>The node wants to lead nothing, or takes that back.</summary>
     public void Drain(bool isDraining, Turn turn) => Step(new ReplicaInput.DrainChanged(isDraining), turn);
 
+    /// <inheritdoc cref="LedgerReplicas.SuccessorsIn"/>
+    public IEnumerable<NodeId> SuccessorsIn(int group, Instant now) => _replicas.SuccessorsIn(group, now);
+
+    /// <inheritdoc cref="ReplicaInput.Resigned"/>
+    public void Resign(int group, Turn turn) => Step(new ReplicaInput.Resigned(group), turn);
+
     /// <summary>What keeps a draining node from stopping.</summary>
     /// <param name="work">The jobs or slots that are open here.</param>
     public DrainRest RestOf(DrainRest work)
@@ -246,7 +255,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {
-        if (ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now)) is { } carried)
+        if (ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now), Misses) is { } carried)
         {
             turn.Outbox.Emit(carried);
             return;

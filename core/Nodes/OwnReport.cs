@@ -16,7 +16,8 @@ internal sealed class OwnReport(
     /// <summary>Less leaves no room for the files of a job, although the log may still have some.</summary>
     private const long DiskFreeBytesMin = 16 * 1024 * 1024;
 
-    /// <param name="cutOff">Which workers a manager misses; null if none.</param>
+    /// <param name="cutOff">Which workers a manager misses, or which datacenters a gate; null if
+    /// none.</param>
     public NodeReport At(Instant now, string? cutOff = null)
     {
         var health = membership.Health.Of(self, now);

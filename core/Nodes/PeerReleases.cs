@@ -28,6 +28,10 @@ internal sealed partial class PeerReleases
     // The one that runs after steps beside the cores of a worker.
     private const int SpareCore = 7;
 
+    // The one that tells which datacenters it misses, moves parts that cannot run, and skips the after steps
+    // of a held job.
+    private const int LastingFaults = 12;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
@@ -55,6 +59,11 @@ internal sealed partial class PeerReleases
     /// <param name="ifUnheard">The answer if it has told nothing.</param>
     public bool KnowsSpareCore(NodeId node, bool ifUnheard) =>
         _minors.TryGetValue(node, out var minor) ? minor >= SpareCore : ifUnheard;
+
+    /// <summary>Whether the gates know the rules of protocol 4.12 for faults that last.</summary>
+    /// <param name="ifUnheard">The answer for one that has told nothing.</param>
+    public bool KnowLastingFaults(IEnumerable<NodeId> gates, bool ifUnheard) =>
+        gates.All(gate => _minors.TryGetValue(gate, out var minor) ? minor >= LastingFaults : ifUnheard);
 
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>

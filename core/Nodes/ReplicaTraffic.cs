@@ -29,7 +29,8 @@ internal static class ReplicaTraffic
     };
 
     /// <summary>Translates a replica's effect for the host; null if the node handles it itself.</summary>
-    public static NodeEffect? EffectOf(ReplicaEffect effect, WallTime wall) => effect switch
+    public static NodeEffect? EffectOf(
+        ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses) => effect switch
     {
         ReplicaEffect.Append append =>
             new NodeEffect.Append(new WalRecord(WalRecordKind.LogEntry, append.Record)),
@@ -44,6 +45,7 @@ internal static class ReplicaTraffic
                 IsDiskFull = heartbeat.IsDiskFull,
                 IsDraining = heartbeat.IsDraining,
                 Lease = heartbeat.Lease,
+                Misses = misses,
                 Minor = ProtocolVersion.Current.Minor,
             },
             Barrier.None),

@@ -100,12 +100,8 @@ public abstract partial record Message
         [Field(5)]
         public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
 
-        internal AttemptProgressed AfterRead(ref FieldReader reader)
-        {
-            CheckBuckets(ref reader, Bucket, Earlier, Stats);
-            var isBare = Earlier is { IsEmpty: true, Number: > 0 };
-            return isBare ? this with { Earlier = LatencyBucket.None } : this;
-        }
+        internal AttemptProgressed AfterRead(ref FieldReader reader) =>
+            ReportedBuckets.Check(this, ref reader);
     }
 
     /// <summary>Repeated until <see cref="AttemptResultCommitted"/> arrives.</summary>
@@ -137,21 +133,6 @@ public abstract partial record Message
             if (!finished.Earlier.IsEmpty) writer.Nested(5, finished.Earlier, LatencyBucket.Write);
         }
 
-        internal AttemptFinished AfterRead(ref FieldReader reader)
-        {
-            CheckBuckets(ref reader, Bucket, Earlier, Outcome.Stats);
-            if (!Earlier.IsEmpty) return this;
-            return this with { Earlier = LatencyBucket.None, Revision = Bucket.IsEmpty ? 0 : Revision };
-        }
-    }
-
-    /// <summary>Checks one message. The receiver compares it with earlier ones.</summary>
-    private static void CheckBuckets(
-        ref FieldReader reader, LatencyBucket bucket, LatencyBucket earlier, AttemptStats stats)
-    {
-        if (bucket.Latency.Count + earlier.Latency.Count > stats.Timed)
-            reader.Fail("its buckets count more latencies than the attempt has");
-        if (!bucket.IsEmpty && !earlier.IsEmpty && earlier.Number >= bucket.Number)
-            reader.Fail($"bucket {earlier.Number} is not earlier than {bucket.Number}");
+        internal AttemptFinished AfterRead(ref FieldReader reader) => ReportedBuckets.Check(this, ref reader);
     }
 }

@@ -92,7 +92,15 @@ public abstract partial record Message
     // Manager to gate.
 
     /// <summary>Asks for a retry of this attempt. Repeated until it is answered.</summary>
-    public sealed record RetryAsked([Field(1)] AttemptKey Attempt) : Message;
+    public sealed record RetryAsked([Field(1)] AttemptKey Attempt) : Message
+    {
+        /// <summary>Whether no worker could take the attempt.</summary>
+        [Field(2)]
+        public bool HasNoWorker { get; init; }
+
+        [Field(3, Presence.Optional)]
+        public PartLack Lack { get; init; }
+    }
 
     /// <summary>Asks whether a reserved or running slot is still wanted. If not, the answer is
     /// <see cref="CancelSlot"/>.</summary>
@@ -122,6 +130,9 @@ public abstract partial record Message
         /// <summary>Of each running workflow, if the slot's part may move.</summary>
         [Field(6, CountMax = JobLimits.WorkflowsMax)]
         public IReadOnlyList<IterationBound> Bounds { get; init; } = [];
+
+        [Field(7, Presence.Optional)]
+        public PartLack Lack { get; init; }
     }
 
     /// <summary>The datacenter has reserved the slot. Sent again when it has cores.</summary>

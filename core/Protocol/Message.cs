@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
@@ -53,6 +54,11 @@ public abstract partial record Message
         /// <summary>The term of the lease that the sender asks for; null for the longest.</summary>
         [Field(5, Max = ProtocolLimits.NanosecondsMax)]
         public Duration? Lease { get; init; }
+
+        /// <summary>The datacenters whose leader a gate has not heard lately. Before protocol 4.12 it is
+        /// always empty.</summary>
+        [Field(6, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax, IsClipped = true)]
+        public IReadOnlyList<string> Misses { get; init; } = [];
     }
 
     /// <param name="Following">The groups in which the sender follows the receiver.</param>
@@ -76,6 +82,10 @@ public abstract partial record Message
         /// <summary>How many workers the sender has heard lately; null before protocol 4.7.</summary>
         [Field(2, Max = NodeReport.CountMax, IsClipped = true)]
         public int? WorkersHeard { get; init; }
+
+        /// <summary>Whether most gates answer the sender; null before protocol 4.12.</summary>
+        [Field(3)]
+        public bool? ReachesGates { get; init; }
 
         internal void AfterRead(ref FieldReader reader)
         {

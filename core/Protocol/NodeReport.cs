@@ -11,7 +11,8 @@ public sealed partial record NodeReport(
 {
     public const string WrongClock = "wrongClock";
 
-    /// <summary>A manager hears fewer workers than another one.</summary>
+    /// <summary>A manager hears fewer workers than another one, or a gate misses a datacenter that
+    /// another one hears.</summary>
     public const string CutOff = "cutOff";
 
     public const int ReleaseLengthMax = 64;

@@ -59,8 +59,13 @@ public sealed record JobStatus(
     /// <summary>The slot that took over its part; null unless it was lost.</summary>
     public SlotStatus? HeirOf(SlotStatus slot) => Slots.FirstOrDefault(one => one.Moved?.From == slot.Slot);
 
-    /// <summary>Whether the job has ended without the result of the slot's datacenter.</summary>
-    public bool IsUnreported(SlotStatus slot) => IsTerminal && slot is { Outcome: null, Datacenter: not "" };
+    /// <summary>Whether the job has run, and ended without the result of the slot's datacenter.</summary>
+    public bool IsUnreported(SlotStatus slot) =>
+        IsTerminal && slot is { Outcome: null, Datacenter: not "" } && Slots.Any(HasStarted);
+
+    private static bool HasStarted(SlotStatus slot) =>
+        slot is { Outcome: not null } or { IsUnheard: true }
+            or { Phase: SlotPhase.Starting or SlotPhase.Running };
 }
 
 public enum SlotPhase : byte { Unassigned, Reserving, Starting, Queued, Running, Reported }

@@ -36,6 +36,11 @@ public sealed partial record AttemptOutcome(
     [Field(4)] AttemptStats Stats,
     [Field(5, Presence.Optional, Max = JobLimits.OutputBytesMax)] ReadOnlyMemory<byte> Output)
 {
+    internal const string NoRetriesLeft = "; no retries left";
+
+    /// <summary>Whether its workflow has ended for lack of a retry.</summary>
+    internal bool IsExhausted => Reason.EndsWith(NoRetriesLeft, StringComparison.Ordinal);
+
     /// <summary>The outcome with a shorter output.</summary>
     public AttemptOutcome WithOutputWithin(int bytesMax) =>
         Output.Length <= bytesMax ? this : this with { Output = Output[^bytesMax..] };

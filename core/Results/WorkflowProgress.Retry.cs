@@ -15,4 +15,8 @@ public sealed partial record WorkflowProgress
     /// </summary>
     [Field(21, Max = JobLimits.NanosecondsMax, IsClipped = true)]
     public Duration Unknown { get; init; }
+
+    /// <summary>Whether it has ended because it was lost, in a part that may move.</summary>
+    [Field(22)]
+    public bool IsLost { get; init; }
 }

@@ -11,6 +11,7 @@ internal sealed partial class JobClock(JobTimes job)
     private readonly List<SlotClock?> _slots = [];
     private Instant? _waitsUntil;
     private Instant? _cancelUntil;
+    private Instant? _loadUntil;
 
     public JobTimes Job { get; private set; } = job;
 
@@ -27,7 +28,7 @@ internal sealed partial class JobClock(JobTimes job)
     {
         // A part that has moved may wait for cores as long as a new job.
         if (job.WaitsSince != Job.WaitsSince) _waitsUntil = null;
-        Job = job;
+        (Job, _loadUntil) = (job, now + job.LoadLeft);
         if (job.Activity != JobActivity.Load || job.IsCancelling) return;
         _waitsUntil ??= now + (job.Patience - Duration.Shorter(job.Waited, job.Patience));
         for (var i = 0; i < job.Slots.Count; i++)
@@ -53,9 +54,16 @@ internal sealed partial class JobClock(JobTimes job)
         if (Job.Activity == JobActivity.StepsDue) return now;
         // Nothing can be late yet, so this time keeps moving on.
         if (Job.Activity == JobActivity.Paused) return now + Job.Patience + BestEffortManager.CancelTerm;
-        if (Job.IsCancelling) return _cancelUntil ?? now + BestEffortManager.CancelTerm;
+        if (Job.IsCancelling) return EndOfStop(_cancelUntil ?? now + BestEffortManager.CancelTerm);
         return Job.BestEffort is { } enough ? EndOfBestEffort(enough) : EndOfSlots(silentAfter);
     }
+
+    /// <summary>A job that must clean up waits longer for a silent datacenter, if the load there is surely
+    /// over within a few minutes.</summary>
+    private Instant EndOfStop(Instant term) =>
+        _loadUntil > term && _loadUntil <= term + (JobTimes.AfterWaitMin - BestEffortManager.CancelTerm)
+            ? _loadUntil.Value
+            : term;
 
     /// <summary>The term counts from when enough datacenters have started.</summary>
     private Instant EndOfBestEffort(EnoughDatacenters enough)

@@ -20,7 +20,7 @@ public sealed record JobTimes(
     IReadOnlyList<SlotTimes> Slots)
 {
     // After steps clean up, so they may wait this long even if their job has a shorter maxWait.
-    private static readonly Duration AfterWaitMin = Duration.FromMinutes(5);
+    internal static readonly Duration AfterWaitMin = Duration.FromMinutes(5);
 
     /// <summary>Whether it runs the <c>after</c> steps of another job.</summary>
     public bool IsAfter { get; init; }
@@ -33,6 +33,10 @@ public sealed record JobTimes(
 
     /// <summary>Whether its slots are being stopped.</summary>
     public bool IsCancelling { get; init; }
+
+    /// <summary>How long the load of a silent datacenter can still keep its <c>after</c> steps from
+    /// starting; null if none does.</summary>
+    public Duration? LoadLeft { get; init; }
 
     /// <summary>Whether its timer also fires at an interval, as a safety net.</summary>
     public bool IsWatched { get; init; }

@@ -90,7 +90,16 @@ public abstract record BudgetInput
     private BudgetInput() { }
 
     /// <summary>The manager of a running slot asks for a retry.</summary>
-    public sealed record Asked(NodeId Manager, AttemptKey Next) : BudgetInput;
+    public sealed record Asked(NodeId Manager, AttemptKey Next) : BudgetInput
+    {
+        /// <summary>Whether no worker could take the attempt.</summary>
+        public bool HasNoWorker { get; init; }
+
+        public MovablePart Part { get; init; }
+    }
+
+    /// <summary>The manager of a running slot cannot run all of its part.</summary>
+    public sealed record Lacking(NodeId Manager, SlotKey Slot, MovablePart Part) : BudgetInput;
 
     /// <summary>The entry that counts the retry is committed, whether it found one left or not.</summary>
     public sealed record Committed(AttemptKey Next) : BudgetInput;
@@ -108,6 +117,9 @@ public abstract record BudgetEffect
     /// <summary>Proposes an entry that calls <see cref="CountedRetries.Count"/>.</summary>
     public sealed record ProposeCount(AttemptKey Next) : BudgetEffect;
 
+    /// <summary>Has the datacenter stop the slot. Its part moves when the outcome comes.</summary>
+    public sealed record StopPart(NodeId Manager, SlotKey Slot) : BudgetEffect;
+
     /// <param name="Left">Retries that the job has left.</param>
     public sealed record Answer(NodeId Manager, AttemptKey Next, RetryDecision Decision, int Left)
         : BudgetEffect;
@@ -123,9 +135,36 @@ public enum BudgetVerdict : byte
 
     Denied,
 
+    /// <summary>The attempt could not start, so nothing is counted and nobody is answered.</summary>
+    Waiting,
+
+    /// <summary>The part moves in place of a retry or a wait.</summary>
+    Moving,
+
     /// <summary>The slot or its job has ended before the retry was counted, so nobody is answered.</summary>
     Late,
 }
+
+/// <summary>What the datacenter of a part that may move lacks for its load. If several apply, the later one
+/// counts.</summary>
+public enum PartLack : byte
+{
+    None,
+
+    /// <summary>Lost load has free cores here, and needs a retry.</summary>
+    Retry,
+
+    /// <summary>Lost load has no free cores here, or no worker can take a workflow, or the datacenter is
+    /// about to stop.</summary>
+    Cores,
+
+    /// <summary>Lost load gets no further attempt here, or nothing of the part runs or can go on.</summary>
+    Everything,
+}
+
+/// <summary>The default stands for a part that lacks nothing, or cannot move.</summary>
+/// <param name="HasRoomElsewhere">Whether another datacenter has free cores for it.</param>
+public readonly record struct MovablePart(PartLack Lack, bool HasRoomElsewhere);
 
 /// <summary>What a <see cref="RetryBudgetGate"/> reads of the gates' ledger.</summary>
 public interface IBudgetLedger

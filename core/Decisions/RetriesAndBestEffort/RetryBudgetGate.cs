@@ -4,7 +4,8 @@ using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 
-/// <summary>Answers datacenters that ask for a retry (AD-44).</summary>
+/// <summary>Decides where lost load goes on: with a retry in its datacenter, or with its whole part in
+/// another one (AD-44).</summary>
 /// <remarks>A grant leaves only after a committed entry has counted it. Every answer comes from
 /// <see cref="CountedRetries"/>, so any later leader gives the same one.</remarks>
 [Fingerprinted]
@@ -26,7 +27,8 @@ public sealed partial class RetryBudgetGate(IBudgetLedger ledger)
 
     public BudgetVerdict Step(BudgetInput input, Instant now, Outbox<BudgetEffect> outbox) => input switch
     {
-        BudgetInput.Asked asked => OnAsked(asked.Manager, asked.Next, outbox),
+        BudgetInput.Asked asked => OnAsked(asked, outbox),
+        BudgetInput.Lacking lacking => OnLacking(lacking, outbox),
         BudgetInput.Committed committed => OnCommitted(committed.Next, outbox),
         BudgetInput.NotProposed refused => Forget(next => next == refused.Next),
         BudgetInput.LeadLost lost => Forget(next => next.Slot.Job.Group == lost.Group),
@@ -36,15 +38,36 @@ public sealed partial class RetryBudgetGate(IBudgetLedger ledger)
     // The first attempt is free.
     public void CheckInvariants() => Invariant.Holds(_askers.Keys.All(next => next.Attempt > 1));
 
-    private BudgetVerdict OnAsked(NodeId manager, AttemptKey next, Outbox<BudgetEffect> outbox)
+    private BudgetVerdict OnAsked(BudgetInput.Asked asked, Outbox<BudgetEffect> outbox)
     {
+        var (manager, next) = asked;
         if (_askers.ContainsKey(next)) return BudgetVerdict.Duplicate;
         if (ledger.RetriesOf(next.Slot.Job) is not { } retries) return BudgetVerdict.Late;
-        if (retries.Decide(next) is not null) return Answer(manager, next, outbox);
+
+        var decision = retries.Decide(next);
+        if (decision == RetryDecision.Granted) return Answer(manager, next, outbox);
+        // A move brings back all lost workflows for one retry, so the last one is kept for that.
+        var isLast = asked.Part.Lack != PartLack.None && retries.Left - ProposedFor(next.Slot.Job) <= 1;
+        if (isLast || IsLost(asked.Part)) return StopPart(manager, next.Slot, outbox);
+        if (decision is not null) return Answer(manager, next, outbox);
+        if (asked.HasNoWorker) return BudgetVerdict.Waiting;
 
         _askers.Add(next, manager);
         outbox.Emit(new BudgetEffect.ProposeCount(next));
         return BudgetVerdict.Accepted;
+    }
+
+    private static BudgetVerdict OnLacking(BudgetInput.Lacking lacking, Outbox<BudgetEffect> outbox) =>
+        IsLost(lacking.Part) ? StopPart(lacking.Manager, lacking.Slot, outbox) : BudgetVerdict.Accepted;
+
+    /// <summary>A part that still makes some load stops only for a place where it can make all.</summary>
+    private static bool IsLost(MovablePart part) =>
+        part is { Lack: PartLack.Everything } or { Lack: PartLack.Cores, HasRoomElsewhere: true };
+
+    private static BudgetVerdict StopPart(NodeId manager, SlotKey slot, Outbox<BudgetEffect> outbox)
+    {
+        outbox.Emit(new BudgetEffect.StopPart(manager, slot));
+        return BudgetVerdict.Moving;
     }
 
     private BudgetVerdict OnCommitted(AttemptKey next, Outbox<BudgetEffect> outbox) =>

@@ -17,9 +17,10 @@ public sealed partial class LedgerReplicas
     public IReadOnlyList<NodeId> Awaited =>
     [
         .. _replicas.Values.Where(replica =>
-                _members[replica.Group].Count(member => member != _self && IsUp(member)) < replica.Quorum)
+                _members[replica.Group].Count(
+                    member => member != _self && _peers.IsUp(member)) < replica.Quorum)
             .SelectMany(replica => _members[replica.Group])
-            .Where(member => member != _self && !IsUp(member)).Distinct().Order(),
+            .Where(member => member != _self && !_peers.IsUp(member)).Distinct().Order(),
     ];
 
     /// <summary>A member that drains and that the group cannot work without; null if there is none. The group
@@ -31,6 +32,16 @@ public sealed partial class LedgerReplicas
             if (member == _self ? IsDraining : _peers.IsDraining(member)) return member;
         return null;
     }
+
+    /// <summary>The members that could lead the group in place of this node: they follow it, and have no
+    /// trouble.</summary>
+    public IEnumerable<NodeId> SuccessorsIn(int group, Instant now) => _members[group]
+        .Where(member => member != _self && _peers.MayLead(member, group, ViewOf(group), now));
+
+    private ReplicaVerdict OnResigned(int group, Instant now, Outbox<ReplicaEffect> outbox) =>
+        Leads(group) && StepGroup(group, new VsrInput.Resigned(), now, outbox) == VsrVerdict.Accepted
+            ? ReplicaVerdict.Accepted
+            : ReplicaVerdict.NotPrimary;
 
     /// <summary>Tells the others at once, and they choose other leaders. So its leases end now.</summary>
     private ReplicaVerdict OnDrainChanged(
@@ -59,9 +70,6 @@ public sealed partial class LedgerReplicas
     /// the same trouble does not judge the peer. So if nobody is better, the leader stays.</summary>
     private bool IsPassedOver(NodeId peer) =>
         (_peers.IsDiskFull(peer) && !IsDiskFull) || (_peers.IsDraining(peer) && !IsDraining);
-
-    private bool IsUp(NodeId peer) =>
-        !_peers.IsSilent(peer) && !_peers.IsDiskFull(peer) && !_peers.IsDraining(peer);
 
     private bool HasSubstitutesIn(VsrReplica replica) =>
         _members[replica.Group].Count - 1 >= replica.Quorum;

@@ -13,8 +13,6 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     /// <summary>Proposals are refused if this many records wait for the disk.</summary>
     public const int InFlightMax = 65_536;
 
-    private const int KeptTimesForSlowMax = 16;
-
     // Stands for a group while only a part of a large record was written. The replica learns of the record
     // with its last part.
     private const int PartOfRecord = -1;
@@ -54,13 +52,8 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         {
             var index = replicas.ToList().IndexOf(self);
             Invariant.Holds(index >= 0);
-            _replicas.Add(group, new VsrReplica(VsrConfig.Default(group, replicas, index) with
-            {
-                Limits = _limits,
-                KeptEntries = Math.Clamp(_limits.KeptEntries / all.Count, 1, VsrConfig.KeptEntriesMax),
-                KeptBytes = _limits.KeptBytes / all.Count,
-                KeptTimesForSlow = Math.Min(all.Count, KeptTimesForSlowMax),
-            }));
+            _replicas.Add(
+                group, new VsrReplica(_limits.ShareOf(VsrConfig.Default(group, replicas, index), all.Count)));
             _members.Add(group, replicas);
         }
 
@@ -131,6 +124,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             ReplicaInput.Disconnected lost => OnDisconnected(lost, now, outbox),
             ReplicaInput.DiskSpaceChanged changed => OnDiskSpaceChanged(changed, now, outbox),
             ReplicaInput.DrainChanged changed => OnDrainChanged(changed, now, outbox),
+            ReplicaInput.Resigned resigned => OnResigned(resigned.Group, now, outbox),
             ReplicaInput.GroupCaptured captured => OnGroupCaptured(captured, now, outbox),
             ReplicaInput.StateCaptured captured => OnStateCaptured(captured, now, outbox),
             ReplicaInput.Tick => OnTick(now, outbox),

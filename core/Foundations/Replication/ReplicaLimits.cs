@@ -23,6 +23,8 @@ public sealed record ReplicaLimits(
     int HintEvery,
     int RecordBytesMax)
 {
+    private const int KeptTimesForSlowMax = 16;
+
     public static readonly ReplicaLimits Default = new(
         BatchEntriesMax: 256,
         BatchBytesMax: VsrFields.PieceBytesMax,
@@ -33,4 +35,13 @@ public sealed record ReplicaLimits(
         KeptBytes: 16 * 1024 * 1024,
         HintEvery: 64,
         RecordBytesMax: RecordPiece.WholeBytesMax);
+
+    /// <summary>Gives one of a node's groups its share of these limits.</summary>
+    internal VsrConfig ShareOf(VsrConfig config, int groups) => config with
+    {
+        Limits = this,
+        KeptEntries = Math.Clamp(KeptEntries / groups, 1, VsrConfig.KeptEntriesMax),
+        KeptBytes = KeptBytes / groups,
+        KeptTimesForSlow = Math.Min(groups, KeptTimesForSlowMax),
+    };
 }

@@ -50,6 +50,10 @@ public abstract record ReplicaInput
     /// <summary>The node wants to lead nothing, because it is about to stop; or it takes that back.</summary>
     public sealed record DrainChanged(bool IsDraining) : ReplicaInput;
 
+    /// <summary>The node lets the next member lead the group, because another one can serve it
+    /// better.</summary>
+    public sealed record Resigned(int Group) : ReplicaInput;
+
     /// <summary>The state of a group, in answer to <see cref="ReplicaEffect.CaptureGroup"/>.</summary>
     public sealed record GroupCaptured(int Group, VsrEffect.CaptureState Asked, ReadOnlyMemory<byte> State)
         : ReplicaInput;

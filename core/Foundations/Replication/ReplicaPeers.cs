@@ -155,6 +155,12 @@ internal sealed partial class ReplicaPeers
 
     public bool Answers(NodeId node, Instant now) => now - AnsweredAt(node) < _times.SuspectAfter;
 
+    public bool IsUp(NodeId node) => !IsSilent(node) && !IsDiskFull(node) && !IsDraining(node);
+
+    /// <summary>Whether the peer is up and has the log of this view, also if it wants to leave it.</summary>
+    public bool MayLead(NodeId node, int group, long view, Instant now) => IsUp(node) && Answers(node, now)
+        && _peers[node].Following.Any(one => one.Group == group && one.View == view);
+
     /// <summary>Ends all leases of this node. Heartbeats sent before now no longer renew them.</summary>
     public void EndLeases()
     {

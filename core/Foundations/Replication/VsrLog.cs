@@ -48,6 +48,19 @@ public readonly partial record struct LogPosition([Field(1)] long Op, [Field(2)]
 {
     /// <summary>Before the first entry.</summary>
     public static readonly LogPosition Start = new(0, 0);
+
+    /// <summary>Whether the entries continue a log from here, without a gap.</summary>
+    internal bool IsFollowedBy(IReadOnlyList<VsrEntry> entries)
+    {
+        var last = this;
+        foreach (var entry in entries)
+        {
+            if (!entry.Follows(last)) return false;
+            last = new LogPosition(entry.Op, entry.Hash);
+        }
+
+        return true;
+    }
 }
 
 /// <summary>A group's log in memory: the entries after <see cref="Base"/>. The state covers the earlier

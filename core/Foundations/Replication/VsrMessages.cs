@@ -71,6 +71,9 @@ public abstract record VsrInput
     /// <summary>A node is taken for dead, or no longer is.</summary>
     public sealed record Suspected(NodeId Node, bool IsSuspect) : VsrInput;
 
+    /// <summary>The primary lets the next replica lead.</summary>
+    public sealed record Resigned : VsrInput;
+
     /// <summary>A node recently reported the view in which it follows this one, and its last committed
     /// op.</summary>
     public sealed record Followed(NodeId Node, FollowedView Told) : VsrInput;

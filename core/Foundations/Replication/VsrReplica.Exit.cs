@@ -21,6 +21,15 @@ public sealed partial class VsrReplica
         return VsrVerdict.Accepted;
     }
 
+    /// <summary>Its lease ends with its view, so nobody has to wait for that.</summary>
+    private VsrVerdict OnResigned(Instant now, Outbox<VsrEffect> outbox)
+    {
+        if (!IsPrimary) return VsrVerdict.NotPrimary;
+
+        JoinView(View + 1, now, outbox);
+        return VsrVerdict.Accepted;
+    }
+
     /// <summary>Asks the others to leave the view. Only a quorum of such requests ends it, so a single
     /// replica with a bad connection disturbs nobody.</summary>
     /// <remarks>The others may count the request at any later time, so it cannot be taken back in this view.

@@ -302,7 +302,7 @@ public sealed partial class VsrReplica
         {
             if (state.Piece is { } piece) return TryTakePiece(state, piece);
             // A source that has restarted no longer knows that it was sending a state.
-            if (_lacksPieces || state.Previous != End || !IsChain(End, state.Entries)) return false;
+            if (_lacksPieces || state.Previous != End || !End.IsFollowedBy(state.Entries)) return false;
             _entries.AddRange(state.Entries);
             Part++;
             return true;

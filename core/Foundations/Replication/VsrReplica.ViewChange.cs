@@ -191,7 +191,7 @@ public sealed partial class VsrReplica
             return VsrVerdict.Duplicate;
         }
 
-        if (!IsChain(start.TailFrom, start.Tail)) return VsrVerdict.Unexpected;
+        if (!start.TailFrom.IsFollowedBy(start.Tail)) return VsrVerdict.Unexpected;
         if (!_log.Holds(start.TailFrom))
         {
             CatchUp(start.View, now, outbox);
@@ -322,16 +322,5 @@ public sealed partial class VsrReplica
     }
 
     private static bool IsWhole(VsrMessage.DoViewChange change) =>
-        change.LastNormalView < change.View && IsChain(change.TailFrom, change.Tail);
-
-    private static bool IsChain(LogPosition from, IReadOnlyList<VsrEntry> entries)
-    {
-        foreach (var entry in entries)
-        {
-            if (!entry.Follows(from)) return false;
-            from = new LogPosition(entry.Op, entry.Hash);
-        }
-
-        return true;
-    }
+        change.LastNormalView < change.View && change.TailFrom.IsFollowedBy(change.Tail);
 }

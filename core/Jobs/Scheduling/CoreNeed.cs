@@ -13,8 +13,12 @@ public readonly record struct CoreNeed(int Cores, int Workers = 1)
     /// <summary>How long the cores should stay in use.</summary>
     public Duration Length { get; init; }
 
-    /// <summary>Workers that do not count, because other parts run there.</summary>
+    /// <summary>Workers that cannot run it.</summary>
     public IReadOnlyCollection<NodeId> Except { get; init; } = [];
+
+    /// <summary>Workers that come last, once for each reason: another part runs there, or an attempt was
+    /// lost there.</summary>
+    public IReadOnlyCollection<NodeId> Avoids { get; init; } = [];
 
     /// <summary>What all parts of a workflow need together.</summary>
     public static CoreNeed Of(WorkflowSpec workflow) => new(workflow.Cores, workflow.Part.Count);

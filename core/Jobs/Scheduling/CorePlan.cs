@@ -54,7 +54,7 @@ public sealed record CorePlan(
         if (ask.PartOf is null) return ask.Needs;
         var given = grants.Where(one => one.Ask.PartOf == ask.PartOf && one.Ask.Key.Slot == ask.Key.Slot);
         var need = ask.Needs.Single();
-        return [need with { Except = [.. need.Except, .. given.Select(one => one.Seats[0].Worker)] }];
+        return [need with { Avoids = [.. need.Avoids, .. given.Select(one => one.Seats[0].Worker)] }];
     }
 
     private static bool MayUseKept(CoreAsk ask, KeptCores? kept, Instant now) =>

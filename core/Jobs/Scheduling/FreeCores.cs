@@ -158,18 +158,21 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
 
     private List<int> BestFor(CoreNeed need, bool mayUseKept)
     {
-        var fitting = new List<(bool IsPressed, int Lack, int At)>();
+        var fitting = new List<(int Doubts, bool IsPressed, int Lack, int At)>();
         for (var at = 0; at < _workers.Length; at++)
         {
             var worker = _workers[at];
             var cores = mayUseKept ? worker.Free : worker.Unkept;
             if (cores >= need.Cores && !need.Except.Contains(worker.Id))
-                fitting.Add((worker.IsPressed, -cores, at));
+                fitting.Add((Doubts(need, worker.Id), worker.IsPressed, -cores, at));
         }
 
         fitting.Sort();
         return [.. fitting.Take(need.Workers).Select(one => one.At)];
     }
+
+    private static int Doubts(CoreNeed need, NodeId worker) =>
+        need.Avoids.Count == 0 ? 0 : need.Avoids.Count(avoided => avoided == worker);
 
     // Work that may use kept cores is gone when they are needed, so it leaves the spare ones as they are.
     private void Change(int at, int cores, bool mayUseKept)

@@ -25,10 +25,13 @@ public enum WorkerStanding : byte
 
     /// <summary>It is about to stop: it takes no work.</summary>
     Draining,
+
+    /// <summary>It has missed several heartbeats, and may be dead: it takes no work.</summary>
+    Silent,
 }
 
 /// <summary>The workers of a primary manager and their free cores.</summary>
-/// <remarks>Workers that drain or are over their budget get no work.</remarks>
+/// <remarks>Workers that drain, are silent or are over their budget get no work.</remarks>
 [Fingerprinted]
 internal sealed partial class WorkerPool
 {

@@ -122,6 +122,8 @@ public static class ClusterProblems
             NodeJson.NoQuorum => ("reaches no quorum", "reach no quorum"),
             "diskFull" => ("has a full disk", "have a full disk"),
             NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
+            NodeReport.CutOff when many == "gates" =>
+                ("is cut off from datacenters", "are cut off from datacenters"),
             NodeReport.CutOff => ("is cut off from workers", "are cut off from workers"),
             CertificateJson.Ends => ("needs a new certificate", "need new certificates"),
             CertificateJson.NotRenewed => ("cannot renew its certificate", "cannot renew their certificates"),

@@ -23,7 +23,8 @@ public sealed partial class GateNode : IServingNode
             .ToLookup(job => job.IsEnded);
         var shown = jobs[false].Concat(jobs[true].Reverse()).Take(ShownLoads.JobsMax).ToList();
         return new(
-            wall, [.. shown.Select(_slots.Works.NumbersOf)], jobs.Sum(same => same.Count()) - shown.Count);
+            wall, [.. shown.Select(job => _slots.Works.GaugesOf(job, now))],
+            jobs.Sum(same => same.Count()) - shown.Count);
     }
 
     /// <summary>What the managers have told about themselves and their workers.</summary>

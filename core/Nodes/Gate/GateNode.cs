@@ -36,6 +36,7 @@ public sealed partial class GateNode : IReplicaNode
     private readonly ClientRequests _requests;
     private readonly GateLedger _ledger;
     private readonly DatacenterBoard _board;
+    private readonly GateReach _reach;
     private readonly GateFiles _files;
     private readonly GateArchive _archive;
     private readonly NodeDrain _drain = new();
@@ -60,6 +61,8 @@ public sealed partial class GateNode : IReplicaNode
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
         _slots = new GateSlots(id, topology, config, Ledger, _replicas, _board, _routing, _releases);
+        _releases.Hear(id, ProtocolVersion.Current.Minor);
+        _reach = new GateReach(topology, config, Ledger, _replicas, _board, _releases);
         _archive = new GateArchive(id, topology, config, Ledger, _replicas, _releases);
         _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => _submissions!.ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
@@ -72,9 +75,9 @@ public sealed partial class GateNode : IReplicaNode
             new JobPlacement(config, _releases, _board, _routing), statuses);
         _ofJobs = new JobRequests(
             topology, config, Ledger, _replicas, _load, _forwarding, works, deadlines, statuses,
-            new JobExplanations(works, deadlines, statuses, _board, _routing), _archive);
+            new JobExplanations(works, deadlines, statuses, _board, _routing), _archive, _releases);
         var ofCluster = new ClusterRequests(
-            id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain,
+            id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain, _reach,
             new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain));
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
@@ -219,6 +222,7 @@ public sealed partial class GateNode : IReplicaNode
     {
         _replicas.Clock.Observe(tick.Wall, turn.Now);
         _membership.Tick(turn);
+        _reach.Tick(turn);
         _replicas.Tick(turn);
         _files.Tick(turn);
         return NodeVerdict.Accepted;
@@ -228,7 +232,10 @@ public sealed partial class GateNode : IReplicaNode
     {
         var verdict = _replicas.Receive(from, message, turn);
         if (verdict == NodeVerdict.Unknown) return turn.Ignore(from, message, verdict);
-        if (message is Message.ReplicaHeartbeat heartbeat) _releases.Hear(from, heartbeat.Minor);
+        if (message is not Message.ReplicaHeartbeat heartbeat) return verdict;
+
+        _releases.Hear(from, heartbeat.Minor);
+        _reach.OnHeartbeat(from, heartbeat, turn.Now);
         return verdict;
     }
 

@@ -44,6 +44,7 @@ internal sealed partial class AttemptDispatch(
         foreach (var attempt in context.Ledger.LoadedWorkers.SelectMany(context.Ledger.LiveOn))
         {
             var workflow = context.Ledger.Find(attempt)!;
+            if (context.Ledger.SpecOf(attempt).MakesLoad) tracks.Unheard.Add(attempt);
             var reportedAt = context.InstantOf(workflow.Saved?.At ?? workflow.StartedAt);
             _tracks.Add(attempt, new AttemptTrack
             {
@@ -102,6 +103,7 @@ internal sealed partial class AttemptDispatch(
         if (progressed.Revision <= track.Revision) return NodeVerdict.Stale;
         (track.Revision, track.Stats) = (progressed.Revision, progressed.Stats);
         (track.ReportedAt, track.IsUnsaved) = (context.Now, true);
+        tracks.Unheard.Remove(progressed.Attempt);
         var parts = context.Ledger.SpecOf(progressed.Attempt).Part.Count;
         if (context.Now - track.SavedAt >= ProgressPace.SavingIntervalOf(parts))
             Save(progressed.Attempt, track);
@@ -119,6 +121,7 @@ internal sealed partial class AttemptDispatch(
             return context.Ledger.Find(attempt) is null ? NodeVerdict.Unknown : NodeVerdict.Duplicate;
         }
 
+        tracks.Unheard.Remove(attempt);
         // Repeated reports are ignored here, so that they do not count twice.
         latencies.Take(attempt, finished.Revision, finished.Earlier);
         latencies.Take(attempt, finished.Revision, finished.Bucket);
@@ -211,6 +214,7 @@ internal sealed partial class AttemptDispatch(
         context.Tell(new TelemetryEvent.AttemptEnded(
             ended.Attempt, ended.Worker, ended.Outcome.State, ended.Outcome.Reason));
         retries.OnAttemptEnded(slot, ended.Attempt, ended.Outcome);
+        if (slot.MayMove) contacts.AskSoon(slot.Key);
         if (slot.Outcome is null) progress.Mark(slot.Key);
         else outcomes.End(slot);
     }

@@ -11,6 +11,9 @@ internal sealed partial class AttemptTracks(DispatchContext context)
 {
     public SortedMap<AttemptKey, AttemptTrack> All { get; } = [];
 
+    /// <summary>The attempts of an earlier primary whose numbers this one has never heard.</summary>
+    public SortedKeys<AttemptKey> Unheard { get; } = [];
+
     /// <summary>Whether the gates have a bound for the attempt, if they answered the question of that time.
     /// </summary>
     public bool IsCovered(AttemptKey attempt, Instant? askedAt) =>

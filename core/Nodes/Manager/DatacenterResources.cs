@@ -33,12 +33,15 @@ internal sealed partial class DatacenterResources(NodeId self, IReadOnlyList<Nod
             GossipVerdict.Unknown => NodeVerdict.Unknown,
         };
 
-    public void Tick(WorkerRoster roster, Turn turn)
+    public void Tick(Reach reach, Turn turn)
     {
-        if (NextDeadline > turn.Now) return;
         Step(new GossipInput.Tick(), turn.Now);
         if (_effects.Effects is not [GossipEffect.Gossip(var peers, var views)]) return;
-        var message = new Message.ResourcesGossiped(views) { WorkersHeard = roster.CountHeard(turn.Now) };
+        var message = new Message.ResourcesGossiped(views)
+        {
+            WorkersHeard = reach.Workers,
+            ReachesGates = reach.HasGates,
+        };
         foreach (var peer in peers) turn.Send(peer, message);
     }
 

@@ -30,6 +30,12 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     /// <summary>Until then, some workers may not have found this primary.</summary>
     public required Instant GatheredAt { get; init; }
 
+    [field: NotInFingerprint("the node adds it")]
+    public required NodeDrain Drain { get; init; }
+
+    /// <summary>Whether this manager is asked to stop, and no other can take its place.</summary>
+    public bool IsLeaving => Drain.IsStopping && !replicas.HasSubstitutes;
+
     /// <summary>The current step.</summary>
     [field: NotInFingerprint("only used within a step")]
     public required Turn Turn { get; set; }

@@ -51,16 +51,17 @@ internal sealed partial class DispatchPrimary
         _answers = new ReservationAnswers(context, _placement, _waits);
         _progress = new ProgressTimes(context);
         _tracks = new AttemptTracks(context);
-        _contacts = new SlotContacts(context, _tracks, _waits, _answers, _placement, _progress);
+        var lacks = new PartLacks(context, _starts, _placement, _tracks, _pauses);
+        _contacts = new SlotContacts(context, _tracks, lacks, _waits, _answers, _placement, _progress);
         _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);
         _outcomes = new SlotOutcomes(context, _contacts, _progress);
-        _retries = new ManagerRetries(context, _placement, _outcomes, _progress, rng);
+        _retries = new ManagerRetries(context, _placement, lacks, _outcomes, _progress, rng);
         _latencies = new AttemptLatencies(context);
         _attempts = new AttemptDispatch(
             context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies,
             _tracks);
         _reports = new ProgressReports(
-            context, _workers, _starts, _contacts, _attempts, _tracks, _pauses, nextRevision);
+            context, _workers, _starts, _contacts, _attempts, _tracks, _pauses, lacks, nextRevision);
         _slots = new SlotCommands(
             context, _workers, _starts.Releases, _answers, _contacts, _outcomes, _attempts, _progress);
         _keys = new DispatchKeys(context);
@@ -106,6 +107,7 @@ internal sealed partial class DispatchPrimary
     public void Tick()
     {
         _keys.Tick();
+        _watch.SetSilentAside();
         while (_watch.TryTakeLost(out var worker))
             if (!_attempts.EndAllOn(worker)) _watch.TakeAgain(worker);
         _attempts.SendDue();
@@ -133,6 +135,12 @@ internal sealed partial class DispatchPrimary
 
     /// <inheritdoc cref="AttemptDispatch.SaveAll"/>
     public void SaveNumbers() => _attempts.SaveAll();
+
+    /// <summary>This manager is about to stop, so the gates may want to move its parts.</summary>
+    public void OfferParts()
+    {
+        foreach (var slot in Context.Ledger.Slots.Where(slot => slot.MayMove)) _contacts.AskSoon(slot.Key);
+    }
 
     /// <inheritdoc cref="SlotCommands.Stop"/>
     public NodeVerdict Stop(SlotKey slot, string reason) => _slots.Stop(slot, reason);

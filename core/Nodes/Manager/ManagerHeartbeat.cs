@@ -17,7 +17,10 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
     /// <summary>How often the gates are told about newly free cores if there were some already.</summary>
     private static readonly Duration FreeCoresInterval = Duration.FromMilliseconds(250);
 
+    private static readonly Duration EchoesWithin = Duration.FromSeconds(1);
+
     private readonly SortedMap<NodeId, Duration> _rtts = [];
+    private readonly SortedMap<NodeId, Instant> _echoedAt = [];
     private Vivaldi _vivaldi = new(default, seed: 0);
     private BootId _boot;
     private long _version;
@@ -62,10 +65,15 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
         _toldFree = Math.Min(_toldFree, free);
     }
 
+    /// <summary>Whether most gates have answered the last heartbeat that they had time for.</summary>
+    public bool ReachesGates(Instant now) =>
+        _echoedAt.Values.Count(at => now - at <= interval + EchoesWithin) * 2 > gates.Count;
+
     /// <summary>A gate answered a heartbeat.</summary>
     public NodeVerdict OnEchoed(NodeId from, Message.HeartbeatEchoed echoed, Instant now)
     {
         if (!gates.Contains(from)) return NodeVerdict.Unknown;
+        if (echoed.Boot == _boot) _echoedAt[from] = now;
         if (echoed.Boot != _boot || echoed.Version != _version) return NodeVerdict.Stale;
         var rtt = now - _sentAt;
         if (_vivaldi.Observe(from, echoed.Coordinate, rtt) != VivaldiVerdict.Accepted)

@@ -30,7 +30,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private readonly DatacenterResources _resources;
     private readonly ManagerHeartbeat _heartbeat;
     private readonly WorkerRoster _roster;
-    private readonly WorkerReach _reach = new();
+    private readonly ManagerReach _reach;
     [NotInFingerprint("has no state")]
     private readonly OwnReport _report;
     private readonly NodeFiles _files;
@@ -66,6 +66,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _resources = new DatacenterResources(id, managers, config.WorkersMax);
         _heartbeat = new ManagerHeartbeat(id, topology.Gates, config.HeartbeatInterval);
         _roster = new WorkerRoster(config);
+        _reach = new ManagerReach(config.HeartbeatInterval);
         _report = new OwnReport(id, NodeRole.Manager, config.Release, _replicas, _membership, _drain);
         _files = new NodeFiles(config.Files, topology.Gates, () => NeededFiles, (_, _) => { });
     }
@@ -110,6 +111,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             return Instant.Sooner(next, _resources.NextDeadline);
         }
     }
+
+    private Reach Reach => new(_heartbeat.ReachesGates(_turn.Now), _roster.CountHeard(_turn.Now));
 
     // Of the slots that have not ended.
     private IEnumerable<FileId> NeededFiles => Ledger.Slots.Where(slot => slot.Outcome is null)
@@ -259,25 +262,16 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private NodeVerdict Drained(bool isNews)
     {
         if (!isNews) return NodeVerdict.Duplicate;
-        FollowReach();
+        if (_drain.IsDraining) _primary?.SaveNumbers();
+        if (_primary is { Context.IsLeaving: true }) _primary.OfferParts();
+        _replicas.Drain(_drain.IsDraining, _turn);
         return NodeVerdict.Accepted;
     }
 
     private NodeVerdict OnGossiped(NodeId from, Message.ResourcesGossiped gossiped)
     {
-        if (IsManager(from) && gossiped.WorkersHeard is { } heard)
-            _reach.Compare(from, heard, _roster.CountHeard(_turn.Now), _turn.Now);
-        FollowReach();
+        if (IsManager(from)) _reach.Compare(from, gossiped, Reach, _turn.Now);
         return _resources.OnGossiped(from, gossiped, _turn.Now);
-    }
-
-    /// <summary>A manager that drains or misses workers lets another one lead.</summary>
-    private void FollowReach()
-    {
-        var yields = _drain.IsDraining || (_reach.LackAt(_turn.Now) is not null && _replicas.HasSubstitutes);
-        if (yields == _replicas.IsDraining) return;
-        if (yields) _primary?.SaveNumbers();
-        _replicas.Drain(yields, _turn);
     }
 
     private NodeVerdict OnShutdown()
@@ -294,11 +288,11 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _replicas.Clock.Observe(wall, _turn.Now);
         if (_heartbeat.NextDeadline <= _turn.Now) SendHeartbeat();
         _membership.Tick(_turn);
-        _resources.Tick(_roster, _turn);
-        FollowReach();
+        if (_resources.NextDeadline <= _turn.Now) _resources.Tick(Reach, _turn);
         _replicas.Tick(_turn);
         _files.Tick(_turn);
         _primary?.Tick();
+        if (Leads) _reach.GiveWay(_primary!, _replicas, _turn);
         return NodeVerdict.Accepted;
     }
 
@@ -374,6 +368,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Ledger = Ledger,
             GatheredAt = turn.Now + _config.GatherTerm,
             Turn = turn,
+            Drain = _drain,
         };
         _primary = new DispatchPrimary(context, _heartbeat, _backoffRng, () => ++_progressRevision);
         _primary.Start();

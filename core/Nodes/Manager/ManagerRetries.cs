@@ -11,7 +11,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Steps the <see cref="RetryBudgetManager"/>, and carries out its effects.</summary>
 [Fingerprinted]
 internal sealed partial class ManagerRetries(
-    DispatchContext context, CorePlacement placement, SlotOutcomes outcomes, ProgressTimes progress, Rng rng)
+    DispatchContext context, CorePlacement placement, PartLacks lacks, SlotOutcomes outcomes,
+    ProgressTimes progress, Rng rng)
 {
     private readonly RetryBudgetManager _machine = new(context.Ledger, context.Config.ResendInterval);
     private readonly Outbox<RetryEffect> _effects = new();
@@ -67,7 +68,7 @@ internal sealed partial class ManagerRetries(
             case RetryEffect.Ask(var counted, var isFirst):
                 // Until now, the status said that it backs off.
                 if (isFirst) progress.Mark(counted.Slot);
-                context.Send(context.Ledger.GateOf(counted.Slot.Job)!.Value, new Message.RetryAsked(counted));
+                Ask(counted);
                 return true;
             case RetryEffect.ProposeGrant(var next, var cause, var isCounted):
                 return TryPropose(next, new DispatchCommand.RetryGranted(next, cause, isCounted));
@@ -88,6 +89,16 @@ internal sealed partial class ManagerRetries(
             default:
                 throw new UnreachableException($"unhandled {effect}");
         }
+    }
+
+    private void Ask(AttemptKey counted)
+    {
+        var slot = context.Ledger.Find(counted.Slot)!;
+        context.Send(context.Ledger.GateOf(slot.Key.Job)!.Value, new Message.RetryAsked(counted)
+        {
+            HasNoWorker = !lacks.HasWorkerFor(slot, counted.Workflow),
+            Lack = lacks.Of(slot),
+        });
     }
 
     private bool TryPropose(AttemptKey next, DispatchCommand command)

@@ -19,6 +19,7 @@ internal sealed class ProgressReports(
     AttemptDispatch attempts,
     AttemptTracks tracks,
     Pauses pauses,
+    PartLacks lacks,
     Func<long> nextRevision)
 {
     private const string WithoutContact = "waits for a gate to confirm that the job continues";
@@ -55,6 +56,7 @@ internal sealed class ProgressReports(
             Reason = ReasonOf(slot, index, wait?.For),
             Wait = wait,
             Unknown = slot.MayMove ? tracks.UnknownOf(slot, index) : Duration.Zero,
+            IsLost = slot.MayMove && workflow.Outcome?.State == AttemptState.Lost,
             RetriesGranted = slot.Budget.ConsumedByWorkflow[index],
             RetryCauses = [.. RetriesOf(workflow).Select(retry => retry.Cause)],
             RetryAttempts = workflow.Handovers > 0 ? [.. RetriesOf(workflow).Select(one => one.Attempt)] : [],
@@ -71,6 +73,7 @@ internal sealed class ProgressReports(
         WorkflowState.Ready => WorkflowPhase.Queued,
         WorkflowState.Running when IsHeldBack(slot, index) => WorkflowPhase.Queued,
         WorkflowState.Running => WorkflowPhase.Running,
+        WorkflowState.Retrying when !lacks.HasWorkerFor(slot, index) => WorkflowPhase.Queued,
         WorkflowState.Retrying => WorkflowPhase.Retrying,
         WorkflowState.Ended or WorkflowState.Skipped => WorkflowPhase.Ended,
         _ => throw new UnreachableException($"unhandled {slot.Workflows[index].State}"),
@@ -91,6 +94,8 @@ internal sealed class ProgressReports(
             WorkflowState.Ready => new Wait(WaitReason.Cores, Pauses.EndOf(slot, index)),
             WorkflowState.Running when IsHeldBack(slot, index) =>
                 new Wait(WaitReason.Contact, contacts.WithoutContactSince(slot.Key, workflow.StartedAt)),
+            WorkflowState.Retrying when !lacks.HasWorkerFor(slot, index) =>
+                new Wait(WaitReason.Cores, workflow.WaitingSince),
             WorkflowState.Retrying when context.Stamp() < workflow.RetryAt =>
                 new Wait(WaitReason.Backoff, workflow.WaitingSince, workflow.RetryAt),
             WorkflowState.Retrying => new Wait(WaitReason.RetryBudget, workflow.RetryAt),
@@ -102,7 +107,8 @@ internal sealed class ProgressReports(
     private string ReasonOf(SlotRecord slot, int index, WaitReason? wait)
     {
         var (workflow, spec) = (slot.Workflows[index], slot.Spec.Workflows[index]);
-        var next = workflow.Attempts + 1;
+        var (next, need) =
+            (workflow.Attempts + 1, workflow.Attempts > 0 ? new(spec.Cores) : CoreNeed.Of(spec));
         return wait switch
         {
             WaitReason.Dependencies when workflow.State == WorkflowState.Ready =>
@@ -111,9 +117,9 @@ internal sealed class ProgressReports(
             WaitReason.Cores when workers.Count == 0 => $"{context.Datacenter} has no workers",
             WaitReason.Cores when starts.TooOldFor(slot, index).Count > 0 =>
                 $"queued for {new CoreNeed(spec.Cores)} on an upgraded worker; older ones cannot run it",
-            WaitReason.Cores when spec.Part.Count > 1 && workflow.Attempts > 0 =>
-                $"queued for {new CoreNeed(spec.Cores)} on a worker without another part of the workflow",
-            WaitReason.Cores => $"queued for {CoreNeed.Of(spec)}",
+            WaitReason.Cores when !lacks.HasWorkerFor(slot, index) =>
+                $"no worker of {context.Datacenter} can take it; it needs {need}",
+            WaitReason.Cores => $"queued for {need}",
             WaitReason.Backoff => $"backing off before attempt {next}: {workflow.Failure!.Reason}",
             WaitReason.RetryBudget => $"attempt {next} waits for the gates to allow a retry",
             WaitReason.Contact when workflow.State == WorkflowState.Running =>

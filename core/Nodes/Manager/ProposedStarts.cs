@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
@@ -90,14 +91,17 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
         }
     }
 
-    /// <summary>What a ready workflow needs. All its parts start together; a part that is tried again needs a
-    /// worker that runs no other part.</summary>
+    /// <summary>What a ready workflow needs. All its parts start together. A part that is tried
+    /// again goes on alone, and shares a worker with another part only if no other one has room.</summary>
     public CoreNeed NeedOf(AttemptKey ready)
     {
         var slot = context.Ledger.Find(ready.Slot)!;
         var need = WithoutTooOld(slot, slot.Needs.All[ready.Workflow]);
-        if (ready.Attempt == 1 || need.Workers == 1) return need;
-        return need with { Workers = 1, Except = [.. need.Except, .. WorkersOf(slot, ready.Workflow)] };
+        if (ready.Attempt == 1) return need;
+
+        List<NodeId> avoided =
+            [.. WorkersOf(slot, ready.Workflow), .. LostOn(slot.Workflows[ready.Workflow])];
+        return need with { Workers = 1, Avoids = avoided };
     }
 
     /// <summary>No worker gets more work than it has cores, and the pool counts all that is taken.</summary>
@@ -116,6 +120,13 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
             Invariant.Holds(workers.UsedOn(worker.Id) == CoresGiven(worker.Id));
         }
     }
+
+    /// <summary>A worker that restarts again and again must not use up the retries.</summary>
+    private static IEnumerable<NodeId> LostOn(WorkflowRecord workflow) =>
+        from name in workflow.Earlier.Where(one => one.State == AttemptState.Lost).Select(one => one.Worker)
+            .Concat(workflow.Failure?.State == AttemptState.Lost ? [workflow.Worker.Name] : [])
+        where NodeId.IsValid(name)
+        select NodeId.Of(name);
 
     /// <summary>The workers that run other parts of the workflow, or are about to.</summary>
     private IEnumerable<NodeId> WorkersOf(SlotRecord slot, int workflow)

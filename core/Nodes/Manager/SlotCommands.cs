@@ -134,6 +134,10 @@ internal sealed partial class SlotCommands(
             _expireAt.Remove(started.Slot);
             contacts.Follow(started.Slot, askedAt);
         }
+        else if (context.Ledger.Find(started.Slot)?.Spec.StopWithoutGate is not null)
+        {
+            contacts.AskSoon(started.Slot);
+        }
 
         if (context.Ledger.Find(started.Slot) is { } slot) AnswerStarted(started.Gate, slot);
         else Refuse(started.Gate, started.Slot, context.Ledger.ClosedBecause(started.Slot)!);

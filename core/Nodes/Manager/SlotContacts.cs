@@ -13,6 +13,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 internal sealed partial class SlotContacts(
     DispatchContext context,
     AttemptTracks tracks,
+    PartLacks lacks,
     ExpectedWaits waits,
     ReservationAnswers answers,
     CorePlacement placement,
@@ -91,7 +92,13 @@ internal sealed partial class SlotContacts(
     {
         if (tracks.All[attempt].KnownAt is not null || !context.Ledger.Find(attempt.Slot)!.MayMove) return;
         tracks.All[attempt].KnownAt = context.Now;
-        if (_contacts.ContainsKey(attempt.Slot)) _askAt.Set(attempt.Slot, context.Now + AskPause);
+        AskSoon(attempt.Slot);
+    }
+
+    /// <summary>The gates have something to decide, or a new leader has not confirmed the slot yet.</summary>
+    public void AskSoon(SlotKey slot)
+    {
+        if (_askAt.TryGet(slot, out var at)) _askAt.Set(slot, Instant.Sooner(at, context.Now + AskPause));
     }
 
     /// <summary>The slot ended or is being cancelled.</summary>
@@ -190,10 +197,13 @@ internal sealed partial class SlotContacts(
         {
             Cores = held.IsReserved ? waits.WaitOf(held) : null,
             Bounds = tracks.BoundsOf(held),
+            Lack = lacks.Of(held),
         };
         foreach (var gate in gates) context.Send(gate, question);
         AskLater(slot);
-        if (!contact.IsWanted(context.Now)) progress.Mark(slot);
+        // What a waiting workflow lacks changes with the workers, and a report may have been lost.
+        var isWaiting = held.Workflows.Any(one => one.State is WorkflowState.Ready or WorkflowState.Retrying);
+        if (isWaiting || !contact.IsWanted(context.Now)) progress.Mark(slot);
         // The gate may have missed that the cores are held.
         if (held.IsReserved && placement.HasCores(slot))
             answers.Owe(slot, context.Ledger.GateOf(slot.Job)!.Value);

@@ -62,7 +62,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         };
     }
 
-    private bool IsSilent(Instant heardAt, Instant now) => now - heardAt > config.LeaseTerm / 2;
+    private bool IsSilent(Instant heardAt, Instant now) => now - heardAt > config.SilentAfter;
 
     private static NodeReport Gone(NodeReport last) =>
         last.Outdated(last.State == NodeState.Draining ? NodeState.Stopped : NodeState.Silent);

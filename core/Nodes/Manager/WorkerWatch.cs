@@ -23,10 +23,13 @@ internal sealed partial class WorkerWatch(
     // leads.
     private readonly DeadlineQueue<NodeId> _deadAt = new();
 
+    // When each registered worker gets no more work, unless it is heard again.
+    private readonly DeadlineQueue<NodeId> _silentAt = new();
+
     // What each draining worker still has to do.
     private readonly SortedMap<NodeId, string> _draining = [];
 
-    public Instant NextDeadline => _deadAt.NextDeadline;
+    public Instant NextDeadline => Instant.Sooner(_deadAt.NextDeadline, _silentAt.NextDeadline);
 
     public IEnumerable<DrainingNode> Draining =>
         _draining.Select(worker => new DrainingNode(worker.Key, worker.Value));
@@ -61,9 +64,17 @@ internal sealed partial class WorkerWatch(
         }
 
         _heard[from] = heartbeat.Sequence;
+        _silentAt.Set(from, context.Now + context.Config.SilentAfter);
         Judge(from, heartbeat);
         RenewLease(from, heartbeat);
         return NodeVerdict.Accepted;
+    }
+
+    /// <summary>An attempt on a worker that may be dead would only waste a retry.</summary>
+    public void SetSilentAside()
+    {
+        while (_silentAt.TryPop(context.Now, out var worker))
+            if (workers.Judge(worker, WorkerStanding.Silent)) placement.SetDue();
     }
 
     /// <summary>Takes a worker that was silent for too long. Its lease is over, so nothing runs there any

@@ -32,7 +32,20 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
 
     private readonly DatacenterNodes _nodes = new(topology);
 
-    public void Start(Instant now) => _nodes.Start(now);
+    private Instant _startedAt;
+
+    public void Start(Instant now)
+    {
+        _startedAt = now;
+        _nodes.Start(now);
+    }
+
+    /// <summary>When a manager that leads the datacenter was last heard; null if never.</summary>
+    public Instant? LeaderHeardAt(string name) =>
+        _heard.GetValueOrDefault(name) is { Heartbeat: not null } heard ? heard.At : null;
+
+    /// <summary>For how long this gate has listened without hearing the datacenter's leader.</summary>
+    public Duration SilenceOf(string name, Instant now) => now - (LeaderHeardAt(name) ?? _startedAt);
 
     /// <inheritdoc cref="DatacenterNodes.All"/>
     public IEnumerable<NodeReport> Nodes(Duration silenceMax, Instant now) => _nodes.All(silenceMax, now);

@@ -108,6 +108,9 @@ public sealed partial class DatacenterRouting
         };
     }
 
+    /// <summary>Whether two heartbeats of the datacenter's leader are missing.</summary>
+    public bool IsSilent(string name, Instant now) => _board.SilenceOf(name, now) > SilenceMax;
+
     /// <summary>Whether a datacenter is silent, or has no workers.</summary>
     public bool IsGone(string name, Instant now) => _board.View(name, now) is { IsFresh: true } view
         ? view is { Workers: 0, IsGathering: false }

@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
@@ -21,6 +22,7 @@ internal sealed class ClusterRequests(
     DatacenterRouting routing,
     DatacenterBoard board,
     NodeDrain drain,
+    GateReach reach,
     OwnReport report)
 {
     public NodeVerdict OnListJobs(Asked asked, ClientRequest.ListJobs list, Turn turn)
@@ -56,9 +58,9 @@ internal sealed class ClusterRequests(
             Draining = [.. draining, .. board.Draining(turn.Now)],
             Nodes =
             [
-                report.At(turn.Now),
+                report.At(turn.Now, reach.LackAt(turn.Now)),
                 .. others.Select(gate => Unanswered(gate, turn.Now)),
-                .. cluster.LocalOnly ? [] : board.Nodes(routing.SilenceMax, turn.Now),
+                .. cluster.LocalOnly ? [] : HeardNodes(turn.Now),
             ],
         };
         return forwarding.Ask(
@@ -67,6 +69,13 @@ internal sealed class ClusterRequests(
             new ClusterGather(asked, known, others),
             turn);
     }
+
+    /// <summary>A gate that is cut off from a datacenter cannot tell whether its managers are well.</summary>
+    private IEnumerable<NodeReport> HeardNodes(Instant now) =>
+        board.Nodes(routing.SilenceMax, now).Select(node =>
+        node.State == NodeState.Silent && reach.HiddenAt(now).Contains(node.Datacenter)
+            ? node.Outdated(NodeState.Unknown)
+            : node);
 
     /// <summary>Stands for another gate unless it answers.</summary>
     private NodeReport Unanswered(NodeId gate, Instant now) =>

@@ -23,7 +23,8 @@ internal sealed partial class JobRequests(
     JobDeadlines deadlines,
     JobStatuses statuses,
     JobExplanations explanations,
-    GateArchive archive)
+    GateArchive archive,
+    PeerReleases releases)
 {
     private readonly WatchList _watches = new();
 
@@ -171,7 +172,12 @@ internal sealed partial class JobRequests(
 
         if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
         var (id, work) = ((after ?? job).Id, works.Of(after ?? job));
-        if (!work.IsCancelProposed && !works.Propose(id, new JobCommand.CancelRequested(id), turn))
+        var cancel = new JobCommand.CancelRequested(id)
+        {
+            SkipsAfter = job is { IsHeld: true, OwesAfter: true }
+                && releases.KnowLastingFaults(topology.ReplicasOfGroup(id.Group), ifUnheard: true),
+        };
+        if (!work.IsCancelProposed && !works.Propose(id, cancel, turn))
             return turn.TurnAway(asked, Refusals.SlowDisk);
 
         (work.IsCancelProposed, work.CancelledJob) = (true, job.Id);

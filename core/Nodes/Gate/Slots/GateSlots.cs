@@ -30,11 +30,11 @@ internal sealed partial class GateSlots
         var clocks = new BestEffortManager(config.BestEffort, config.ResendInterval, SlotContact.SilentAfter);
         LoadEnds = new LoadEnds(replicas, clocks);
         _withdrawals = new JobWithdrawals(config, jobs, replicas, Works);
-        Deadlines = new JobDeadlines(clocks, config, jobs, replicas, Works, LoadEnds, _withdrawals);
-        _retries = new JobRetries(jobs, replicas, Works);
+        Deadlines = new JobDeadlines(clocks, config, jobs, replicas, Works, LoadEnds, _withdrawals, routing);
+        _losses = new SlotLosses(topology, config, jobs, replicas, Works, board, routing, releases);
+        _retries = new JobRetries(jobs, replicas, Works, _losses);
         _moves = new SlotMoves(id, topology, jobs, replicas, Works, _withdrawals, board, routing);
         var starts = new SlotStarts(config, Works, routing);
-        _losses = new SlotLosses(config, jobs, replicas, Works, board, routing);
         _driver = new SlotDriver(
             topology, config, jobs, replicas, Works, Deadlines, _withdrawals, _retries, _moves, starts,
             _losses, board, routing);

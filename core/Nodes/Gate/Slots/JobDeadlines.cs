@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
@@ -11,8 +12,12 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 [Fingerprinted]
 internal sealed partial class JobDeadlines(
     BestEffortManager machine, GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works,
-    LoadEnds loadEnds, JobWithdrawals withdrawals)
+    LoadEnds loadEnds, JobWithdrawals withdrawals, DatacenterRouting routing)
 {
+    // Stamps are whole milliseconds, so the end of a load is a little different each time that it is
+    // computed.
+    private static readonly Duration Rounding = Duration.FromMilliseconds(100);
+
     private readonly BestEffortManager _machine = machine;
     private readonly Outbox<DeadlineEffect> _effects = new();
 
@@ -106,15 +111,18 @@ internal sealed partial class JobDeadlines(
             IsAfter = job.Parent is not null && spec.Workflows[0].IsAfter,
             IsRestored = job.IsRestored,
             IsCancelling = job.IsCancelling,
+            LoadLeft = job.AwaitsAfter ? LoadLeftOf(job, now) + Rounding : null,
             IsWatched = spec.BestEffort is { Enabled: true },
         };
     }
 
+    private Duration? LoadLeftOf(LedgerJob job, Instant now) =>
+        job.Slots.Max(slot => loadEnds.LeftOf(job, slot, works.Of(job, slot), now));
+
     /// <summary>A job with steps to run goes on to them, once no silent datacenter can send load.</summary>
     private void ProposeDeadline(LedgerJob job, Turn turn)
     {
-        var startsSteps = AreStepsDue(job) || (job.AwaitsAfter
-            && job.Slots.All(slot => loadEnds.UntilOf(job, slot, works.Of(job, slot), turn.Now) is null));
+        var startsSteps = AreStepsDue(job) || (job.AwaitsAfter && LoadLeftOf(job, turn.Now) is null);
         JobCommand command =
             startsSteps ? new JobCommand.OnceStarted(job.Id) : new JobCommand.DeadlineReached(job.Id);
         if (!works.Propose(job.Id, command, turn)) Take(new DeadlineInput.NotProposed(job.Id), turn.Now);
@@ -122,10 +130,31 @@ internal sealed partial class JobDeadlines(
 
     private void GiveUp(LedgerJob job, Duration waited, Turn turn)
     {
-        var reason = $"no free cores within {waited}, the longest that the job may wait";
+        var limit = $"within {waited}, the longest that the job may wait";
+        List<string> causes = [.. job.Slots.Select(slot => CauseOf(job, slot, turn.Now)).OfType<string>()];
+        var reason = causes is []
+            ? $"no free cores {limit}"
+            : $"no start {limit}: {string.Join("; ", causes)}";
         if (withdrawals.TryWithdraw(job.Id, reason, turn)) return;
         var work = works.Of(job);
         work.IsUnplaceableProposed = work.IsUnplaceableProposed
             || works.Propose(job.Id, new JobCommand.JobUnplaceable(job.Id, reason), turn);
+    }
+
+    /// <summary>Why a slot has not started; null if it only waits for its turn.</summary>
+    private string? CauseOf(LedgerJob job, LedgerSlot slot, Instant now)
+    {
+        var datacenter = slot.Datacenter != "" ? slot.Datacenter : SlotPlacement.HomeOf(job, slot);
+        if (datacenter is not null && routing.IsSilent(datacenter, now))
+            return $"{datacenter} does not answer";
+
+        return works.Of(job, slot).Phase switch
+        {
+            Phase.Holding => null,
+            Phase.Queued queued =>
+                queued.CoresAt == Instant.Never ? $"no worker of {datacenter} can take it" : null,
+            _ when slot.Refusals is [.., var last] => $"{last.Datacenter} refused it: {last.Reason}",
+            _ => datacenter is null ? "no datacenter is left for it" : $"{datacenter} does not answer",
+        };
     }
 }

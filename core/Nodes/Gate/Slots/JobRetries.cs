@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Steps the <see cref="RetryBudgetGate"/>, and carries out its effects.</summary>
 [Fingerprinted]
-internal sealed partial class JobRetries(JobLedger jobs, NodeReplicas replicas, JobWorks works)
+internal sealed partial class JobRetries(
+    JobLedger jobs, NodeReplicas replicas, JobWorks works, SlotLosses losses)
 {
     private readonly RetryBudgetGate _machine = new(jobs);
     private readonly Outbox<BudgetEffect> _effects = new();
@@ -26,6 +27,7 @@ internal sealed partial class JobRetries(JobLedger jobs, NodeReplicas replicas, 
             BudgetVerdict.Accepted => NodeVerdict.Accepted,
             BudgetVerdict.Duplicate => NodeVerdict.Duplicate,
             BudgetVerdict.Denied => NodeVerdict.Refused,
+            BudgetVerdict.Waiting or BudgetVerdict.Moving => NodeVerdict.Unready,
             BudgetVerdict.Late => NodeVerdict.Stale,
         };
         foreach (var effect in _effects)
@@ -35,6 +37,9 @@ internal sealed partial class JobRetries(JobLedger jobs, NodeReplicas replicas, 
                 case BudgetEffect.Answer(var manager, var next, var decision, var left):
                     var fence = replicas.FenceOf(next.Slot.Job.Group);
                     turn.Send(manager, new Message.RetryAnswered(next, fence, decision, left));
+                    break;
+                case BudgetEffect.StopPart(var manager, var slot):
+                    losses.Stop(manager, slot, turn);
                     break;
                 case BudgetEffect.ProposeCount(var next):
                     if (works.Propose(next.Slot.Job, new JobCommand.RetryCounted(next), turn)) break;

@@ -261,7 +261,7 @@ internal sealed class JobStatuses(
             1 => ", 1 workflow is ahead",
             _ => $", {queued.Ahead} workflows are ahead",
         };
-        var wait = ExpectedAt(work) is not { } at ? ""
+        var wait = ExpectedAt(work) is not { } at ? "; no worker can take it"
             : at <= now ? ", expected soon"
             : $", expected in {Duration.FromSeconds(((at - now).Milliseconds + 999) / 1000)}";
         var needed = cores == 1 ? "1 free core" : $"{cores} free cores";
@@ -269,5 +269,7 @@ internal sealed class JobStatuses(
     }
 
     private string Silence(LedgerSlot slot, Instant now) =>
-        board.View(slot.Datacenter, now).IsFresh ? "" : "; it does not answer";
+        board.View(slot.Datacenter, now).IsFresh && !routing.IsSilent(slot.Datacenter, now)
+            ? ""
+            : "; it does not answer";
 }

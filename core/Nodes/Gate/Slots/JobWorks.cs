@@ -44,6 +44,16 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     public JobStatus NumbersOf(LedgerJob job) =>
         job.ToNumbers(slot => Find(job.Id)?.Slots[slot.Slot].Workflows ?? []);
 
+    /// <summary>The same for dashboards. Nobody knows how many users a silent datacenter has.</summary>
+    public JobStatus GaugesOf(LedgerJob job, Instant now) =>
+        job.ToNumbers(slot => Find(job.Id)?.Slots[slot.Slot] switch
+    {
+        null => [],
+        var work when work.IsSilent(now) =>
+            [.. work.Workflows.Select(one => one with { Stats = one.Stats with { Users = null } })],
+        var work => work.Workflows,
+    });
+
     public void Remove(JobId job) => _works.Remove(job);
 
     /// <summary>Another gate goes on with the job.</summary>

@@ -48,14 +48,19 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
     }
 
     /// <inheritdoc cref="SlotStatus.LoadUntil"/>
-    public WallTime? UntilOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    public WallTime? UntilOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now) =>
+        LeftOf(job, slot, work, now) is { } left ? replicas.Clock.At(now) + left : null;
+
+    /// <summary>The same as a time from now.</summary>
+    public Duration? LeftOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
     {
         if (slot.Stage != SlotStage.Starting) return null;
         if (!job.IsEnded && !job.IsCancelling && SilenceOf(job, slot, work, now) is null) return null;
+
         var until = _ofEndedJobs.TryGetValue(slot.KeyIn(job.Id), out var kept)
             ? kept.Until
             : EndOf(job, slot, work, now);
-        return until > now ? replicas.Clock.At(now) + (until - now) : null;
+        return until > now ? until - now : null;
     }
 
     private Instant EndOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)

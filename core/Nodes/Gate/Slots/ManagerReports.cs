@@ -85,6 +85,7 @@ internal sealed class ManagerReports(
         if (!reports.Accept(progressed.Boot, progressed.Revision, progressed.View)) return NodeVerdict.Stale;
 
         NoteStart(job, slot, turn.Now);
+        losses.OnProgress(job, slot, progressed.Workflows, turn.Now);
         work.Phase = new Phase.Running(progressed.Workflows, reports);
         // Cores for what is ready are all that may be waited for without an end.
         var activity = new SlotActivity(
@@ -93,7 +94,6 @@ internal sealed class ManagerReports(
         deadlines.Take(new DeadlineInput.SlotHeard(progressed.Slot, activity), turn.Now);
         deadlines.Follow(job, turn.Now);
         thresholds.OnProgress(job, turn);
-        losses.OnProgress(job, slot, turn);
         return works.NoteChange(job.Id);
     }
 
@@ -133,8 +133,11 @@ internal sealed class ManagerReports(
 
         // Before the start there is no result: the datacenter gave the reservation up.
         var isReport = slot.Stage != SlotStage.Assigned || job.IsCancelling || job.IsEnded;
+        var outcome = slot.Stage == SlotStage.Lost
+            ? LastNumbers.Late(slot.Outcome!, finished.Outcome)
+            : finished.Outcome;
         JobCommand command = isReport
-            ? new JobCommand.SlotReported(key, finished.Outcome) { JoinsCancelled = MayJoin(job) }
+            ? new JobCommand.SlotReported(key, outcome) { JoinsCancelled = MayJoin(job) }
             : new JobCommand.SlotReleased(key, finished.Outcome.Reason);
         var kind = isReport ? SlotProposal.Report : SlotProposal.Release;
         if (!works.Propose(kind, job, slot, command, turn)) return NodeVerdict.Overloaded;
@@ -175,6 +178,10 @@ internal sealed class ManagerReports(
         deadlines.Take(new DeadlineInput.SlotHeard(held.Slot, Activity: null), turn.Now);
         // Another gate may lead the group by now, and may have ended the job.
         if (!replicas.HasLease(group, turn.Now)) return NodeVerdict.Stale;
+        var part = losses.PartOf(job, slot, held.Lack, turn.Now);
+        if (part != default
+            && retries.Step(new BudgetInput.Lacking(from, held.Slot, part), turn) != NodeVerdict.Accepted)
+            return NodeVerdict.Unready;
         if (!losses.TryConfirm(from, held, job, slot, turn)) return NodeVerdict.Unready;
         var others = slot.Stage == SlotStage.Assigned ? starts.OthersAt(job, slot, turn.Now) : turn.Now;
         turn.Send(from, new Message.SlotWanted(
@@ -229,7 +236,9 @@ internal sealed class ManagerReports(
         if (slot.Stage != SlotStage.Starting || next.Workflow >= job.Spec.Workflows.Count)
             return turn.Ignore(from, asked, NodeVerdict.Unknown);
         NoteStart(job, slot, turn.Now);
-        return retries.Step(new BudgetInput.Asked(from, next), turn);
+        var part = losses.PartOf(job, slot, asked.Lack, turn.Now);
+        return retries.Step(
+            new BudgetInput.Asked(from, next) { HasNoWorker = asked.HasNoWorker, Part = part }, turn);
     }
 
     /// <summary>Finds the slot that a manager's answer is about. Returns a verdict if the answer is outdated,

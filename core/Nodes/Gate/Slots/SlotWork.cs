@@ -45,6 +45,8 @@ internal enum SlotProposal : byte { None, Assign, Wait, Move, Start, Release, Re
 /// <summary>What a manager is told about a slot.</summary>
 internal enum SlotCommand : byte { None, Reserve, Start, Cancel }
 
+internal sealed record EarlierReport(IReadOnlyList<WorkflowProgress> Workflows, Instant At);
+
 internal sealed record SlotQuestion(NodeId Manager, Message.SlotHeld Held);
 
 /// <summary>What a gate does about a slot.</summary>
@@ -83,8 +85,15 @@ internal sealed partial class SlotWork
     /// <summary>When its newest report came, if it may move.</summary>
     public Instant ReportedAt { get; set; }
 
-    /// <summary>Its outcome, if it may move and has stopped for lack of a gate.</summary>
-    public SlotOutcome? Stopped { get; set; }
+    /// <summary>Whether the ledger lacks its newest report, if it may move.</summary>
+    public bool IsUnsaved { get; set; }
+
+    /// <summary>An earlier report with more requests than the newest, and when it came. A manager that has
+    /// crashed forgets numbers.</summary>
+    public EarlierReport? Fuller { get; set; }
+
+    /// <summary>The entry that moves its part, if its datacenter has stopped it for that.</summary>
+    public JobCommand.SlotLost? Stopped { get; set; }
 
     /// <summary>A question that waits until the ledger has its bounds.</summary>
     public SlotQuestion? Unanswered { get; set; }
@@ -101,7 +110,7 @@ internal sealed partial class SlotWork
         if (slot.Epoch != _epoch)
         {
             (_epoch, Phase) = (slot.Epoch, new Phase.Asking(null));
-            (StoppedAt, Stopped, Unanswered) = (null, null, null);
+            (StoppedAt, Stopped, Unanswered, Fuller) = (null, null, null, null);
             ForgetSendings();
         }
 

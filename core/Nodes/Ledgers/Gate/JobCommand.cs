@@ -115,7 +115,12 @@ public abstract partial record JobCommand
     /// <param name="Outcome">Its last known numbers.</param>
     public sealed record SlotLost(
         [Field(1)] SlotKey Slot,
-        [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot;
+        [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot
+    {
+        /// <summary>Whether all its load has stopped in order. Such a move takes no retry.</summary>
+        [Field(3)]
+        public bool IsHandedOver { get; init; }
+    }
 
     /// <summary>Counts a retry for this attempt.</summary>
     public sealed record RetryCounted([Field(1)] AttemptKey Attempt) : JobCommand, IAboutSlot
@@ -128,6 +133,10 @@ public abstract partial record JobCommand
         /// <summary>The threshold that can no longer hold, as text; null if a client cancels.</summary>
         [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
         public string? Crossed { get; init; }
+
+        /// <summary>Whether a held job ends without its <c>after</c> steps. Older entries run them.</summary>
+        [Field(3)]
+        public bool SkipsAfter { get; init; }
     }
 
     /// <summary>The job comes from a backup, so no datacenter has its slots. It gets none until

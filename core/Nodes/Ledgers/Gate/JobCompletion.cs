@@ -14,6 +14,9 @@ internal sealed class JobCompletion(SpecCache specs)
         if (job.CancelledAt is not null) return JobVerdict.Duplicate;
         if (job.IsEnded || job.Once?.Verdict is not null) return JobVerdict.Late;
 
+        // The earlier cluster may have ended the job and cleaned up.
+        if (cancel.SkipsAfter && job is { IsHeld: true, OwesAfter: true })
+            job = BeforeAfterSteps.WithoutAfter(job, JobReasons.Restored, entry);
         Settle(
             job.In(JobState.Cancelling, job.Reason, entry.Stamp) with
             {

@@ -52,7 +52,7 @@ internal sealed class JobHolds(JobCompletion completion)
         }
 
         return job.AwaitsAfter
-            ? BeforeAfterSteps.WithoutAfter(job, "the cluster was restored from a backup", entry)
+            ? BeforeAfterSteps.WithoutAfter(job, JobReasons.Restored, entry)
             : job;
     }
 }

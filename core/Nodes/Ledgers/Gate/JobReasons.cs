@@ -11,6 +11,8 @@ internal static class JobReasons
     public const string BeforeRuns = "running its before steps";
     public const string AfterRuns = "running its after steps";
 
+    public const string Restored = "the cluster was restored from a backup";
+
     public static string WaitingFor(List<string> datacenters) =>
         JobLimits.Clip($"waiting for {string.Join(", ", datacenters.Distinct())} to stop");
 

@@ -105,7 +105,7 @@ public sealed partial class DispatchLedger : IRetryLedger
         var outcome = workflow.Failure!;
         workflow.State = WorkflowState.Ended;
         workflow.Outcome = isExhausted
-            ? outcome with { Reason = JobLimits.Clip($"{outcome.Reason}; no retries left") }
+            ? outcome with { Reason = JobLimits.Clip(outcome.Reason + AttemptOutcome.NoRetriesLeft) }
             : outcome;
         workflow.Failure = null;
         workflow.WaitingSince = default;

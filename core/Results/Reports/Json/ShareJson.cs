@@ -1,3 +1,5 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Results.Reports.Json;
 
 /// <summary>What one datacenter had of a total load, or of a job that may move.</summary>
@@ -9,7 +11,7 @@ namespace Hyperscale.Det.Results.Reports.Json;
 public sealed record ShareJson(
     string Datacenter, decimal Percent, string? From, bool IsLost, long? PlannedRequests, long Requests)
 {
-    /// <summary>Whether the job ended without its numbers.</summary>
+    /// <summary>Whether its numbers are unknown, because they never came or were lost.</summary>
     public bool IsUnreported { get; init; }
 
     /// <summary>One for each slot; null for other jobs.</summary>
@@ -20,15 +22,18 @@ public sealed record ShareJson(
     {
         if (!job.Spec.Datacenters.HasParts) return null;
         var loads = job.WorkflowsOf(slot).Where(one => one is { MakesLoad: true, IsDone: false }).ToList();
+        var runs = SlotWorkflows.Of(job, slot).Where(run => run.Counts).ToList();
+        var requests = runs.Sum(run => run.Stats.Requests);
         return new ShareJson(
             slot.Datacenter,
             job.Spec.Datacenters.MillionthsOf(slot.Part) / 10_000m,
             slot.Moved is { } moved ? job.Slots[moved.From].Datacenter : null,
             job.HeirOf(slot) is not null,
             loads.Exists(one => one.PlannedRequests is null) ? null : loads.Sum(one => one.PlannedRequests),
-            SlotWorkflows.Of(job, slot).Where(run => run.Counts).Sum(run => run.Stats.Requests))
+            requests)
         {
-            IsUnreported = job.IsUnreported(slot),
+            IsUnreported = job.IsUnreported(slot)
+                || (requests == 0 && runs.Exists(run => run.IsUnheard || run.Unknown > Duration.Zero)),
         };
     }
 }

@@ -112,7 +112,7 @@ public sealed class ManagerPartsTests
     }
 
     [Fact]
-    public void Two_parts_that_are_tried_again_at_once_do_not_share_a_worker()
+    public void Two_parts_that_are_tried_again_share_the_only_worker_with_free_cores()
     {
         _bench.Join(Worker1);
         _bench.Join(Worker2);
@@ -125,7 +125,7 @@ public sealed class ManagerPartsTests
 
         _bench.Join(Worker3, cores: 4);
 
-        Assert.Single(PartsOn(Worker3));
+        Assert.Equal([0, 1], PartsOn(Worker3));
     }
 
     [Fact]

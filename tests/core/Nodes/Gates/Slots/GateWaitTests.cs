@@ -53,7 +53,9 @@ public sealed class GateWaitTests
         Assert.Equal(JobState.Accepted, _bench.Job(job).State);
         _bench.Pass(Duration.FromSeconds(1));
         Assert.Equal(JobState.Failed, _bench.Job(job).State);
-        Assert.Equal("no free cores within 10m, the longest that the job may wait", _bench.Job(job).Reason);
+        Assert.Equal(
+            "no start within 10m, the longest that the job may wait: east does not answer",
+            _bench.Job(job).Reason);
     }
 
     [Fact]

@@ -1,0 +1,132 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>The numbers that a lost slot keeps. For each workflow they come from the source that has most
+/// requests: the ledger, a report, or the datacenter's outcome. So none that a client has seen is dropped.
+/// </summary>
+internal static class LastNumbers
+{
+    public const string Reason = "the datacenter was lost, so its part moves";
+
+    /// <summary>The newest report as an outcome, or else what the ledger has.</summary>
+    public static SlotOutcome Newest(LedgerJob job, LedgerSlot slot, SlotWork work) =>
+        work.Workflows.Count == 0 && slot.Saved?.Numbers is { } saved ? saved : Of(job, slot, work.Workflows);
+
+    /// <summary>Remembers the last report if the next one has fewer requests of a workflow.</summary>
+    public static void KeepFuller(SlotWork work, IReadOnlyList<WorkflowProgress> next)
+    {
+        var falls = work.Workflows.Zip(next)
+            .Any(pair => pair.Second.Stats.Requests < pair.First.Stats.Requests);
+        if (falls && RequestsOf(work.Workflows) >= RequestsOf(work.Fuller?.Workflows ?? []))
+            work.Fuller = new EarlierReport(work.Workflows, work.ReportedAt);
+
+        static long RequestsOf(IReadOnlyList<WorkflowProgress> report) =>
+            report.Sum(one => one.Stats.Requests);
+    }
+
+    /// <summary>The outcome of a slot that is lost now.</summary>
+    /// <param name="sinceSaved">The age of the ledger's numbers.</param>
+    public static SlotOutcome IfLost(
+        LedgerJob job, LedgerSlot slot, SlotWork work, Instant now, Duration sinceSaved)
+    {
+        var numbers = After(job, slot, slot.Saved?.Numbers ?? Of(job, slot, []), sinceSaved);
+        if (work.Fuller is var (earlier, at))
+            numbers = Fuller(job, numbers, After(job, slot, Of(job, slot, earlier), now - at));
+        return work.Workflows.Count == 0
+            ? numbers
+            : Fuller(job, numbers, After(job, slot, Of(job, slot, work.Workflows), now - work.ReportedAt));
+    }
+
+    /// <summary>The outcome of a slot that its datacenter has stopped. A failure that waited for its retry
+    /// counts as a loss, because the part's next slot is that retry.</summary>
+    public static SlotOutcome AtStop(LedgerJob job, SlotOutcome known, SlotOutcome told)
+    {
+        var results = told.Workflows.Select(result =>
+            result.Outcome.MayBeRetried(job.Spec.Workflows[result.Workflow]) && !result.Outcome.IsExhausted
+                ? result with { Outcome = result.Outcome with { State = AttemptState.Lost } }
+                : result);
+        told = told with { State = SlotState.Cancelled, Reason = Reason, Workflows = [.. results] };
+        return LostSlots.WhyStays(job, told) is null ? Fuller(job, known, told) : told;
+    }
+
+    /// <summary>The outcome that comes after a part has moved. A datacenter that stood still has dropped the
+    /// load of that time, but the next slot has made it. So that time and its drops do not count.</summary>
+    public static SlotOutcome Late(SlotOutcome known, SlotOutcome late)
+    {
+        return late with { Workflows = [.. late.Workflows.Select(WithoutDrops)] };
+
+        WorkflowResult WithoutDrops(WorkflowResult result)
+        {
+            var before = known.Workflows.FirstOrDefault(one => one.Workflow == result.Workflow)?.Stats;
+            var (all, last) = (result.Stats, result.Outcome.Stats);
+            var drops = Math.Min(all.Dropped - (before?.Dropped ?? 0), last.Dropped);
+            if (drops <= 0) return result;
+
+            var time = Duration.Longer(
+                Duration.Shorter(all.Ran - (before?.Ran ?? default), last.Ran), default);
+            last = last with { Dropped = last.Dropped - drops, Ran = last.Ran - time };
+            return result with { Outcome = result.Outcome with { Stats = last } };
+        }
+    }
+
+    // The first worker of a workflow carries the steps of all, so they stay together.
+    private static SlotOutcome Fuller(LedgerJob job, SlotOutcome older, SlotOutcome newer)
+    {
+        var workflows = job.Spec.Workflows;
+        var results =
+            from first in workflows.Where(one => one.Part.Index == 0)
+            let both = (Older: Of(older, first.Name), Newer: Of(newer, first.Name))
+            from result in RequestsOf(both.Older) > RequestsOf(both.Newer) ? both.Older : both.Newer
+            select result;
+        return newer with { Workflows = [.. results] };
+
+        List<WorkflowResult> Of(SlotOutcome outcome, string name) =>
+            [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == name)];
+        static long RequestsOf(List<WorkflowResult> parts) => parts.Sum(part => part.Stats.Requests);
+    }
+
+    /// <summary>All time since the numbers is unknown load, for each workflow that may have run.</summary>
+    private static SlotOutcome After(LedgerJob job, LedgerSlot slot, SlotOutcome numbers, Duration silence)
+    {
+        if (slot.Saved is not { } saved) return numbers;
+
+        var results = new List<WorkflowResult>();
+        foreach (var (index, order) in job.WorkflowsOf(slot).Index())
+        {
+            if (order.IsDone || saved.Bounds.All(bound => bound.Workflow != index)) continue;
+
+            var result = numbers.Workflows.FirstOrDefault(one => one.Workflow == index)
+                ?? ResultOf(new WorkflowProgress(index, WorkflowPhase.Running, "", AttemptStats.None));
+            var left = order.Duration - (order.Resumes ? ResumePoint.Reached(order, result.Stats) : default);
+            var more = result.Outcome.State == AttemptState.Lost && order.MakesLoad
+                ? Duration.Longer(Duration.Shorter(silence, left), Duration.Zero)
+                : Duration.Zero;
+            results.Add(
+                result with { Outcome = result.Outcome with { Unknown = result.Outcome.Unknown + more } });
+        }
+
+        return numbers with { Workflows = results };
+    }
+
+    private static SlotOutcome Of(LedgerJob job, LedgerSlot slot, IReadOnlyList<WorkflowProgress> report)
+    {
+        var tried = report.Where(one => one.Attempt > 0).DistinctBy(one => one.Workflow);
+        return new(SlotState.Cancelled, Reason, [.. tried.OrderBy(one => one.Workflow).Select(ResultOf)])
+        {
+            RetriesGranted = Math.Min(job.Retries.ShareOf(slot.Slot), report.Sum(one => one.RetriesGranted)),
+        };
+    }
+
+    // A report has the sum of all attempts.
+    private static WorkflowResult ResultOf(WorkflowProgress told)
+    {
+        var (state, reason) = told.Phase != WorkflowPhase.Ended || told.IsLost ? (AttemptState.Lost, Reason)
+            : (told.Reason == "" ? AttemptState.Completed : AttemptState.Failed, told.Reason);
+        var stats = told.Stats with { IsLast = false, Users = null };
+        var outcome = new AttemptOutcome(state, reason, null, stats, default) { Unknown = told.Unknown };
+        return new WorkflowResult(told.Workflow, Attempts: 1, told.Worker, outcome);
+    }
+}
