@@ -29,7 +29,7 @@ public sealed class AfterIsPrompt() : BeforeAfterChecker("after-is-prompt")
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (OnlyFault is not PlannedFault.StopLoad stop) return;
+        if (LoneFault() is not PlannedFault.StopLoad stop) return;
         if (response is ClientResponse.CancelAccepted { Job.Id: var cancelled }
             && askedAt - _askedAt.GetValueOrDefault(cancelled, askedAt) > EndWithin)
             _cancelledAt.TryAdd(cancelled, World.Now);
@@ -41,8 +41,9 @@ public sealed class AfterIsPrompt() : BeforeAfterChecker("after-is-prompt")
 
     protected override void OnStarted(SimProcess process, BeforeAfterJob job)
     {
-        if (!IsCalm || !process.Workflow.IsAfter) return;
-        Require(World.Now - _askedAt[job.Id] <= StartWithin,
-            $"the after steps of {job.Id} begin only now; its load has ended at {_askedAt[job.Id]}");
+        if (!process.Workflow.IsAfter) return;
+        var asked = _askedAt[job.Id];
+        Require(World.Now - asked <= StartWithin + HitFor(Harm.Any, asked) || HasOlderBuild(asked),
+            $"the after steps of {job.Id} begin only now; its load has ended at {asked}");
     }
 }

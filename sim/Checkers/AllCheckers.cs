@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Checkers.Coverage;
+using Hyperscale.Det.Sim.Checkers.Lasting;
 using Hyperscale.Det.Sim.Checkers.Turns;
 using Hyperscale.Det.Sim.Cluster;
 
@@ -27,6 +28,7 @@ public static class AllCheckers
         new DisksAgree(),
         new OneJobPerSubmission(),
         new OneJobPerKey(),
+        new TrueRefusals(),
         new OneCompletion(),
         .. OfRetries(),
         new StopsWithoutGate(),
@@ -37,6 +39,8 @@ public static class AllCheckers
         new CutOffLoad(),
         new LatenciesOnce(),
         new ProgressRises(),
+        new TrueStatus(),
+        new TimelyStops(),
         new NoDispatchAfterEnd(),
         new NoStartAfterEnd(),
         new JobRouting(),
@@ -48,6 +52,7 @@ public static class AllCheckers
         new ViewsAgree(),
         new HealthAgrees(),
         .. OfTurns(),
+        .. OfLastingFaults(),
         new LatencyBlame(),
         new DetectedStop(),
         new Liveness(),
@@ -86,7 +91,13 @@ public static class AllCheckers
     ];
 
     private static Checker[] OfTurns() =>
-        [new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait()];
+    [
+        new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait(),
+        new TrueWaits(),
+    ];
+
+    private static Checker[] OfLastingFaults() =>
+        [new LoadGoesOn(), new UsefulRetries(), new TrueReasons(), new NumbersStay()];
 
     private static Checker[] OfCoverage() =>
         [new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations()];

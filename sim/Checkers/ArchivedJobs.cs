@@ -152,7 +152,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         Require(!_deleted.Contains(file), $"{job.Id} moves to {file.Name}, which a gate has deleted");
         var read = new JobLedger(1).Archive.Read(job.Id, _contents[file].Span, out var fault);
         // Gates of another build can change a job unseen.
-        if (World.Plan.Build is not null && read?.ChangedOp > job.ChangedOp) return;
+        if (read?.ChangedOp > job.ChangedOp && HasOlderBuild(Instant.Zero)) return;
         Require(read?.ChangedOp == job.ChangedOp && read.ToSummary() == job.ToSummary()
             && read.Slots.Select(s => s.OutcomeDigest).SequenceEqual(job.Slots.Select(s => s.OutcomeDigest)),
             $"{file.Name} does not have {job.Id} as op {job.ChangedOp} left it. {fault}");

@@ -29,11 +29,13 @@ public sealed class Backoff() : Checker("backoff", CheckerViews.Sent | CheckerVi
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is not Message.RetryAsked { Attempt: var next } || !_asked.Add(next)) return;
-        if (!IsSteady || !_failed.TryGetValue(next, out var failed)) return;
+        if (!_failed.TryGetValue(next, out var failed)) return;
         var limit = Duration.FromSeconds(Math.Min(60, 1L << Math.Min(6, next.Attempt - 2)));
         var wait = World.Now - failed;
-        Require(wait <= limit + Slack, $"{host.Id} asks for {next} after {wait}; {limit} are the limit");
-        _shares.Add((double)wait.Nanoseconds / limit.Nanoseconds);
+        var lost = HitFor(Harm.Nodes | Harm.Settings | Harm.Clocks, failed, host.Place.Datacenter);
+        Require(
+            wait <= limit + Slack + lost,  $"{host.Id} asks for {next} after {wait}; {limit} are the limit");
+        if (lost == Duration.Zero) _shares.Add((double)wait.Nanoseconds / limit.Nanoseconds);
     }
 
     public override void OnEnd() => Require(_shares.Count < WaitsMin || _shares.Average() >= ShareMin,

@@ -49,16 +49,14 @@ public abstract class BeforeAfterChecker(string name) : Checker(name, CheckerVie
 /// <c>after</c> steps have begun. A job that has begun does not end without a word on those.</summary>
 public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps")
 {
+    // They wait 5 minutes for the end of a silent datacenter's load, of which 30 s have passed.
+    private static readonly Duration WaitsFor = Duration.FromMinutes(4);
+
     // Jobs whose after steps have asked for a core.
     private readonly SortedKeys<JobId> _asked = [];
 
     // Jobs that a user has cancelled while their after steps waited for a worker.
     private readonly SortedKeys<JobId> _givenUp = [];
-
-    // A worker that stands still stops no workload, and leases count by clocks.
-    private bool IsTimeKept => World.Plan.Options.Families
-        .Concat(World.Plan.Faults.Select(fault => fault.Family))
-        .All(family => family is not (FaultFamily.Clock or FaultFamily.Pause or FaultFamily.SlowProcess));
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
@@ -67,9 +65,10 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
             && HasAfterWaited(cancel.Job))
             _givenUp.Add(cancel.Job);
         if (message is not Message.ReserveSlot { Spec.Workflows: [{ IsAfter: true }] } reserve) return;
-        if (JobOf(reserve.Slot.Job) is not { } job || !_asked.Add(job.Id) || !IsTimeKept) return;
+        if (JobOf(reserve.Slot.Job) is not { } job || !_asked.Add(job.Id)) return;
         var running = job.Load.FirstOrDefault(load => load.IsRunning);
-        Require(running is null, $"the after steps of {job.Id} begin, and {running?.Attempt} still runs");
+        Require(running is null || MayOutlastLease(
+            running), $"the after steps of {job.Id} begin, and {running?.Attempt} still runs");
     }
 
     public override void OnAnswer(
@@ -82,22 +81,27 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
                 || job.Of("after").Any(process => process.ExitCode == 0),
             $"{job.Id} says that its after steps completed, and they did not");
         var hasBegun = job.Load.Any() || status.Before?.State == BeforeAfterState.Completed;
-        var isExcused = _givenUp.Contains(job.Id) || status.Slots.Any(slot =>
-            slot is { Datacenter: not "", Outcome: null } or { IsLate: true });
+        var isExcused = _givenUp.Contains(job.Id)
+            || status.Slots.Any(slot => slot.IsLate || slot.LoadUntil >= status.Ended + WaitsFor);
         Require(after.State != BeforeAfterState.Skipped || !hasBegun || isExcused,
-            $"{job.Id} ended without its after steps ({after.Reason}), and every datacenter had reported");
+            $"{job.Id} ended without its after steps ({after.Reason}), and its load was about to end");
     }
 
     // In a healthy cluster they never wait. Without any manager, they cannot even ask for a core.
-    private bool HasAfterWaited(JobId id) => !IsSteady && JobOf(id) is { } job && !job.Of("after").Any()
-        && (_asked.Contains(id) || (job.Load.Any() && job.Load.All(load => !load.IsRunning)));
+    private bool HasAfterWaited(JobId id) => JobOf(id) is { } job && !job.Of("after").Any()
+        && (_asked.Contains(id) || (job.Load.Any() && job.Load.All(load => !load.IsRunning)))
+        && IsHit(Harm.Nodes | Harm.Settings, FirstAsked(id));
+
+    // A worker that stands still stops no workload, and leases count by clocks.
+    private bool MayOutlastLease(SimProcess load) =>
+        IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(load.Attempt.Slot.Job), load.Host.Place.Datacenter);
 
     protected override void OnStarted(SimProcess process, BeforeAfterJob job)
     {
         if (process.Workflow is { IsOnce: true, Name: "before" }) return;
         Require(!job.HasBefore || job.Of("before").Any(before => before.ExitCode == 0),
             $"{process.Host.Id} starts {process.Attempt}, and no before steps of {job.Id} have succeeded");
-        Require(process.Workflow.IsOnce || !_asked.Contains(job.Id) || !IsTimeKept,
+        Require(process.Workflow.IsOnce || !_asked.Contains(job.Id) || MayOutlastLease(process),
             $"{process.Host.Id} starts {process.Attempt}, and the after steps of {job.Id} have begun");
     }
 }

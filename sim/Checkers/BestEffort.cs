@@ -5,9 +5,9 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -16,7 +16,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// completes by its deadline at the latest, and soon after that nothing of it runs.</summary>
 /// <remarks>The reason is computed here again from the outcomes alone, because the ledger's own computation
 /// is what is tested.</remarks>
-public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | CheckerViews.Effects)
+public sealed class BestEffort()
+    : Checker("best-effort", CheckerViews.Steps | CheckerViews.Effects | CheckerViews.Sent)
 {
     // Time for the deadline's entry, for a new primary to propose it, and for a new manager to stop what
     // runs.
@@ -28,6 +29,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     private readonly SortedMap<JobId, Instant> _takenAt = [];
     private readonly SortedMap<JobId, Instant> _endedAt = [];
     private readonly SortedMap<JobId, Duration> _deadlines = [];
+    private readonly SortedMap<SlotKey, WallTime> _startedAt = [];
 
     // Jobs that got a late result in the step that ended them. How they ended is no longer visible.
     private readonly SortedKeys<JobId> _merged = [];
@@ -35,10 +37,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     // After failed view changes without a quorum, a view can last eight times 2.5 s, plus up to a quarter.
     private static readonly Duration LongestView = Duration.FromSeconds(25);
 
-    private Instant HealedAt => Instant.Zero + World.Plan.FaultsEnd + LongestView;
-
-    // Stamps come from the clock of the current leader.
-    private bool IsClockSteady => !World.Plan.Options.Has(FaultFamily.Clock);
+    private Instant HealedAt => World.Faults.AllUpAt + LongestView;
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -66,6 +65,14 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
         }
     }
 
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is not Message.StartSlot { Slot: var key } || host.Node is not GateNode gate) return;
+        if (gate.Ledger.TryGet(key.Job, out var job)
+            && job.Slots[key.Slot] is { Stage: SlotStage.Starting } slot)
+            _startedAt.TryAdd(slot.KeyIn(job.Id), slot.Since);
+    }
+
     public override void OnProcessEnded(SimProcess process) => StopsWithItsJob(process.Attempt);
 
     public override void OnEnd()
@@ -82,7 +89,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
         {
             var latest = Instant.Later(_takenAt[job] + deadline, HealedAt) + Slack;
             var at = _endedAt.GetValueOrDefault(job, isOver.Contains(job) ? latest : World.Now);
-            Require(at <= latest,
+            Require(at <= latest || HasWrongClock(),
                 $"{job}, taken at {_takenAt[job]}, had not ended before {at}; its deadline was {deadline} "
                 + $"after that");
         }
@@ -96,7 +103,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     {
         // The deadline counts from when enough datacenters have started. The job may wait just as long before
         // that. Steps before and after the load have deadlines of their own.
-        if (IsClockSteady && job is { Once: null, Terms.Deadline: { } deadline })
+        if (job is { Once: null, Terms.Deadline: { } deadline })
             _deadlines.Add(job.Id, deadline + MaxWaitOf(job));
     }
 
@@ -135,9 +142,32 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     private int MinDcsOf(JobSpec spec) =>
         spec.BestEffort!.MinDcs ?? World.Plan.Options.Gate.BestEffort.DefaultMinDcs;
 
-    private bool IsDue(LedgerJob job) =>
-        !IsClockSteady || HasGateClockStepped || job.Terms.Deadline is not { } deadline
-        || job.Ended + Rounding >= job.Submitted + Duration.Shorter(deadline, MaxWaitOf(job));
+    /// <summary>The deadline counts from when enough datacenters have started, and else the longest wait
+    /// does.</summary>
+    private bool IsDue(LedgerJob job)
+    {
+        if (job.Terms.Deadline is not { } deadline) return true;
+
+        var started = job.Slots.Take(job.Spec.Datacenters.Count)
+            .Select(slot => StartOf(job, slot))
+            .Where(at => at is not null).Order().ElementAtOrDefault(job.Terms.MinDcs - 1);
+        var waitsUntil = job.Submitted + MaxWaitOf(job);
+        if (job.Ended + Rounding >= (started + deadline ?? waitsUntil)) return true;
+
+        // A gate may be lost between a start and its first message.
+        var isLateEnough = job.Ended + Rounding >= job.Submitted + Duration.Shorter(deadline, MaxWaitOf(job));
+        var asked = FirstAsked(job.Spec.Name);
+        return HasWrongClock()
+            || (isLateEnough && (IsHit(Harm.Nodes, asked, FaultHits.Gates) || HasOlderBuild(asked)));
+    }
+
+    private WallTime? StartOf(LedgerJob job, LedgerSlot slot) =>
+        _startedAt.TryGetValue(slot.KeyIn(job.Id), out var at) ? at
+        : slot.Outcome is null ? null
+        : job.Submitted;
+
+    // Stamps come from the clock of the current leader.
+    private bool HasWrongClock() => IsHit(Harm.Clocks, World.Now, FaultHits.Gates);
 
     private Duration MaxWaitOf(LedgerJob job) =>
         job.Terms.MaxWait ?? World.Plan.Options.Gate.Capacity.JobMaxWait;
@@ -145,7 +175,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     private void StopsWithItsJob(AttemptKey attempt)
     {
         if (!_endedAt.TryGetValue(attempt.Slot.Job, out var ended)) return;
-        var latest = Instant.Later(ended, HealedAt) + Slack;
+        var latest = Instant.Sooner(ended + HitFor(Harm.Any, ended), Instant.Later(ended, HealedAt)) + Slack;
         Require(World.Now <= latest, $"{attempt} still runs at {World.Now}; its job ended at {ended}");
     }
 }

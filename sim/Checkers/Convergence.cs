@@ -59,7 +59,8 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         var hash = default(Fingerprint);
         var state = node.StateOf(replica.Group);
         hash.Add(state.Span);
-        if (IsCalm) _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
+        if (World.Faults.Hits.All.Count == 0)
+            _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
         if (states.TryAdd(op, new Seen(hash.Value, host.Id))) return;
         Require(states[op].Hash == hash.Value,
             $"{host.Id} and {states[op].By} have applied op {op} of group {replica.Group} "

@@ -14,7 +14,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>A job that is over tells the truth about datacenters that have not reported. Their targets get no
 /// request after the time that the status names, requests that nobody reported are not shown as 0, and the
 /// late numbers of a cancelled job join its result.</summary>
-/// <remarks>Earlier releases promise none of this, so worlds with one are not judged.</remarks>
+/// <remarks>Earlier releases promise none of this, so the jobs that met one are excused.</remarks>
 public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
 {
     // The earliest end of its load that any client was told.
@@ -22,11 +22,6 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
 
     // Slots whose result a gate has taken.
     private readonly SortedKeys<SlotKey> _finished = [];
-
-    // The time is told by wall clocks, and a worker that stands still ends no workload.
-    private bool IsTimeKept => World.Plan.Options.Families
-        .Concat(World.Plan.Faults.Select(fault => fault.Family))
-        .All(family => family is not (FaultFamily.Clock or FaultFamily.Pause or FaultFamily.SlowProcess));
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -42,7 +37,8 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
         var job = (response as ClientResponse.Status)?.Job
             ?? (response as ClientResponse.CancelAccepted)?.Job;
         if (job is not ({ IsTerminal: true } or { State: JobState.Cancelling })) return;
-        if (World.Plan.Build is not null) return;
+        if (HasOlderBuild(FirstAsked(job.Spec.Name))) return;
+
         var open = job.Slots.Where(slot => slot.Outcome is null && slot.Datacenter != "");
         // After a move, a datacenter can have several slots.
         foreach (var slots in open.GroupBy(slot => slot.Datacenter))
@@ -58,12 +54,10 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
 
     public override void OnEnd()
     {
-        if (World.Plan.Build is not null) return;
-        if (IsTimeKept)
-            foreach (var ((job, datacenter), end) in _endsBy) HasStopped(job, datacenter, end);
+        foreach (var ((job, datacenter), end) in _endsBy) HasStopped(job, datacenter, end);
         var cancelled = World.Hosts.Select(host => host.Node).OfType<GateNode>()
             .SelectMany(gate => gate.Ledger.All).Where(job => job.State == JobState.Cancelled);
-        foreach (var job in cancelled)
+        foreach (var job in cancelled.Where(job => !HasOlderBuild(FirstAsked(job.Id))))
             foreach (var slot in job.Slots) HasJoined(job, slot);
     }
 
@@ -83,7 +77,8 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
     {
         var last = World.Targets.All.SelectMany(target => target.SeenFrom(datacenter))
             .Where(batch => batch.Job == job).Select(batch => batch.At).DefaultIfEmpty(end).Max();
-        Require(last <= end,
+        // The time is told by wall clocks, and a worker that stands still ends no workload.
+        Require(last <= end || IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(job), datacenter, until: last),
             $"a client was told that the load of {job} in {datacenter} ends by {end}; the target got "
             + $"requests at {last}");
     }

@@ -13,10 +13,6 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
 {
     private readonly SortedMap<(SlotKey Slot, int Workflow), Instant> _completed = [];
 
-    private bool HasTrueClocks =>
-        !World.Plan.Faults.Any(fault =>
-            fault is PlannedFault.ClockRate or PlannedFault.WallJump or PlannedFault.ClockStep);
-
     public override void OnProcessStarted(SimProcess process)
     {
         var attempt = process.Attempt;
@@ -24,7 +20,9 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
         {
             Require(_completed.TryGetValue((PartOf(process), workflow), out var completed),
                 $"{process.Host.Id} starts {attempt}, and w{workflow} has not completed");
-            if (process.Workflow.Pause is not { } pause || !HasTrueClocks) continue;
+            if (process.Workflow.Pause is not { } pause) continue;
+            if (IsHit(Harm.Clocks, completed, process.Host.Place.Datacenter)) continue;
+
             Require(World.Now - completed >= pause - Duration.FromMilliseconds(1),
                 $"{process.Host.Id} starts {attempt} {World.Now - completed} after w{workflow}; it "
                 + $"pauses for {pause}");

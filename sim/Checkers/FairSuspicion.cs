@@ -32,8 +32,11 @@ public sealed class FairSuspicion() : Checker("fair-suspicion", CheckerViews.Sen
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (World.Now < _lookedAt + LookEvery || OnlyFault is not { } fault) return;
+        if (World.Now < _lookedAt + LookEvery) return;
+
         _lookedAt = World.Now;
+        if (LoneFault() is not { } fault) return;
+
         foreach (var one in World.Hosts)
         {
             var swim = (one.Node as GateNode)?.Membership ?? (one.Node as ManagerNode)?.Membership;

@@ -27,7 +27,7 @@ public abstract class HealedAgreement(string name, CheckerViews views, Duration 
     public sealed override void OnEnd()
     {
         Require(SinceHealed < bound || Disagreement() is null,
-            $"the world healed at {World.Plan.FaultsEnd}, and still {Disagreement()}");
+            $"the world healed at {World.Faults.AllUpAt}, and still {Disagreement()}");
     }
 
     /// <summary>A disagreement as text; null if there is none.</summary>

@@ -38,7 +38,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         var blamed = decision.View.Datacenters.Where(candidate => candidate.Targets == TargetStanding.Slow);
         // Health by latency needs two slow targets, whatever the job is.
         foreach (var candidate in decision.View.Datacenters.Where(one => one.Signals.Latency != SloRule.None))
-            Require(!IsCalm || !IsTelling || SlowTargetsOf(candidate.Name.Text) >= 2,
+            Require(!IsTelling || SlowTargetsOf(candidate.Name.Text) >= 2 || IsDisturbed(),
                 $"latencies cost {candidate.Name.Text} its health; fewer than 2 targets were slow for it");
         if (gate.Ledger.TryGet(accepted.Job, out var job))
             Judge(job.Id, job.Spec, [.. blamed.Select(candidate => candidate.Name.Text)]);
@@ -48,8 +48,11 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
     /// <param name="blamed">The datacenters that it found slow.</param>
     public void Judge(JobId job, JobSpec spec, IReadOnlyList<string> blamed)
     {
-        if (spec.Slo is not { } slo || !IsCalm) return;
+        if (spec.Slo is not { } slo) return;
+
         _slos[job] = slo;
+        if (IsDisturbed()) return;
+
         foreach (var target in spec.Workflows.Select(World.Targets.Of).OfType<SystemUnderTest>().Distinct())
         {
             foreach (var datacenter in World.Plan.Topology.Datacenters)
@@ -66,6 +69,12 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         Require(isBlamed || !IsGuilty(target, datacenter),
             $"{job} does not find {datacenter} slow; for {Window + Hearing} {target.Plan.Host} answered it "
             + $"{GuiltyTimes} times slower than another one");
+    }
+
+    private bool IsDisturbed()
+    {
+        var from = World.Now + (Duration.Zero - Window - Hearing);
+        return IsHit(Harm.Any, from) || HasOlderBuild(from);
     }
 
     private int SlowTargetsOf(string datacenter) =>

@@ -27,6 +27,7 @@ public sealed class LeasedWork() : Checker(
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
+        if (message is Message.AttemptFinished finished) HasExpired(host, finished);
         if (message is not Message.WorkerHeartbeat heartbeat) return;
         // If a heartbeat was sent several times, the first time counts.
         _leases[host.Place.Index].Sent.TryAdd(heartbeat.Sequence, host.LocalNow);
@@ -58,6 +59,16 @@ public sealed class LeasedWork() : Checker(
     public override void OnSample()
     {
         foreach (var (place, lease) in _leases) Check(World.Hosts[place], lease);
+    }
+
+    /// <summary>A lease ends only for a reason.</summary>
+    private void HasExpired(SimHost host, Message.AttemptFinished finished)
+    {
+        if (!finished.Outcome.Reason.StartsWith("lease expired", StringComparison.Ordinal)) return;
+
+        Require(
+            IsHit(Harm.Nodes | Harm.Settings, FirstAsked(finished.Attempt.Slot.Job), host.Place.Datacenter),
+            $"{finished.Attempt} has lost its lease, although its datacenter is well");
     }
 
     private void Check(SimHost host, Lease lease)

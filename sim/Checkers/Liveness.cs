@@ -49,7 +49,7 @@ public sealed class Liveness() : Checker("liveness", CheckerViews.None)
             foreach (var workflow in job.Spec.Workflows)
                 work += (workflow.Duration + workflow.Timeout + (workflow.Pause ?? Duration.Zero))
                         * job.Spec.Datacenters.Count;
-        var healed = Instant.Zero + World.Plan.FaultsEnd;
+        var healed = World.Faults.AllUpAt;
         foreach (var job in World.Clients.Accepted.Values)
         {
             // A job that fits nowhere waits until its deadline, because a larger worker may come.

@@ -15,14 +15,14 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
+        if (response is not ClientResponse.Status { Job: { IsTerminal: true } job }) return;
         // Older managers start every load again.
-        if (response is not ClientResponse.Status { Job: { IsTerminal: true } job } || HasOtherBuilds) return;
+        if (HasOlderBuild(FirstAsked(job.Spec.Name))) return;
+
         foreach (var slot in job.Slots)
             foreach (var result in slot.Outcome?.Workflows ?? [])
                 if (result.Attempts > 1) Judge(job, slot, result);
     }
-
-    private bool HasOtherBuilds => World.Plan.Build is not null;
 
     private void Judge(JobStatus job, SlotStatus slot, WorkflowResult result)
     {

@@ -28,7 +28,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         var group = World.Topology.GroupOfKey(key);
         var history = new KeyHistory(key) { FirstAskedAt = World.Now };
         // Another build does not show when the key's job ends, so it may be at once.
-        if (World.Plan.Build is not null) history.EndedAt = World.Now;
+        if (HasOlderBuild(Instant.Zero)) history.EndedAt = World.Now;
         _histories.Add(key, history);
         if (!_ofGroup.TryGetValue(group, out var all)) _ofGroup.Add(group, all = []);
         all.Add(history);

@@ -6,7 +6,7 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>The parts of a workflow run on different workers. In a healthy cluster, they start
+/// <summary>The parts of a workflow run on different workers. Unless a fault hits them, they start
 /// together.</summary>
 public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
 {
@@ -26,13 +26,16 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
         {
             if (other.Attempt.Slot != attempt.Slot || other.Attempt.Workflow == attempt.Workflow) continue;
             if (other.Attempt.Workflow - other.Workflow.Part.Index != first || IsGivenUp(other)) continue;
+            // A part that is tried again does not wait for a worker of its own.
+            if (Math.Max(attempt.Attempt, other.Attempt.Attempt) > 1) continue;
             throw Broken($"{process.Host.Id} runs {attempt} and {other.Attempt}, two parts of a workflow");
         }
 
-        if (!IsCalm || attempt.Attempt > 1 || !_begun.Add(attempt)) return;
+        if (attempt.Attempt > 1 || !_begun.Add(attempt)) return;
         var key = (attempt.Slot, first);
         if (!_beginnings.TryGetValue(key, out var beginning))
-            _beginnings.Add(key, beginning = new Beginning(World.Now, part.Count));
+            _beginnings.Add(
+                key, beginning = new Beginning(World.Now, part.Count, process.Host.Place.Datacenter));
         beginning.Started++;
         if (beginning.Started == part.Count) _beginnings.Remove(key);
     }
@@ -43,7 +46,7 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
         {
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove((slot, first));
-            Require(IsOver(slot.Job),
+            Require(IsOver(slot.Job) || IsHit(Harm.Any, beginning.At, beginning.Datacenter),
                 $"{beginning.Started} of {beginning.Parts} parts of w{first} of {slot} began at "
                 + $"{beginning.At}; the others are late by more than {Within}");
         }
@@ -55,8 +58,10 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
         && manager.Ledger.Find(process.Attempt.Slot) is not null
         && !manager.Ledger.IsLive(process.Attempt));
 
-    private sealed class Beginning(Instant at, int parts)
+    private sealed class Beginning(Instant at, int parts, string datacenter)
     {
+        public string Datacenter { get; } = datacenter;
+
         public Instant At { get; } = at;
 
         public int Parts { get; } = parts;

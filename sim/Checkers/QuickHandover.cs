@@ -4,26 +4,24 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A worker that is asked to stop gives up its long http loads within 2 s, and that costs no retry.
-/// Demanded where nothing else goes wrong.</summary>
+/// Demanded unless another fault hits the workload.</summary>
 public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Steps | CheckerViews.Effects)
 {
     private static readonly Duration Within = Duration.FromSeconds(2);
 
     private readonly SortedMap<AttemptKey, Instant> _askedAt = [];
 
-    private bool OnlyWorkersStop => World.Plan.Build is null && World.Plan.Faults.All(fault =>
-        fault is PlannedFault.Stop stop && World.HostOf(stop.Node).Place.Role == NodeRole.Worker);
-
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
-        if (input is not NodeInput.StopAsked asked || asked.Within < Within || !OnlyWorkersStop) return;
+        if (input is not NodeInput.StopAsked asked || asked.Within < Within) return;
         foreach (var process in World.Processes.RunningOn(host.Place.Index))
         {
             var isLong = process.StartedAt + process.Workflow.Duration > World.Now + asked.Within;
@@ -36,14 +34,24 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
     public override void OnProcessEnded(SimProcess process)
     {
         if (_askedAt.TryGetValue(process.Attempt, out var at))
-            Require(World.Now - at <= Within,
+            Require(World.Now - at <= Within || IsExcused(process),
                 $"{process.Attempt} ends now; its worker was asked to stop at {at}");
     }
 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
-        if (effect is NodeEffect.Emit { Event: TelemetryEvent.RetryGranted { Attempt: var next } })
-            Require(!_askedAt.ContainsKey(next with { Attempt = next.Attempt - 1 }),
-                $"{next} costs a retry, although it follows a worker that was asked to stop");
+        if (effect is not NodeEffect.Emit { Event: TelemetryEvent.RetryGranted { Attempt: var next } })
+            return;
+
+        var last = next with { Attempt = next.Attempt - 1 };
+        Require(!_askedAt.ContainsKey(last) || IsExcused(World.Processes.Of(last)[^1]),
+            $"{next} costs a retry, although it follows a worker that was asked to stop");
     }
+
+    /// <summary>Whether anything else has hit the workload's datacenter.</summary>
+    private bool IsExcused(SimProcess process) => HasOlderBuild(process.StartedAt)
+        || (World.Faults.Hits.Between(Harm.Any, process.StartedAt, World.Now, process.Host.Place.Datacenter)
+                .Any(hit => hit.Fault is not (null or PlannedFault.Stop)
+                    || (hit.Fault is PlannedFault.Stop stop && !WorldNames.IsWorker(stop.Node)))
+            && Excuse(Probe.ExcusedByFault));
 }

@@ -28,8 +28,10 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (World.Now < _lookedAt + LookEvery || OnlyFault is not { } fault) return;
+        if (World.Now < _lookedAt + LookEvery) return;
+
         _lookedAt = World.Now;
+        if (LoneFault() is not { } fault) return;
         if (World.Now < Instant.Zero + fault.At - Duration.FromSeconds(1)) return;
         var groups = World.Hosts
             .SelectMany(one => one.Replicas.Select(replica => (Host: one, Replica: replica)))

@@ -15,20 +15,20 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
 {
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
 
-    private readonly Dictionary<(int Place, string To, int Group), long> _sent = [];
-    private readonly Dictionary<(int Place, string To, int Group), long> _told = [];
-
-    private bool IsJudged => IsSteady && World.Now >= Formed && World.Plan.Overrides.Count == 0;
+    private readonly Dictionary<(int Place, string To, int Group, long View), long> _sent = [];
+    private readonly Dictionary<(int Place, string To, int Group, long View), long> _told = [];
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (!IsJudged) return;
+        if (message is not (Message.Membership or Message.Replication) || !IsJudged(host)) return;
+
         Require(message is not Message.Membership { Told: SwimMessage.PingRequest },
             $"{host.Id} asks {to} to probe a member, although nothing is lost");
         if (message is not Message.Replication batch) return;
         foreach (var (group, told) in batch.Messages)
         {
-            var path = (host.Place.Index, to.Name, group);
+            var path =
+                (host.Place.Index, to.Name, group, host.Replicas.First(one => one.Group == group).View);
             var isNeeded = told switch
             {
                 VsrMessage.Prepare prepare =>
@@ -44,11 +44,15 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.MemberSuspected suspected })
-            Require(!IsJudged, $"{host.Id} tells {suspected}, although nothing is lost");
+            Require(!IsJudged(host), $"{host.Id} tells {suspected}, although nothing is lost");
     }
 
+    private bool IsJudged(SimHost host) => World.Now >= Formed
+        && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now);
+
     private static bool Rises(
-        Dictionary<(int, string, int), long> newest, (int, string, int) path, long first, long last)
+        Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,
+        long last)
     {
         var isNew = first > newest.GetValueOrDefault(path);
         newest[path] = last;

@@ -24,8 +24,11 @@ public sealed class StopsWithoutGate()
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (message is not Message.AttemptFinished finished || !IsSteady) return;
-        Require(finished.Outcome.Reason != SlotTerm.ReasonOf(host.Place.Datacenter),
+        if (message is not Message.AttemptFinished finished) return;
+        Require(
+            finished.Outcome.Reason != SlotTerm.ReasonOf(host.Place.Datacenter)
+                || IsHit(
+                    Harm.Nodes | Harm.Settings, FirstAsked(finished.Attempt.Slot.Job), host.Place.Datacenter),
             $"{finished.Attempt} is stopped for lack of a gate, and all gates are well");
     }
 

@@ -26,14 +26,14 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
 
     private readonly SortedKeys<JobId> _judged = [];
 
-    // A manager takes the age of an attempt that it inherits from the wall clock.
-    private bool HasWallJumps => World.Plan.Faults.Any(fault => fault is PlannedFault.WallJump);
-
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
         if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
-        if (World.Plan.Build is not null || HasWallJumps || !_judged.Add(job.Id)) return;
+        if (!_judged.Add(job.Id) || HasOlderBuild(FirstAsked(job.Spec.Name))) return;
+        // A manager takes the age of an attempt that it inherits from the wall clock.
+        if (job.Slots.Any(slot => IsHit(Harm.WallClocks, World.Now, slot.Datacenter))) return;
+
         var report = JobReport.Of(job with
         {
             Spec = job.Spec with { Thresholds = [Any] },
@@ -53,8 +53,13 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
                 $"{job.Id} passes with {known} ms of workflow '{workflow.Key}'; {lost} ms more were lost");
         }
 
-        if (TotalPlans.HasOneLoss(World.Plan) && report.Conclusion == JobConclusion.Passed) CameInTime(job);
-        if (TotalPlans.HasOneLoss(World.Plan)) SkipsNothingKnown(job);
+        if (job.Slots[^1].Moved is not null
+            && (TotalPlans.HasOneLoss(World.Plan) || !IsHit(Harm.Any, FirstAsked(job.Spec.Name))))
+        {
+            if (report.Conclusion == JobConclusion.Passed) CameInTime(job);
+            SkipsNothingKnown(job);
+        }
+
         var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
             && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
@@ -78,7 +83,7 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     private void CameInTime(JobStatus job)
     {
         var (places, workflow) = (job.Spec.Datacenters, job.Spec.Workflows[0]);
-        if (places.Count == 1 || job.Slots[^1].Moved is null || job.Spec.BestEffort is not null) return;
+        if (places.Count == 1 || job.Spec.BestEffort is not null) return;
         if (workflow is not { Rate: not null, WarmUp: null }) return;
         var times = job.Slots.Select(slot => slot.Datacenter).Distinct()
             .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter))

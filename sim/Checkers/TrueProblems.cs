@@ -57,8 +57,43 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
                 $"{cluster.Gate} says that {datacenter.Name} is {datacenter.State}; most managers are down");
         }
 
-        if (Culprit() is var (culprit, until)) JudgeBlame(cluster, culprit, until, askedAt);
+        if (LoneFault() is { } fault) JudgeBlame(cluster, fault, askedAt);
         JudgeCertificates(cluster, askedAt);
+        JudgeCuts(cluster, askedAt);
+        JudgeCalm(cluster, askedAt);
+    }
+
+    /// <summary>Without a fault, no node is blamed.</summary>
+    private void JudgeCalm(ClusterJson cluster, Instant askedAt)
+    {
+        var blamed = BlamedIn(cluster).FirstOrDefault();
+        Require(blamed is null || askedAt < Instant.Zero + NamedWithin || IsHit(Harm.Any, askedAt)
+            || HasOlderBuild(askedAt),
+            $"nothing is wrong, and {cluster.Gate} says that {blamed?.Id} is {blamed?.State}");
+    }
+
+    private static List<NodeJson> BlamedIn(ClusterJson cluster) =>
+    [
+        .. cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" })
+            .Where(node => node.State != node.Certificate?.Problem),
+    ];
+
+    /// <summary>A cut between a gate and all managers of a datacenter is a problem, whichever gate is
+    /// asked.</summary>
+    private void JudgeCuts(ClusterJson cluster, Instant askedAt)
+    {
+        if (askedAt < Instant.Zero + World.Plan.FaultsEnd + NamedWithin) return;
+
+        foreach (var cut in World.Faults.Lasting.Active.OfType<PlannedFault.Partition>())
+        {
+            var isWhole = new[] { (cut.From, cut.To), (cut.To, cut.From) }.Any(sides =>
+                World.Topology.Gates.Any(gate => sides.Item1.Contains(gate.Name))
+                && World.Topology.Datacenters.Any(
+                    one => one.Managers.All(id => sides.Item2.Contains(id.Name))));
+            Require(!isWhole || cluster.Problems!.Count > 0
+                || cluster.Nodes!.Any(one => one.State == NodeJson.Unknown),
+                $"{cluster.Gate} names no problem: {PlanFile.Line(cut)}");
+        }
     }
 
     private void JudgeCertificates(ClusterJson cluster, Instant askedAt)
@@ -84,25 +119,27 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
             _downSince.TryGetValue(World.HostOf(one.Name), out var since) && at - since >= NamedWithin);
     }
 
-    private void JudgeBlame(ClusterJson cluster, string culprit, Duration until, Instant askedAt)
+    private void JudgeBlame(ClusterJson cluster, PlannedFault fault, Instant askedAt)
     {
+        if (CulpritOf(fault) is not var (culprit, until)) return;
+
         var gone = cluster.Datacenters.FirstOrDefault(one => one.State == ClusterProblems.Gone);
         Require(gone is null, $"{cluster.Gate} says that {gone?.Name} is gone");
-        var blamed = cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" })
-            .Where(node => node.State != node.Certificate?.Problem).ToList();
-        var isKnown = askedAt >= Instant.Zero + OnlyFault!.At + NamedWithin;
+        var blamed = BlamedIn(cluster);
+        var isKnown = askedAt >= Instant.Zero + fault.At + NamedWithin;
         // Workers fall silent for a manager before it can know that it is the cause.
         var innocent = blamed.Find(node => node.Id != culprit && (isKnown || node.Role != "worker"));
         Require(innocent is null, $"{cluster.Gate} says that {innocent?.Id} is {innocent?.State}");
         Require(!isKnown || World.Now >= Instant.Zero + until || blamed.Count > 0,
-            $"{cluster.Gate} names no problem of {culprit}: {OnlyFault}");
+            $"{cluster.Gate} names no problem of {culprit}: {fault}");
     }
 
     // What a gate sees of other partitions depends on its side.
-    private (string Node, Duration Until)? Culprit() => OnlyFault switch
+    private (string Node, Duration Until)? CulpritOf(PlannedFault fault) => fault switch
     {
         PlannedFault.Crash crash => (crash.Node, crash.At + crash.Restart),
         PlannedFault.DiskLoss loss => (loss.Node, loss.At + loss.Restart),
+        PlannedFault.StaysDown down => (down.Node, World.Faults.AllUpAt - Instant.Zero),
         PlannedFault.Stop stop => (stop.Node, Duration.Zero),
         PlannedFault.DiskFull full => (full.Node, full.Until),
         // A gate without a ledger group stamps nothing, and compares its clock with nobody.

@@ -6,13 +6,15 @@ using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A gate or manager is ready only if a quorum has answered it lately. One fault never makes two
+/// <summary>A gate or manager is ready only if a quorum has answered it lately, and always without faults.
+/// One fault never makes two
 /// members of a ledger unready, so a change of leaders does not show.</summary>
 public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Received)
 {
     // A node waits for a silent peer, and then for a new leader.
     private static readonly Duration AnsweredWithin = Duration.FromSeconds(8);
 
+    private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(10);
     private static readonly Duration LookEvery = Duration.FromMilliseconds(200);
 
     // By the clock of the node that got the answer.
@@ -41,13 +43,17 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
 
     private void Judge(SimHost host, string? whyNot, int quorum)
     {
+        Require(
+            whyNot is null || World.Now < Formed
+                || IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter),
+            $"nothing is wrong, and {whyNot}");
         if (whyNot is null)
         {
             _wereReady.Add(host.Id);
             var answered = _answers[host.Id].Values.Count(at => host.LocalNow - at <= AnsweredWithin);
             Require(answered + 1 >= quorum, $"{host.Id} is ready, but only {answered} others answer it");
         }
-        else if (_wereReady.Contains(host.Id) && OnlyFault is not null
+        else if (_wereReady.Contains(host.Id) && LoneFault() is not null
             && World.Topology.CopiesOf(host.Id) >= 3)
         {
             _dropped.TryAdd(host.Place.Datacenter, host.Id);

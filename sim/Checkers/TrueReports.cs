@@ -9,8 +9,8 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A result tells the CPU time and the peak memory that the kernel counted. In a steady cluster, a
-/// datacenter reports the sums of what its workers report.</summary>
+/// <summary>A result tells the CPU time and the peak memory that the kernel counted. Unless a fault hits it,
+/// a datacenter reports the sums of what its workers report.</summary>
 public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps | CheckerViews.Sent)
 {
     // Time for a worker's report to reach the gates through any manager.
@@ -41,15 +41,24 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (!IsSteady) return;
-        if (message is Message.AttemptFinished { Outcome: { State: AttemptState.Completed } end } finished)
+        if (message is Message.AttemptFinished { Outcome: { State: AttemptState.Completed } end } finished
+            && !IsDisturbed(finished.Attempt))
             JudgeResult(finished.Attempt, end.Stats);
-        if (message is Message.AttemptProgressed progressed && !IsStopped(progressed.Attempt))
+        if (message is Message.AttemptProgressed progressed && !IsDisturbed(progressed.Attempt)
+            && !IsStopped(progressed.Attempt))
             JudgeProgress(progressed.Attempt, progressed.Stats);
-        if (message is Message.WorkerHeartbeat { Resources: { } report }) Note(host, report);
-        if (message is Message.ManagerHeartbeat { IsPrimary: true } beat && to == World.Topology.Gates[0])
+        if (message is Message.WorkerHeartbeat { Resources: { } report } && !IsDisturbed(host, World.Now))
+            Note(host, report);
+        if (message is Message.ManagerHeartbeat { IsPrimary: true } beat && to == World.Topology.Gates[0]
+            && !IsDisturbed(host, World.Now + (Duration.Zero - Spreading)))
             Judge(host, beat.Resources);
     }
+
+    private bool IsDisturbed(SimHost host, Instant from) =>
+        IsHit(Harm.Nodes | Harm.MonotonicClocks, from, host.Place.Datacenter) || HasOlderBuild(from);
+
+    private bool IsDisturbed(AttemptKey attempt) =>
+        World.Processes.Of(attempt) is not [.., var process] || IsDisturbed(process.Host, process.StartedAt);
 
     // The guard gets no more samples then.
     private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;

@@ -5,6 +5,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -13,6 +14,9 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
 {
     private static readonly Duration ScrapeEvery = Duration.FromSeconds(2);
+
+    // A datacenter is silent after 15 s.
+    private static readonly Duration UsersEndWithin = Duration.FromSeconds(17);
 
     // As the manual has it.
     private static readonly Duration EndsWithin = Duration.FromMinutes(2);
@@ -37,6 +41,8 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
                 Require(!(loads.At - job.Ended > EndsWithin), $"{host.Id} still has {job.Id} at {loads.At}");
             }
 
+            foreach (var job in loads.Jobs.Where(job => !job.IsTerminal).Take(4)) HasUsers(host, job);
+
             // Adding up is slow, and the numbers of an ended job are judged when a client gets them.
             Rise(host.Id, loads with { Jobs = [.. loads.Jobs.Where(job => !job.IsTerminal).Take(4)] });
         }
@@ -54,6 +60,23 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
             if (!gate.HasLease(job.Id.Group, leader.LocalNow)) continue;
             foreach (var shown in gate.LoadsAt(leader.LocalNow).Jobs)
                 if (shown.Id == job.Id) Compare([.. LoadSeries.Of(shown)], job);
+        }
+    }
+
+    /// <summary>A gauge does not outlive its source.</summary>
+    private void HasUsers(SimHost gate, JobStatus job)
+    {
+        foreach (var slot in job.Slots.Where(slot => slot.Workflows.Any(one => one.Stats.Users > 0)))
+        {
+            var ended = World.Processes.Of(job.Id, slot.Datacenter).Select(one => one.EndedAt)
+                .DefaultIfEmpty(Instant.Never).Max();
+            if (ended == Instant.Never || World.Now - ended <= UsersEndWithin) continue;
+            if (World.Now < Instant.Zero + World.Plan.FaultsEnd + UsersEndWithin
+                && Excuse(Probe.ExcusedByFault))
+                continue;
+
+            Require(!LoadSeries.Of(job).Any(one => one.Datacenter == slot.Datacenter && one.Users > 0),
+                $"{gate.Id} shows users of {job.Id} in {slot.Datacenter}; its load has ended at {ended}");
         }
     }
 

@@ -25,13 +25,10 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     private readonly List<SimProcess> _processes = [];
     private readonly SortedMap<SlotKey, long> _finished = [];
     private readonly SortedMap<SlotKey, Instant> _unanswered = [];
+    private readonly SortedKeys<SlotKey> _inOrder = [];
 
     // A world would end with its jobs, before a datacenter has repeated its late numbers.
     public override bool IsAtRest => _unanswered.Values.All(sentAt => sentAt + Within < World.Now);
-
-    private Instant? OnlyLossAt => TotalPlans.HasOneLoss(World.Plan) && World.Plan.Faults is [var loss, ..]
-        ? Instant.Zero + loss.At
-        : null;
 
     public override void OnProcessStarted(SimProcess process) => _processes.Add(process);
 
@@ -40,6 +37,9 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
         if (message is Message.SlotResultCommitted committed) _unanswered.Remove(committed.Slot);
         if (message is not Message.SlotFinished(var slot, var outcome)) return;
         _finished[slot] = RequestsOf(outcome);
+        if (outcome.Workflows.All(
+            one => one.Outcome is not { State: AttemptState.Lost, IsHandedOver: false }))
+            _inOrder.Add(slot);
         if (World.Clients.Accepted.TryGetValue(slot.Job, out var job) && job.Spec.Datacenters.MovesOnLoss)
             _unanswered[slot] = World.Now;
     }
@@ -52,7 +52,10 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
             foreach (var same in own.GroupBy(one => (one.Workflow.LoadPart?.Index, one.Attempt.Workflow)))
                 GoesOn(job.Spec.Workflows[same.Key.Workflow], [.. same]);
             CountsOnce(job);
-            if (OnlyLossAt is not { } loss) continue;
+            // With more faults, load-goes-on judges the time.
+            if (!TotalPlans.HasOneLoss(World.Plan) && Excuse(Probe.ExcusedByFault)) continue;
+
+            var loss = Instant.Zero + World.Plan.Faults[0].At;
             if (job.Ended is not { State: not JobState.Cancelled } ended) continue;
             // A short outage costs the retries of workers, and they can use up a budget.
             Require(ended.State == JobState.Completed || ended.Slots.Any(HasFailed),
@@ -86,13 +89,28 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
             // A worker's clock can be a little fast.
             Require(PlaceOf(next) <= (workflow.Resumes ? reached + (reached / 1000) : Duration.Zero),
                 $"{next.Attempt} goes on at {PlaceOf(next)}; its part had only reached {reached}");
-            if (OnlyLossAt is not { } loss || !workflow.Resumes || workflow.WarmUp is not null) continue;
-            var reported = Instant.Sooner(loss, last.EndedAt) - last.StartedAt - ReportsWithin;
+            if (!workflow.Resumes || workflow.WarmUp is not null) continue;
+
+            // The ledger has the place where the lost slot began.
+            var first = all.Find(one => one.Attempt.Slot == last.Attempt.Slot)!;
+            var reported = (first.Attempt.Attempt == 1 ? PlaceOf(first) : Duration.Zero) + ReportedOf(first);
             Require(PlaceOf(next) >= reported,
                 $"{next.Attempt} goes on at {PlaceOf(next)}; its part had reported {reported}");
         }
 
         Duration PlaceOf(SimProcess process) => workflow.Duration - process.Workflow.Duration;
+    }
+
+    /// <summary>How much of a workload the gates surely know: what it made before the first fault hit it. A
+    /// gate that is hit may forget its reports.</summary>
+    private Duration ReportedOf(SimProcess process)
+    {
+        if (IsHit(Harm.Any, process.StartedAt, FaultHits.Gates)) return Duration.Zero;
+
+        var hit = World.Faults.Hits.Between(
+            Harm.Any, process.StartedAt, World.Now, process.Host.Place.Datacenter)
+            .Select(one => one.At).Append(process.EndedAt).Min();
+        return Duration.Longer(hit - process.StartedAt - ReportsWithin, Duration.Zero);
     }
 
     private void CountsOnce(AcceptedJob accepted)
@@ -102,8 +120,10 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
         if (copies.MaxBy(copy => copy.ChangedOp) is not { } job) return;
         var moves = job.Slots.Count - job.Spec.Datacenters.Count;
         var retries = job.Slots.Sum(slot => slot.Outcome?.RetriesGranted ?? 0);
-        Require(moves + retries <= job.Terms.RetryBudget,
-            $"{job.Id} had {moves} moves and {retries} retries; its budget is {job.Terms.RetryBudget}");
+        // A part that has stopped in order moves for free.
+        var losses = job.Slots.Except(job.Parts).Count(slot => !_inOrder.Contains(slot.KeyIn(job.Id)));
+        Require(losses + retries <= job.Terms.RetryBudget,
+            $"{job.Id} had {losses} lost parts and {retries} retries; its budget is {job.Terms.RetryBudget}");
         foreach (var slot in job.Slots.Where(slot => slot.Outcome is not null))
         {
             var (key, counted) = (slot.KeyIn(job.Id), RequestsOf(slot.Outcome));

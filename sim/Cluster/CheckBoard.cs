@@ -15,6 +15,7 @@ public sealed class CheckBoard
     public const int SampleEvery = 256;
 
     private readonly World _world;
+    private readonly SortedMap<string, Instant> _firstAsked = [];
     private readonly Checker[] _all;
     private readonly Checker[] _steps;
     private readonly Checker[] _received;
@@ -106,8 +107,11 @@ public sealed class CheckBoard
         foreach (var checker in _all) checker.OnProcessEnded(process);
     }
 
+    internal Instant FirstAsked(string job) => _firstAsked.GetValueOrDefault(job, Instant.Zero);
+
     internal void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
+        if (request is ClientRequest.SubmitJob submit) _firstAsked.TryAdd(submit.Spec.Name, _world.Now);
         _world.Coverage.Used(request.GetType().Name, 1);
         foreach (var checker in _all) checker.OnAsked(host, requestId, request);
     }

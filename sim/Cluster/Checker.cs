@@ -74,6 +74,49 @@ public abstract class Checker(string name, CheckerViews views)
         return true;
     }
 
+    /// <summary>Whether such a fault has hit the gates or the datacenter since then. That counts as an
+    /// excuse.</summary>
+    /// <param name="datacenter">Null for any.</param>
+    private protected bool IsHit(Harm harm, Instant from, string? datacenter = null, Instant? until = null) =>
+        World.Faults.Hits.Between(harm, from, until ?? World.Now, datacenter).FirstOrDefault() is { } hit
+        && Excuse((hit.Harm & Harm.Clocks) == Harm.None ? Probe.ExcusedByFault : Probe.ExcusedByClock);
+
+    /// <summary>How much of the time since then such faults have taken. A rule adds it to its
+    /// bound.</summary>
+    private protected Duration HitFor(Harm harm, Instant from, string? datacenter = null)
+    {
+        var time = Duration.Zero;
+        foreach (var hit in World.Faults.Hits.Between(harm, from, World.Now, datacenter))
+        {
+            var (start, end) = (Instant.Later(hit.At, from), Instant.Sooner(hit.Until, World.Now));
+            if (end > start) (time, from) = (time + (end - start), end);
+        }
+
+        return time;
+    }
+
+    /// <summary>The first fault, while it is simple and alone. Any other fault counts as an excuse.</summary>
+    private protected PlannedFault? LoneFault()
+    {
+        if (World.Faults.Hits.Lone is { } fault) return fault;
+
+        IsHit(Harm.Any, Instant.Zero);
+        return null;
+    }
+
+    /// <summary>Whether a node of an earlier release has run since then. That counts as an excuse.</summary>
+    private protected bool HasOlderBuild(Instant from) =>
+        World.Plan.Build is not null
+            && World.Hosts.Any(host => host.IsOtherBuild || host.OtherBuildEndedAt >= from)
+        && Excuse(Probe.ExcusedByOlderBuild);
+
+    /// <summary>When a client first asked for a job of this name; the start of the run if none did.</summary>
+    private protected Instant FirstAsked(string job) => World.Checks.FirstAsked(job);
+
+    /// <summary>The same for a job that a client knows.</summary>
+    private protected Instant FirstAsked(JobId job) =>
+        World.Clients.Accepted.TryGetValue(job, out var known) ? FirstAsked(known.Spec.Name) : Instant.Zero;
+
     /// <summary>A process starts with this data on its disk.</summary>
     public virtual void OnStarted(SimHost host, RecoveredLog recovered)
     {

@@ -14,7 +14,14 @@ public sealed class FaultDriver
     public FaultDriver(World world)
     {
         _world = world;
+        (Lasting, Hits) = (new LastingFaults(world), new FaultHits(world));
         AllUpAt = Instant.Zero + world.Plan.FaultsEnd;
+        if (world.Plan.Faults.Any(fault => fault.IsLasting && fault.At < world.Plan.FaultsEnd))
+        {
+            AllUpAt += LastingFaults.Term;
+            world.Scheduler.At(AllUpAt, new PlainEvent(SimEvent.World, 2, "the rest heals", EndTerm));
+        }
+
         for (var i = 0; i < world.Plan.Faults.Count; i++)
         {
             var fault = world.Plan.Faults[i];
@@ -28,8 +35,12 @@ public sealed class FaultDriver
         if (world.Plan.Options.Network.TailDoublings > 0) world.Coverage.Fired(FaultFamily.Latency);
     }
 
-    /// <summary>From when on all nodes run again.</summary>
+    /// <summary>From when on all nodes and links work again, at the latest.</summary>
     public Instant AllUpAt { get; private set; }
+
+    internal LastingFaults Lasting { get; }
+
+    internal FaultHits Hits { get; }
 
     /// <summary>Adds a fault to the plan, and begins it before the next event.</summary>
     internal void Inject(PlannedFault fault)
@@ -47,15 +58,20 @@ public sealed class FaultDriver
         Heal();
     }
 
-    /// <summary>Every job has ended, so the nodes that stayed down may start.</summary>
-    internal void OnJobsEnded()
+    /// <summary>Ends the faults that have outlasted the others.</summary>
+    internal void EndLasting()
     {
-        foreach (var host in _world.Hosts.Where(host => host.StaysDown))
-        {
-            _world.Coverage.Fired(FaultFamily.StaysDown);
-            AllUpAt = _world.Now;
-            host.ComeBack();
-        }
+        if (Lasting.Active.Count == 0) return;
+
+        AllUpAt = _world.Now;
+        foreach (var cut in Lasting.EndAll().OfType<PlannedFault.Partition>())
+            ForEachWay(cut, _world.Network.Unblock);
+    }
+
+    private void EndTerm()
+    {
+        if (Lasting.Active.Count > 0) _world.Coverage.Sometimes(Probe.ExcusedReplicaNeeded);
+        EndLasting();
     }
 
     private void Schedule(Duration at, PlannedFault fault, int number, Action then) =>
@@ -64,8 +80,11 @@ public sealed class FaultDriver
 
     private void Begin(PlannedFault fault)
     {
+        if (fault.IsLasting) Lasting.Begin(fault);
         switch (fault)
         {
+            case PlannedFault.StaysDown:
+                break;
             case PlannedFault.Partition partition:
                 _world.Coverage.Fired(fault.Family);
                 if (partition.OneWay) _world.Coverage.Sometimes(Probe.OneWayPartition);
@@ -173,31 +192,26 @@ public sealed class FaultDriver
     private void LoseDisk(PlannedFault.DiskLoss loss)
     {
         var host = HostOf(loss.Node);
-        if (loss.Family == FaultFamily.QuorumLoss || IsSpare(host, other => other.IsWhole))
+        if (loss.Family == FaultFamily.QuorumLoss || IsSpare(host))
             host.LoseDisk(loss);
     }
 
     /// <summary>Whether the others that keep its ledgers are a quorum, and all are well.</summary>
-    private bool IsSpare(SimHost host, Func<SimHost, bool> isWell) =>
+    private bool IsSpare(SimHost host) =>
         host.Place.HasDisk && _world.Topology.CopiesOf(host.Id) >= 3 && _world.Hosts
             .Where(other => other != host && other.Place.Role == host.Place.Role)
             .Where(other => other.Place.Datacenter == host.Place.Datacenter)
-            .All(isWell);
+            .All(other => other.IsWhole);
 
     private void Heal()
     {
         if (_world.IsHealed) return;
         _world.IsHealed = true;
         _world.Network.Heal();
+        foreach (var cut in Lasting.Active.OfType<PlannedFault.Partition>())
+            ForEachWay(cut, _world.Network.Block);
         foreach (var host in _world.Hosts) host.Recover();
-        foreach (var host in _world.Hosts.Where(host => host.StaysDown))
-        {
-            if (IsSpare(host, other => !other.StaysDown && (other.DiskLosses == 0 || other.IsWhole)))
-                continue;
-            _world.Coverage.Sometimes(Probe.ExcusedReplicaNeeded);
-            host.ComeBack();
-        }
-
+        Lasting.FreezeAgain();
         _world.Targets.Heal();
         _world.Clients.Settle();
     }
@@ -220,7 +234,7 @@ public sealed class FaultDriver
     {
         PlannedFault.OfPaths paths => paths.Until,
         PlannedFault.Lasting lasting => lasting.Until,
-        PlannedFault.Partition partition => partition.Until,
+        PlannedFault.Partition { Stays: false } partition => partition.Until,
         PlannedFault.DiskStall stall => stall.Until,
         PlannedFault.DiskFull full => full.Until,
         PlannedFault.SlowProcess slow => slow.Until,

@@ -25,7 +25,7 @@ public sealed partial class SimHost
     private NodeId? _wrongId;
 
     /// <summary>Whether nobody starts its process.</summary>
-    public bool StaysDown { get; private set; }
+    public bool StaysDown { get; internal set; }
 
     private long AppliedOps => Replicas.Sum(replica => replica.Commit);
 
@@ -36,10 +36,6 @@ public sealed partial class SimHost
             case PlannedFault.Lasting lasting:
                 (_lasting ??= []).Add(lasting);
                 if (lasting is PlannedFault.StopLoad && IsRunning) StopLoad();
-                break;
-            case PlannedFault.StaysDown:
-                StaysDown = true;
-                if (State != HostState.Down) End(CrashExtent.Machine, Duration.Zero);
                 break;
             case PlannedFault.WriteError error:
                 _restartAfterDiskError = error.Restart;
@@ -80,13 +76,6 @@ public sealed partial class SimHost
     private void EndLoadStop()
     {
         if (IsRunning && Place.Role == NodeRole.Worker) End(CrashExtent.Process, Duration.Zero);
-    }
-
-    /// <summary>Starts a node that stayed down.</summary>
-    internal void ComeBack()
-    {
-        StaysDown = false;
-        Start();
     }
 
     /// <summary>The active fault of this kind, counted as fired; null if there is none.</summary>

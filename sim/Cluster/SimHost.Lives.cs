@@ -39,6 +39,9 @@ public sealed partial class SimHost
         private set;
     }
 
+    /// <summary>When its last process of another build ended; null if none did.</summary>
+    internal Instant? OtherBuildEndedAt { get; private set; }
+
     /// <summary>Added to the time of every sync.</summary>
     public Duration DiskStall
     {
@@ -250,6 +253,7 @@ public sealed partial class SimHost
     private void End(CrashExtent extent, Duration restart)
     {
         var wasRunning = State == HostState.Running;
+        if (IsOtherBuild) OtherBuildEndedAt = _world.Now;
         _armed = null;
         if (Place.HasDisk) Files.OnEnded();
         else Files.Clear();

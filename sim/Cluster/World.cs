@@ -95,7 +95,7 @@ public sealed class World : INetworkEnds
     /// <exception cref="CheckFailedException">A rule was broken.</exception>
     public void Run()
     {
-        var limit = Instant.Zero + Plan.FaultsEnd + Plan.SettleWithin;
+        var limit = Faults.AllUpAt + Plan.SettleWithin;
         Settle(Instant.Sooner(limit, Instant.Zero + Plan.FaultsEnd + RestoredAfter));
         if (Now > GiveUpAt) return;
         if (Checks.All.Any(checker => checker.ExcusesLiveness()))

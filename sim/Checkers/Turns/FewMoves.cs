@@ -1,6 +1,6 @@
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
-/// <summary>In a cluster without faults, a waiting slot moves only to where it can start. So it moves seldom
+/// <summary>Unless a fault hits its job, a waiting slot moves only to where it can start. So it moves seldom
 /// in vain, and does not go back and forth between two full datacenters.</summary>
 public sealed class FewMoves() : TurnChecker("few-moves")
 {
@@ -11,11 +11,12 @@ public sealed class FewMoves() : TurnChecker("few-moves")
     private protected override void OnArrived(SlotStay stay)
     {
         // A job that fits nowhere is offered again and again, because a larger worker may come.
-        if (!stay.IsMove || !IsCalm || stay.Job.Places.Count < stay.Job.Slots.Length) return;
+        if (!stay.IsMove || stay.Job.Places.Count < stay.Job.Slots.Length || IsDisturbed(stay.Job.SeenAt))
+            return;
         var from = stay.Before!;
         var earlier = new List<SlotStay>();
         for (var one = from; one is not null; one = one.Before) earlier.Insert(0, one);
-        var inVain = earlier.Where(one => one.IsMove && one.ArrivedAt >= HealthyFrom).ToList();
+        var inVain = earlier.Where(one => one.IsMove && one.ArrivedAt >= Formed).ToList();
         var way = string.Join(
             ", ", earlier.Append(stay).Select(one => $"{one.Datacenter} at {one.ArrivedAt}"));
         Require(inVain.Count <= InVainMax,

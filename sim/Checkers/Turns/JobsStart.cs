@@ -29,13 +29,10 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
 
-    // Retries are judged from the start where only workloads fail: their jobs end before the faults do.
-    private Instant LookFrom => IsSteady ? Instant.Zero + Forming : HealthyFrom;
-
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         base.OnEffect(host, effect);
-        if (!IsSteady || effect is not NodeEffect.Emit { Event: var told }) return;
+        if (effect is not NodeEffect.Emit { Event: var told }) return;
         if (told is TelemetryEvent.RetryGranted granted) _granted.Add(granted.Attempt);
         if (told is TelemetryEvent.AttemptStarted started) _granted.Remove(started.Attempt);
         if (told is not TelemetryEvent.SlotEnded ended) return;
@@ -60,10 +57,11 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     public override void OnSample()
     {
-        if (World.Now < _lookedAt + LookEvery || World.Now < LookFrom) return;
+        if (World.Now < _lookedAt + LookEvery || World.Now < Formed) return;
         _lookedAt = World.Now;
         // An earlier release has other rules.
-        if (!World.Hosts.Any(host => host.IsOtherBuild)) Look();
+        if (HasOlderBuild(World.Now) || IsHit(Harm.Nodes, World.Now, FaultHits.Gates)) _hasRoomSince = [];
+        else Look();
     }
 
     private protected override void OnSlotStarted(SlotStay stay) => _started.Add(stay);
@@ -72,7 +70,8 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     {
         _started.RemoveAll(stay => stay.Job.IsEnded);
         var ready = _started.SelectMany(stay => ReadyOf(stay).Select(one => (stay.Datacenter, one))).ToList();
-        var (before, waiting) = (_hasRoomSince, World.Now < HealthyFrom ? [] : Unstarted.ToList());
+        var (before, waiting) =
+            (_hasRoomSince, IsHit(Harm.Nodes | Harm.Workloads, World.Now) ? [] : Unstarted.ToList());
         _hasRoomSince = [];
         if (ready.Count + waiting.Count == 0) return;
         Judged++;
@@ -89,9 +88,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
                 + string.Join(", ", places));
         }
 
-        // After a fault, a workflow may also wait for a gate.
-        foreach (var (datacenter, waiter) in ready.Where(its => its.one.IsGranted
-            || (IsCalm && !its.one.HasFailed)))
+        foreach (var (datacenter, waiter) in ready.Where(its => WaitsOnlyForCores(its.one, its.Datacenter)))
         {
             var key = (waiter.Job.Id, datacenter, waiter.Workflow!.Value);
             if (!cores[datacenter].Now.HasRoomFor(waiter, isHere: true) || !IsDue(key)) continue;
@@ -106,6 +103,11 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
             return World.Now - _hasRoomSince[key] > StartWithin && !IsOver(key.Job);
         }
     }
+
+    /// <summary>After a fault, a workflow may also wait for a gate.</summary>
+    private bool WaitsOnlyForCores(Waiter waiter, string datacenter) => waiter.IsGranted
+        ? !IsHit(Harm.Nodes, waiter.Job.SeenAt, datacenter)
+        : !waiter.HasFailed && !IsDisturbed(waiter.Job.SeenAt, datacenter);
 
     /// <summary>The datacenters in which the whole job would start at once; null if there are too
     /// few.</summary>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
-/// <summary>In a cluster without faults, waiting slots move to free cores oldest first, whichever gates lead
+/// <summary>Unless a fault hits them, waiting slots move to free cores oldest first, whichever gates lead
 /// their jobs.</summary>
 /// <remarks>A datacenter's own queue may get its cores before older slots that wait elsewhere. A smaller or
 /// shorter job may pass too.</remarks>
@@ -30,7 +30,7 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
         OnSample();
         // Cores that were freed after the move went to the datacenter's own queue.
         if (FreedAt(stay.Datacenter) > stay.ArrivedAt) return;
-        if (stay.CameForCores && World.Now - stay.ArrivedAt <= AtOnce && World.Now >= HealthyFrom && IsCalm)
+        if (stay.CameForCores && World.Now - stay.ArrivedAt <= AtOnce && World.Now >= Formed)
             _moved.Enqueue(stay);
     }
 
@@ -43,7 +43,8 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
         {
             // A job with several datacenters moves only if all its slots can start.
             if (stay.Job.HasSeveralSlots || moved.ArrivedAt - stay.ArrivedAt < Known) continue;
-            if (!stay.Job.MustMove(stay.Datacenter, moved.Datacenter)) continue;
+            if (!stay.Job.MustMove(stay.Datacenter, moved.Datacenter) || IsDisturbed(stay.Job.SeenAt))
+                continue;
             Require(!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id),
                 $"{moved.Job}, submitted at {moved.Job.SeenAt}, moved to free cores in {moved.Datacenter} at "
                 + $"{moved.ArrivedAt}; {stay.Job}, submitted at {stay.Job.SeenAt}, fits on them and still "

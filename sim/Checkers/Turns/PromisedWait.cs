@@ -7,7 +7,7 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
-/// <summary>In a cluster without faults, a waiting job starts at about the time that its user was told,
+/// <summary>Unless a fault hits it, a waiting job starts at about the time that its user was told,
 /// unless something happened that its datacenter could not know.</summary>
 /// <remarks>Judges jobs with one datacenter, by the times in their status. The answer to a submission tells
 /// the same time as text.</remarks>
@@ -33,7 +33,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     {
         base.OnAnswer(host, request, response, askedAt);
         if (response is not ClientResponse.Status { Job: { Slots: [var slot] } status }) return;
-        if (slot.Wait is not { For: WaitReason.Cores, Until: { } until } || World.Now < HealthyFrom) return;
+        if (slot.Wait is not { For: WaitReason.Cores, Until: { } until } || World.Now < Formed) return;
         if (StayOf(status.Id, 0) is not { IsWaiting: true } stay) return;
         if (stay.Datacenter != slot.Datacenter) return;
         _promises.TryAdd(stay.Key, []);
@@ -51,7 +51,6 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     // Only the end of the run shows when the jobs started that a job has passed.
     public override void OnEnd()
     {
-        if (!IsCalm) return;
         foreach (var promise in _promises.Values.SelectMany(promises => promises))
             if (promise.Slot.IsStarted) Judge(promise);
     }
@@ -74,6 +73,10 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
             .Where(one => one != slot && one.ArrivedAt <= start && one.LeftAt + UnderWay >= from).ToList();
         var processes = _processes[slot.Datacenter]
             .Where(one => one.StartedAt < start && one.EndedAt >= from).ToList();
+        var since = others.Append(slot).Select(one => one.Job.SeenAt)
+            .Concat(processes.Select(one => FirstAsked(one.Attempt.Slot.Job))).Min();
+        if (IsDisturbed(since, slot.Datacenter, until: start)) return;
+
         var older = others.Where(one => one.Job.Submitted <= slot.Job.Submitted).ToList();
         // Younger jobs never delay the first in the queue.
         if ((older.Count == 0 ? [] : others).Exists(one => IsSurprise(one, slot, from))) return;

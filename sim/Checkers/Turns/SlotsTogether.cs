@@ -5,8 +5,8 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
-/// <summary>In a healthy cluster, the slots of a job start together. The load of all datacenters must hit the
-/// target at the same time.</summary>
+/// <summary>Unless a fault hits it, the slots of a job start together. The load of all datacenters must hit
+/// the target at the same time.</summary>
 /// <remarks>A slot may be late if another job took its cores in the same moment.</remarks>
 public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Samples)
 {
@@ -22,8 +22,7 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
         var slot = process.Attempt.Slot;
         var datacenter = process.Host.Place.Datacenter;
         _lastIn[datacenter] = (slot.Job, World.Now);
-        if (_seen.Add(slot.Job) && IsCalm)
-            _beginnings.Add(slot.Job, new Beginning(World.Now, []));
+        if (_seen.Add(slot.Job)) _beginnings.Add(slot.Job, new Beginning(World.Now, []));
         if (_beginnings.TryGetValue(slot.Job, out var beginning)) beginning.Datacenters.Add(datacenter);
     }
 
@@ -34,7 +33,9 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove(job);
             var needed = DatacentersFor(job);
-            Require(beginning.Datacenters.Count >= needed || IsOver(job) || HasLostRace(beginning),
+            Require(
+                beginning.Datacenters.Count >= needed || IsOver(job) || HasLostRace(beginning)
+                    || IsHit(Harm.Any, FirstAsked(job)) || HasOlderBuild(FirstAsked(job)),
                 $"{job} began at {beginning.At} in {string.Join(" and ", beginning.Datacenters)} alone; "
                 + $"it needs {needed} datacenters at the same time");
         }

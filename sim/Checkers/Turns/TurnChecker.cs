@@ -14,11 +14,8 @@ namespace Hyperscale.Det.Sim.Checkers.Turns;
 public abstract class TurnChecker(string name)
     : Checker(name, CheckerViews.Sent | CheckerViews.Effects | CheckerViews.Samples)
 {
-    // Time for nodes to find each other after the faults.
-    private static readonly Duration Recovery = Duration.FromSeconds(90);
-
-    /// <summary>Time for the cluster to form.</summary>
-    private protected static readonly Duration Forming = Duration.FromSeconds(10);
+    /// <summary>The cluster has formed by then.</summary>
+    private protected static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(10);
 
     private readonly SortedMap<JobId, QueuedJob> _jobs = [];
     private readonly SortedMap<JobId, QueuedJob> _unstarted = [];
@@ -27,15 +24,9 @@ public abstract class TurnChecker(string name)
     private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
     private readonly SortedMap<string, Instant> _freedAt = [];
 
-    /// <summary>From when the cluster is healthy.</summary>
-    protected Instant HealthyFrom
-    {
-        get
-        {
-            if (field == Instant.Zero) field += IsCalm ? Forming : World.Plan.FaultsEnd + Recovery;
-            return field;
-        }
-    }
+    /// <summary>From when the whole cluster is healthy for good.</summary>
+    protected Instant HealthyFrom => World.Faults.Hits.All.Where(hit => hit.Until != Instant.Never)
+        .Select(hit => hit.Until).Append(Formed).Max();
 
     /// <summary>Open jobs of which nothing has started.</summary>
     private protected IEnumerable<QueuedJob> Unstarted => _unstarted.Values;
@@ -88,6 +79,10 @@ public abstract class TurnChecker(string name)
 
     public override void OnProcessEnded(SimProcess process) =>
         _freedAt[process.Host.Place.Datacenter] = World.Now;
+
+    /// <summary>Whether anything has disturbed the queues since then.</summary>
+    private protected bool IsDisturbed(Instant from, string? datacenter = null, Instant? until = null) =>
+        IsHit(Harm.Any, from, datacenter, until) || HasOlderBuild(from);
 
     /// <summary>When a process last ended in a datacenter.</summary>
     private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);

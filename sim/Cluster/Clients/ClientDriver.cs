@@ -255,7 +255,7 @@ public sealed class ClientDriver
         foreach (var job in _jobs.Values.ToList()) Watch(job);
         foreach (var operation in _unsettled.ToList()) SettleKey(operation);
         if (_unsettled.Count == 0 && _jobs.Values.All(job => job.Ended is not null))
-            _world.Faults.OnJobsEnded();
+            _world.Faults.EndLasting();
         if (_jobs.Values.All(job => job.Ended is not null)
             && _open.Values.All(open => open.Purpose != Purpose.FinalList))
         {

@@ -118,7 +118,7 @@ public enum FaultFamily : byte
     /// <summary>A worker disappears, and one with a new name joins.</summary>
     NewIdentity,
 
-    /// <summary>A replica stays down after the faults, until every job has ended without it.</summary>
+    /// <summary>Nodes and links stay out of order after the faults, until every job has ended.</summary>
     StaysDown,
 
     /// <summary>A write fails half way.</summary>

@@ -97,6 +97,7 @@ public enum Probe : byte
     MuchLoadUnknown,
     PartMoved,
     LateNumbersOfMovedPart,
+    LoadHadNoPlace,
 
     // Jobs.
     JobCompleted,
@@ -178,4 +179,9 @@ public enum Probe : byte
     ExcusedKeyClockJumped,
     ExcusedKeyEvicted,
     ExcusedJobExpiredUnseen,
+    ExcusedByFault,
+    ExcusedByClock,
+    ExcusedByOlderBuild,
+    ExcusedWorkloadFailed,
+    ExcusedNoRetryLeft,
 }

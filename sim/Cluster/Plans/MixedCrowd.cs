@@ -8,6 +8,19 @@ public static class MixedCrowd
 {
     private static readonly Duration Second = Duration.FromSeconds(1);
 
+    /// <summary>The profile with a crowd, and with a larger cluster for it.</summary>
+    internal static Profile In(Profile profile) => profile with
+    {
+        GatesMin = 2,
+        DatacentersMin = 2,
+        WorkersMin = 2,
+        WorkersMax = 4,
+        WorkerCoresMax = 8,
+        HasMixedCrowd = true,
+        InvariantsEvery = 256,
+        HasShortLogs = false,
+    };
+
     /// <summary>Lets 100 to 300 more jobs arrive within 1 to 30 seconds.</summary>
     internal static Plan AddTo(Plan plan)
     {

@@ -40,6 +40,8 @@ public static class PlanCheck
             $"faults[{i}].bytesPerSecond: at least 1 is needed",
         PlannedFault.ShortQueue { MessagesMax: < 1 } => $"faults[{i}].messagesMax: at least 1 is needed",
         PlannedFault.Straggler { Times: < 1 or > 1000 } => $"faults[{i}].times: 1 to 1000 are allowed",
+        PlannedFault.StaysDown { How: Outage.Drained } one when !WorldNames.IsWorker(one.Node) =>
+            $"faults[{i}].node: only a worker can stay drained",
         PlannedFault.WrongIdentity wrong when wrong.As == wrong.Node =>
             $"faults[{i}].as: must be another node than '{wrong.Node}'",
         _ => null,

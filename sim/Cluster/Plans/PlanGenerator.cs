@@ -63,6 +63,7 @@ public static class PlanGenerator
         if (profile.HasOnceSteps) plan = BeforeAfterPlans.WithFullDatacenter(plan);
         if (profile.HasWrittenJobs) plan = WrittenJobs.AddTo(TypedSettings.AddTo(plan));
         if (profile.Name == TotalPlans.Name) plan = TotalPlans.AddTo(plan);
+        if (profile.Name == LastingPlans.Name) plan = LastingPlans.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         // Half of the worlds with typed settings keep those of the archive too.
@@ -101,6 +102,7 @@ public static class PlanGenerator
     {
         var families = new SortedDictionary<FaultFamily, int>();
         if (profile.Name == TotalPlans.Name && TotalPlans.IsQuiet(seed)) return families;
+        if (profile.Name == LastingPlans.Name && LastingPlans.IsQuiet(seed)) return families;
         foreach (var family in profile.Families.Union(profile.AlwaysOn))
         {
             var rng = Rng.Stream(seed, "family", family.ToString());

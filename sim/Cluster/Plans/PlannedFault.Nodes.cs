@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 
@@ -12,11 +13,18 @@ public abstract partial record PlannedFault
     /// <summary>A fault that lasts for a while, also through restarts.</summary>
     public abstract record Lasting(Duration At, Duration Until, string Node) : OfNode(At, Node);
 
-    /// <summary>The machine crashes, and starts only when every job has ended after the faults. If the
-    /// others have no sure quorum without it, it starts when the faults end.</summary>
+    /// <summary>The node stays out of order after the other faults, until every job has ended without
+    /// it.</summary>
     public sealed record StaysDown(Duration At, string Node)
         : OfNode(At, Node)
     {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public Outage How { get; init; }
+
+        /// <summary>How long each process of <see cref="Outage.Restarting"/> runs.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public Duration UpFor { get; init; }
+
         protected override FaultFamily OwnFamily => FaultFamily.StaysDown;
     }
 
@@ -105,4 +113,23 @@ public enum CapacityLie : byte
 
     /// <summary>No core is free, and much work waits.</summary>
     Full,
+}
+
+/// <summary>How a node stays out of order.</summary>
+public enum Outage : byte
+{
+    /// <summary>Its machine crashes.</summary>
+    Dead,
+
+    /// <summary>Its process stands still.</summary>
+    Frozen,
+
+    /// <summary>It is asked to stop, and nobody starts it again.</summary>
+    Stopped,
+
+    /// <summary>An operator drains the worker.</summary>
+    Drained,
+
+    /// <summary>Its process crashes again and again.</summary>
+    Restarting,
 }

@@ -45,6 +45,9 @@ public abstract partial record PlannedFault(Duration At)
     [JsonIgnore]
     public FaultFamily Family => PartOf ?? OwnFamily;
 
+    /// <summary>Whether it goes on after the world has healed.</summary>
+    internal bool IsLasting => this is StaysDown or Partition { Stays: true };
+
     protected abstract FaultFamily OwnFamily { get; }
 
     /// <summary>One side cannot reach the other. If it is not one-way, neither can.</summary>
@@ -52,7 +55,12 @@ public abstract partial record PlannedFault(Duration At)
         Duration At, Duration Until, IReadOnlyList<string> From, IReadOnlyList<string> To, bool OneWay)
         : PlannedFault(At)
     {
-        protected override FaultFamily OwnFamily => FaultFamily.Partition;
+        /// <summary>Whether it outlasts the other faults, as <see cref="StaysDown"/> does.
+        /// <see cref="Until"/> then has no effect.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Stays { get; init; }
+
+        protected override FaultFamily OwnFamily => Stays ? FaultFamily.StaysDown : FaultFamily.Partition;
     }
 
     /// <summary>Resets the connection between two nodes, if there is one.</summary>

@@ -58,7 +58,10 @@ public sealed partial record Profile
         CrowdMax: 0,
         Duration.FromSeconds(20),
         [FaultFamily.Workload, FaultFamily.Runaway],
-        IntensityMax: 5);
+        IntensityMax: 5)
+    {
+        AlwaysOn = [FaultFamily.StaysDown],
+    };
 
     public static readonly Profile Performance = new(
         "performance",
@@ -103,21 +106,10 @@ public sealed partial record Profile
         [.. Enum.GetValues<FaultFamily>().Where(family => family != FaultFamily.SlowTarget)],
         IntensityMax: 2);
 
-    private static readonly Profile ManyUsers = FewUsers with
-    {
-        GatesMin = 2,
-        DatacentersMin = 2,
-        WorkersMin = 2,
-        WorkersMax = 4,
-        WorkerCoresMax = 8,
-        HasMixedCrowd = true,
-        InvariantsEvery = 256,
-        HasShortLogs = false,
-    };
-
     public static readonly Profile Users = FewUsers with
     {
-        Variants = [.. Enumerable.Repeat(FewUsers, 6), FewUsers with { HasOnceSteps = true }, ManyUsers],
+        Variants = [.. Enumerable.Repeat(
+            FewUsers, 6), FewUsers with { HasOnceSteps = true }, MixedCrowd.In(FewUsers)],
     };
 
     public static readonly Profile Files = Smoke with
@@ -134,6 +126,7 @@ public sealed partial record Profile
         About = "small clusters whose jobs have steps before and after their load",
         // With wrong clocks, nobody can tell whether a silent datacenter still makes load.
         AlwaysOff = [FaultFamily.Clock],
+        Families = [.. Smoke.Families, FaultFamily.StaysDown],
         DatacentersMin = 2,
         HasOnceSteps = true,
     };
@@ -310,6 +303,6 @@ public sealed partial record Profile
     public static IReadOnlyList<Profile> All =>
     [
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
-        Large, Archive, Ledgers, OneFault, Guards, Once, Jobs, TotalPlans.Profile,
+        Large, Archive, Ledgers, OneFault, Guards, Once, Jobs, TotalPlans.Profile, LastingPlans.Profile,
     ];
 }

@@ -11,7 +11,7 @@ internal static class QuietFaults
 
     public static bool CutsOffWorkers(PlannedFault? fault) =>
         fault is PlannedFault.Partition { From: [var manager] } cut
-        && manager.Contains("/manager-", StringComparison.Ordinal) && cut.To.All(IsWorker);
+        && manager.Contains("/manager-", StringComparison.Ordinal) && cut.To.All(WorldNames.IsWorker);
 
     public static Plan AddTo(Plan plan, Duration at, Rng rng)
     {
@@ -24,15 +24,14 @@ internal static class QuietFaults
             0 => SingleFault.With(WithFiles(plan, rng), new PlannedFault.DiskFull(at, at + Length, gate)),
             1 => SingleFault.With(plan, new PlannedFault.WallJump(at, gate, rng.Pick([-3, 3]) * 3_600_000)),
             2 => SingleFault.With(plan, new PlannedFault.Partition(
-                at, at + Length, [WorldNames.Manager(datacenter.Name, member)], all.FindAll(IsWorker),
+                at, at + Length, [WorldNames.Manager(datacenter.Name, member)],
+                all.FindAll(WorldNames.IsWorker),
                 OneWay: false)),
             _ => SingleFault.With(
                 WithCancelledAfter(plan, at),
                 new PlannedFault.StopLoad(at, at + Length, WorldNames.Worker(datacenter.Name, 0))),
         };
     }
-
-    private static bool IsWorker(string node) => node.Contains("/worker-", StringComparison.Ordinal);
 
     private static Plan WithFiles(Plan plan, Rng rng) => plan with
     {

@@ -14,22 +14,28 @@ internal static class SingleFault
     // A probe through another member takes two round trips, and has half a second for them.
     private static readonly Duration WanLatencyMax = Duration.FromMilliseconds(40);
 
-    /// <summary>The plan's only fault, if it hits one node or cuts the datacenters off, and all else is
-    /// healthy and fast. Null for other plans.</summary>
-    public static PlannedFault? Of(Plan plan)
-    {
-        if (plan is not { Faults: [var fault], Overrides: [], Build: null }) return null;
-        if (fault.At < Earliest || plan.Options.Network.WanLatencyMax > WanLatencyMax) return null;
-        if (plan.Options.Families.Any(family => family != fault.Family)) return null;
-        return fault switch
+    /// <summary>The plan's only fault, if it is simple and all else is healthy. Null for other
+    /// plans.</summary>
+    public static PlannedFault? Of(Plan plan) =>
+        plan is { Faults: [var fault], Overrides: [] }
+            && plan.Options.Families.All(one => one == fault.Family)
+            && IsSimple(fault, plan)
+            ? fault
+            : null;
+
+    /// <summary>Whether it hits one node or cuts the datacenters off, in a fast cluster that has
+    /// formed.</summary>
+    public static bool IsSimple(PlannedFault fault, Plan plan) =>
+        plan.Build is null && fault.At >= Earliest && plan.Options.Network.WanLatencyMax <= WanLatencyMax
+        && fault switch
         {
-            PlannedFault.Partition { OneWay: false } cut when IsSimple(cut, plan) => fault,
+            PlannedFault.Partition { OneWay: false, Stays: false } cut => IsSimpleCut(cut, plan),
             PlannedFault.DiskLoss { Kind: DiskLossKind.Everything } or PlannedFault.Stop
                 or PlannedFault.Crash { Point: CrashPoint.Anywhere } or PlannedFault.DiskFull
-                or PlannedFault.WallJump or PlannedFault.StopLoad => fault,
-            _ => null,
+                or PlannedFault.WallJump or PlannedFault.StopLoad
+                or PlannedFault.StaysDown { How: Outage.Dead } => true,
+            _ => false,
         };
-    }
 
     public static Plan AddTo(Plan plan)
     {
@@ -105,7 +111,7 @@ internal static class SingleFault
         };
     }
 
-    private static bool IsSimple(PlannedFault.Partition cut, Plan plan) => cut is { From: [_], To: [_] }
+    private static bool IsSimpleCut(PlannedFault.Partition cut, Plan plan) => cut is { From: [_], To: [_] }
         || QuietFaults.CutsOffWorkers(cut)
         || (cut.From.Count + cut.To.Count == WorldNames.Of(plan.Topology).Count()
             && (cut.From.Count == 1 || (cut.From.All(InDatacenter) && !cut.To.Any(InDatacenter))));

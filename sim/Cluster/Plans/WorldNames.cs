@@ -14,6 +14,8 @@ public static class WorldNames
 
     public static string Client(int number) => $"client-{number + 1}";
 
+    internal static bool IsWorker(string node) => node.Contains("/worker-", StringComparison.Ordinal);
+
     /// <summary>Gates, then the managers and workers of each datacenter, then clients.</summary>
     public static IEnumerable<string> Of(PlanTopology topology)
     {

@@ -90,7 +90,7 @@ internal sealed record ValueSource(string Name, JsonObject Json, List<Dictionary
 
     public bool Has(string field) => Json[field] is not null;
 
-    /// <summary>Whether a text names it.</summary>
+    /// <summary>Whether a text names it, alone or in a formula.</summary>
     public bool IsIn(string text) =>
-        text.Contains(IsData ? $"${{{Name}." : $"${{{Name}}}", StringComparison.Ordinal);
+        Regex.IsMatch(text, @"\$\{[^}]*(?<![\w'.])" + Name + (IsData ? @"\." : @"(?![\w'(.])"));
 }

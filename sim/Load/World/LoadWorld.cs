@@ -1,8 +1,10 @@
+using System.Text.Json;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 using Hyperscale.Det.Sim.Load.Servers;
@@ -76,20 +78,21 @@ internal sealed class LoadWorld
         List<GeneratorLife> lives = [.. _job.Generators.Select(generator => generator.Life!)];
         RequestStarts.Find(Internet.Log, lives);
         var log = ServerLog.Of(Internet.Log);
-        return new LoadOutcome(Plan.Job, lives, log, JobReport.Of(status))
+        var report = JobReport.Of(status);
+        return new LoadOutcome(Plan.Job, lives, log, report)
         {
             Status = status,
             IsLossless = !_backend.HasFailed && !lives.Exists(life => life.IsStopped)
                 && ServerLog.HasAll(Internet.Log),
             Wire = Internet.Log,
             Progress = Progress,
-            Hash = HashOf(log),
+            Hash = HashOf(log, ReportJson.Of(status, report)),
             Events = agenda.Events + Threads.Turns,
             Elapsed = elapsed,
         };
     }
 
-    private ulong HashOf(List<LoggedRequest> log)
+    private ulong HashOf(List<LoggedRequest> log, ReportJson report)
     {
         var hash = default(Fingerprint);
         hash.Add(Internet.Agenda.Hash);
@@ -103,6 +106,7 @@ internal sealed class LoadWorld
         var numbers = new FieldWriter();
         foreach (var generator in _job.Generators) AttemptStats.Write(numbers, generator.Outcome!.Stats);
         hash.Add(numbers.ToArray());
+        hash.Add(JsonSerializer.SerializeToUtf8Bytes(report));
         return hash.Value;
     }
 }

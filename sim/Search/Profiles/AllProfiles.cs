@@ -18,10 +18,10 @@ public static class AllProfiles
         ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
         ("harsh", [RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(105)),
         ("one-fault", First(60)), ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
-        ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(400)),
+        ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(1200)),
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
         ("guard", First(1000)), ("router", First(100)), ("keys", First(1000)), ("retries", First(1000)),
-        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]),
+        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]), ("lasting", First(60)),
     ];
 
     // A job that fits only one datacenter must start there after the faults.

@@ -89,7 +89,10 @@ internal sealed record ClusterProgram(
         var moment = WaitingEvents.Hop / 10;
         // Any message or sync can be late, so no checker may expect a quiet cluster.
         FaultFamily[] always =
-            [FaultFamily.Workload, FaultFamily.Hedge, FaultFamily.Partition, FaultFamily.DiskStall];
+        [
+            FaultFamily.Workload, FaultFamily.Hedge, FaultFamily.Partition, FaultFamily.DiskStall,
+            FaultFamily.Latency,
+        ];
         var keys = drawn.Gate.Idempotency;
         if (HasShortKeys) keys = keys with { CommittedTtl = Second, CleanupInterval = Second / 2 };
         return drawn with

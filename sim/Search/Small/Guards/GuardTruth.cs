@@ -33,7 +33,8 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
         if (_terminatedAt != Instant.Never) return;
         // CPU is read as the mean since the last sample.
         var isExact = _samples.Count == 0 || now - _samples[^1].At <= config.SampleInterval;
-        _samples.Add(new Sample(now, [.. workload.Used], [.. workload.Wanted], isExact));
+        _samples.Add(
+            new Sample(now, [.. workload.Used], [.. workload.Wanted], isExact, workload.TakeCpuWants()));
         _cpuNanoseconds = workload.Reading.CpuNanoseconds;
         _peak = Math.Max(_peak, workload.Reading.MemoryBytes);
     }
@@ -67,7 +68,7 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
             TrueUse, (guard.CpuMilliseconds, guard.PeakMemoryBytes) == (_cpuNanoseconds / 1_000_000, _peak),
             () => $"it says {guard.CpuMilliseconds} ms and {guard.PeakMemoryBytes} bytes");
         JudgeExcess(now);
-        if (!AllOfLast(CalmSamples(config), one => one.Wanted.Max() <= 50)) return;
+        if (!AllOfLast(CalmSamples(config), one => one.Wanted.Max() <= 50 && one.CpuWants.Most <= 50)) return;
         rules.Require(
             FairThrottle, workload is { Throttle: null, IsRampHeld: false } && guard.Level == GuardLevel.None,
             () => $"it is still held or warned: {Lately}");
@@ -91,7 +92,8 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
         // A command that is slowed for its memory begins anew with its CPU when that ends.
         var wanted = workload.Wanted[Cpu];
         var isSteady =
-            AllOfLast((3 * grace) + 20, one => one.Wanted[Cpu] == wanted && one.Wanted[1..].Max() <= 50);
+            AllOfLast(
+                (3 * grace) + 20, one => one.CpuWants == (wanted, wanted) && one.Wanted[1..].Max() <= 50);
         if (wanted < 110 || !isSteady) return;
         rules.Require(
             HoldsCpu, workload.Used[Cpu] is >= 80 and <= 100,
@@ -112,12 +114,14 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
 
     // The filter follows a fall with a delay, so the excess may be over by now.
     private bool WasOver(int dimension) => _samples.TakeLast(CalmSamples(config)).Any(one =>
-        one.Wanted[dimension] > 100 * config.ThrottleThreshold
+        (dimension == Cpu ? one.CpuWants.Most : one.Wanted[dimension]) > 100 * config.ThrottleThreshold
         && one.At <= _samples[^1].At - config.GracePeriod);
 
     private bool AllOfLast(int count, Func<Sample, bool> holds) =>
         _samples.Count >= count && Enumerable.Range(1, count).All(back => holds(_samples[^back]));
 
     /// <param name="IsExact">Whether no sample was lost before it.</param>
-    private sealed record Sample(Instant At, double[] Used, int[] Wanted, bool IsExact);
+    /// <param name="CpuWants">Since the last sample. A lost one hides a change.</param>
+    private sealed record Sample(
+        Instant At, double[] Used, int[] Wanted, bool IsExact, (int Least, int Most) CpuWants);
 }

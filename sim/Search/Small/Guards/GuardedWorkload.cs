@@ -6,6 +6,8 @@ namespace Hyperscale.Det.Sim.Search.Small.Guards;
 /// <summary>A process tree and its host.</summary>
 internal sealed class GuardedWorkload(ResourceLimits limits)
 {
+    private (int Least, int Most)? _cpuWants;
+
     public bool GeneratesLoad { get; init; }
 
     /// <summary>Whether throttles have any effect.</summary>
@@ -32,6 +34,8 @@ internal sealed class GuardedWorkload(ResourceLimits limits)
 
     public void Run(Duration time)
     {
+        _cpuWants = (Math.Min(
+            _cpuWants?.Least ?? int.MaxValue, Wanted[0]), Math.Max(_cpuWants?.Most ?? 0, Wanted[0]));
         double cpu = Wanted[0];
         if (Obeys && Throttle is { } order)
             cpu = Pauses
@@ -41,6 +45,13 @@ internal sealed class GuardedWorkload(ResourceLimits limits)
         Reading = new GroupReading(
             Reading.CpuNanoseconds + (long)(time.Nanoseconds * cpu * limits.CpuPercent / 10_000),
             limits.MemoryBytes / 100 * Wanted[1], limits.FileDescriptors / 100 * Wanted[2], Processes: 1);
+    }
+
+    /// <summary>What it has wanted of CPU since the last call.</summary>
+    public (int Least, int Most) TakeCpuWants()
+    {
+        (var wants, _cpuWants) = (_cpuWants ?? (Wanted[0], Wanted[0]), null);
+        return wants;
     }
 
     public void Take(GuardEffect effect)

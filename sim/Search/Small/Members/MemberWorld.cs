@@ -60,11 +60,13 @@ internal sealed class MemberWorld : SmallWorld
     // Each member asks each other one once in a round, in a new order.
     private Duration TwoRounds => Second * 2 * Size;
 
+    // A member with the worst health waits nine times as long. Each dead one is asked in turn.
+    private Duration MendsWithin => (SuspectedMax * 18) + (Second * 40 * Size);
+
     public override void Finish()
     {
         Heal();
-        // A member with the worst health waits nine times as long. Each dead one is asked in turn.
-        Await(Agree, () => _group.Agrees, (SuspectedMax * 18) + (Second * 40 * Size), "no fault is left");
+        Await(Agree, () => _group.Agrees, MendsWithin,  "no fault is left");
         for (var i = 0; i < Size; i++)
             if (_group.Members[i] is null) _group.Start(i);
         Await(Returns, () => _group.Agrees && IsHealthy, HealthyWithin, "all have started");
@@ -74,6 +76,7 @@ internal sealed class MemberWorld : SmallWorld
         if (Size >= 3) CutLink(one, (one + other) % Size);
         Interrupt(one);
         Kill(one);
+        if (Size >= 3) Separate(one, (one + other) % Size);
     }
 
     public override void AddTo(ref Fingerprint fingerprint) => fingerprint.Add(_group.Print());
@@ -128,6 +131,21 @@ internal sealed class MemberWorld : SmallWorld
             () => $"{member} had {suspected} to contradict; of others: {string.Join(", ", innocent)}");
         _group.Start(member);
         Await(Returns, () => _group.Agrees, TwoRounds + Second, $"{member} has started again");
+    }
+
+    /// <summary>Two survivors that have taken each other for dead meet again, although all others stay
+    /// dead.</summary>
+    private void Separate(int one, int other)
+    {
+        foreach (var member in Enumerable.Range(0, Size).Except([one, other])) _group.Crash(member);
+        _group.Passes = (_, _, _) => false;
+        Await(
+            FindsTheDead, () =>
+                _group.AllSee(one, MemberState.Dead) && _group.AllSee(other, MemberState.Dead),
+            MendsWithin, $"{one} and {other} are alone");
+        _group.Run(_rng.Between(Duration.Zero, Second * 60));
+        Heal();
+        Await(Agree, () => _group.Agrees, MendsWithin, $"{one} and {other} reach each other");
     }
 
     private IEnumerable<Instant> Told(int member, MemberState state) => _group.Changes

@@ -19,11 +19,12 @@ public sealed class RecoveryTests
         world.Run();
 
         Assert.Equal(2, world.Clients.Accepted.Values.Count(job => job.EndedAt <= world.Faults.AllUpAt));
-        Assert.Equal(1, world.Coverage.Count(FaultFamily.StaysDown));
+        Assert.Equal(0, world.Coverage.Count(Probe.ExcusedReplicaNeeded));
+        Assert.NotEqual(0, world.Coverage.Count(FaultFamily.StaysDown));
     }
 
     [Fact]
-    public void The_only_manager_cannot_stay_down_and_that_is_counted()
+    public void The_only_manager_comes_back_in_the_end_and_that_is_counted()
     {
         var result = PlanRunner.Run(PlanOf(new PlannedFault.StaysDown(Second * 11, Manager)));
 

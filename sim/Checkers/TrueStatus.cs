@@ -1,0 +1,106 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A status tells what really happens: the times of the job, which attempt runs where, and its
+/// requests. A client that watches learns of the end at once.</summary>
+public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | CheckerViews.Effects)
+{
+    private static readonly NodeClock TrueClock = new();
+    private static readonly Duration ClockSlack = Duration.FromSeconds(1);
+
+    // A worker and its manager each report every 2 s at most.
+    private static readonly Duration ShownWithin = Duration.FromSeconds(6);
+
+    private readonly SortedMap<AttemptKey, List<(Instant At, long Requests)>> _reports = [];
+    private readonly SortedMap<JobId, Instant> _endedAt = [];
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is not Message.AttemptProgressed progressed) return;
+
+        _reports.TryAdd(progressed.Attempt, []);
+        _reports[progressed.Attempt].Add((World.Now, progressed.Stats.Requests));
+    }
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobEnded ended })
+            _endedAt.TryAdd(ended.Job, World.Now);
+    }
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (response is not ClientResponse.Status { Job: var job }) return;
+
+        JudgeTimes(job);
+        if (job.IsTerminal) return;
+
+        foreach (var slot in job.Slots.Where(slot => slot is { Outcome: null, Datacenter: not "" }))
+        {
+            var processes = World.Processes.Of(job.Id, slot.Datacenter)
+                .Where(one => one.Attempt.Slot.Slot == slot.Slot).ToList();
+            foreach (var shown in slot.Workflows) IsNotMore(job, shown, processes);
+            foreach (var process in processes.Where(
+                one => one is { IsRunning: true, IsStopped: false, IsDone: false }))
+                IsShown(job, slot, process, askedAt);
+        }
+    }
+
+    public override void OnEnd()
+    {
+        foreach (var job in World.Clients.Accepted.Values.Where(
+            job => job is { IsWatched: true, Ended: not null }))
+        {
+            if (!_endedAt.TryGetValue(job.Id, out var ended)) continue;
+
+            var from = Instant.Later(ended, job.AcceptedAt);
+            Require(job.EndedAt <= from + ShownWithin
+                || IsHit(Harm.Any, job.AcceptedAt, FaultHits.Gates, job.EndedAt),
+                $"{job.Id} ended at {ended}; the client that watches it learned that at {job.EndedAt}");
+        }
+    }
+
+    private void JudgeTimes(JobStatus job)
+    {
+        var (first, last) = (TrueClock.WallAt(FirstAsked(job.Spec.Name)), TrueClock.WallAt(World.Now));
+        var end = job.Ended ?? job.Submitted;
+        // One wrong clock is outvoted.
+        Require(
+            (job.Submitted + ClockSlack >= first && end <= last + ClockSlack)
+                || (World.Faults.Hits.Lone is null && IsHit(Harm.Clocks, World.Now, FaultHits.Gates)),
+            $"{job.Id} says that it lasted from {job.Submitted} to {end}; it lies within {first} and {last}");
+    }
+
+    private void IsNotMore(JobStatus job, WorkflowProgress shown, List<SimProcess> processes)
+    {
+        var made = processes.Where(one => one.Attempt.Workflow == shown.Workflow)
+            .Sum(one => one.Load.Requests);
+        Require(shown.Stats.Requests <= made,
+            $"w{shown.Workflow} of {job.Id} shows {shown.Stats.Requests} requests; it has made {made}");
+    }
+
+    private void IsShown(JobStatus job, SlotStatus slot, SimProcess process, Instant askedAt)
+    {
+        if (askedAt < process.StartedAt + ShownWithin || job.State == JobState.Cancelling) return;
+
+        var reported = _reports.GetValueOrDefault(
+            process.Attempt)?.FindLast(one => one.At + ShownWithin <= askedAt);
+        var shown = slot.Workflows.FirstOrDefault(one => one.Workflow == process.Attempt.Workflow);
+        var isTrue = shown is { Phase: WorkflowPhase.Running } && shown.Attempt == process.Attempt.Attempt
+            && shown.Worker == process.Host.Id.Name && shown.Stats.Requests >= (reported?.Requests ?? 0);
+        Require(
+            isTrue || IsHit(Harm.Nodes | Harm.Settings, process.StartedAt, slot.Datacenter)
+                || HasOlderBuild(process.StartedAt),
+            $"{process.Attempt} runs on {process.Host.Id} and has reported {reported?.Requests} requests; "
+            + $"the status has attempt {shown?.Attempt}, {shown?.Phase} on {shown?.Worker}, "
+            + $"with {shown?.Stats.Requests}");
+    }
+}

@@ -1,0 +1,56 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Cluster.Plans;
+
+/// <summary>Draws faults that stay. They spare a quorum of gates, so that jobs can go on.</summary>
+internal sealed class LastingStrikes(Plan plan, Rng rng)
+{
+    private static readonly Duration Second = Duration.FromSeconds(1);
+
+    private readonly List<string> _all = [.. WorldNames.Of(plan.Topology)];
+
+    private List<string> Gates => Named("gate-");
+
+    /// <summary>One strike: a gate, a manager, a worker, all workers of a datacenter, or all of it.</summary>
+    public List<PlannedFault> Draw(Duration at)
+    {
+        var datacenter = rng.Pick(plan.Topology.Datacenters);
+        var (managers, workers) = (Named($"{datacenter.Name}/manager-"), Named($"{datacenter.Name}/worker-"));
+        List<string> nodes = [.. managers, .. workers];
+        var largest = workers[datacenter.WorkerCores.Index().MaxBy(one => one.Item).Index];
+        return rng.Below(12) switch
+        {
+            0 when Outsider(Gates) is { } gate => Down(at, [gate]),
+            1 or 2 when Outsider(Gates) is { } gate =>
+                Cut(at, [gate], rng.Pick([Named("/"), nodes, [rng.Pick(managers)], Gates])),
+            3 when Outsider(managers) is { } manager => Down(at, [manager]),
+            4 or 5 when Outsider(managers) is { } manager =>
+                Cut(at, [manager], rng.Pick([Gates, Gates, workers, [largest], managers])),
+            6 => Cut(at, nodes, Gates),
+            7 => Cut(at, rng.Pick([workers, [largest]]), managers),
+            var kind => Down(at, kind % 3 == 2 ? nodes : kind % 3 == 1 ? workers : [largest]),
+        };
+    }
+
+    /// <summary>The one member of a ledger that faults may take for good; null if it needs all.</summary>
+    private string? Outsider(List<string> members) =>
+        members.Count < 3 ? null : Rng.Stream(plan.Seed, "outsider", members[0]).Pick(members);
+
+    private List<PlannedFault> Down(Duration at, List<string> nodes)
+    {
+        var how = rng.Pick(Enum.GetValues<Outage>());
+        if (how == Outage.Drained && !nodes.TrueForAll(WorldNames.IsWorker)) how = Outage.Dead;
+        var upFor = how == Outage.Restarting ? Second * rng.Pick([1, 4, 8, 20]) : default;
+        return [.. nodes.Select(node => new PlannedFault.StaysDown(at, node) { How = how, UpFor = upFor })];
+    }
+
+    private List<PlannedFault> Cut(Duration at, List<string> side, List<string> others)
+    {
+        others = [.. others.Except(side)];
+        if (rng.Chance(1, 2)) (side, others) = (others, side);
+        return [new PlannedFault.Partition(at, at, side, others, OneWay: rng.Chance(1, 3)) { Stays = true }];
+    }
+
+    private List<string> Named(string part) =>
+        _all.FindAll(name => name.Contains(part, StringComparison.Ordinal));
+}
