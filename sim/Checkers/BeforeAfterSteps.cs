@@ -67,8 +67,8 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
         if (message is not Message.ReserveSlot { Spec.Workflows: [{ IsAfter: true }] } reserve) return;
         if (JobOf(reserve.Slot.Job) is not { } job || !_asked.Add(job.Id)) return;
         var running = job.Load.FirstOrDefault(load => load.IsRunning);
-        Require(running is null || MayOutlastLease(
-            running), $"the after steps of {job.Id} begin, and {running?.Attempt} still runs");
+        Require(running is null || MayOutlastLease(running),
+            $"the after steps of {job.Id} begin, and {running?.Attempt} still runs");
     }
 
     public override void OnAnswer(

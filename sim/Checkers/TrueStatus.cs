@@ -48,18 +48,17 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
             var processes = World.Processes.Of(job.Id, slot.Datacenter)
                 .Where(one => one.Attempt.Slot.Slot == slot.Slot).ToList();
             foreach (var shown in slot.Workflows) IsNotMore(job, shown, processes);
-            foreach (var process in processes.Where(
-                one => one is { IsRunning: true, IsStopped: false, IsDone: false }))
-                IsShown(job, slot, process, askedAt);
+            foreach (var process in processes)
+                if (process is { IsRunning: true, IsStopped: false, IsDone: false })
+                    IsShown(job, slot, process, askedAt);
         }
     }
 
     public override void OnEnd()
     {
-        foreach (var job in World.Clients.Accepted.Values.Where(
-            job => job is { IsWatched: true, Ended: not null }))
+        foreach (var job in World.Clients.Accepted.Values.Where(job => job.IsWatched))
         {
-            if (!_endedAt.TryGetValue(job.Id, out var ended)) continue;
+            if (job.Ended is null || !_endedAt.TryGetValue(job.Id, out var ended)) continue;
 
             var from = Instant.Later(ended, job.AcceptedAt);
             Require(job.EndedAt <= from + ShownWithin
@@ -91,8 +90,8 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
     {
         if (askedAt < process.StartedAt + ShownWithin || job.State == JobState.Cancelling) return;
 
-        var reported = _reports.GetValueOrDefault(
-            process.Attempt)?.FindLast(one => one.At + ShownWithin <= askedAt);
+        var reported = _reports.GetValueOrDefault(process.Attempt)
+            ?.FindLast(one => one.At + ShownWithin <= askedAt);
         var shown = slot.Workflows.FirstOrDefault(one => one.Workflow == process.Attempt.Workflow);
         var isTrue = shown is { Phase: WorkflowPhase.Running } && shown.Attempt == process.Attempt.Attempt
             && shown.Worker == process.Host.Id.Name && shown.Stats.Requests >= (reported?.Requests ?? 0);

@@ -107,8 +107,8 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     {
         if (IsHit(Harm.Any, process.StartedAt, FaultHits.Gates)) return Duration.Zero;
 
-        var hit = World.Faults.Hits.Between(
-            Harm.Any, process.StartedAt, World.Now, process.Host.Place.Datacenter)
+        var hit = World.Faults.Hits
+            .Between(Harm.Any, process.StartedAt, World.Now, process.Host.Place.Datacenter)
             .Select(one => one.At).Append(process.EndedAt).Min();
         return Duration.Longer(hit - process.StartedAt - ReportsWithin, Duration.Zero);
     }

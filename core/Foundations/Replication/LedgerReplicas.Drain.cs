@@ -16,9 +16,8 @@ public sealed partial class LedgerReplicas
     /// group.</summary>
     public IReadOnlyList<NodeId> Awaited =>
     [
-        .. _replicas.Values.Where(replica =>
-                _members[replica.Group].Count(
-                    member => member != _self && _peers.IsUp(member)) < replica.Quorum)
+        .. _replicas.Values.Where(replica => replica.Quorum
+                > _members[replica.Group].Count(member => member != _self && _peers.IsUp(member)))
             .SelectMany(replica => _members[replica.Group])
             .Where(member => member != _self && !_peers.IsUp(member)).Distinct().Order(),
     ];

@@ -40,9 +40,8 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         if (jobs.Count == 0 || new WorkingPart(World) is not { Gates.Count: > 0 } working) return;
         if (HasOlderBuild(World.Now)) return;
 
-        var slots = jobs.SelectMany(
-            job => job.Parts.Where(slot => slot.Outcome is null), (job, slot) => (job, slot))
-            .ToList();
+        var slots = jobs.SelectMany(job => job.Parts, (job, slot) => (job, slot))
+            .Where(one => one.slot.Outcome is null).ToList();
         var due = slots.SelectMany(one => DueLoad.In(one.job, one.slot, World)).ToList();
         foreach (var load in due)
             if (PlaceFor(load, due, working) is { } place)

@@ -25,8 +25,8 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is Message.RetryAnswered { Decision: RetryDecision.Granted, Attempt: var granted })
-            Require(_mayStart.Contains(granted) || HasOlderBuild(
-                FirstAsked(granted.Slot.Job)), $"{host.Id} grants {granted}, and no worker could take it");
+            Require(_mayStart.Contains(granted) || HasOlderBuild(FirstAsked(granted.Slot.Job)),
+                $"{host.Id} grants {granted}, and no worker could take it");
         if (message is Message.RetryAsked { HasNoWorker: false } asked) _mayStart.Add(asked.Attempt);
         if (message is not Message.RetryAsked { Attempt: var next, HasNoWorker: false }) return;
         if (host.Node is not Nodes.Manager.ManagerNode manager) return;

@@ -108,8 +108,10 @@ public sealed partial record Profile
 
     public static readonly Profile Users = FewUsers with
     {
-        Variants = [.. Enumerable.Repeat(
-            FewUsers, 6), FewUsers with { HasOnceSteps = true }, MixedCrowd.In(FewUsers)],
+        Variants =
+        [
+            .. Enumerable.Repeat(FewUsers, 6), FewUsers with { HasOnceSteps = true }, MixedCrowd.In(FewUsers),
+        ],
     };
 
     public static readonly Profile Files = Smoke with
@@ -160,6 +162,7 @@ public sealed partial record Profile
             Smoke with { Build = "91e26500" },
             Smoke with { Build = "7240ac4" },
             Smoke with { Build = "04a4f079" },
+            Smoke with { Build = "c40d6f4" },
         ],
         HasArchive = true,
     };
@@ -168,7 +171,7 @@ public sealed partial record Profile
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "441395b1",
+        Build = "1ee11223",
         HasArchive = true,
     };
 

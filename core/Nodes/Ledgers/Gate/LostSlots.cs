@@ -43,8 +43,8 @@ internal static class LostSlots
             Refusals = [new SlotRefusal(slot.Datacenter, "the datacenter was lost with this part")],
         };
         var left = slot.Ended(SlotStage.Lost, lost.Outcome, job, entry.Stamp);
-        job = job.With(
-            left, entry.Op) with { Retries = job.Retries.Take(slot.Slot, lost.IsHandedOver ? 0 : 1) };
+        var retries = job.Retries.Take(slot.Slot, lost.IsHandedOver ? 0 : 1);
+        job = job.With(left, entry.Op) with { Retries = retries };
         entry.Group.Put(job with { Slots = [.. job.Slots, next], ResumedAt = entry.Stamp });
         return JobVerdict.Applied;
     }

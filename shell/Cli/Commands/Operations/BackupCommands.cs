@@ -109,7 +109,8 @@ internal static class BackupCommands
 
         context.Out.WriteLine(
             "Once the cluster runs, use 'hyperscale resume ID' to run a job from its beginning, or "
-            + "'hyperscale cancel ID'. A resumed job sends its counter values and unique rows again.");
+            + "'hyperscale cancel ID'. A resumed job sends its counter values and unique rows again. "
+            + "A cancelled job sends no after steps.");
     }
 
     private static NodeSettings Gate(string file)

@@ -34,8 +34,8 @@ internal sealed class GuardedWorkload(ResourceLimits limits)
 
     public void Run(Duration time)
     {
-        _cpuWants = (Math.Min(
-            _cpuWants?.Least ?? int.MaxValue, Wanted[0]), Math.Max(_cpuWants?.Most ?? 0, Wanted[0]));
+        var (least, most) = _cpuWants ?? (Wanted[0], Wanted[0]);
+        _cpuWants = (Math.Min(least, Wanted[0]), Math.Max(most, Wanted[0]));
         double cpu = Wanted[0];
         if (Obeys && Throttle is { } order)
             cpu = Pauses

@@ -140,8 +140,8 @@ internal sealed class MemberWorld : SmallWorld
         foreach (var member in Enumerable.Range(0, Size).Except([one, other])) _group.Crash(member);
         _group.Passes = (_, _, _) => false;
         Await(
-            FindsTheDead, () =>
-                _group.AllSee(one, MemberState.Dead) && _group.AllSee(other, MemberState.Dead),
+            FindsTheDead,
+            () => _group.AllSee(one, MemberState.Dead) && _group.AllSee(other, MemberState.Dead),
             MendsWithin, $"{one} and {other} are alone");
         _group.Run(_rng.Between(Duration.Zero, Second * 60));
         Heal();

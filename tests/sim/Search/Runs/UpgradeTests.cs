@@ -8,14 +8,14 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 public sealed class UpgradeTests
 {
     [Theory]
-    [InlineData("upgrade", 4, false, Explicit = true)]
+    [InlineData("upgrade", 5, false, Explicit = true)]
     [InlineData("rollback", 1, true, Explicit = true)]
     public void Every_rule_holds_while_two_builds_work_together(string name, int builds, bool goesBack)
     {
         var profile = Profile.Named(name)!;
         var earlier = new HashSet<string?>();
         var (mixedJobs, returns) = (0, 0);
-        for (var seed = 1UL; seed <= 8; seed++)
+        for (var seed = 1UL; seed <= 16; seed++)
         {
             SkipWithoutHistory(profile.VariantOf(seed).Build!);
             var world = new World(PlanGenerator.Generate(seed, profile), AllCheckers.Create());

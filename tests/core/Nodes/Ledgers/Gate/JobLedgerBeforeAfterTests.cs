@@ -133,6 +133,19 @@ public sealed class JobLedgerBeforeAfterTests
         Assert.Equal(0, _bench.Ledger.LiveCount);
     }
 
+    [Theory]
+    [InlineData(true, JobState.Cancelled)]
+    [InlineData(false, JobState.Cancelling)]
+    public void A_held_job_that_is_cancelled_runs_after_only_for_an_old_entry(bool skips, JobState state)
+    {
+        StartLoad();
+        _bench.When(new JobCommand.JobHeld(_id));
+
+        _bench.When(new JobCommand.CancelRequested(_id) { SkipsAfter = skips });
+
+        Assert.Equal((state, skips), (Job.State, Job.Once!.After?.State == BeforeAfterState.Skipped));
+    }
+
     [Fact]
     public void Invariants_hold_after_any_history() => JobLedgerMove.Gen.List[0, 80].Sample(moves =>
     {
