@@ -34,16 +34,24 @@ internal static class Refusals
     public static void Answer(this Turn turn, Asked asked, ClientResponse response) => turn.Answer(
         asked.Caller,
         asked is { MayBeDone: true, Request: ClientRequest.SubmitJob or ClientRequest.CancelJob }
-            && response is ClientResponse.Unavailable unavailable
-            ? new ClientResponse.OutcomeUnknown(unavailable.Reason)
+            && WhyRefused(response) is { } reason
+            ? new ClientResponse.OutcomeUnknown(reason)
             : response);
 
     /// <summary>Refuses a job that the cluster cannot run.</summary>
     public static NodeVerdict RefuseJob(
-        this Turn turn, Caller caller, JobSpec spec, IReadOnlyList<JobFault> faults)
+        this Turn turn, Asked asked, JobSpec spec, IReadOnlyList<JobFault> faults)
     {
         turn.Tell(new TelemetryEvent.JobRefused(spec.Name, $"{faults[0].Path} {faults[0].Message}"));
-        turn.Answer(caller, new ClientResponse.Invalid(faults));
+        turn.Answer(asked, new ClientResponse.Invalid(faults));
         return NodeVerdict.Refused;
     }
+
+    // A job can be invalid only for now, for example while workers are down.
+    private static string? WhyRefused(ClientResponse response) => response switch
+    {
+        ClientResponse.Unavailable unavailable => unavailable.Reason,
+        ClientResponse.Invalid { Faults: [var fault, ..] } => fault.Message,
+        _ => null,
+    };
 }

@@ -34,7 +34,7 @@ internal sealed class JobPlacement(
         refusal = NodeVerdict.Accepted;
         if (SlotPlacement.TooLarge(spec, terms.MinDcs, views) is { } fault)
         {
-            refusal = turn.RefuseJob(asked.Caller, spec, [fault]);
+            refusal = turn.RefuseJob(asked, spec, [fault]);
             return null;
         }
 

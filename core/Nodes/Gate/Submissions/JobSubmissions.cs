@@ -43,7 +43,7 @@ internal sealed partial class JobSubmissions(
     public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, Turn turn)
     {
         var faults = SubmissionCheck.Faults(submit.Spec, topology);
-        if (faults.Count > 0) return turn.RefuseJob(asked.Caller, submit.Spec, faults);
+        if (faults.Count > 0) return turn.RefuseJob(asked, submit.Spec, faults);
         return Place(asked, submit, turn);
     }
 
@@ -60,7 +60,7 @@ internal sealed partial class JobSubmissions(
 
         if (placement.Place(asked, submit, null, turn, out var refusal) is not { } job)
             return refusal;
-        if (job.Entry is not { } entry) return turn.RefuseJob(asked.Caller, spec, job.Faults);
+        if (job.Entry is not { } entry) return turn.RefuseJob(asked, spec, job.Faults);
 
         var id = new JobId(group, replicas.NextOp(group));
         if (!replicas.Propose(group, entry, turn)) return turn.TurnAway(asked, Refusals.SlowDisk);

@@ -41,7 +41,7 @@ internal sealed partial class SubmissionFiles(
             var fault = new JobFault("$.files", JobLimits.Clip(
                 $"{lost.Name} is on no gate: {why}; send it with PUT /v1/files/{lost.Sha256}, "
                 + "then submit the job again"));
-            return turn.RefuseJob(asked.Caller, spec, [fault]);
+            return turn.RefuseJob(asked, spec, [fault]);
         }
 
         if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
