@@ -29,30 +29,30 @@ internal static class ReplicaTraffic
     };
 
     /// <summary>Translates a replica's effect for the host; null if the node handles it itself.</summary>
-    public static NodeEffect? EffectOf(
-        ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses) => effect switch
-    {
-        ReplicaEffect.Append append =>
-            new NodeEffect.Append(new WalRecord(WalRecordKind.LogEntry, append.Record)),
-        ReplicaEffect.Send send => new NodeEffect.Send(
-            send.To,
-            new Message.Replication(send.Messages),
-            send.AfterPersist ? Barrier.Durable : Barrier.None),
-        ReplicaEffect.SendHeartbeat heartbeat => new NodeEffect.Send(
-            heartbeat.To,
-            new Message.ReplicaHeartbeat(heartbeat.Sequence)
-            {
-                IsDiskFull = heartbeat.IsDiskFull,
-                IsDraining = heartbeat.IsDraining,
-                Lease = heartbeat.Lease,
-                Misses = misses,
-                Minor = ProtocolVersion.Current.Minor,
-            },
-            Barrier.None),
-        ReplicaEffect.AnswerHeartbeat answer => new NodeEffect.Send(
-            answer.To,
-            new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following) { Wall = wall },
-            Barrier.None),
-        _ => null,
-    };
+    public static NodeEffect? EffectOf(ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses) =>
+        effect switch
+        {
+            ReplicaEffect.Append append =>
+                new NodeEffect.Append(new WalRecord(WalRecordKind.LogEntry, append.Record)),
+            ReplicaEffect.Send send => new NodeEffect.Send(
+                send.To,
+                new Message.Replication(send.Messages),
+                send.AfterPersist ? Barrier.Durable : Barrier.None),
+            ReplicaEffect.SendHeartbeat heartbeat => new NodeEffect.Send(
+                heartbeat.To,
+                new Message.ReplicaHeartbeat(heartbeat.Sequence)
+                {
+                    IsDiskFull = heartbeat.IsDiskFull,
+                    IsDraining = heartbeat.IsDraining,
+                    Lease = heartbeat.Lease,
+                    Misses = misses,
+                    Minor = ProtocolVersion.Current.Minor,
+                },
+                Barrier.None),
+            ReplicaEffect.AnswerHeartbeat answer => new NodeEffect.Send(
+                answer.To,
+                new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following) { Wall = wall },
+                Barrier.None),
+            _ => null,
+        };
 }

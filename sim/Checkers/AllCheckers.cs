@@ -26,9 +26,7 @@ public static class AllCheckers
         .. OfReplicas(),
         new FullDiskLeadsNobody(),
         new DisksAgree(),
-        new OneJobPerSubmission(),
-        new OneJobPerKey(),
-        new TrueRefusals(),
+        .. OfSubmissions(),
         new OneCompletion(),
         .. OfRetries(),
         new StopsWithoutGate(),
@@ -38,8 +36,7 @@ public static class AllCheckers
         new TrueConclusion(),
         new CutOffLoad(),
         new LatenciesOnce(),
-        new ProgressRises(),
-        new TrueStatus(),
+        .. OfStatus(),
         new TimelyStops(),
         new NoDispatchAfterEnd(),
         new NoStartAfterEnd(),
@@ -61,6 +58,11 @@ public static class AllCheckers
         new LinearizableKeys(),
         .. OfCoverage(),
     ];
+
+    private static Checker[] OfSubmissions() =>
+        [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals()];
+
+    private static Checker[] OfStatus() => [new ProgressRises(), new TrueStatus()];
 
     private static Checker[] OfResources() => [new ResourceGuards(), new LeaksContained(), new TrueReports()];
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -77,7 +78,8 @@ internal sealed class LastingFaults(World world)
             case Outage.Restarting when host.IsRunning && (isFirst || world.Now - since >= down.UpFor):
                 Crash(CrashExtent.Process);
                 break;
-            default: break;
+            case Outage.Stopped or Outage.Drained or Outage.Restarting: break;
+            default: throw new UnreachableException($"unhandled {down.How}");
         }
 
         world.Scheduler.After(Beat, new PlainEvent(

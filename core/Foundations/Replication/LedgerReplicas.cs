@@ -50,10 +50,9 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         var all = groups.ToList();
         foreach (var (group, replicas) in all)
         {
-            var index = replicas.ToList().IndexOf(self);
-            Invariant.Holds(index >= 0);
-            _replicas.Add(
-                group, new VsrReplica(_limits.ShareOf(VsrConfig.Default(group, replicas, index), all.Count)));
+            var config = VsrConfig.Default(group, replicas, replicas.ToList().IndexOf(self));
+            Invariant.Holds(config.Self >= 0);
+            _replicas.Add(group, new VsrReplica(_limits.ShareOf(config, all.Count)));
             _members.Add(group, replicas);
         }
 

@@ -1,10 +1,7 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
-using Hyperscale.Det.Sim.Checkers.Turns;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
@@ -41,7 +38,10 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
 
     private void BlamesNoReport(JobStatus job)
     {
+        // A gate cannot know whether steps or a slot that it told to start have run.
+        if (job.Before is { State: not BeforeAfterState.Completed }) return;
         if (job.Slots.Any(slot => slot.IsUnheard || slot.Outcome is not null)) return;
+        if (job.Slots.Any(slot => slot.Phase == SlotPhase.Starting)) return;
 
         var note = JobReport.Of(job).Notes
             .FirstOrDefault(one => one.Contains("did not report", StringComparison.Ordinal));

@@ -222,6 +222,20 @@ public sealed class ReleasedDataTests : IDisposable
             ShareJson.In(status)!.Select(share => (share.Datacenter, share.Percent, share.Requests)));
     }
 
+    [Fact]
+    public async Task Data_of_format_13_opens_with_a_part_that_has_moved_without_a_retry()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-13.tgz", TestCluster.Small with { Gates = 1, Datacenters = 2 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var moved = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        Assert.Equal((JobState.Completed, "dc-b"), (moved.State, ShareJson.In(moved)![2].From));
+        Assert.Equal(100, JobReport.Of(moved).Totals.Requests);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

@@ -66,7 +66,7 @@ internal sealed class MemberWorld : SmallWorld
     public override void Finish()
     {
         Heal();
-        Await(Agree, () => _group.Agrees, MendsWithin,  "no fault is left");
+        Await(Agree, () => _group.Agrees, MendsWithin, "no fault is left");
         for (var i = 0; i < Size; i++)
             if (_group.Members[i] is null) _group.Start(i);
         Await(Returns, () => _group.Agrees && IsHealthy, HealthyWithin, "all have started");
