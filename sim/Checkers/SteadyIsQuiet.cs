@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Values;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -14,6 +15,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Sent | CheckerViews.Effects)
 {
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
+    private static readonly Duration ResentAfter = Duration.FromMilliseconds(500);
 
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _sent = [];
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _told = [];
@@ -36,7 +38,7 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
                 VsrMessage.Commit commit => Rises(_told, path, commit.Op, commit.Op),
                 _ => told is VsrMessage.PrepareOk,
             };
-            Require(isNeeded,
+            Require(isNeeded || (told is VsrMessage.Prepare or VsrMessage.Commit && MayBeAnsweredLate(host)),
                 $"nothing is lost, and {host.Id} sends {to} for group {group}: {RecordText.Of(told, 200)}");
         }
     }
@@ -46,6 +48,11 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.MemberSuspected suspected })
             Require(!IsJudged(host), $"{host.Id} tells {suspected}, although nothing is lost");
     }
+
+    // After the faults, a slow network still takes up to five times as long in each direction.
+    private bool MayBeAnsweredLate(SimHost host) => host.Place.Role == NodeRole.Gate
+        && World.Plan.Options.Network is { TailDoublings: > 0, WanLatencyMax: var oneWay }
+        && oneWay * 10 >= ResentAfter && Excuse(Probe.ExcusedByFault);
 
     private bool IsJudged(SimHost host) => World.Now >= Formed
         && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now);

@@ -7,8 +7,7 @@ using Hyperscale.Det.Sim.Cluster;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A gate or manager is ready only if a quorum has answered it lately, and always without faults.
-/// One fault never makes two
-/// members of a ledger unready, so a change of leaders does not show.</summary>
+/// One fault never makes two members of a ledger unready, so a change of leaders does not show.</summary>
 public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Received)
 {
     // A node waits for a silent peer, and then for a new leader.

@@ -26,13 +26,17 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
         var lastAt = Instant.Zero + Strikes.Max(strike => strike.Key);
         if (askedAt < DueAt(lastAt) || working.Gates.Count == 0) return;
 
-        foreach (var slot in job.Slots.Where(slot => slot is { Outcome: null, Datacenter: not "" }))
+        foreach (var slot in job.Slots.Where(slot => slot.Outcome is null))
         {
-            if (IsRestarting(slot.Datacenter) && Excuse(Probe.ExcusedByFault)) continue;
-            if (!job.IsTerminal) JudgeOpen(job, slot, working);
-            else if (!ProcessesOf(job.Id).Any() && !working.Reaches(slot.Datacenter))
-                Require(job.Reason.Contains(slot.Datacenter, StringComparison.Ordinal),
-                    $"{job.Id} never started because of {slot.Datacenter}, and says: {job.Reason}");
+            // A share has its datacenter before any gate has chosen one.
+            var home = slot is { Datacenter: "", Moved: null }
+                ? job.Spec.Datacenters.Shares.ElementAtOrDefault(slot.Slot)?.Datacenter ?? ""
+                : slot.Datacenter;
+            if (home == "" || (IsRestarting(home) && Excuse(Probe.ExcusedByFault))) continue;
+            if (!job.IsTerminal && slot.Datacenter != "") JudgeOpen(job, slot, working);
+            if (job.IsTerminal && !ProcessesOf(job.Id).Any() && !working.Reaches(home))
+                Require(job.Reason.Contains(home, StringComparison.Ordinal),
+                    $"{job.Id} never started because of {home}, and says: {job.Reason}");
         }
     }
 

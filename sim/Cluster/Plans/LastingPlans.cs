@@ -36,23 +36,27 @@ internal static class LastingPlans
     {
         var rng = Rng.Stream(plan.Seed, "lasting");
         List<string> names = [.. plan.Topology.Datacenters.Select(datacenter => datacenter.Name)];
+        var story = LastingStory.Of(plan.Seed);
         List<PlannedOperation> operations = [];
         for (var left = rng.Between(1, 2); left > 0; left--)
         {
             var job = new PlannedJob($"lasting-{left}", 1, [], [], null, null, null, Workflows: [])
             {
-                Written = Job(names, new Dice(rng.Next())),
+                Written = Job(names, new Dice(rng.Next()), story),
                 Target = plan.Targets[0].Host,
             };
             // Some jobs come when the faults are there already.
             var (index, at) = (operations.Count, Second * rng.Pick([8, 8, 9, 40]));
+            at = story?.SubmitAt ?? at;
             operations.Add(new PlannedOperation.Submit(at, 0, job, Watches: true, Key: job.Name));
             operations.AddRange(Looks().Select(time => new PlannedOperation.Get(time, 0, index)));
+            if (story?.CancelAt is { } cancel) operations.Add(new PlannedOperation.Cancel(cancel, 0, index));
         }
 
         operations.AddRange(Looks().Select(time => new PlannedOperation.ClusterStatus(time, Client: 0)));
         plan = plan with { Topology = WithRoom(plan.Topology, rng), Operations = operations };
-        var faults = Enumerable.Range(0, rng.Pick([1, 1, 2, 3])).SelectMany(_ => Strike(plan, rng));
+        var faults = story?.Faults(new LastingStrikes(plan, rng))
+            ?? Enumerable.Range(0, rng.Pick([1, 1, 2, 3])).SelectMany(_ => Strike(plan, rng));
         return plan with
         {
             Faults = [.. plan.Faults, .. faults],
@@ -103,7 +107,7 @@ internal static class LastingPlans
             PartOf = FaultFamily.StaysDown,
         };
 
-    private static LoadJob Job(List<string> datacenters, Dice dice)
+    private static LoadJob Job(List<string> datacenters, Dice dice, LastingStory? story)
     {
         var job = dice.Json("{'name':'lasting','seed':1,'variables':{'serial':{'counter':1}}}");
         var places = job["datacenters"] = dice.Json(
@@ -116,6 +120,11 @@ internal static class LastingPlans
         if (dice.Between(1, 4) == 1) job["retryBudget"] = dice.Between(1, 3);
         if (dice.Between(1, 4) == 1) job["after"] = dice.Json("[{'url':'${TARGET}/reset'}]");
         if (dice.Between(1, 3) == 1) job["maxWait"] = "40s";
+        foreach (var (field, value) in dice.Json(story?.Fields ?? "{}").AsObject())
+        {
+            if (value is null) job.AsObject().Remove(field);
+            else job[field] = value.DeepClone();
+        }
 
         Dictionary<string, string> files = [];
         if (job.ToJsonString().Contains("${rows", StringComparison.Ordinal))

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -31,6 +32,33 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
             var kind => Down(at, kind % 3 == 2 ? nodes : kind % 3 == 1 ? workers : [largest]),
         };
     }
+
+    /// <summary>The workers of each datacenter stop in order, and are back before the next ones stop.
+    /// </summary>
+    public List<PlannedFault> RestartWorkersInTurn(Duration from) =>
+    [
+        .. plan.Topology.Datacenters.SelectMany((datacenter, turn) => Named($"{datacenter.Name}/worker-")
+            .Select(worker => new PlannedFault.Stop(from + (Second * 12 * turn), worker, Second * 5, Second * 5)
+            {
+                PartOf = FaultFamily.StaysDown,
+            })),
+    ];
+
+    /// <summary>The gates hear no more of the first datacenter.</summary>
+    public List<PlannedFault> Silence(Duration at)
+    {
+        var nodes = Named($"{plan.Topology.Datacenters[0].Name}/");
+        return rng.Chance(1, 2)
+            ? Cut(at, nodes, Gates)
+            : [.. nodes.Select(node => new PlannedFault.StaysDown(at, node))];
+    }
+
+    /// <summary>These lead at the start. Only those with substitutes lose the gates.</summary>
+    public List<PlannedFault> CutOffFirstManagers(Duration at) =>
+    [
+        .. plan.Topology.Datacenters.Where(datacenter => datacenter.Managers >= 3)
+            .SelectMany(datacenter => Cut(at, [Named($"{datacenter.Name}/manager-")[0]], Gates)),
+    ];
 
     /// <summary>The one member of a ledger that faults may take for good; null if it needs all.</summary>
     private string? Outsider(List<string> members) =>

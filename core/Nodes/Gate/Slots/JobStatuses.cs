@@ -149,8 +149,10 @@ internal sealed class JobStatuses(
             return new Wait(WaitReason.Stop, job.Since, deadlines.At(job, now));
         if (IsOutOfContact(work, now))
         {
-            var silence = Duration.Zero - (now - work.HeardAt);
-            return new Wait(WaitReason.Contact, replicas.Clock.At(now) + silence, deadlines.At(job, now));
+            var until = Instant.Sooner(
+                SlotLosses.MovesAt(job, slot, work) ?? Instant.Never, deadlines.EndOf(job, now));
+            var wall = replicas.Clock.At(now);
+            return new Wait(WaitReason.Contact, wall + (work.HeardAt - now), wall + (until - now));
         }
 
         return phase switch

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// </summary>
 internal static class LastNumbers
 {
-    public const string Reason = "the datacenter was lost, so its part moves";
+    public const string Reason = "the datacenter could no longer run its part";
 
     /// <summary>The newest report as an outcome, or else what the ledger has.</summary>
     public static SlotOutcome Newest(LedgerJob job, LedgerSlot slot, SlotWork work) =>

@@ -35,6 +35,10 @@ internal sealed partial class SlotLosses(
         : WhyStays(job, slot, work) is { } why ? $"its part cannot move, because {why}"
         : "its part moves when its load has surely stopped";
 
+    /// <summary>When the part of a silent slot moves; null if it stays.</summary>
+    public static Instant? MovesAt(LedgerJob job, LedgerSlot slot, SlotWork work) =>
+        IsWatched(job, slot) && WhyStays(job, slot, work) is null ? work.StoppedAt : null;
+
     public void Watch(LedgerJob job, LedgerSlot slot, Instant now)
     {
         if (!IsWatched(job, slot)) return;

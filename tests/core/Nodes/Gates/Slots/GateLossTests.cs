@@ -1,0 +1,60 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Jobs;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Slots;
+
+/// <summary>What a gate tells about a part that moves.</summary>
+public sealed class GateLossTests
+{
+    private static readonly JobSpec Load = TestJob.ReadValid("""
+        { "name": "j", "datacenters": { "count": 1, "onLoss": "move" },
+          "workflows": [{ "name": "w", "kind": "http", "duration": "600s", "rate": 10,
+                          "http": { "url": "http://h/" } }] }
+        """);
+
+    private static readonly AttemptStats Reported =
+        AttemptStats.None with { Requests = 48, Dropped = 2, Ran = Duration.FromSeconds(5) };
+
+    private readonly GateBench _bench = new(config: GateConfig.Default);
+    private readonly SlotKey _key;
+
+    public GateLossTests()
+    {
+        _key = _bench.Run(Load);
+        var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", Reported) { Attempt = 1 };
+        _bench.Receive(GateBench.East, new Message.SlotProgressed(_key, new BootId(1), 1, [progress]));
+    }
+
+    private JobStatus Status => _bench.Status(_key.Job);
+
+    [Fact]
+    public void The_wait_for_a_silent_datacenter_ends_when_its_part_moves()
+    {
+        _bench.Pass(Duration.FromSeconds(16));
+        var until = Status.Slots[0].Wait!.Until!.Value;
+
+        _bench.Pass(until - _bench.Wall - Duration.FromMilliseconds(10));
+        Assert.Single(Status.Slots);
+        _bench.Pass(Duration.FromMilliseconds(20));
+        Assert.Equal(0, Status.Slots[^1].Moved?.From);
+    }
+
+    [Fact]
+    public void What_a_frozen_datacenter_drops_after_its_last_report_does_not_count()
+    {
+        _bench.Pass(Duration.FromSeconds(40));
+        var woken = Reported with { Requests = 50, Dropped = 350, Ran = Duration.FromSeconds(40) };
+        var outcome = new AttemptOutcome(AttemptState.Lost, "lease expired", null, woken, default);
+        var late = new SlotOutcome(SlotState.Failed, "lost", [new WorkflowResult(0, 1, "w", outcome)]);
+
+        _bench.Receive(GateBench.East, new Message.SlotFinished(_key, late));
+
+        var kept = Status.Slots[0].Outcome!.Workflows[0].Stats;
+        Assert.Equal((50, 2, Reported.Ran), (kept.Requests, kept.Dropped, kept.Ran));
+    }
+}
