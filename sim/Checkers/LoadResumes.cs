@@ -3,14 +3,20 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A retry of an http workflow makes only the load that the result does not have yet. A command
-/// gets its whole duration again.</summary>
+/// gets its whole duration again. The result tells the true time without load.</summary>
 public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
 {
     private static readonly Duration Rounding = Duration.FromMilliseconds(1);
+
+    // A start takes a moment from the ledger to the workload.
+    private static readonly Duration StartsWithin = Duration.FromSeconds(2);
 
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
@@ -24,12 +30,33 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
                 if (result.Attempts > 1) Judge(job, slot, result);
     }
 
+    private void JudgeGaps(SimProcess last, WorkflowResult result)
+    {
+        var hits = World.Faults.Hits.Between(Harm.Any, Instant.Zero, World.Now, last.Host.Place.Datacenter);
+        if (!hits.All(IsOrderlyOnWorker) && Excuse(Probe.ExcusedByFault)) return;
+
+        foreach (var earlier in result.Earlier.Where(one => one.IsResumed && last.Workflow.WarmUp is null))
+        {
+            if (StartOf(earlier.Attempt + 1) - StartOf(earlier.Attempt) - earlier.Stats.Ran is not { } gap)
+                continue;
+            Require(earlier.Gap > gap - StartsWithin && earlier.Gap < gap + StartsWithin,
+                $"{last.Attempt} tells a gap of {earlier.Gap} after attempt {earlier.Attempt}; it was {gap}");
+        }
+
+        Instant? StartOf(int attempt) =>
+            World.Processes.Of(last.Attempt with { Attempt = attempt }).FirstOrDefault()?.StartedAt;
+
+        static bool IsOrderlyOnWorker(Hit hit) =>
+            hit.Fault is PlannedFault.Stop stop && WorldNames.IsWorker(stop.Node);
+    }
+
     private void Judge(JobStatus job, SlotStatus slot, WorkflowResult result)
     {
         var last = World.Processes.Of(job.Id, slot.Datacenter).LastOrDefault(process =>
             process.Attempt is var key
             && (key.Slot.Slot, key.Workflow, key.Attempt) == (slot.Slot, result.Workflow, result.Attempts));
         if (last is null) return;
+        JudgeGaps(last, result);
         var spec = job.WorkflowsOf(slot)[result.Workflow];
         var made = spec.Kind == WorkflowKind.Http && !spec.RestartsOnRetry
             ? result.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Stats.Ran)

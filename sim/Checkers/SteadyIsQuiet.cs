@@ -15,7 +15,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Sent | CheckerViews.Effects)
 {
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
-    private static readonly Duration ResentAfter = Duration.FromMilliseconds(500);
+    private static readonly Duration AnsweredWithin =  Duration.FromMilliseconds(500);
 
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _sent = [];
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _told = [];
@@ -24,7 +24,7 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     {
         if (message is not (Message.Membership or Message.Replication) || !IsJudged(host)) return;
 
-        Require(message is not Message.Membership { Told: SwimMessage.PingRequest },
+        Require(message is not Message.Membership { Told: SwimMessage.PingRequest } || MayBeAnsweredLate(host),
             $"{host.Id} asks {to} to probe a member, although nothing is lost");
         if (message is not Message.Replication batch) return;
         foreach (var (group, told) in batch.Messages)
@@ -52,7 +52,7 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     // After the faults, a slow network still takes up to five times as long in each direction.
     private bool MayBeAnsweredLate(SimHost host) => host.Place.Role == NodeRole.Gate
         && World.Plan.Options.Network is { TailDoublings: > 0, WanLatencyMax: var oneWay }
-        && oneWay * 10 >= ResentAfter && Excuse(Probe.ExcusedByFault);
+        && oneWay * 10 >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
 
     private bool IsJudged(SimHost host) => World.Now >= Formed
         && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now);

@@ -19,6 +19,9 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     private static readonly Threshold Any =
         new(ThresholdMetric.Requests, ThresholdOperator.AtLeast, 0, "requests >= 0");
 
+    private static readonly Threshold AnyRate =
+        new(ThresholdMetric.Rate, ThresholdOperator.AtLeast, 0, "rate >= 0");
+
     // Shorter than the pause of a part, and no window ends in a spike.
     private static readonly Duration Window = Duration.FromSeconds(20);
 
@@ -60,6 +63,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             SkipsNothingKnown(job);
         }
 
+        if (job.Slots[^1].Moved is not null) TellsNoHigherRate(job);
+
         var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
             && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
@@ -68,6 +73,19 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             : report.Conclusion == JobConclusion.Inconclusive;
         Require(!isWhole || !isDoubted,
             $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
+    }
+
+    // A part does not make its load twice as fast because two datacenters had it.
+    private void TellsNoHigherRate(JobStatus job)
+    {
+        if (job.Spec.Workflows[0] is not { Rate: { } rate, Name: var name } workflow) return;
+        if (workflow.Scenario is { Steps.Count: > 1 }) return;
+
+        var spec = job.Spec with { Thresholds = [AnyRate with { Workflow = name }] };
+        var told = JobReport.Of(job with { Spec = spec }).Thresholds[0].MeasuredMillionths ?? 0;
+        var most = rate.Thousandths * 1000 * job.Spec.Datacenters.Copies;
+        // Each worker can have one run more than its time allows.
+        Require(told <= most * 5 / 4, $"{job.Id} tells {told} millionths of a request a second, of {most}");
     }
 
     // A move must not call the iterations missing that the result has.

@@ -35,17 +35,18 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
         _lookedAt = World.Now;
         foreach (var one in World.Hosts)
         {
-            if (one.IsRunning && one.Node is IServingNode node && one.Replicas.FirstOrDefault() is { } kept)
-                Judge(one, node.WhyNotReady(one.LocalNow), kept.Quorum);
+            if (!one.IsRunning || one.Node is not IServingNode node) continue;
+            var whyNot = node.WhyNotReady(one.LocalNow);
+            Require(
+                whyNot is null || World.Now < Formed
+                    || IsHit(Harm.Nodes | Harm.Settings, World.Now, one.Place.Datacenter),
+                $"nothing is wrong, and {whyNot}");
+            if (one.Replicas.FirstOrDefault() is { } kept) Judge(one, whyNot, kept.Quorum);
         }
     }
 
     private void Judge(SimHost host, string? whyNot, int quorum)
     {
-        Require(
-            whyNot is null || World.Now < Formed
-                || IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter),
-            $"nothing is wrong, and {whyNot}");
         if (whyNot is null)
         {
             _wereReady.Add(host.Id);

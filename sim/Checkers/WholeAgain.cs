@@ -121,9 +121,12 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
         var moves = job.Slots.Count - job.Spec.Datacenters.Count;
         var retries = job.Slots.Sum(slot => slot.Outcome?.RetriesGranted ?? 0);
         // A part that has stopped in order moves for free.
-        var losses = job.Slots.Except(job.Parts).Count(slot => !_inOrder.Contains(slot.KeyIn(job.Id)));
-        Require(losses + retries <= job.Terms.RetryBudget,
-            $"{job.Id} had {losses} lost parts and {retries} retries; its budget is {job.Terms.RetryBudget}");
+        var lost = job.Slots.Except(job.Parts).Where(slot => !_inOrder.Contains(slot.KeyIn(job.Id))).ToList();
+        Require(lost.Count + retries <= job.Terms.RetryBudget,
+            $"{job.Id} had {lost.Count} lost parts and {retries} retries, of {job.Terms.RetryBudget}");
+        foreach (var slot in lost)
+            Require(job.Retries.ShareOf(slot.Slot) > slot.Outcome!.RetriesGranted,
+                $"{slot.KeyIn(job.Id)} did not stop in order, and its move took no retry");
         foreach (var slot in job.Slots.Where(slot => slot.Outcome is not null))
         {
             var (key, counted) = (slot.KeyIn(job.Id), RequestsOf(slot.Outcome));

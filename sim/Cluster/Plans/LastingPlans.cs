@@ -54,7 +54,7 @@ internal static class LastingPlans
         }
 
         operations.AddRange(Looks().Select(time => new PlannedOperation.ClusterStatus(time, Client: 0)));
-        plan = plan with { Topology = WithRoom(plan.Topology, rng), Operations = operations };
+        plan = plan with { Topology = WithRoom(plan.Topology, story, rng), Operations = operations };
         var faults = story?.Faults(new LastingStrikes(plan, rng))
             ?? Enumerable.Range(0, rng.Pick([1, 1, 2, 3])).SelectMany(_ => Strike(plan, rng));
         return plan with
@@ -67,15 +67,16 @@ internal static class LastingPlans
     private static IEnumerable<Duration> Looks() => Enumerable.Range(2, 14).Select(i => Second * 10 * i);
 
     /// <summary>Each datacenter has a large worker. Without it, it may be too small.</summary>
-    private static PlanTopology WithRoom(PlanTopology topology, Rng rng) => topology with
+    private static PlanTopology WithRoom(PlanTopology topology, LastingStory? story, Rng rng) => topology with
     {
         Gates = topology.Gates == 2 ? 3 : topology.Gates,
         Datacenters =
         [
             .. topology.Datacenters.Select(one => one with
             {
-                Managers = one.Managers == 2 ? 3 : one.Managers,
-                WorkerCores = [16, .. one.WorkerCores.Skip(1).Select(_ => rng.Pick([1, 16, 16]))],
+                Managers = story?.Managers ?? (one.Managers == 2 ? 3 : one.Managers),
+                WorkerCores = story?.WorkerCores
+                    ?? [16, .. one.WorkerCores.Skip(1).Select(_ => rng.Pick([1, 16, 16]))],
             }),
         ],
     };
@@ -120,7 +121,7 @@ internal static class LastingPlans
         if (dice.Between(1, 4) == 1) job["retryBudget"] = dice.Between(1, 3);
         if (dice.Between(1, 4) == 1) job["after"] = dice.Json("[{'url':'${TARGET}/reset'}]");
         if (dice.Between(1, 3) == 1) job["maxWait"] = "40s";
-        foreach (var (field, value) in dice.Json(story?.Fields ?? "{}").AsObject())
+        foreach (var (field, value) in dice.Json($"{{{story?.Fields}}}").AsObject())
         {
             if (value is null) job.AsObject().Remove(field);
             else job[field] = value.DeepClone();

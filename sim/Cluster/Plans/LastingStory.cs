@@ -7,40 +7,42 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 /// <param name="Fields">Replace those of the drawn jobs; <c>null</c> removes one.</param>
 internal sealed record LastingStory(string Fields, Func<LastingStrikes, List<PlannedFault>> Faults)
 {
-    private const string InBoth = "'datacenters':{'shares':{'dc-a':'50%','dc-b':'50%'}},'bestEffort':null";
+    private const string Stays = "'datacenters':{'shares':{'dc-a':'50%','dc-b':'50%'}},'bestEffort':null";
+    private const string Moves = "'datacenters':{'count':2,'onLoss':'move'},'bestEffort':null";
+    private const string Load = "'name':'w0','kind':'http','rate':4,'http':{'url':'${TARGET}/'}";
 
     private static readonly Duration Second = Duration.FromSeconds(1);
+    private static readonly Duration Early = Second * 16;
 
-    // A part moves several times.
-    private static readonly LastingStory RollingRestart = new(
-        "{'datacenters':{'count':2,'onLoss':'move'},'bestEffort':null}",
-        strikes => strikes.RestartWorkersInTurn(Second * 16));
-
-    private static readonly LastingStory CancelInSilence = new(
-        $"{{{InBoth},'after':[{{'url':'${{TARGET}}/reset'}}]}}", strikes => strikes.Silence(Second * 14))
-    {
-        CancelAt = Second * 20,
-    };
-
-    private static readonly LastingStory NoPlaceToStart = new(
-        $"{{{InBoth},'maxWait':'40s'}}", strikes => strikes.Silence(Second * 14))
-    {
-        SubmitAt = Second * 40,
-    };
-
-    private static readonly LastingStory LeadersCutOff =
-        new("{}", strikes => strikes.CutOffFirstManagers(Second * 14));
+    private static readonly LastingStory[] All =
+    [
+        // A part moves several times.
+        new(Moves, strikes => strikes.RestartWorkersInTurn(Early)),
+        new($"{Moves},'workflows':[{{{Load},'duration':'90s','iterations':200}}]",
+            strikes => strikes.RestartWorkersInTurn(Early)),
+        // A load goes on in its datacenter several times.
+        new(Stays, strikes => strikes.RestartWorkersTwice(Early)),
+        // A datacenter still works, but is too small.
+        new($"{Moves},'workflows':[{{{Load},'duration':'60s','cores':2}}]",
+            strikes => strikes.LoseFirstWorker(Early)) { WorkerCores = [16, 1] },
+        new(Stays + ",'after':[{'url':'${TARGET}/reset'}]", strikes => strikes.Silence(Early))
+        {
+            CancelAt = Second * 22,
+        },
+        new(Stays + ",'maxWait':'40s'", strikes => strikes.Silence(Early)) { SubmitAt = Second * 40 },
+        new(Stays, strikes => strikes.CutOffFirstLeaders(Early)) { Managers = 3 },
+    ];
 
     public Duration SubmitAt { get; init; } = Second * 8;
 
     public Duration? CancelAt { get; init; }
 
-    /// <summary>Null for most seeds.</summary>
-    public static LastingStory? Of(ulong seed)
-    {
-        var rng = Rng.Stream(seed, "story");
-        return rng.Chance(1, 4)
-            ? rng.Pick([RollingRestart, CancelInSilence, NoPlaceToStart, LeadersCutOff])
-            : null;
-    }
+    /// <summary>Of each datacenter; null to draw them.</summary>
+    public int? Managers { get; init; }
+
+    /// <inheritdoc cref="Managers"/>
+    public int[]? WorkerCores { get; init; }
+
+    /// <summary>Every third seed has one. They take turns, so that a few seeds have them all.</summary>
+    public static LastingStory? Of(ulong seed) => seed % 3 == 0 ? All[seed / 3 % (ulong)All.Length] : null;
 }

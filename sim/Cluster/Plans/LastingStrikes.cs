@@ -12,6 +12,8 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
 
     private List<string> Gates => Named("gate-");
 
+    private string First => plan.Topology.Datacenters[0].Name;
+
     /// <summary>One strike: a gate, a manager, a worker, all workers of a datacenter, or all of it.</summary>
     public List<PlannedFault> Draw(Duration at)
     {
@@ -35,29 +37,29 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
 
     /// <summary>The workers of each datacenter stop in order, and are back before the next ones stop.
     /// </summary>
-    public List<PlannedFault> RestartWorkersInTurn(Duration from) =>
-    [
-        .. plan.Topology.Datacenters.SelectMany((datacenter, turn) => Named($"{datacenter.Name}/worker-")
-            .Select(worker => new PlannedFault.Stop(from + (Second * 12 * turn), worker, Second * 5, Second * 5)
-            {
-                PartOf = FaultFamily.StaysDown,
-            })),
-    ];
+    public List<PlannedFault> RestartWorkersInTurn(Duration at) =>
+        RestartWorkers(at, plan.Topology.Datacenters.Select(datacenter => datacenter.Name));
+
+    public List<PlannedFault> RestartWorkersTwice(Duration at) => RestartWorkers(at, [First, First]);
+
+    public List<PlannedFault> LoseFirstWorker(Duration at) => Down(at, [Named($"{First}/worker-")[0]]);
 
     /// <summary>The gates hear no more of the first datacenter.</summary>
-    public List<PlannedFault> Silence(Duration at)
-    {
-        var nodes = Named($"{plan.Topology.Datacenters[0].Name}/");
-        return rng.Chance(1, 2)
-            ? Cut(at, nodes, Gates)
-            : [.. nodes.Select(node => new PlannedFault.StaysDown(at, node))];
-    }
+    public List<PlannedFault> Silence(Duration at) => rng.Chance(1, 2)
+        ? Cut(at, Named($"{First}/"), Gates)
+        : [.. Named($"{First}/").Select(node => new PlannedFault.StaysDown(at, node))];
 
-    /// <summary>These lead at the start. Only those with substitutes lose the gates.</summary>
-    public List<PlannedFault> CutOffFirstManagers(Duration at) =>
+    /// <summary>The managers that lead the first view lose the gates.</summary>
+    public List<PlannedFault> CutOffFirstLeaders(Duration at) => Cut(at, Named("/manager-2"), Gates);
+
+    private List<PlannedFault> RestartWorkers(Duration at, IEnumerable<string> datacenters) =>
     [
-        .. plan.Topology.Datacenters.Where(datacenter => datacenter.Managers >= 3)
-            .SelectMany(datacenter => Cut(at, [Named($"{datacenter.Name}/manager-")[0]], Gates)),
+        .. from turn in datacenters.Index()
+           from worker in Named($"{turn.Item}/worker-")
+           select new PlannedFault.Stop(at + (Second * 13 * turn.Index), worker, Second * 5, Second * 5)
+           {
+               PartOf = FaultFamily.StaysDown,
+           },
     ];
 
     /// <summary>The one member of a ledger that faults may take for good; null if it needs all.</summary>

@@ -21,7 +21,7 @@ public static class AllProfiles
         ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(1200)),
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
         ("guard", First(1000)), ("router", First(100)), ("keys", First(1000)), ("retries", First(1000)),
-        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]), ("lasting", First(60)),
+        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]), ("lasting", First(90)),
     ];
 
     // A job that fits only one datacenter must start there after the faults.

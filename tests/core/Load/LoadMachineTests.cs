@@ -23,6 +23,21 @@ public sealed class LoadMachineTests
     }
 
     [Fact]
+    public void A_rate_gets_more_users_again_after_an_outage_of_the_login()
+    {
+        const string steps = """
+            "setup": [{ "url": "${TARGET}/login" }], "steps": [{ "url": "${TARGET}/" }]
+            """;
+        var host = new ScriptedHost($""" "rate": 10, "duration": "30s", {steps} """)
+        {
+            Target = (_, at) => at < 1000 ? (500, 10) : (200, at < 15_000 ? 10 : 2000),
+        };
+        host.Run();
+
+        Assert.Equal(50, host.Sent.Count(sent => sent is { At: >= 25_000, Url: "http://t.test/" }));
+    }
+
+    [Fact]
     public void A_plain_request_has_no_steps_and_no_runs_in_its_result()
     {
         var stats = new ScriptedHost($""" "vus": 1, "duration": "1s", {Plain} """).Run();

@@ -70,6 +70,9 @@ internal sealed class RouterWorld : SmallWorld
             Offer(
                 $"{one.Name} falls silent", 1, () => one.SilentSince is null, _ => one.SilentSince = _now);
             Offer($"{one.Name} is back", 6, () => one.SilentSince is not null, _ => one.SilentSince = null);
+            Offer(
+                $"a job in {one.Name} reaches its deadline", 1,
+                () => one is { SilentSince: null, Jobs.Count: > 0 }, _ => Expire(one));
         }
     }
 
@@ -105,6 +108,15 @@ internal sealed class RouterWorld : SmallWorld
     {
         var work = new PlannedWorkflow(WorkflowKind.Http, cores, length, Second, []);
         return new PlannedJob("job", 1, preferred, only, null, null, null, [work]) { Slo = slo };
+    }
+
+    /// <summary>That says nothing about a datacenter that answers.</summary>
+    private void Expire(ModelDatacenter datacenter)
+    {
+        _now += Duration.FromMilliseconds(1);
+        Heartbeats();
+        _routing.OnEndedWithout(datacenter.Jobs[0].Id, 0, datacenter.Name, isTimeout: true, _now);
+        datacenter.Jobs.RemoveAt(0);
     }
 
     private void Renew()

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.RetriesAndBestEffort;
 
@@ -24,6 +25,24 @@ public sealed class BestEffortManagerTests
         _machine.Step(new DeadlineInput.Changed(job), now, new Outbox<DeadlineEffect>());
 
         Assert.Equal(now + (Second * left), _machine.NextDeadline);
+    }
+
+    [Theory]
+    [InlineData(false, true, 20)]
+    [InlineData(true, true, 60)]
+    [InlineData(true, false, 60)]
+    public void A_term_stands_still_while_a_workflow_waits_for_cores(bool waits, bool works, int left)
+    {
+        var (slot, now) = (new SlotKey(Job, 0, 1), Instant.Zero + (Second * 40));
+        var job = new JobTimes(
+            Job, JobActivity.Load, MaxWait: Second * 600, default, Waited: default, Term: Second * 60, null,
+            [new(1, Age: Duration.Zero, Ran: null)]);
+        _machine.Step(new DeadlineInput.Changed(job), Instant.Zero, new());
+
+        _machine.Step(new DeadlineInput.SlotHeard(slot, new(waits, works)), Instant.Zero, new());
+        _machine.Step(new DeadlineInput.SlotHeard(slot, new(WaitsForCores: false, Works: true)), now, new());
+
+        Assert.Equal(now + (Second * left), _machine.EndOf(Job, now));
     }
 
     [Fact]

@@ -33,6 +33,21 @@ public sealed class FileStoreTests
     }
 
     [Fact]
+    public void A_slow_file_arrives_as_long_as_its_pieces_come()
+    {
+        var file = FileOf('b', Piece * 4);
+        When(new FileInput.Wanted(file));
+        for (var offset = 0; offset < file.Bytes; offset += Piece)
+        {
+            _now += FileConfig.GiveUpAfter / 2;
+            When(new FileInput.Tick());
+            Receive(First, file, offset, Piece);
+        }
+
+        Assert.Contains(new FileEffect.Settle(file, null), When(new FileInput.Stored(file)));
+    }
+
+    [Fact]
     public void An_empty_file_has_one_empty_piece()
     {
         var file = FileOf('b', 0);

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Tests.Core.Nodes.Gates;
 
@@ -40,6 +41,21 @@ public sealed class LedgerCopiesTests
 
         Assert.Equal(4, GateTrio.Gates.Sum(gate => _trio.GateOf(gate).LedGroups.Count));
         Submit();
+    }
+
+    [Fact]
+    public void A_copy_that_has_only_joined_a_later_view_does_not_hide_newer_entries()
+    {
+        var early = _trio.DiskOf(GateTrio.Gates[0]).Select(record => record.Payload);
+        var (job, writer, ledgers) = (Submit(), new FieldWriter(), new LedgerCopies());
+        GroupRecord.Write(writer, new GroupRecord(job.Group, new VsrRecord.ViewJoined(View: 9)));
+        Assert.True(ledgers.TryAdd(default, early.Append(writer.ToArray())));
+        Assert.True(ledgers.TryAdd(default, _trio.DiskOf(GateTrio.Gates[1]).Select(one => one.Payload)));
+
+        _trio.Restore([.. ledgers.RecordsOf(ledgers.Groups).Select(record =>
+            new WalRecord(WalRecordKind.LogEntry, record))]);
+
+        Assert.True(_trio.LedgerOf(GateTrio.Gates[0]).TryGet(job, out _));
     }
 
     [Fact]

@@ -38,6 +38,20 @@ public sealed class GateDrainTests
     }
 
     [Fact]
+    public void A_gate_that_others_need_waits_for_those_that_drain()
+    {
+        var (first, second) = (GateTrio.Gates[0], GateTrio.Gates[1]);
+        Order(first, first, isDraining: true);
+        _trio.Pass(Duration.FromSeconds(2));
+        Order(second, second, isDraining: true);
+        _trio.Pass(Duration.FromSeconds(2));
+
+        Assert.Contains(
+            new DrainingNode(second, "the others cannot work without it until gate-a is up"),
+            Draining(second));
+    }
+
+    [Fact]
     public void A_gate_that_others_need_waits_for_those_that_are_down()
     {
         var (down, gate) = (GateTrio.Gates[0], GateTrio.Gates[1]);

@@ -44,6 +44,18 @@ public sealed class WorkerFilesTests
     }
 
     [Fact]
+    public void All_attempts_that_wait_for_a_missing_file_end()
+    {
+        _bench.Start(Attempt(), Reader);
+        _bench.Start(Attempt(2), Reader);
+        Tell(new FileMessage(FileWord.Missing, Users.Id));
+        _bench.Receive(new Message.OfFile(new FileMessage(FileWord.Missing, Users.Id)), Follower);
+        _bench.Pass(Seconds(1));
+
+        Assert.Equal(0, _bench.Node.CoresUsed);
+    }
+
+    [Fact]
     public void An_attempt_that_is_stopped_while_it_waits_for_files_runs_nothing()
     {
         _bench.Start(Attempt(), Reader);
