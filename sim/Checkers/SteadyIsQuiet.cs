@@ -5,6 +5,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Values;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -38,7 +39,9 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
                 VsrMessage.Commit commit => Rises(_told, path, commit.Op, commit.Op),
                 _ => told is VsrMessage.PrepareOk,
             };
-            Require(isNeeded || (told is VsrMessage.Prepare or VsrMessage.Commit && MayBeAnsweredLate(host)),
+            var catchesUp = told is VsrMessage.Prepare or VsrMessage.Commit or VsrMessage.NewerView
+                or VsrMessage.GetState or VsrMessage.NewState;
+            Require(isNeeded || (catchesUp && MayBeAnsweredLate(host)),
                 $"nothing is lost, and {host.Id} sends {to} for group {group}: {RecordText.Of(told, 200)}");
         }
     }
@@ -49,13 +52,25 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
             Require(!IsJudged(host), $"{host.Id} tells {suspected}, although nothing is lost");
     }
 
-    // After the faults, a slow network still takes up to five times as long in each direction.
-    private bool MayBeAnsweredLate(SimHost host) => host.Place.Role == NodeRole.Gate
-        && World.Plan.Options.Network is { TailDoublings: > 0, WanLatencyMax: var oneWay }
-        && oneWay * 10 >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
+    /// <summary>Slow networks and disks keep a tail after the faults. A message then takes up to five times
+    /// as long, and an answer may wait for two syncs.</summary>
+    private bool MayBeAnsweredLate(SimHost host)
+    {
+        var (network, disk) = (World.Plan.Options.Network, World.Plan.Options.Disk);
+        var isFar = host.Place.Role == NodeRole.Gate && network.TailDoublings > 0;
+        var longest = (isFar ? network.WanLatencyMax * 10 : default)
+            + (disk.SyncMin * (2L << disk.TailDoublings));
+        return longest >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
+    }
 
     private bool IsJudged(SimHost host) => World.Now >= Formed
-        && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now);
+        && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now)
+        && !(host.Place.Role == NodeRole.Gate && IsCutOneWay() && Excuse(Probe.ExcusedByFault));
+
+    // The connections of such a cut break one by one, so one gate hears a datacenter longer than another.
+    private bool IsCutOneWay() => World.Faults.Hits.Between(Harm.Nodes, World.Now, World.Now, null)
+        .Any(hit => hit.Fault is PlannedFault.Partition { OneWay: true } cut
+            && cut.From.Contains(World.Topology.Gates[0].Name));
 
     private static bool Rises(
         Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,

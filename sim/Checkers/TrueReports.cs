@@ -5,6 +5,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -19,6 +20,8 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak, int Processes)> _used = [];
     private readonly SortedKeys<AttemptKey> _exited = [];
     private readonly SortedMap<NodeId, Queue<(Instant At, ResourceUsage Used)>> _reports = [];
+
+    public override void OnEnded(SimHost host, CrashExtent extent) => _reports.Remove(host.Id);
 
     public override void OnProcessStarted(SimProcess process) =>
         _used[process.Attempt] = (process.Host.LocalNow, 0, 0, 0);

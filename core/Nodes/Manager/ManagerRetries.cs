@@ -94,6 +94,9 @@ internal sealed partial class ManagerRetries(
     private void Ask(AttemptKey counted)
     {
         var slot = context.Ledger.Find(counted.Slot)!;
+        // A new leader cannot yet say what the part lacks, and a move may be better. It asks again.
+        if (slot.MayMove && context.IsGathering) return;
+
         context.Send(context.Ledger.GateOf(slot.Key.Job)!.Value, new Message.RetryAsked(counted)
         {
             HasNoWorker = !lacks.HasWorkerFor(slot, counted.Workflow),

@@ -30,7 +30,9 @@ internal sealed class QueuedJob(JobId id, JobSpec spec, WallTime submitted, Inst
     public IReadOnlyList<string> Places { get; } =
     [
         .. plan.Topology.Datacenters.Where(place => place.Fits(spec)).Select(place => place.Name)
-            .Where(name => spec.Datacenters.Only.Count == 0 || spec.Datacenters.Only.Contains(name)),
+            .Where(name => spec.Datacenters.Only.Count == 0 || spec.Datacenters.Only.Contains(name))
+            .Where(name => spec.Datacenters.Shares.Count < spec.Datacenters.Count
+                || spec.Datacenters.Shares.Any(share => share.Datacenter == name)),
     ];
 
     /// <summary>Where each slot is; null until a gate asks a datacenter for it.</summary>

@@ -74,9 +74,10 @@ internal static class LastingPlans
         [
             .. topology.Datacenters.Select(one => one with
             {
-                Managers = story?.Managers ?? (one.Managers == 2 ? 3 : one.Managers),
-                WorkerCores = story?.WorkerCores
-                    ?? [16, .. one.WorkerCores.Skip(1).Select(_ => rng.Pick([1, 16, 16]))],
+                Managers = story is { HasThreeManagers: true } || one.Managers == 2 ? 3 : one.Managers,
+                WorkerCores = story is { HasOneLargeWorker: true }
+                    ? [16, .. one.WorkerCores.Select(_ => 1)]
+                    : [16, .. one.WorkerCores.Skip(1).Select(_ => rng.Pick([1, 16, 16]))],
             }),
         ],
     };
@@ -102,7 +103,7 @@ internal static class LastingPlans
         };
     }
 
-    private static PlannedFault.Crash Restart(Duration at, string node) =>
+    internal static PlannedFault.Crash Restart(Duration at, string node) =>
         new(at, node, CrashPoint.Anywhere, CrashExtent.Process, Second * 2)
         {
             PartOf = FaultFamily.StaysDown,

@@ -9,7 +9,7 @@ internal sealed record LastingStory(string Fields, Func<LastingStrikes, List<Pla
 {
     private const string Stays = "'datacenters':{'shares':{'dc-a':'50%','dc-b':'50%'}},'bestEffort':null";
     private const string Moves = "'datacenters':{'count':2,'onLoss':'move'},'bestEffort':null";
-    private const string Load = "'name':'w0','kind':'http','rate':4,'http':{'url':'${TARGET}/'}";
+    private const string Load = "'kind':'http','rate':4,'http':{'url':'${TARGET}/'}";
 
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration Early = Second * 16;
@@ -18,31 +18,35 @@ internal sealed record LastingStory(string Fields, Func<LastingStrikes, List<Pla
     [
         // A part moves several times.
         new(Moves, strikes => strikes.RestartWorkersInTurn(Early)),
-        new($"{Moves},'workflows':[{{{Load},'duration':'90s','iterations':200}}]",
+        new($"{Moves},'workflows':[{{'name':'w',{Load},'duration':'90s','iterations':200}}]",
             strikes => strikes.RestartWorkersInTurn(Early)),
         // A load goes on in its datacenter several times.
         new(Stays, strikes => strikes.RestartWorkersTwice(Early)),
         // A datacenter still works, but is too small.
-        new($"{Moves},'workflows':[{{{Load},'duration':'60s','cores':2}}]",
-            strikes => strikes.LoseFirstWorker(Early)) { WorkerCores = [16, 1] },
+        new($"{Moves},'workflows':[{{'name':'w',{Load},'duration':'60s','cores':2}}]",
+            strikes => strikes.LoseFirstWorker(Early)) { HasOneLargeWorker = true },
         new(Stays + ",'after':[{'url':'${TARGET}/reset'}]", strikes => strikes.Silence(Early))
         {
             CancelAt = Second * 22,
         },
         new(Stays + ",'maxWait':'40s'", strikes => strikes.Silence(Early)) { SubmitAt = Second * 40 },
-        new(Stays, strikes => strikes.CutOffFirstLeaders(Early)) { Managers = 3 },
+        new(Stays, strikes => strikes.CutOffFirstLeaders(Early)) { HasThreeManagers = true },
+        // A datacenter is back at once, and has lost more workflows than there are retries.
+        new($"{Moves},'retryBudget':2,'workflows':[{Minute("a")},{Minute("b")},{Minute("c")}]",
+            strikes => strikes.RestartDatacenter(Early)),
     ];
 
     public Duration SubmitAt { get; init; } = Second * 8;
 
     public Duration? CancelAt { get; init; }
 
-    /// <summary>Of each datacenter; null to draw them.</summary>
-    public int? Managers { get; init; }
+    public bool HasThreeManagers { get; init; }
 
-    /// <inheritdoc cref="Managers"/>
-    public int[]? WorkerCores { get; init; }
+    /// <summary>Whether each datacenter has small workers beside its first one.</summary>
+    public bool HasOneLargeWorker { get; init; }
 
     /// <summary>Every third seed has one. They take turns, so that a few seeds have them all.</summary>
     public static LastingStory? Of(ulong seed) => seed % 3 == 0 ? All[seed / 3 % (ulong)All.Length] : null;
+
+    private static string Minute(string name) => $"{{'name':'{name}',{Load},'duration':'60s'}}";
 }

@@ -42,6 +42,9 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
 
     public List<PlannedFault> RestartWorkersTwice(Duration at) => RestartWorkers(at, [First, First]);
 
+    public List<PlannedFault> RestartDatacenter(Duration at) =>
+        [.. Named($"{First}/").Select(node => LastingPlans.Restart(at, node))];
+
     public List<PlannedFault> LoseFirstWorker(Duration at) => Down(at, [Named($"{First}/worker-")[0]]);
 
     /// <summary>The gates hear no more of the first datacenter.</summary>
