@@ -44,7 +44,9 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
         }
 
         Instant? StartOf(int attempt) =>
-            World.Processes.Of(last.Attempt with { Attempt = attempt }).FirstOrDefault()?.StartedAt;
+            World.Processes.Of(last.Attempt with { Attempt = attempt }) is [var first, ..]
+                ? first.StartedAt
+                : null;
 
         static bool IsOrderlyOnWorker(Hit hit) =>
             hit.Fault is PlannedFault.Stop stop && WorldNames.IsWorker(stop.Node);

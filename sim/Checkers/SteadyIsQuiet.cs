@@ -16,7 +16,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Sent | CheckerViews.Effects)
 {
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
-    private static readonly Duration AnsweredWithin =  Duration.FromMilliseconds(500);
+    private static readonly Duration AnsweredWithin = Duration.FromMilliseconds(500);
 
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _sent = [];
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _told = [];
@@ -25,7 +25,8 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     {
         if (message is not (Message.Membership or Message.Replication) || !IsJudged(host)) return;
 
-        Require(message is not Message.Membership { Told: SwimMessage.PingRequest } || MayBeAnsweredLate(host),
+        var asksOthers = message is Message.Membership { Told: SwimMessage.PingRequest };
+        Require(!asksOthers || MayBeAnsweredLate(host),
             $"{host.Id} asks {to} to probe a member, although nothing is lost");
         if (message is not Message.Replication batch) return;
         foreach (var (group, told) in batch.Messages)

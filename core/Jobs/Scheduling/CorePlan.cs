@@ -23,7 +23,7 @@ public sealed record CorePlan(
         free.Keep([], free);
         foreach (var ask in queue)
         {
-            if (free.Total == 0 && (kept is not null || previous?.For == ask.Key))
+            if (free.Total == 0 && (kept is not null || StillHolds(previous, ask, free)))
                 return new CorePlan(grants, [], kept ?? previous);
             if (ask.OthersAt is not null)
             {
@@ -57,6 +57,10 @@ public sealed record CorePlan(
         return [need with { Avoids = [.. need.Avoids, .. given.Select(one => one.Seats[0].Worker)] }];
     }
 
+    /// <summary>Whether the cores were kept for this item, and their workers still take work.</summary>
+    private static bool StillHolds(KeptCores? previous, CoreAsk ask, FreeCores free) =>
+        previous?.For == ask.Key && free.Idle().TryTake(previous.Seats);
+
     private static bool MayUseKept(CoreAsk ask, KeptCores? kept, Instant now) =>
         kept is null || kept.For == ask.Key || CoreAsk.EndsWithin(ask.Needs, kept.At - now);
 
@@ -67,8 +71,8 @@ public sealed record CorePlan(
         var kept = FirstFit(ask, free.Copy(), busy.InOrder, earliest);
         if (kept is null) return null;
         // The time never moves later. Otherwise work that runs too long would let ever more work pass.
-        if (previous?.For == ask.Key && kept.At > earliest && kept.At >= previous.At
-            && previous.Seats.Count == kept.Seats.Count && free.Idle().TryTake(previous.Seats))
+        if (kept.At > earliest && kept.At >= previous?.At && previous.Seats.Count == kept.Seats.Count
+            && StillHolds(previous, ask, free))
             kept = previous with { At = Instant.Later(previous.At, earliest) };
 
         Invariant.Holds(kept.At >= earliest);

@@ -48,6 +48,10 @@ internal sealed partial class WorkerPool
     public int CoresOffered =>
         CoresTotal - _members.Values.Where(m => !m.TakesWork).Sum(m => Math.Max(0, m.Cores - m.Used));
 
+    /// <summary>The cores of each worker that takes work, largest first.</summary>
+    public int[] SizesOffered =>
+        [.. _members.Values.Where(m => m.TakesWork).Select(m => m.Cores).OrderDescending()];
+
     /// <summary>Cores of the largest worker; 0 without one.</summary>
     public int LargestCores => _bySize.KeyMax;
 

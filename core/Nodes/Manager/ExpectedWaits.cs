@@ -53,7 +53,7 @@ internal sealed partial class ExpectedWaits(
         if (!slot.IsReserved || placement.HasCores(slot.Key)) return default;
         var isKnown = _expected.ContainsKey(slot.Key);
         if (context.Now - _madeAt > AgeMax || (!isKnown && IsPlayed(slot))) Forecast();
-        else if (!isKnown) Append(placement.AskOf(slot), at: null);
+        else if (!isKnown) Estimate([placement.AskOf(slot)]);
         var (at, ahead) = _expected[slot.Key];
         // Kept cores keep their time. Other datacenters let work pass until then, so it must not slip.
         if (placement.Kept is { } kept && kept.For.Slot == slot.Key) at = Instant.Sooner(at, kept.At);
@@ -80,20 +80,27 @@ internal sealed partial class ExpectedWaits(
             placement.Left.Copy(), placement.Busy(), queue.Take(PlayedMax), placement.Kept, context.Now);
         foreach (var ask in queue.Take(PlayedMax))
             Append(ask, played.TryGetValue(ask.Key, out var at) ? at : Instant.Never);
-        foreach (var ask in queue.Skip(PlayedMax)) Append(ask, at: null);
+        if (queue.Count > PlayedMax) Estimate(queue.Skip(PlayedMax));
     }
 
-    private void Append(CoreAsk ask, Instant? at)
+    /// <summary>Far back in the queue, all workers that take work count as one large one.</summary>
+    private void Estimate(IEnumerable<CoreAsk> asks)
     {
-        if (at is null && ask.Needs.All(workers.IsLargeEnoughFor))
+        var sizes = workers.SizesOffered;
+        var cores = sizes.Sum();
+        foreach (var ask in asks)
         {
-            var cores = Math.Max(1, workers.CoresTotal);
-            at = _end;
+            var fits = ask.Needs.All(need => sizes.ElementAtOrDefault(need.Workers - 1) >= need.Cores);
+            Append(ask, fits ? _end : Instant.Never);
+            if (!fits) continue;
             foreach (var need in ask.Needs) _end += need.Length / cores * (need.Cores * need.Workers);
         }
+    }
 
-        if (at < Instant.Never) _end = Instant.Later(_end, at.Value);
-        if (ask.IsBeginning) _expected.Add(ask.Key.Slot, (at ?? Instant.Never, _workflows));
+    private void Append(CoreAsk ask, Instant at)
+    {
+        if (at < Instant.Never) _end = Instant.Later(_end, at);
+        if (ask.IsBeginning) _expected.Add(ask.Key.Slot, (at, _workflows));
         (_workflows, _items) = (_workflows + ask.Workflows, _items + 1);
     }
 

@@ -64,6 +64,8 @@ internal sealed class CoreWorld : SmallWorld
         PassUntil(_now);
         var waiting = _queue.ToList();
         var expected = CoreForecast.Of(Free(), Busy(), _queue.Select(work => work.Ask), _kept, _now);
+        // A forecast begins with a new plan. That can keep other cores than the last one, and start more.
+        Plan();
         while (_running.Count > 0) PassUntil(_running.Min(work => work.End));
         foreach (var work in waiting)
         {

@@ -242,6 +242,34 @@ public sealed class ManagerHoldTests
         Assert.Equal((Duration.FromSeconds(10), 0), (told.Wait, told.Ahead));
     }
 
+    [Fact]
+    public void No_slot_of_a_long_queue_expects_the_cores_of_a_worker_that_drains()
+    {
+        var bench = new ManagerBench(ManagerConfig.Default with { ForecastMax = 2 });
+        bench.Draining[Worker1] = "";
+        bench.Join(Worker1);
+        for (var job = 1; job <= 4; job++) bench.Receive(Gate, new Message.ReserveSlot(Slot(job), 1, Job()));
+
+        Assert.Equal(
+            Enumerable.Repeat(CoreWait.Unknown, 4),
+            bench.SentTo<Message.SlotReserved>(Gate).Select(reserved => reserved.Wait));
+    }
+
+    [Fact]
+    public void Cores_that_were_kept_on_a_worker_are_not_expected_once_it_drains()
+    {
+        var bench = new ManagerBench();
+        bench.Join(Worker1);
+        bench.Run(Job(), job: 1);
+        bench.Receive(Gate, new Message.ReserveSlot(Slot(2), 1, Job()));
+        bench.Draining[Worker1] = "";
+        bench.Pass(Duration.FromSeconds(3), Worker1);
+
+        bench.Receive(Gate, new Message.ReserveSlot(Slot(2), 1, Job()));
+
+        Assert.Equal(CoreWait.Unknown, bench.SentTo<Message.SlotReserved>(Gate)[^1].Wait);
+    }
+
     private static JobSpec Spread(int cores) =>
         Job(Workflow("a") with { Cores = cores }) with { Datacenters = new DatacenterChoice(2, [], []) };
 
