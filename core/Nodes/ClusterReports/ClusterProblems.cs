@@ -25,7 +25,7 @@ public static class ClusterProblems
         cluster = cluster with
         {
             Nodes = nodes,
-            Datacenters = [.. cluster.Datacenters.Select(one => WithState(one, nodes))],
+            Datacenters = [.. cluster.Datacenters.Select(one => WithState(one, [.. managers[one.Name]]))],
         };
         return cluster with { Problems = [.. ProblemsOf(cluster, nodes)] };
     }
@@ -65,12 +65,8 @@ public static class ClusterProblems
             ? node with { State = NodeJson.Unknown, IsProblem = false }
             : node;
 
-    private static DatacenterJson WithState(DatacenterJson datacenter, IReadOnlyList<NodeJson> nodes)
+    private static DatacenterJson WithState(DatacenterJson datacenter, IReadOnlyList<NodeJson> managers)
     {
-        var own = nodes.Where(node => node.Datacenter == datacenter.Name).ToLookup(node => node.Role);
-        List<NodeJson> managers = [.. own["manager"]], workers = [.. own["worker"]];
-        // A manager counts a worker until its lease is over.
-        var haveAllLeft = workers.Count > 0 && workers.TrueForAll(worker => worker.State == "stopped");
         var contact = managers.Min(manager => manager.LastContact) ?? datacenter.Heard?.Age;
         var isHeard = managers.Count > 0
             ? managers.Any(manager => manager.State != NodeJson.Silent)
@@ -79,7 +75,7 @@ public static class ClusterProblems
             || managers.Any(manager => manager is { Leads: true, State: not NodeJson.NoQuorum });
         var state = !isHeard ? Gone
             : !isLed ? NoLeader
-            : datacenter.Heard?.Workers == 0 || haveAllLeft ? NoWorkers
+            : datacenter.Heard?.Workers == 0 ? NoWorkers
             : datacenter.Health is { } health ? NodeJson.WordOf(health.State)
             // An older gate tells no health.
             : "up";

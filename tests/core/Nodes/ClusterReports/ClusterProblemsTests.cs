@@ -14,21 +14,12 @@ public sealed class ClusterProblemsTests
     [InlineData(1, NodeState.DiskFull, "dc-a/manager-1 has a full disk")]
     [InlineData(3, NodeState.OverBudget, "dc-a/worker-1 is overloaded")]
     [InlineData(3, NodeState.Draining, "")]
-    [InlineData(3, NodeState.Stopped, "datacenter dc-a has no workers")]
+    [InlineData(3, NodeState.Stopped, "")]
     public void Each_state_of_a_node_is_a_problem_or_none(int node, NodeState state, string problems)
     {
         _small[node] = _small[node] with { State = state };
 
         Assert.Equal(problems, string.Join("; ", ClusterSamples.Of(_small).Problems!));
-    }
-
-    [Fact]
-    public void A_worker_that_has_stopped_is_no_problem_while_another_one_is_left()
-    {
-        var nodes = ClusterSamples.Nodes(["dc-a"], workers: 2);
-        nodes[^1] = ClusterSamples.Lost(nodes[^1], NodeState.Stopped);
-
-        Assert.Empty(ClusterSamples.Of(nodes).Problems!);
     }
 
     [Theory]
