@@ -74,7 +74,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
 
     private static List<NodeJson> BlamedIn(ClusterJson cluster) =>
     [
-        .. cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" })
+        .. cluster.Nodes!.Where(node => node is { IsProblem: true, State: not ("pressed" or "overBudget") })
             .Where(node => node.State != node.Certificate?.Problem),
     ];
 

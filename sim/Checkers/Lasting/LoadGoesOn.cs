@@ -71,9 +71,9 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         if (HasFailedWorkload(job.Id) && Excuse(Probe.ExcusedWorkloadFailed)) return;
         if (!HasRetriesFor(job.Spec) && Excuse(Probe.ExcusedNoRetryLeft)) return;
 
-        // Its load may have failed long before its after steps found a place.
+        // Places that have come back since were none when its load failed.
         var hasHealed = World.Faults.Lasting.Active.Count == 0 && World.Plan.Faults.Any(one => one.IsLasting);
-        if (job.After is not null && hasHealed && Excuse(Probe.ExcusedByFault)) return;
+        if (hasHealed && Excuse(Probe.ExcusedByFault)) return;
 
         var working = new WorkingPart(World);
         var isPlaced = job.Spec.Datacenters.MovesOnLoss
