@@ -225,8 +225,7 @@ public abstract partial record Message
         [Field(22, CountMax = CoreBid.CountMax)]
         public IReadOnlyList<CoreBid> Offered { get; init; } = [];
 
-        /// <summary>What runs and waits, and when cores become free (AD-43); null from one that does not
-        /// lead, or leads too newly to know all its workers.</summary>
+        /// <summary>What runs and waits (AD-43); null unless it leads and knows all its workers.</summary>
         [Field(11)]
         public HeartbeatCapacity? Capacity { get; init; }
 
@@ -242,8 +241,7 @@ public abstract partial record Message
         [Field(13, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)]
         public Duration? Rtt { get; init; }
 
-        /// <summary>Resources of the datacenter's workers, as far as this manager knows; null if
-        /// unknown.</summary>
+        /// <summary>What this manager knows of the workers' resources; null if nothing.</summary>
         [Field(14)]
         public ClusterResources? Resources { get; init; }
 
@@ -258,5 +256,9 @@ public abstract partial record Message
         /// <summary>How the manager and its workers are; null before protocol 4.4.</summary>
         [Field(23)]
         public ManagerReport? Report { get; init; }
+
+        /// <summary>Whether the receiving gate's last echo is missing; never before protocol 4.12.</summary>
+        [Field(24)]
+        public bool MissesEcho { get; init; }
     }
 }

@@ -53,25 +53,11 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
             Require(!IsJudged(host), $"{host.Id} tells {suspected}, although nothing is lost");
     }
 
-    /// <summary>Slow networks and disks keep a tail after the faults. A message then takes up to five times
-    /// as long, and an answer may wait for two syncs.</summary>
-    private bool MayBeAnsweredLate(SimHost host)
-    {
-        var (network, disk) = (World.Plan.Options.Network, World.Plan.Options.Disk);
-        var isFar = host.Place.Role == NodeRole.Gate && network.TailDoublings > 0;
-        var longest = (isFar ? network.WanLatencyMax * 10 : default)
-            + (disk.SyncMin * (2L << disk.TailDoublings));
-        return longest >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
-    }
+    private bool MayBeAnsweredLate(SimHost host) =>
+        World.Faults.Hits.SlowestAnswerTo(host) >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
 
     private bool IsJudged(SimHost host) => World.Now >= Formed
-        && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now)
-        && !(host.Place.Role == NodeRole.Gate && IsCutOneWay() && Excuse(Probe.ExcusedByFault));
-
-    // The connections of such a cut break one by one, so one gate hears a datacenter longer than another.
-    private bool IsCutOneWay() => World.Faults.Hits.Between(Harm.Nodes, World.Now, World.Now, null)
-        .Any(hit => hit.Fault is PlannedFault.Partition { OneWay: true } cut
-            && cut.From.Contains(World.Topology.Gates[0].Name));
+        && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now);
 
     private static bool Rises(
         Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,

@@ -18,6 +18,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     private static readonly Duration NamedWithin = Duration.FromSeconds(16);
 
     private readonly Dictionary<SimHost, Instant> _downSince = [];
+    private readonly Dictionary<string, Instant> _busyAt = [];
     private readonly Dictionary<string, (string? Problem, Instant Since)> _certificates = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -29,7 +30,10 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
-        if (input is not NodeInput.ResourcesSampled { Certificate: not null }) return;
+        if (input is not NodeInput.ResourcesSampled sampled) return;
+        if (sampled.Workloads.Count > 0 || sampled.Node?.MemoryUsedBytes * 2 > sampled.Node?.MemoryTotalBytes)
+            _busyAt[host.Id.Name] = World.Now;
+        if (sampled.Certificate is null) return;
         var problem = SimCertificates.Of(World, host).Problem;
         if (!_certificates.TryGetValue(host.Id.Name, out var known) || known.Problem != problem)
             _certificates[host.Id.Name] = (problem, World.Now);
@@ -72,11 +76,15 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
             $"nothing is wrong, and {cluster.Gate} says that {blamed?.Id} is {blamed?.State}");
     }
 
-    private static List<NodeJson> BlamedIn(ClusterJson cluster) =>
+    /// <summary>Workloads may overload a worker without any fault.</summary>
+    private List<NodeJson> BlamedIn(ClusterJson cluster) =>
     [
-        .. cluster.Nodes!.Where(node => node is { IsProblem: true, State: not ("pressed" or "overBudget") })
-            .Where(node => node.State != node.Certificate?.Problem),
+        .. cluster.Nodes!.Where(node => node.IsProblem && node.State != node.Certificate?.Problem)
+            .Where(node => node.State != "pressed" && !(node.State == "overBudget" && WasBusy(node.Id))),
     ];
+
+    private bool WasBusy(string node) =>
+        _busyAt.TryGetValue(node, out var at) && World.Now - at < NamedWithin;
 
     /// <summary>A cut between a gate and all managers of a datacenter is a problem, whichever gate is
     /// asked.</summary>

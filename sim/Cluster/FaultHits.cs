@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -71,6 +72,15 @@ internal sealed class FaultHits(World world)
         All.TakeWhile(hit => hit.At <= until).Where(hit => (hit.Harm & harm) != Harm.None && hit.Until >= from
             && (datacenter is null || hit.Homes.Contains(Gates) || hit.Homes.Contains(datacenter)));
 
+    /// <summary>Slow networks and disks keep a tail after the faults. A message then takes up to five times
+    /// as long, and an answer may wait for two syncs.</summary>
+    public Duration SlowestAnswerTo(SimHost replica)
+    {
+        var (network, disk) = (world.Plan.Options.Network, world.Plan.Options.Disk);
+        var isFar = replica.Place.Role == NodeRole.Gate && network.TailDoublings > 0;
+        return (isFar ? network.WanLatencyMax * 10 : default) + (disk.SyncMin * (2L << disk.TailDoublings));
+    }
+
     private void Make()
     {
         var plan = world.Plan;
@@ -141,10 +151,12 @@ internal sealed class FaultHits(World world)
         });
     }
 
-    /// <summary>A cut that treats all gates alike hits only the datacenter on one of its sides.</summary>
+    /// <summary>A cut that treats all gates alike hits only the datacenter on one of its sides. If it
+    /// stops only what the gates send, their connections break one by one, which is not alike.</summary>
     private List<string> HomesOf(PlannedFault fault)
     {
         if (fault is not PlannedFault.Partition cut) return HomesOf(PlanCheck.NodesOf(fault));
+        if (cut.OneWay && cut.From.Contains(world.Topology.Gates[0].Name)) return [Gates];
 
         foreach (var (side, other) in new[] { (cut.From, cut.To), (cut.To, cut.From) })
         {

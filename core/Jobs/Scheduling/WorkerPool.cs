@@ -38,19 +38,20 @@ internal sealed partial class WorkerPool
     private readonly SortedMap<NodeId, Member> _members = [];
     [NotInFingerprint("follows from _members")]
     private readonly SortedMap<int, int> _bySize = [];
+    [NotInFingerprint("follows from _members")]
+    private readonly SortedMap<int, int> _workingBySize = [];
 
     public int Count => _members.Count;
 
     [field: NotInFingerprint("follows from _members")]
     public int CoresTotal { get; private set; }
 
-    /// <summary>All cores of the workers that take work.</summary>
+    /// <summary>All cores but the idle ones of workers that take no work.</summary>
     public int CoresOffered =>
         CoresTotal - _members.Values.Where(m => !m.TakesWork).Sum(m => Math.Max(0, m.Cores - m.Used));
 
-    /// <summary>The cores of each worker that takes work, largest first.</summary>
-    public int[] SizesOffered =>
-        [.. _members.Values.Where(m => m.TakesWork).Select(m => m.Cores).OrderDescending()];
+    /// <summary>All cores of the workers that take work, busy or not.</summary>
+    public int CoresWorking => _workingBySize.Sum(size => size.Key * size.Value);
 
     /// <summary>Cores of the largest worker; 0 without one.</summary>
     public int LargestCores => _bySize.KeyMax;
@@ -86,14 +87,16 @@ internal sealed partial class WorkerPool
         Invariant.Holds(used >= 0);
         Remove(worker);
         _members.Add(worker, new Member(boot, cores) { Used = used });
-        _bySize[cores] = _bySize.GetValueOrDefault(cores) + 1;
+        Tally(_bySize, cores, 1);
+        Tally(_workingBySize, cores, 1);
         CoresTotal += cores;
     }
 
     public void Remove(NodeId worker)
     {
         if (!_members.Remove(worker, out var member)) return;
-        if (--_bySize[member.Cores] == 0) _bySize.Remove(member.Cores);
+        Tally(_bySize, member.Cores, -1);
+        if (member.TakesWork) Tally(_workingBySize, member.Cores, -1);
         CoresTotal -= member.Cores;
         Invariant.Holds(CoresTotal == 0 == (Count == 0));
     }
@@ -111,7 +114,9 @@ internal sealed partial class WorkerPool
     public bool Judge(NodeId worker, WorkerStanding standing)
     {
         if (!_members.TryGetValue(worker, out var member) || member.Standing == standing) return false;
+        if (member.TakesWork) Tally(_workingBySize, member.Cores, -1);
         member.Standing = standing;
+        if (member.TakesWork) Tally(_workingBySize, member.Cores, 1);
         return true;
     }
 
@@ -123,19 +128,30 @@ internal sealed partial class WorkerPool
         new WorkerCores(m.Key, m.Value.Cores, m.Value.Free, m.Value.Standing == WorkerStanding.Pressed)));
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
-    public bool IsLargeEnoughFor(CoreNeed need)
-    {
-        var large = 0;
-        foreach (var (cores, count) in _bySize)
-            if (cores >= need.Cores) large += count;
-        return large >= need.Workers;
-    }
+    public bool IsLargeEnoughFor(CoreNeed need) => Meets(_bySize, need);
+
+    /// <summary>The same, among the workers that take work.</summary>
+    public bool CanWorkOn(CoreNeed need) => Meets(_workingBySize, need);
 
     public void CheckInvariants()
     {
         Invariant.Holds(CoresTotal == _members.Values.Sum(m => m.Cores));
         Invariant.Holds(LargestCores == _members.Values.Select(m => m.Cores).DefaultIfEmpty(0).Max());
+        Invariant.Holds(CoresWorking == _members.Values.Where(m => m.TakesWork).Sum(m => m.Cores));
         Invariant.Holds(_members.Values.All(member => member.Used >= 0));
+    }
+
+    private static void Tally(SortedMap<int, int> bySize, int cores, int change)
+    {
+        if ((bySize[cores] = bySize.GetValueOrDefault(cores) + change) == 0) bySize.Remove(cores);
+    }
+
+    private static bool Meets(SortedMap<int, int> bySize, CoreNeed need)
+    {
+        var large = 0;
+        foreach (var (cores, count) in bySize)
+            if (cores >= need.Cores) large += count;
+        return large >= need.Workers;
     }
 
     private sealed class Member(BootId boot, int cores)

@@ -86,11 +86,10 @@ internal sealed partial class ExpectedWaits(
     /// <summary>Far back in the queue, all workers that take work count as one large one.</summary>
     private void Estimate(IEnumerable<CoreAsk> asks)
     {
-        var sizes = workers.SizesOffered;
-        var cores = sizes.Sum();
+        var cores = workers.CoresWorking;
         foreach (var ask in asks)
         {
-            var fits = ask.Needs.All(need => sizes.ElementAtOrDefault(need.Workers - 1) >= need.Cores);
+            var fits = ask.Needs.All(workers.CanWorkOn);
             Append(ask, fits ? _end : Instant.Never);
             if (!fits) continue;
             foreach (var need in ask.Needs) _end += need.Length / cores * (need.Cores * need.Workers);

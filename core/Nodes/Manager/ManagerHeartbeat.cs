@@ -46,7 +46,10 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
         (_toldFree, _tellFreeFrom) = (FreeIn(message), turn.Now + FreeCoresInterval);
         message = message with { Version = ++_version, Coordinate = _vivaldi.Own };
         foreach (var gate in gates)
-            turn.Send(gate, _rtts.TryGetValue(gate, out var rtt) ? message with { Rtt = rtt } : message);
+        {
+            Duration? rtt = _rtts.TryGetValue(gate, out var known) ? known : null;
+            turn.Send(gate, message with { Rtt = rtt, MissesEcho = !Reaches(gate, turn.Now) });
+        }
     }
 
     /// <summary>Sends the next heartbeat at this time, or earlier.</summary>
@@ -66,8 +69,7 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
     }
 
     /// <summary>Whether most gates have answered the last heartbeat that they had time for.</summary>
-    public bool ReachesGates(Instant now) =>
-        _echoedAt.Values.Count(at => now - at <= interval + EchoesWithin) * 2 > gates.Count;
+    public bool ReachesGates(Instant now) => gates.Count(gate => Reaches(gate, now)) * 2 > gates.Count;
 
     /// <summary>A gate answered a heartbeat.</summary>
     public NodeVerdict OnEchoed(NodeId from, Message.HeartbeatEchoed echoed, Instant now)
@@ -81,6 +83,9 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
         _rtts[from] = rtt;
         return NodeVerdict.Accepted;
     }
+
+    private bool Reaches(NodeId gate, Instant now) =>
+        _echoedAt.TryGetValue(gate, out var at) && now - at <= interval + EchoesWithin;
 
     private static int FreeIn(Message.ManagerHeartbeat message) =>
         message.CoresFree + (message.Held?.Cores ?? 0);

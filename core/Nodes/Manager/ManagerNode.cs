@@ -66,7 +66,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _resources = new DatacenterResources(id, managers, config.WorkersMax);
         _heartbeat = new ManagerHeartbeat(id, topology.Gates, config.HeartbeatInterval);
         _roster = new WorkerRoster(config);
-        _reach = new ManagerReach(config.HeartbeatInterval);
+        _reach = new ManagerReach(config);
         _report = new OwnReport(id, NodeRole.Manager, config.Release, _replicas, _membership, _drain);
         _files = new NodeFiles(config.Files, topology.Gates, () => NeededFiles, (_, _) => { });
     }

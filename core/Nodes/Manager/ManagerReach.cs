@@ -3,11 +3,10 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>Tells whether another manager reaches more than this one: most gates, or else more workers. Then
-/// the fault is on this side of the network, and this manager should not lead.</summary>
-/// <param name="heartbeatInterval">Between two heartbeats to the gates.</param>
+/// <summary>Tells when this manager should not lead: it has lost its quorum, or another manager reaches more.
+/// That is most gates, or else more workers.</summary>
 [Fingerprinted]
-internal sealed partial class ManagerReach(Duration heartbeatInterval)
+internal sealed partial class ManagerReach(ManagerConfig config)
 {
     // A worker that comes or goes does so for all managers at nearly the same time.
     private static readonly Duration LastsMin = Duration.FromSeconds(1);
@@ -16,6 +15,9 @@ internal sealed partial class ManagerReach(Duration heartbeatInterval)
     private static readonly Duration KnownFor = Duration.FromSeconds(10);
 
     private readonly SortedMap<NodeId, Lack> _lacks = [];
+
+    // Since when this manager leads without its lease, and in which view.
+    private (long Fence, Instant Since)? _leaseless;
 
     /// <summary>Another manager has told what it reaches.</summary>
     public void Compare(NodeId manager, Message.ResourcesGossiped told, Reach own, Instant now)
@@ -31,20 +33,29 @@ internal sealed partial class ManagerReach(Duration heartbeatInterval)
         else _lacks[manager] = goesOn ? lack with { Since = known.Since } : lack;
     }
 
-    /// <summary>A leader gives way to a manager that reaches more.</summary>
+    /// <summary>A leader gives way if it should not lead.</summary>
     public void GiveWay(DispatchPrimary primary, NodeReplicas replicas, Turn turn)
     {
-        if (_lacks.Count == 0) return;
-        if (!replicas.SuccessorsIn(ManagerNode.DispatchGroup, turn.Now).Any(one => IsBetter(one, turn.Now)))
-            return;
+        var hasBetter = _lacks.Count > 0
+            && replicas.SuccessorsIn(ManagerNode.DispatchGroup, turn.Now).Any(one => IsBetter(one, turn.Now));
+        if (!HasLostWorkers(primary.Context, turn.Now) && !hasBetter) return;
 
         primary.SaveNumbers();
         replicas.Resign(ManagerNode.DispatchGroup, turn);
     }
 
+    /// <summary>Without a quorum it renews no leases, so its workers stop. It cannot record that, and would
+    /// tell the gates for ever that their load runs.</summary>
+    private bool HasLostWorkers(DispatchContext context, Instant now)
+    {
+        if (context.HasLease) _leaseless = null;
+        else if (_leaseless?.Fence != context.Fence) _leaseless = (context.Fence, now);
+        return now - _leaseless?.Since >= config.LeaseTerm;
+    }
+
     private bool IsBetter(NodeId manager, Instant now) => _lacks.TryGetValue(manager, out var lack)
         // Each manager learns of a change at the gates with its own next heartbeat.
-        && lack.At - lack.Since >= LastsMin + (lack.IsOfGates ? heartbeatInterval : default)
+        && lack.At - lack.Since >= LastsMin + (lack.IsOfGates ? config.HeartbeatInterval : default)
         && now - lack.At <= KnownFor;
 
     /// <summary>Which workers this manager misses, in words; null if it hears as many as any other.</summary>

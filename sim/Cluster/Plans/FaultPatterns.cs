@@ -67,7 +67,7 @@ internal sealed partial class FaultPatterns
         FaultFamily.RollingRestart => _rng.Pick([Gates, Managers, Workers]).Select((node, i) =>
             new PlannedFault.Stop(_at + (Second * 3 * i), node, Second * 2, Second / 10)),
         FaultFamily.NewIdentity => ReplaceWorker(),
-        FaultFamily.StaysDown => new LastingStrikes(_plan, _rng).Draw(_at),
+        FaultFamily.StaysDown => new LastingStrikes(_plan, _rng).DrawLasting(_at),
         FaultFamily.WriteError => [new PlannedFault.WriteError(_at, _rng.Pick(Disks), Second)],
         FaultFamily.ReadError =>
             QuorumOf(Ledger(copiesMin: 1)).Select(node => new PlannedFault.ReadError(_at / 4, _until, node)),

@@ -55,8 +55,9 @@ internal static class LastingPlans
 
         operations.AddRange(Looks().Select(time => new PlannedOperation.ClusterStatus(time, Client: 0)));
         plan = plan with { Topology = WithRoom(plan.Topology, story, rng), Operations = operations };
-        var faults = story?.Faults(new LastingStrikes(plan, rng))
-            ?? Enumerable.Range(0, rng.Pick([1, 1, 2, 3])).SelectMany(_ => Strike(plan, rng));
+        var strikes = new LastingStrikes(plan, rng);
+        var faults = story?.Faults(strikes)
+            ?? Enumerable.Range(0, rng.Pick([1, 1, 2, 3])).SelectMany(_ => strikes.Draw());
         return plan with
         {
             Faults = [.. plan.Faults, .. faults],
@@ -81,33 +82,6 @@ internal static class LastingPlans
             }),
         ],
     };
-
-    private static List<PlannedFault> Strike(Plan plan, Rng rng)
-    {
-        var at = rng.Between(Second * 12, Second * 30);
-        if (rng.Chance(4, 5)) return new LastingStrikes(plan, rng).Draw(at);
-
-        // A host comes back at once, or a datacenter dies and its gate forgets what it had shown.
-        var datacenter = rng.Pick(plan.Topology.Datacenters).Name;
-        List<string> all = [.. WorldNames.Of(plan.Topology)];
-        var nodes = all.FindAll(node => node.StartsWith($"{datacenter}/", StringComparison.Ordinal));
-        return rng.Below(3) switch
-        {
-            0 => [.. nodes.Select(node => Restart(at, node))],
-            1 => [.. nodes.Where(WorldNames.IsWorker).Select(node => Restart(at, node))],
-            _ =>
-            [
-                .. nodes.Select(node => new PlannedFault.StaysDown(at, node)),
-                .. all.Take(plan.Topology.Gates).Select(gate => Restart(at + (Second * 12), gate)),
-            ],
-        };
-    }
-
-    internal static PlannedFault.Crash Restart(Duration at, string node) =>
-        new(at, node, CrashPoint.Anywhere, CrashExtent.Process, Second * 2)
-        {
-            PartOf = FaultFamily.StaysDown,
-        };
 
     private static LoadJob Job(List<string> datacenters, Dice dice, LastingStory? story)
     {

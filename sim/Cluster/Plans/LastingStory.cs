@@ -9,6 +9,9 @@ internal sealed record LastingStory(string Fields, Func<LastingStrikes, List<Pla
 {
     private const string Stays = "'datacenters':{'shares':{'dc-a':'50%','dc-b':'50%'}},'bestEffort':null";
     private const string Moves = "'datacenters':{'count':2,'onLoss':'move'},'bestEffort':null";
+    private const string Prefers =
+        "'datacenters':{'count':1,'preferred':['dc-a'],'onLoss':'move'},'bestEffort':null,'maxWait':null";
+
     private const string Load = "'kind':'http','rate':4,'http':{'url':'${TARGET}/'}";
 
     private static readonly Duration Second = Duration.FromSeconds(1);
@@ -34,6 +37,9 @@ internal sealed record LastingStory(string Fields, Func<LastingStrikes, List<Pla
         // A datacenter is back at once, and has lost more workflows than there are retries.
         new($"{Moves},'retryBudget':2,'workflows':[{Minute("a")},{Minute("b")},{Minute("c")}]",
             strikes => strikes.RestartDatacenter(Early)),
+        // A datacenter is still heard, but can do no work.
+        new(Prefers, strikes => strikes.Deafen(Early)) { SubmitAt = Second * 18 },
+        new(Prefers, strikes => strikes.LoseQuorum(Early)) { HasThreeManagers = true },
     ];
 
     public Duration SubmitAt { get; init; } = Second * 8;

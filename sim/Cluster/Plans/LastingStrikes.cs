@@ -14,8 +14,14 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
 
     private string First => plan.Topology.Datacenters[0].Name;
 
-    /// <summary>One strike: a gate, a manager, a worker, all workers of a datacenter, or all of it.</summary>
-    public List<PlannedFault> Draw(Duration at)
+    public List<PlannedFault> Draw()
+    {
+        var at = rng.Between(Second * 12, Second * 30);
+        return rng.Chance(4, 5) ? DrawLasting(at) : DrawRestart(at);
+    }
+
+    /// <summary>Hits a gate, managers, a worker, all workers of a datacenter, or all of it.</summary>
+    public List<PlannedFault> DrawLasting(Duration at)
     {
         var datacenter = rng.Pick(plan.Topology.Datacenters);
         var (managers, workers) = (Named($"{datacenter.Name}/manager-"), Named($"{datacenter.Name}/worker-"));
@@ -31,6 +37,7 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
                 Cut(at, [manager], rng.Pick([Gates, Gates, workers, [largest], managers])),
             6 => Cut(at, nodes, Gates),
             7 => Cut(at, rng.Pick([workers, [largest]]), managers),
+            8 when Outsider(managers) is { } spared => Down(at, [.. managers.Except([spared])]),
             var kind => Down(at, kind % 3 == 2 ? nodes : kind % 3 == 1 ? workers : [largest]),
         };
     }
@@ -42,18 +49,50 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
 
     public List<PlannedFault> RestartWorkersTwice(Duration at) => RestartWorkers(at, [First, First]);
 
-    public List<PlannedFault> RestartDatacenter(Duration at) =>
-        [.. Named($"{First}/").Select(node => LastingPlans.Restart(at, node))];
+    public List<PlannedFault> RestartDatacenter(Duration at) => Restart(at, Named($"{First}/"));
 
     public List<PlannedFault> LoseFirstWorker(Duration at) => Down(at, [Named($"{First}/worker-")[0]]);
 
     /// <summary>The gates hear no more of the first datacenter.</summary>
     public List<PlannedFault> Silence(Duration at) => rng.Chance(1, 2)
         ? Cut(at, Named($"{First}/"), Gates)
-        : [.. Named($"{First}/").Select(node => new PlannedFault.StaysDown(at, node))];
+        : Kill(at, Named($"{First}/"));
 
     /// <summary>The managers that lead the first view lose the gates.</summary>
     public List<PlannedFault> CutOffFirstLeaders(Duration at) => Cut(at, Named("/manager-2"), Gates);
+
+    /// <summary>The gates still hear the first datacenter, but it does not hear them.</summary>
+    public List<PlannedFault> Deafen(Duration at) =>
+        [new PlannedFault.Partition(at, at, Gates, Named($"{First}/"), OneWay: true) { Stays = true }];
+
+    /// <summary>The manager that leads the first datacenter loses both of its backups.</summary>
+    public List<PlannedFault> LoseQuorum(Duration at) =>
+        Kill(at, [$"{First}/manager-1", $"{First}/manager-3"]);
+
+    /// <summary>A host comes back at once, or a datacenter dies and the gates forget what they showed.
+    /// </summary>
+    private List<PlannedFault> DrawRestart(Duration at)
+    {
+        var nodes = Named($"{rng.Pick(plan.Topology.Datacenters).Name}/");
+        return rng.Below(3) switch
+        {
+            0 => Restart(at, nodes),
+            1 => Restart(at, nodes.FindAll(WorldNames.IsWorker)),
+            _ => [.. Kill(at, nodes), .. Restart(at + (Second * 12), Gates)],
+        };
+    }
+
+    private static List<PlannedFault> Kill(Duration at, List<string> nodes) =>
+        [.. nodes.Select(node => new PlannedFault.StaysDown(at, node))];
+
+    private static List<PlannedFault> Restart(Duration at, List<string> nodes) =>
+    [
+        .. from node in nodes
+           select new PlannedFault.Crash(at, node, CrashPoint.Anywhere, CrashExtent.Process, Second * 2)
+           {
+               PartOf = FaultFamily.StaysDown,
+           },
+    ];
 
     private List<PlannedFault> RestartWorkers(Duration at, IEnumerable<string> datacenters) =>
     [

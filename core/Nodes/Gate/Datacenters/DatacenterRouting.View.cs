@@ -111,6 +111,14 @@ public sealed partial class DatacenterRouting
     /// <summary>Whether two heartbeats of the datacenter's leader are missing.</summary>
     public bool IsSilent(string name, Instant now) => _board.SilenceOf(name, now) > SilenceMax;
 
+    /// <summary>Whether a datacenter may still answer a question: a manager is heard, and it has not been
+    /// without a leader for long.</summary>
+    /// <remarks>Its last heartbeat may have crossed the question, so that one counts only until two more are
+    /// missing.</remarks>
+    public bool MayAnswer(string name, Instant askedAt, Instant now) =>
+        _board.IsAnyHeardSince(_topology.Datacenter(name)!, Instant.Later(askedAt, now - SilenceMax))
+        && _board.SilenceOf(name, now) < SlotContact.SilentAfter;
+
     /// <summary>Whether a datacenter is silent, or has no workers.</summary>
     public bool IsGone(string name, Instant now) => _board.View(name, now) is { IsFresh: true } view
         ? view is { Workers: 0, IsGathering: false }

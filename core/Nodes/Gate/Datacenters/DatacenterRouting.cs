@@ -27,6 +27,7 @@ public sealed partial class DatacenterRouting
     private readonly Outbox<RouteEffect> _effects = new();
     private readonly SortedMap<string, DatacenterPressure> _pressures = [];
     private readonly LatencyComparisons _slo;
+    private readonly OneWayLinks _links = new();
 
     // Network coordinates of managers.
     private readonly SortedMap<NodeId, NetworkCoordinate> _places = [];
@@ -59,6 +60,15 @@ public sealed partial class DatacenterRouting
         Step(new CapacityInput.Started(self, boot.Starts), now);
     }
 
+    /// <summary>Whether the heartbeat is of a manager that does not hear this gate. Such a link counts as
+    /// cut.</summary>
+    public bool IsOneWay(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now) =>
+        _topology.Datacenter(heartbeat.Datacenter)?.Managers.Contains(from) == true
+        && _links.IsOneWay(from, heartbeat, SilenceMax, now);
+
+    public Message.HeartbeatEchoed EchoOf(Message.ManagerHeartbeat heartbeat) =>
+        new(heartbeat.Boot, heartbeat.Version, _vivaldi.Own);
+
     /// <summary>Takes a heartbeat that the board accepted, and returns the echo.</summary>
     public Message.HeartbeatEchoed OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
     {
@@ -76,7 +86,7 @@ public sealed partial class DatacenterRouting
             Step(new CapacityInput.Reported(report), now);
         }
 
-        return new Message.HeartbeatEchoed(heartbeat.Boot, heartbeat.Version, _vivaldi.Own);
+        return EchoOf(heartbeat);
     }
 
     /// <summary>Routes a new job.</summary>

@@ -28,6 +28,13 @@ internal sealed class ManagerReports(
 {
     public NodeVerdict OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
+        if (routing.IsOneWay(from, heartbeat, turn.Now))
+        {
+            // The echo finds out when the link works again.
+            turn.Send(from, routing.EchoOf(heartbeat));
+            return NodeVerdict.Stale;
+        }
+
         var verdict = board.OnHeartbeat(from, heartbeat, turn.Now);
         if (verdict == NodeVerdict.Unknown) return turn.Ignore(from, heartbeat, verdict);
         if (verdict != NodeVerdict.Accepted) return verdict;

@@ -265,13 +265,11 @@ internal sealed class SlotDriver(
     {
         var work = works.Of(job, slot);
         work.Phase = new Phase.Asking(since);
-        // Nothing was started there, so a silent datacenter does not keep the slot. Its last heartbeat may
-        // have crossed the question, so that one counts only until two more are missing.
-        var lately = Instant.Later(since, turn.Now - routing.SilenceMax);
-        var isSilent = turn.Now - since >= ReservationPatience
-            && !board.IsAnyHeardSince(topology.Datacenter(slot.Datacenter)!, lately);
-        if (isSilent && moves.TryLeave(job, slot, turn)) return;
-        Ask(job, slot, work, SlotCommand.Reserve, turn);
+        // Nothing was started there, so a datacenter that will not answer does not keep the slot.
+        var waited = turn.Now - since;
+        var leaves = waited >= ReservationPatience && !routing.MayAnswer(slot.Datacenter, since, turn.Now)
+            && moves.TryLeave(job, slot, turn, forgetsRefusals: waited >= PlacementRetryMax);
+        if (!leaves) Ask(job, slot, work, SlotCommand.Reserve, turn);
     }
 
     /// <summary>The job has its place in a queue: whoever submitted it need not wait for its start.</summary>

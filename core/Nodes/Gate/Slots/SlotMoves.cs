@@ -55,14 +55,15 @@ internal sealed partial class SlotMoves(
 
     /// <summary>Moves the slot to the best other datacenter that answers, has workers and did not refuse it.
     /// False if there is none.</summary>
-    public bool TryLeave(LedgerJob job, LedgerSlot slot, Turn turn)
+    /// <param name="forgetsRefusals">Whether they are too old to count.</param>
+    public bool TryLeave(LedgerJob job, LedgerSlot slot, Turn turn, bool forgetsRefusals = false)
     {
         var work = works.Of(job);
         var others = work.UsedByOthers(job, slot.Slot);
         others.Add(slot.Datacenter);
         var ranking = routing.RankingFor(SlotPlacement.Routed(job, slot), work.ShapeOf(job.Spec), turn.Now);
         var choice = SlotPlacement.Choose(
-            job.Spec, slot.Refusals, others, board.Views(turn.Now), ranking);
+            job.Spec, forgetsRefusals ? [] : slot.Refusals, others, board.Views(turn.Now), ranking);
         return choice is { IsDoubtful: false, Datacenter: { IsFresh: true, Workers: > 0 } there }
             && Propose(job, slot, there.Name, turn);
     }

@@ -22,7 +22,7 @@ internal static class JobReasons
         foreach (var slot in job.Parts)
         {
             if (slot is { Moved: { } moved, Datacenter: not "" })
-                parts.Add($"{slot.Datacenter} took over the part of {job.Slots[moved.Part].Datacenter}");
+                parts.Add(Takeover(slot.Datacenter, job.Slots[moved.Part].Datacenter));
             if (slot.Outcome is { State: not SlotState.Completed } outcome)
                 parts.Add($"{slot.Datacenter}: {outcome.Reason}");
             else if (slot.IsOpen)
@@ -35,6 +35,10 @@ internal static class JobReasons
 
         return string.Join("; ", parts);
     }
+
+    private static string Takeover(string datacenter, string first) => datacenter == first
+        ? $"{datacenter} resumed its part"
+        : $"{datacenter} took over the part of {first}";
 
     private static string Summary(LedgerJob job, CompletionCheck check)
     {

@@ -318,7 +318,7 @@ public sealed class ManagerSlotTests
         bench.Pass(Seconds(5));
         var heartbeat = Assert.Single(bench.SentTo<Message.ManagerHeartbeat>(Gate));
         Expect.Messages(
-            [heartbeat with { Coordinate = null, Minor = 0, Report = null }],
+            [heartbeat with { Coordinate = null, Minor = 0, Report = null, MissesEcho = false }],
             new Message.ManagerHeartbeat(Datacenter, new BootId(1), 2, IsPrimary: false, 0, 0, 0, 0, 0, 0));
     }
 
@@ -337,6 +337,7 @@ public sealed class ManagerSlotTests
             Datacenter, new BootId(1), 4, IsPrimary: true, 1, 2, 6, 3, 4, QueuedWorkflows: 1)
         {
             Minor = ProtocolVersion.Current.Minor,
+            MissesEcho = true,
             LargestFree = 2,
             Sizes = CoresByWorker.Of([4, 2]),
             // The workflow that waits keeps no core that it does not need.

@@ -140,6 +140,30 @@ public sealed class GateRoomTests
         Assert.Equal("east", PlaceOf(key));
     }
 
+    [Fact]
+    public void A_silent_datacenter_does_not_keep_a_slot_that_the_only_other_one_has_refused()
+    {
+        var key = _bench.Reserve(_bench.Submit(Specs.Job()), 0, East);
+        _bench.Heartbeat("west", West);
+        _bench.Receive(East, new Message.SlotRefused(key, "too many slots"));
+        _bench.Pass(Duration.FromSeconds(1));
+        Assert.Equal("west", PlaceOf(key));
+
+        Assert.Equal("west", PlaceAfter(seconds: 12));
+        Assert.Equal("east", PlaceAfter(seconds: 12));
+
+        string PlaceAfter(int seconds)
+        {
+            for (var left = seconds; left > 0; left--)
+            {
+                _bench.Heartbeat("east", East);
+                _bench.Pass(Duration.FromSeconds(1));
+            }
+
+            return PlaceOf(key);
+        }
+    }
+
     private string PlaceOf(SlotKey key) => _bench.Job(key.Job).Slots[key.Slot].Datacenter;
 
     private WallTime SubmittedOf(SlotKey key) => _bench.Job(key.Job).Submitted;
