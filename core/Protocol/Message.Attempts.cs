@@ -57,8 +57,7 @@ public abstract partial record Message
         [Field(5)]
         public WorkerResourceReport? Resources { get; init; }
 
-        /// <summary>What a draining worker still has to do; empty if it may stop, null if it does not
-        /// drain.</summary>
+        /// <summary>The rest of its drain; empty if it may stop, null if it does not drain.</summary>
         [Field(6, Max = DrainingNode.RestLengthMax, IsClipped = true)]
         public string? Draining { get; init; }
 
@@ -77,6 +76,10 @@ public abstract partial record Message
 
         [Field(10)]
         public CertificateReport? Certificate { get; init; }
+
+        /// <summary>Whether it has no lease, although it has asked several times.</summary>
+        [Field(11)]
+        public bool MissesAnswers { get; init; }
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;
@@ -95,8 +98,7 @@ public abstract partial record Message
         [Field(4, Presence.Written)]
         public LatencyBucket Bucket { get; init; } = LatencyBucket.None;
 
-        /// <summary>The final content of the bucket before, because its last report may have been
-        /// lost.</summary>
+        /// <summary>The whole bucket before, because its last report may have been lost.</summary>
         [Field(5)]
         public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
 
@@ -117,8 +119,7 @@ public abstract partial record Message
         [Field(5)]
         public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
 
-        /// <summary>Revision of the buckets, above those of all progress reports; 0 without
-        /// buckets.</summary>
+        /// <summary>Revision of the buckets, above those of all progress reports; 0 if none.</summary>
         [Field(3)]
         public long Revision { get; init; }
 

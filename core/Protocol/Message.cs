@@ -55,8 +55,7 @@ public abstract partial record Message
         [Field(5, Max = ProtocolLimits.NanosecondsMax)]
         public Duration? Lease { get; init; }
 
-        /// <summary>The datacenters whose leader a gate has not heard lately. Before protocol 4.12 it is
-        /// always empty.</summary>
+        /// <summary>Datacenters whose leader a gate has not heard lately; none before 4.12.</summary>
         [Field(6, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax, IsClipped = true)]
         public IReadOnlyList<string> Misses { get; init; } = [];
     }

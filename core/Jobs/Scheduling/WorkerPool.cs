@@ -26,7 +26,7 @@ public enum WorkerStanding : byte
     /// <summary>It is about to stop: it takes no work.</summary>
     Draining,
 
-    /// <summary>It has missed several heartbeats, and may be dead: it takes no work.</summary>
+    /// <summary>Its heartbeats or their answers are missing: it takes no work.</summary>
     Silent,
 }
 

@@ -158,8 +158,12 @@ internal sealed partial class AttemptDispatch(
             if (NeedsSending(attempt) && !_sendAt.TryGet(attempt, out _)) Send(attempt);
         }
 
+        var isDeaf = watch.IsDeaf(worker, heartbeat);
         foreach (var item in heartbeat.Attempts)
         {
+            // It sends its outcomes to the last manager that it has heard, so they may never come.
+            if (item.IsFinished && isDeaf && IsGivenTo(item.Attempt, worker, heartbeat.Boot))
+                End(item.Attempt, AttemptState.Lost, "its worker does not hear the manager");
             if (item.IsFinished) continue;
             if (IsGivenTo(item.Attempt, worker, heartbeat.Boot))
             {

@@ -38,19 +38,19 @@ internal sealed partial class ManagerReach(ManagerConfig config)
     {
         var hasBetter = _lacks.Count > 0
             && replicas.SuccessorsIn(ManagerNode.DispatchGroup, turn.Now).Any(one => IsBetter(one, turn.Now));
-        if (!HasLostWorkers(primary.Context, turn.Now) && !hasBetter) return;
+        if (!HasLostQuorum(primary.Context, turn.Now) && !hasBetter) return;
 
         primary.SaveNumbers();
         replicas.Resign(ManagerNode.DispatchGroup, turn);
     }
 
-    /// <summary>Without a quorum it renews no leases, so its workers stop. It cannot record that, and would
-    /// tell the gates for ever that their load runs.</summary>
-    private bool HasLostWorkers(DispatchContext context, Instant now)
+    /// <summary>Without a quorum it renews no leases, so its workers will stop. It cannot record that, and
+    /// would tell the gates for ever that their load runs.</summary>
+    private bool HasLostQuorum(DispatchContext context, Instant now)
     {
         if (context.HasLease) _leaseless = null;
         else if (_leaseless?.Fence != context.Fence) _leaseless = (context.Fence, now);
-        return now - _leaseless?.Since >= config.LeaseTerm;
+        return now - _leaseless?.Since >= config.SilentAfter;
     }
 
     private bool IsBetter(NodeId manager, Instant now) => _lacks.TryGetValue(manager, out var lack)

@@ -28,6 +28,7 @@ internal sealed partial class WorkerWatch(
 
     // What each draining worker still has to do.
     private readonly SortedMap<NodeId, string> _draining = [];
+    private readonly OneWayLinks _links = new(context.Config.SilentAfter);
 
     public Instant NextDeadline => Instant.Sooner(_deadAt.NextDeadline, _silentAt.NextDeadline);
 
@@ -70,6 +71,11 @@ internal sealed partial class WorkerWatch(
         return NodeVerdict.Accepted;
     }
 
+    /// <summary>Takes an accepted heartbeat, and tells whether the worker does not hear this primary.
+    /// </summary>
+    public bool IsDeaf(NodeId worker, Message.WorkerHeartbeat heartbeat) =>
+        _links.IsOneWay(worker, heartbeat.MissesAnswers && context.HasLease, context.Now);
+
     /// <summary>An attempt on a worker that may be dead would only waste a retry.</summary>
     public void SetSilentAside()
     {
@@ -86,6 +92,7 @@ internal sealed partial class WorkerWatch(
         workers.Remove(worker);
         starts.Releases.Forget(worker);
         _draining.Remove(worker);
+        _links.Forget(worker);
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerLost(worker, $"no heartbeat for {context.Config.DeadAfter}"));
         heartbeats.SendSoon(context.Now);
@@ -132,6 +139,7 @@ internal sealed partial class WorkerWatch(
         var standing = heartbeat switch
         {
             { Draining: not null } => WorkerStanding.Draining,
+            { MissesAnswers: true } => WorkerStanding.Silent,
             { Resources.OverBudget: not null } => WorkerStanding.OverBudget,
             { Resources: { } told } when Pressure.IsHigh(
                 Math.Max(told.CpuPressure, told.MemoryPressure), workers.StandsBack(worker)) =>

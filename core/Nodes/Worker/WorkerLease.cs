@@ -37,6 +37,8 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
 
     public bool IsHeld { get; private set; }
 
+    public bool MissesAnswers => !IsHeld && _heartbeats.Count > UnansweredMax;
+
     public Instant NextDeadline => Instant.Sooner(HeartbeatAt, IsHeld ? Until : Instant.Never);
 
     public void Start(NodeId worker, NodeInput.Started started)

@@ -327,6 +327,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             Release = _config.Release,
             Certificate = _certificate,
             Fence = _lease.Fence,
+            MissesAnswers = _lease.MissesAnswers,
             Minor = ProtocolVersion.Current.Minor,
         };
         foreach (var manager in _datacenter.Managers) turn.Send(manager, message);

@@ -16,6 +16,10 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
     private static readonly Duration AtOnce = Duration.FromSeconds(5);
     private static readonly Duration AfterLostWorker = Duration.FromSeconds(13);
     private static readonly Duration AfterLostDatacenter = Duration.FromSeconds(28);
+    private static readonly Duration AfterLostQuorum = Duration.FromSeconds(35);
+
+    // A manager's connection to a deaf worker breaks only once it leads and sends. Then the next one tries.
+    private static readonly Duration AfterDeafWorker = Duration.FromSeconds(20);
 
     // Failed views, dials and placements have their longest pauses after many faults.
     private static readonly Duration AfterStorm = Duration.FromSeconds(60);
@@ -45,7 +49,7 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
         var due = HasStorm ? Instant.Later(since, SteadyFrom + AfterStorm) : Instant.Later(since, SteadyFrom);
         foreach (var strike in Strikes.OrderBy(strike => strike.Key))
         {
-            var (at, cost) = (Instant.Zero + strike.Key, strike.Max(CostOf));
+            var (at, cost) = (Instant.Zero + strike.Key, strike.Max(fault => CostOf(fault, strike)));
             // It may strike again at any time.
             if (strike.Any(fault => fault is PlannedFault.StaysDown { How: Outage.Restarting })) due += cost;
             else if (at <= due + AtOnce) due = Instant.Later(due, at + cost);
@@ -75,15 +79,21 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
         process.Behaviour.Fate != WorkloadFate.Completes || process.Shape.Shape != RunawayShape.None
         || process is { IsDone: true, IsOutOfLease: false, IsRunning: false, ExitCode: not 0 });
 
-    private Duration CostOf(PlannedFault fault) => fault switch
+    private Duration CostOf(PlannedFault fault, IEnumerable<PlannedFault> strike) => fault switch
     {
         PlannedFault.StaysDown { How: Outage.Drained } => Duration.Zero,
         PlannedFault.StaysDown { How: Outage.Stopped } down when IsWorker(down.Node) => Duration.Zero,
         PlannedFault.StaysDown down when IsWorker(down.Node) => AfterLostWorker,
+        PlannedFault.StaysDown when strike.Count() > 1 && strike.SelectMany(PlanCheck.NodesOf).All(IsManager)
+            => AfterLostQuorum,
+        PlannedFault.Partition { OneWay: true } cut when cut.From.All(IsManager) && cut.To.All(IsWorker) =>
+            AfterLostDatacenter + (AfterDeafWorker * (cut.From.Count - 1)),
         PlannedFault.Crash crash when IsWorker(crash.Node) => crash.Restart,
         PlannedFault.Crash crash => crash.Restart + AfterLostDatacenter,
         _ => AfterLostDatacenter,
     };
+
+    private bool IsManager(string node) => World.HostOf(node).Place.Role == NodeRole.Manager;
 
     private bool IsWorker(string node) => World.HostOf(node).Place.Role == NodeRole.Worker;
 }

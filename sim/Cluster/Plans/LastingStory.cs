@@ -40,6 +40,7 @@ internal sealed record LastingStory(string Fields, Func<LastingStrikes, List<Pla
         // A datacenter is still heard, but can do no work.
         new(Prefers, strikes => strikes.Deafen(Early)) { SubmitAt = Second * 18 },
         new(Prefers, strikes => strikes.LoseQuorum(Early)) { HasThreeManagers = true },
+        new(Prefers, strikes => strikes.DeafenFirstWorker(Early)) { HasThreeManagers = true },
     ];
 
     public Duration SubmitAt { get; init; } = Second * 8;

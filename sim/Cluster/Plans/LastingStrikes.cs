@@ -62,8 +62,10 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
     public List<PlannedFault> CutOffFirstLeaders(Duration at) => Cut(at, Named("/manager-2"), Gates);
 
     /// <summary>The gates still hear the first datacenter, but it does not hear them.</summary>
-    public List<PlannedFault> Deafen(Duration at) =>
-        [new PlannedFault.Partition(at, at, Gates, Named($"{First}/"), OneWay: true) { Stays = true }];
+    public List<PlannedFault> Deafen(Duration at) => CutOneWay(at, Gates, Named($"{First}/"));
+
+    public List<PlannedFault> DeafenFirstWorker(Duration at) =>
+        CutOneWay(at, Named($"{First}/manager-"), [Named($"{First}/worker-")[0]]);
 
     /// <summary>The manager that leads the first datacenter loses both of its backups.</summary>
     public List<PlannedFault> LoseQuorum(Duration at) =>
@@ -81,6 +83,9 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
             _ => [.. Kill(at, nodes), .. Restart(at + (Second * 12), Gates)],
         };
     }
+
+    private static List<PlannedFault> CutOneWay(Duration at, List<string> from, List<string> to) =>
+        [new PlannedFault.Partition(at, at, from, to, OneWay: true) { Stays = true }];
 
     private static List<PlannedFault> Kill(Duration at, List<string> nodes) =>
         [.. nodes.Select(node => new PlannedFault.StaysDown(at, node))];

@@ -27,7 +27,7 @@ public sealed partial class DatacenterRouting
     private readonly Outbox<RouteEffect> _effects = new();
     private readonly SortedMap<string, DatacenterPressure> _pressures = [];
     private readonly LatencyComparisons _slo;
-    private readonly OneWayLinks _links = new();
+    private readonly OneWayLinks _links;
 
     // Network coordinates of managers.
     private readonly SortedMap<NodeId, NetworkCoordinate> _places = [];
@@ -45,6 +45,7 @@ public sealed partial class DatacenterRouting
 
         _capacity = new GateCapacity(config.Capacity, isAlone: topology.Gates.Count == 1);
         _slo = new LatencyComparisons(config.Slo);
+        _links = new OneWayLinks(SilenceMax);
         _routes = new GateJobManager(
             config.Routing, config.Capacity, config.Hysteresis,
             topology.Datacenters.SelectMany(dc => dc.Managers));
@@ -64,7 +65,7 @@ public sealed partial class DatacenterRouting
     /// cut.</summary>
     public bool IsOneWay(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now) =>
         _topology.Datacenter(heartbeat.Datacenter)?.Managers.Contains(from) == true
-        && _links.IsOneWay(from, heartbeat, SilenceMax, now);
+        && _links.IsOneWay(from, heartbeat.MissesEcho, now);
 
     public Message.HeartbeatEchoed EchoOf(Message.ManagerHeartbeat heartbeat) =>
         new(heartbeat.Boot, heartbeat.Version, _vivaldi.Own);

@@ -91,6 +91,28 @@ public sealed class ManagerWorkerTests
     }
 
     [Fact]
+    public void A_worker_that_does_not_hear_the_manager_gets_no_work_and_loses_what_it_has_ended()
+    {
+        _bench.Join(Worker1, cores: 2);
+        _bench.Run(Job());
+        _bench.Accept(Worker1, Attempt());
+        var deaf = new Message.WorkerHeartbeat(new BootId(1), 0, 2, [new(Attempt(), IsFinished: true)])
+        {
+            MissesAnswers = true,
+        };
+
+        for (var second = 0; second <= 6; second++)
+        {
+            Assert.True(_bench.Node.Ledger.IsLive(Attempt()));
+            _bench.Receive(Worker1, deaf with { Sequence = 2000 + second });
+            Assert.Equal(0, Assert.Single(_bench.Node.Workers).FreeCores);
+            _bench.Pass(Seconds(1));
+        }
+
+        Assert.Equal(AttemptState.Lost, _bench.Node.Ledger.Find(Attempt())!.Outcome!.State);
+    }
+
+    [Fact]
     public void A_late_heartbeat_of_an_earlier_life_does_not_end_what_the_new_one_runs()
     {
         _bench.Join(Worker1, boot: 1);
