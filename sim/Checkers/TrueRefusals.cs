@@ -3,6 +3,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -21,6 +22,10 @@ public sealed class TrueRefusals()
     // The tries that came before a job was made.
     private readonly SortedMap<JobId, List<Try>> _origins = [];
     private readonly SortedKeys<JobId> _started = [];
+
+    // A gate that gets more than it can take must turn some away.
+    private bool MaySurge => World.Plan.Options.Families.Contains(FaultFamily.Surge)
+        && World.Now < Instant.Zero + World.Plan.FaultsEnd;
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
@@ -58,7 +63,7 @@ public sealed class TrueRefusals()
         if (message is Message.ClientAnswer { Response: ClientResponse.Unavailable refusal })
             Require(
                 World.Now < Formed || IsHit(Harm.Nodes | Harm.Settings, World.Now)
-                    || HasOlderBuild(World.Now),
+                    || HasOlderBuild(World.Now) || (MaySurge && Excuse(Probe.ExcusedByFault)),
                 $"nothing is wrong, and {host.Id} turns {to} away: {refusal.Reason}");
         if (message is Message.ReserveSlot reserve) Learn(host, reserve.Slot.Job);
         if (message is Message.StartSlot start) _started.Add(start.Slot.Job);

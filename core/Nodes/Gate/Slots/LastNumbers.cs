@@ -5,8 +5,8 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>The numbers that a lost slot keeps. For each workflow they come from the source that has most
-/// requests: the ledger, a report, or the datacenter's outcome. So none that a client has seen is dropped.
-/// </summary>
+/// requests, or else most time: the ledger, a report, or the datacenter's outcome. So none that a client has
+/// seen is dropped.</summary>
 internal static class LastNumbers
 {
     public const string Reason = "the datacenter could no longer run its part";
@@ -15,16 +15,13 @@ internal static class LastNumbers
     public static SlotOutcome Newest(LedgerJob job, LedgerSlot slot, SlotWork work) =>
         work.Workflows.Count == 0 && slot.Saved?.Numbers is { } saved ? saved : Of(job, slot, work.Workflows);
 
-    /// <summary>Remembers the last report if the next one has fewer requests of a workflow.</summary>
+    /// <summary>Remembers the last report if the next one knows less of a workflow.</summary>
     public static void KeepFuller(SlotWork work, IReadOnlyList<WorkflowProgress> next)
     {
-        var falls = work.Workflows.Zip(next)
-            .Any(pair => pair.Second.Stats.Requests < pair.First.Stats.Requests);
-        if (falls && RequestsOf(work.Workflows) >= RequestsOf(work.Fuller?.Workflows ?? []))
+        var falls = work.Workflows.Zip(next).Any(pair => Exceeds([pair.First.Stats], [pair.Second.Stats]));
+        var kept = work.Fuller?.Workflows ?? [];
+        if (falls && !Exceeds(kept.Select(one => one.Stats), work.Workflows.Select(one => one.Stats)))
             work.Fuller = new EarlierReport(work.Workflows, work.ReportedAt);
-
-        static long RequestsOf(IReadOnlyList<WorkflowProgress> report) =>
-            report.Sum(one => one.Stats.Requests);
     }
 
     /// <summary>The outcome of a slot that is lost now.</summary>
@@ -79,13 +76,27 @@ internal static class LastNumbers
         var results =
             from first in workflows.Where(one => one.Part.Index == 0)
             let both = (Older: Of(older, first.Name), Newer: Of(newer, first.Name))
-            from result in RequestsOf(both.Older) > RequestsOf(both.Newer) ? both.Older : both.Newer
+            from result in IsFuller(both.Older, both.Newer) ? both.Older : both.Newer
             select result;
         return newer with { Workflows = [.. results] };
 
         List<WorkflowResult> Of(SlotOutcome outcome, string name) =>
             [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == name)];
-        static long RequestsOf(List<WorkflowResult> parts) => parts.Sum(part => part.Stats.Requests);
+    }
+
+    // A load that has ended knows its own time.
+    private static bool IsFuller(List<WorkflowResult> older, List<WorkflowResult> newer) =>
+        newer.TrueForAll(part => part.Outcome.State == AttemptState.Lost)
+            ? Exceeds(older.Select(part => part.Stats), newer.Select(part => part.Stats))
+            : older.Sum(part => part.Stats.Requests) > newer.Sum(part => part.Stats.Requests);
+
+    // A slow load can run for long without a request.
+    private static bool Exceeds(IEnumerable<AttemptStats> some, IEnumerable<AttemptStats> others)
+    {
+        return SizeOf(some).CompareTo(SizeOf(others)) > 0;
+
+        static (long Requests, long Milliseconds) SizeOf(IEnumerable<AttemptStats> parts) =>
+            (parts.Sum(one => one.Requests), parts.Sum(one => one.Ran.Milliseconds));
     }
 
     /// <summary>All time since the numbers is unknown load, for each workflow that may have run.</summary>
