@@ -13,6 +13,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class TrueRefusals()
     : Checker("true-refusals", CheckerViews.Received | CheckerViews.Sent | CheckerViews.Effects)
 {
+    private const int FewKeys = 2;
+
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(10);
 
     // By the name of the job.
@@ -23,9 +25,10 @@ public sealed class TrueRefusals()
     private readonly SortedMap<JobId, List<Try>> _origins = [];
     private readonly SortedKeys<JobId> _started = [];
 
-    // A gate that gets more than it can take must turn some away.
-    private bool MaySurge => World.Plan.Options.Families.Contains(FaultFamily.Surge)
-        && World.Now < Instant.Zero + World.Plan.FaultsEnd;
+    // A gate must turn some away in a surge, and if it has room for only a few keys.
+    private bool MayBeFull => World.Plan.Options.Gate.Idempotency.MaxEntries <= FewKeys
+        || (World.Plan.Options.Families.Contains(FaultFamily.Surge)
+            && World.Now < Instant.Zero + World.Plan.FaultsEnd);
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
@@ -63,7 +66,7 @@ public sealed class TrueRefusals()
         if (message is Message.ClientAnswer { Response: ClientResponse.Unavailable refusal })
             Require(
                 World.Now < Formed || IsHit(Harm.Nodes | Harm.Settings, World.Now)
-                    || HasOlderBuild(World.Now) || (MaySurge && Excuse(Probe.ExcusedByFault)),
+                    || HasOlderBuild(World.Now) || (MayBeFull && Excuse(Probe.ExcusedByFault)),
                 $"nothing is wrong, and {host.Id} turns {to} away: {refusal.Reason}");
         if (message is Message.ReserveSlot reserve) Learn(host, reserve.Slot.Job);
         if (message is Message.StartSlot start) _started.Add(start.Slot.Job);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
@@ -53,6 +54,10 @@ internal sealed class LastingFaults(World world)
             if (down.How == Outage.Drained) Drain(host, isDraining: false);
         }
 
+        // A cut may have swallowed the order that was to end a drain, so the operator repeats it.
+        if (ended.Exists(fault => fault is PlannedFault.Partition))
+            foreach (var host in world.Hosts.Where(one => one.Node is WorkerNode { IsDraining: true }))
+                Drain(host, isDraining: false);
         return ended;
     }
 

@@ -63,6 +63,8 @@ public sealed partial class WorkerNode : INode, IServingNode
     /// <summary>Why the worker takes no work; null when it does.</summary>
     public string? OverBudget => _budget.OverBudget;
 
+    public bool IsDraining => _drain.IsDraining;
+
     /// <inheritdoc/>
     public Instant NextDeadline => Instant.Sooner(
         Instant.Sooner(_running.NextDeadline, _finished.NextDeadline),

@@ -11,6 +11,9 @@ public sealed class NetworkPath
     private const long Million = 1_000_000;
     private const int CalmDoublings = 3;
 
+    // A late message holds up its whole stream, so it must not outlast the faults by much.
+    private static readonly Duration OutlastsMax = Duration.FromSeconds(10);
+
     private readonly NetworkOptions _options;
     private readonly ulong _latencySeed;
     private readonly ulong _asideSeed;
@@ -61,6 +64,10 @@ public sealed class NetworkPath
     public Duration Latency(long n, bool isCalm) => LatencyOf(
         Rng.Mix(_latencySeed ^ (ulong)n),
         isCalm ? Math.Min(CalmDoublings, _options.TailDoublings) : _options.TailDoublings);
+
+    /// <summary>When message n arrives, if it is sent now.</summary>
+    public Instant Arrival(long n, bool isCalm, Instant now, Instant faultsEnd) =>
+        Instant.Sooner(now + Latency(n, isCalm), Instant.Later(now, faultsEnd) + OutlastsMax);
 
     /// <summary>The time of a handshake or reset in one direction.</summary>
     public Duration AsideLatency() => LatencyOf(

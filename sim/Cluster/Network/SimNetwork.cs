@@ -103,7 +103,7 @@ public sealed partial class SimNetwork
             return;
         }
 
-        var arrival = _scheduler.Now + path.Latency(n, _isHealed) + (change?.Delay ?? Duration.Zero);
+        var arrival = path.Arrival(n, _isHealed, _scheduler.Now, _faultsEnd) + (change?.Delay ?? default);
         if (Befalls(item, Fate.Reorder, _options.ReorderPerMillion))
         {
             arrival += path.Wait(Fate.ReorderDelay, n, _options.ReorderBy);
@@ -175,7 +175,7 @@ public sealed partial class SimNetwork
             return;
         }
 
-        var arrival = _scheduler.Now + item.Path.Latency(item.Number, _isHealed);
+        var arrival = item.Path.Arrival(item.Number, _isHealed, _scheduler.Now, _faultsEnd);
         arrival += change?.Delay ?? Duration.Zero;
         if (item.Path.Faults is not null && !PassesFaults(item, connection, ref arrival))
         {

@@ -45,6 +45,21 @@ public sealed class GateLossTests
     }
 
     [Fact]
+    public void A_slow_load_keeps_its_place_when_a_restarted_manager_has_forgotten_it()
+    {
+        var slow = Reported with { Ran = Duration.FromSeconds(20) };
+        var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", slow) { Attempt = 1 };
+        _bench.Receive(GateBench.East, new Message.SlotProgressed(_key, new BootId(1), 2, [progress]));
+        _bench.Receive(
+            GateBench.East,
+            new Message.SlotProgressed(_key, new BootId(1), 3, [progress with { Stats = Reported }]));
+
+        _bench.Pass(Duration.FromSeconds(40));
+
+        Assert.Equal(slow.Ran, Status.Slots[^1].Moved!.Workflows[0].Start.Place);
+    }
+
+    [Fact]
     public void What_a_frozen_datacenter_drops_after_its_last_report_does_not_count()
     {
         _bench.Pass(Duration.FromSeconds(40));
