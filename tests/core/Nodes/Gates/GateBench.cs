@@ -183,12 +183,13 @@ internal sealed class GateBench
     public void Heartbeat(
         string datacenter, NodeId manager, int workers = 1, int coresFree = 4, int largest = 4,
         HeartbeatCapacity? capacity = null, CoresHeld? held = null, int? largestFree = null,
-        int[]? free = null, CoreBid[]? offered = null) =>
+        int[]? free = null, CoreBid[]? offered = null, bool missesEcho = false) =>
         Receive(manager, new Message.ManagerHeartbeat(
             datacenter, new BootId(1), ++_heartbeats, true, 1, workers, 4, coresFree, largest, 0)
         {
             Capacity = capacity ?? HeartbeatCapacity.None,
             Held = held,
+            MissesEcho = missesEcho,
             Offered = offered ?? [],
             LargestFree = largestFree,
             Free = free is null ? null : CoresByWorker.Of(free),

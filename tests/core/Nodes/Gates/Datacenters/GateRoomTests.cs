@@ -140,6 +140,23 @@ public sealed class GateRoomTests
         Assert.Equal("east", PlaceOf(key));
     }
 
+    [Theory]
+    [InlineData(false, "east")]
+    [InlineData(true, "west")]
+    public void A_datacenter_keeps_a_slot_only_while_it_hears_the_gate(bool missesEcho, string place)
+    {
+        var key = _bench.Reserve(_bench.Submit(Specs.Job()), 0, East);
+
+        for (var second = 0; second < 30; second++)
+        {
+            _bench.Heartbeat("east", East, missesEcho: missesEcho);
+            _bench.Heartbeat("west", West);
+            _bench.Pass(Duration.FromSeconds(1));
+        }
+
+        Assert.Equal(place, PlaceOf(key));
+    }
+
     [Fact]
     public void A_silent_datacenter_does_not_keep_a_slot_that_the_only_other_one_has_refused()
     {
