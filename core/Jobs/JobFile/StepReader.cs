@@ -21,10 +21,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             Extracts = fields.Find("extract") is { } extracts ? Extracts(extracts) : [],
             Think = fields.Find("think") is { } think ? Think(think) : null,
         };
-        if (step.Request.Expect is []
-            && step.Checks.Any(one => one.Test is ResponseTest.Status { IsSoft: true }))
-            fields.Find("check")
-                ?.Note("is soft, but a status from 400 still ends the iteration; put it in expect");
+        foreach (var note in WeakRules.NotesOn(step)) fields.Find("check")?.Note(note);
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
         return step.WebSocket is null ? step : Awaiting(step);
     }

@@ -40,6 +40,7 @@ internal sealed class ThresholdReader
             }
 
             NoteUnmeasured(condition, threshold, named);
+            if (WeakRules.NoteOn(threshold, named) is { } weak) condition.Note(weak);
             if (threshold.Phase is { } phase) CheckPhase(condition, phase, threshold.Step, named);
             // The steps of other kinds show only when they run.
             if (named.Any(workflow => workflow.Kind != WorkflowKind.Http)) continue;
