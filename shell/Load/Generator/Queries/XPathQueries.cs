@@ -8,7 +8,7 @@ using Hyperscale.Det.Jobs.Scenarios.Bodies;
 namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 
 /// <summary>XPath 1.0 on XML. Names have the prefixes of the document, and one that it lacks stands
-/// for any. No DTD is read.</summary>
+/// for any. So does no prefix, if no such element is without one. No DTD is read.</summary>
 internal sealed partial class XPathQueries : IQueryLanguage
 {
     private readonly ParsedQueries<XPathExpression> _paths = new(PathOf);
@@ -48,8 +48,14 @@ internal sealed partial class XPathQueries : IQueryLanguage
         }
     }
 
-    [GeneratedRegex("""'[^']*'|"[^"]*"|(\w[\w.-]*):(\w[\w.-]*)""")]
-    private static partial Regex QuotedOrPrefixed();
+    // Without a prefix, only the name of an element counts: no attribute, function, axis or operator.
+    [GeneratedRegex("""
+        '[^']*' | "[^"]*" | (?<prefix>\w[\w.-]*):(?<name>\w[\w.-]*|\*)
+        | (?<![\w.] | \w- | (@|\$|attribute::|namespace::)\s*)
+          ((?<=(^|[/[(,|:])\s*) | (?!(and|or|div|mod)(?![\w.-])))
+          (?<name>(?>[^\W\d][\w.-]*))(?!\s*[(:])
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex QuotedOrName();
 
     // A prefix is its own namespace, in the document and in the path. So a job declares none.
     private sealed class PrefixReader(string text) : XmlTextReader(new StringReader(text))
@@ -84,11 +90,9 @@ internal sealed partial class XPathQueries : IQueryLanguage
     {
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
         {
-            // Otherwise a check that forbids soap:Fault would hold for a server that writes s:Fault.
-            query = QuotedOrPrefixed().Replace(query, name =>
-                !name.Groups[1].Success || prefixes.Contains(name.Groups[1].Value)
-                    ? name.Value
-                    : $"*[local-name()='{name.Groups[2].Value}']");
+            // Otherwise a check that forbids Fault or soap:Fault would hold for a server that writes s:Fault.
+            query = QuotedOrName().Replace(
+                query, name => IsExact(name) ? name.Value : WithAnyPrefix(name.Groups["name"].Value));
             if (paths[query].Parsed is not { } path) return "the XPath with its values is not valid";
             try
             {
@@ -100,6 +104,13 @@ internal sealed partial class XPathQueries : IQueryLanguage
                 return "the XPath has a value where it needs nodes";
             }
         }
+
+        private static string WithAnyPrefix(string name) => name == "*" ? name : $"*[local-name()='{name}']";
+
+        private bool IsExact(Match match) => match.Groups["prefix"] is { Success: true } prefix
+            ? prefixes.Contains(prefix.Value)
+            : !match.Groups["name"].Success || prefixes.All(one => one is "" or "xmlns")
+                || root.SelectDescendants(match.Value, "", matchSelf: false).MoveNext();
 
         private static IEnumerable<FoundValue> MatchesOf(object result) => result switch
         {
