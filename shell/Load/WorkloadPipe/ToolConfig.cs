@@ -28,6 +28,12 @@ internal sealed record ToolConfig(
     /// <summary>Where the tool writes what it has measured, and its log.</summary>
     public ToolPaths Paths { get; init; } = Os.Children.NewToolPaths();
 
+    /// <summary>Whether its datacenter makes a share of one total load.</summary>
+    public bool IsOfTotal { get; init; }
+
+    /// <summary>Whether other copies of the tool make the rest of the same load.</summary>
+    public bool IsShared => Part.Count > 1 || IsOfTotal;
+
     public string Name => ToolRules.Of(Spec.Tool).Name;
 
     public string Duration => Text(Seconds);
@@ -52,7 +58,10 @@ internal sealed record ToolConfig(
             workflow.Rate is { } rate ? workflow.OwnOf(rate.Thousandths) / 1000m : null,
             workflow.MaxVus is { } most ? Math.Max(1, workflow.OwnOf(most)) : null,
             workflow.Cores,
-            workflow.Part);
+            workflow.Part)
+        {
+            IsOfTotal = workflow.LoadPart is { Weights.Count: > 1 },
+        };
     }
 
     /// <summary>The timeout of a request that an option sets in seconds, or in minutes as <c>2m</c>; null if

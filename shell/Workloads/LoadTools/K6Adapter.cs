@@ -21,7 +21,7 @@ internal sealed class K6Adapter : ToolAdapter
     public override IEnumerable<string> Notes(ToolConfig config)
     {
         foreach (var option in OptionsAgainstLog(config)) yield return NoLog(option);
-        if (config.Part.Count > 1)
+        if (config.IsShared)
             yield return "each worker runs a k6 of its own: rps, setup(), teardown() and __VU are for each "
                 + "worker, not for all together";
     }

@@ -27,7 +27,7 @@ internal sealed class LocustAdapter : ToolAdapter
         .. config.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader(ToolConfig config) => new LocustReader(config.Part.Count > 1);
+    public override ResultReader NewReader(ToolConfig config) => new LocustReader(config.IsShared);
 
     private static string SpawnRate(ToolConfig config, long vus) =>
         ToolConfig.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, config.RampSeconds)));

@@ -112,6 +112,16 @@ public sealed class ToolNoteTests
         Assert.Contains("for each worker", Assert.Single(shared.Notes).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Datacenters_that_share_a_total_get_the_note_on_user_classes()
+    {
+        var part = ToolRuns.Of(LoadTool.Locust) with { IsOfTotal = true };
+
+        var note = Assert.Single(Stats(Read(part, "", "mix 0")).Notes);
+
+        Assert.Contains("fixed_count", note.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(10, 50_000)]
     [InlineData(59, 0)]
