@@ -148,7 +148,8 @@ public sealed class LoadMachine
     /// </summary>
     public LoadNumbers Numbers(Instant now) => new(
         Meter.Copy(now, _endedAt is null ? BusyUsers : null),
-        Duration.Longer(Duration.Zero, now - CountsFrom),
+        // The wait for the last responses is no load.
+        Duration.Longer(Duration.Zero, Instant.Sooner(now, _end) - CountsFrom),
         _lastRun < 0 ? 0 : (_lastRun / Load.Config.Place.Parts) + 1, HasSetupFailed,
         _isCutOff || _endedAt is null ? null : _endedAt >= _end);
 

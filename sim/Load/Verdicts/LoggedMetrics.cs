@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Load.Verdicts;
 
@@ -29,7 +30,7 @@ internal static class LoggedMetrics
             _ when lines.Count == 0 => null,
             (ThresholdMetric.ErrorRate, true) => (decimal)lines.Count(line => line.HasFailed) / lines.Count,
             (ThresholdMetric.CheckRate, false) => CheckRateOf(lines, threshold.Check),
-            (ThresholdMetric.Rate, false) when isLossless && scope.Count == 1 => RateOf(lines),
+            (ThresholdMetric.Rate, false) when isLossless && scope.Count == 1 => RateOf(lines, scope[0].Spec),
             (_, true) when isLossless || threshold.Metric == ThresholdMetric.MaxMs =>
                 LatencyOf(threshold, [.. lines.Select(line => line.LatencyMin.Nanoseconds / 1e6m).Order()])
                 * Precision,
@@ -68,10 +69,10 @@ internal static class LoggedMetrics
         return failed.Count == 0 ? null : (decimal)failed.Count(one => !one) / failed.Count;
     }
 
-    // Each generator has run at least until its last request.
-    private static decimal? RateOf(List<LoggedStep> lines) =>
-        lines.GroupBy(line => line.Line.Generator, line => line.At).Min(times => times.Max()).Milliseconds
-            is > 0 and var milliseconds
+    // Each generator has run at least until its last request, or the end of its duration.
+    private static decimal? RateOf(List<LoggedStep> lines, WorkflowSpec workflow) =>
+        lines.GroupBy(line => line.Line.Generator, line => Duration.Shorter(line.At, workflow.Duration))
+            .Min(times => times.Max()).Milliseconds is > 0 and var milliseconds
             ? lines.Count * 1000m / milliseconds
             : null;
 

@@ -23,6 +23,19 @@ public sealed class LoadMachineTests
     }
 
     [Fact]
+    public void The_wait_for_a_last_response_is_no_time_of_load()
+    {
+        var host = new ScriptedHost($""" "rate": 20, "duration": "5s", {Plain} """)
+        {
+            Target = (_, at) => (200, at == 4950 ? 4000 : 10),
+        };
+
+        var stats = host.Run();
+
+        Assert.Equal((100, Duration.FromSeconds(5)), (stats.Requests, stats.Ran));
+    }
+
+    [Fact]
     public void A_rate_gets_more_users_again_after_an_outage_of_the_login()
     {
         const string steps = """
