@@ -37,7 +37,8 @@ public sealed class ScenarioProgram
         FromSecrets = [.. _slots.Where(slot => slot.Key != Formula.Body && IsFromSecret(slot.Key))
             .Select(slot => slot.Value)];
         HasLoops = scenario.Steps.Any(step => step.Loops.Count > 0);
-        LooksAhead = HasLoops || Steps.Any(step => step.ComputesFromResponses);
+        LooksAhead = HasLoops || Steps.Any(step => step.ComputesFromResponses
+            || step is { DependsOnResponses: true, Step.Condition: not null });
         CleansUp = scenario.Steps.Any(step => step.Always);
         Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
             .DistinctBy(branch => branch.Choice).Select(branch => branch.Weights)];

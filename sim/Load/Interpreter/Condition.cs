@@ -7,8 +7,6 @@ internal sealed partial class Condition
 {
     private readonly Queue<string> _words;
     private readonly UserValues _values;
-    private int _comparisons;
-    private bool _lacksNumber;
 
     private Condition(string text, UserValues values) =>
         (_words, _values) = (new(Word().Matches(text).Select(word => word.Value)), values);
@@ -18,28 +16,28 @@ internal sealed partial class Condition
     {
         if (text is null) return true;
         if (!values.Knows(text)) return null;
-        var condition = new Condition(text, values);
-        var holds = condition.Either();
-        if (!condition._lacksNumber) return holds;
-        // The manual leaves open whether a comparison is made that cannot change the result.
-        return condition._comparisons > 1 && holds ? null : false;
+        return new Condition(text, values).Either() == true;
     }
 
-    private bool Either()
+    /// <summary>Whether its result depends on a number that is none.</summary>
+    public static bool IsBroken(string? text, UserValues values) =>
+        text is not null && values.Knows(text) && new Condition(text, values).Either() is null;
+
+    private bool? Either()
     {
         var holds = Both();
         while (Take("or", "||") is not null) holds |= Both();
         return holds;
     }
 
-    private bool Both()
+    private bool? Both()
     {
         var holds = One();
         while (Take("and", "&&") is not null) holds &= One();
         return holds;
     }
 
-    private bool One()
+    private bool? One()
     {
         if (Take("not", "!") is not null) return !One();
         if (Take("(") is null) return Comparison();
@@ -48,9 +46,8 @@ internal sealed partial class Condition
         return holds;
     }
 
-    private bool Comparison()
+    private bool? Comparison()
     {
-        _comparisons++;
         var left = _values.Fill(_words.Dequeue());
         var number = Texts.Number(left);
         if (Take("%") is not null) number %= Texts.Number(_words.Dequeue());
@@ -64,7 +61,7 @@ internal sealed partial class Condition
             ['\'', .. var text, '\''] => left == text,
             _ => number is not null && other is not null ? number == other : left == right,
         };
-        _lacksNumber |= number is null && sign is not ("==" or "!=");
+        if (number is null && sign is not ("==" or "!=")) return null;
         return sign switch
         {
             "==" => isEqual,

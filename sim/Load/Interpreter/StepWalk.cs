@@ -10,6 +10,9 @@ internal sealed class StepWalk(
 {
     private bool _hasFailed;
 
+    // Whether the last step of this run was a request, whose error a broken condition is.
+    private bool _hasResponse;
+
     /// <summary>The step that has ended the list early.</summary>
     public string Stopper { get; private set; } = "";
 
@@ -25,7 +28,7 @@ internal sealed class StepWalk(
     /// <summary>Follows a whole run or setup.</summary>
     public Flow WalkAll(List<JsonObject> steps)
     {
-        _hasFailed = false;
+        (_hasFailed, _hasResponse) = (false, false);
         return Walk(steps);
     }
 
@@ -128,6 +131,8 @@ internal sealed class StepWalk(
         var name = Stopper = WorkflowScript.NameOf(step);
         var isNext = user.NextStep == name;
         if (isNext) values.Settle(user.Next!.Request);
+        if (!_hasFailed && Condition.IsBroken((string?)step["if"], values))
+            return _hasResponse ? FailLast(hasSkipped: true) : verdicts.Doubt(step);
         if (!(Condition.Holds((string?)step["if"], values) ?? isNext)) return Flow.Passed;
         if (_hasFailed && values.HasEmpty($"{step["url"]}")) return Flow.Passed;
         if (values.LacksPart($"{step["url"]}")) return FailLast(hasSkipped: true);
@@ -138,7 +143,7 @@ internal sealed class StepWalk(
         {
             if (round > 0 && user.NextStep == name && requests.MayBeNewSetup()) return Flow.Doubtful;
             var flow = step["webSocket"] is null ? requests.Walk(step) : sockets.Walk(step);
-            Ended = user.Ready;
+            (Ended, _hasResponse) = (user.Ready, step["webSocket"] is null);
             if (flow is Flow.Missing or Flow.Doubtful) return flow;
             var (least, most) = WorkflowScript.ThinkOf(step);
             // A setup that has failed waits by its own rule.

@@ -77,7 +77,8 @@ internal sealed class FlowWriter(Dice dice, StepWriter steps)
     private JsonObject[] Parts()
     {
         var (page, use) = (Page("shop", "$"), steps.Visit(dice.Pick("/echo", "/echo/${shop.items[0].id}")));
-        if (dice.OneIn(3)) use["if"] = dice.Pick("${shop.items[2].tag} == null", "${shop.items[1]}");
+        if (dice.OneIn(3))
+            use["if"] = dice.Pick("${shop.items[2].tag} == null", "${shop.items[1]}", "${shop.items[1]} < 5");
         use["body"] = dice.Json("{'more':'${json(shop.more)}','code':'${json(shop.code)}'}");
         var check = dice.Json(
             "{'text':'${shop.items[1].id}'}", "{'text':'no ${shop.items[1].id}','not':true}");

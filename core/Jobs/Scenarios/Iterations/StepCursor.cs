@@ -30,7 +30,7 @@ internal sealed class StepCursor(
 
     public int Index { get; private set; }
 
-    /// <summary>Why a loop has failed in the last <see cref="Advance"/>; null if none has.</summary>
+    /// <summary>Why a loop or an <c>if</c> has failed the last <see cref="Advance"/>, if one has.</summary>
     public string? Fault { get; private set; }
 
     /// <summary>Whether no step follows, not even one that may be skipped.</summary>
@@ -65,10 +65,7 @@ internal sealed class StepCursor(
                 return true;
             }
 
-            if (holds is null)
-                meter?.Invoke().Tell($"step '{step.Step.Name}' was skipped, because its 'if' "
-                    + (_unknown is null ? "needs a number and got another value"
-                        : $"cannot be computed: {_unknown}"));
+            if (holds is null && IsFailedBy(step)) return false;
             _left = 0;
         }
 
@@ -94,6 +91,23 @@ internal sealed class StepCursor(
             round.IsLast = round.Items is null || !round.Loop.OnlyCleansUp;
         if (!program.CleansUp) Stop();
         return (missed, hasSteps);
+    }
+
+    /// <summary>The step's <c>if</c> is neither true nor false. An iteration fails only once.
+    /// </summary>
+    private bool IsFailedBy(ProgramStep step)
+    {
+        var why =
+            _unknown is null ? "needs a number and got another value" : $"cannot be computed: {_unknown}";
+        if (_hasFailed)
+        {
+            meter?.Invoke().Tell($"step '{step.Step.Name}' was skipped, because its 'if' {why}");
+            return false;
+        }
+
+        Fault = $"the 'if' of '{step.Step.Name}' {why}";
+        TakeBack();
+        return true;
     }
 
     private bool CleansUp(ProgramStep step) =>

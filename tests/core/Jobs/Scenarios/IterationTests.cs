@@ -108,22 +108,38 @@ public sealed class IterationTests
     }
 
     [Fact]
-    public void A_skipped_extract_and_a_missing_number_are_noted()
+    public void A_skipped_extract_is_noted_and_can_be_asked_for()
     {
         var notes = new Notes();
         var run = Begin("""
             { "steps": [{ "name": "a", "url": "http://h/", "extract": { "n": "$.n" }, "if": "${vu} == 2" },
                         { "name": "b", "url": "http://h/${n}" },
-                        { "name": "c", "url": "http://h/", "if": "${n} > 1" }] }
+                        { "name": "c", "url": "http://h/", "if": "${n} != null and ${n} > 1" }] }
             """, notes: notes);
 
         Assert.Equal(["b"], Names(run));
         Assert.Equal(
-            [
-                "step 'b' used ${n} empty, because that iteration had skipped the step that extracts it",
-                "step 'c' was skipped, because its 'if' needs a number and got another value",
-            ],
+            ["step 'b' used ${n} empty, because that iteration had skipped the step that extracts it"],
             notes);
+    }
+
+    [Theory]
+    [InlineData("${price} < 100", "needs a number and got another value")]
+    [InlineData("${price * 2} == 10", "cannot be computed: '*' needs two numbers")]
+    public void An_if_that_is_neither_true_nor_false_fails_the_iteration(string condition, string why)
+    {
+        var run = Begin($$"""
+            { "steps": [{ "name": "look", "url": "http://h/", "extract": { "price": "$.price" } },
+                        { "name": "buy", "url": "http://h/", "if": "{{condition}}" },
+                        { "name": "leave", "url": "http://h/" }] }
+            """);
+        Assert.True(run.MoveNext());
+
+        var error = Take(run, 200, """{ "price": "EUR 5" }""").Error;
+
+        Assert.StartsWith($"the 'if' of 'buy' {why}", error, StringComparison.Ordinal);
+        Assert.True(run.HasMissedSteps);
+        Assert.False(run.MoveNext());
     }
 
     [Theory]
