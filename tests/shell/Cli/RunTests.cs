@@ -181,7 +181,7 @@ public sealed partial class RunTests : IDisposable
     private string Shortened(string example)
     {
         var text = File.ReadAllText(Path.Combine(Examples.Directory, example));
-        text = Latency().Replace(text.Replace("\"10s\"", "\"2s\"", StringComparison.Ordinal), "$1 < 60000");
+        text = Latency().Replace(text.Replace("\"10s\"", "\"2s\"", StringComparison.Ordinal), "$1 < 2000");
         return Write(text);
     }
 
