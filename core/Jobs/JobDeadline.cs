@@ -34,7 +34,7 @@ public static class JobDeadline
         return JobShape.EndsOf(workflows, LengthOf).Aggregate(Duration.Zero, Duration.Longer);
 
         Duration LengthOf(WorkflowSpec workflow) =>
-            ((Clamped(workflow.Duration) + Clamped(workflow.Timeout)) * (1 + retries)) + backoff;
+            ((Clamped(workflow.Duration) + Clamped(workflow.Overtime)) * (1 + retries)) + backoff;
     }
 
     // Even the largest job fits 64 bits: 256 workflows of 30 days with as long a timeout, tried six times,

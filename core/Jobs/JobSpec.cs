@@ -110,7 +110,9 @@ public sealed partial record JobSpec(
     private IEnumerable<object> WrittenThresholds =>
         Thresholds.Select(one => BlockWriter.CountOf(one) == 1 ? one.Text : (object)one);
 
-    private int SinceOfThresholds => Thresholds.Any(IsOnStepOfScript) ? 9
+    private int SinceOfThresholds =>
+        Thresholds.Any(one => one.Metric == ThresholdMetric.IterationErrorRate) ? 13
+        : Thresholds.Any(IsOnStepOfScript) ? 9
         : Thresholds.Any(one => one.Phase >= Phase.Run) ? 8
         : Thresholds.Any(one => one.Phase is not null) ? 5
         : 0;

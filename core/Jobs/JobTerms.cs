@@ -34,6 +34,11 @@ public sealed partial record JobTerms(
     [Field(8, Max = JobLimits.MillionthsMax)]
     public int? MaxMissingLoad { get; init; }
 
+    /// <summary>Whether only proven load counts. False if a release before data format 14 stored the job, or
+    /// ran in the cluster then: its conclusion follows the causes that this release knew.</summary>
+    [Field(9)]
+    public bool NeedsProof { get; init; }
+
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {
         var (total, each) = retries.EffectiveOf(spec.RetryBudget, spec.RetryBudgetPerWorkflow);

@@ -33,6 +33,9 @@ public enum ThresholdMetric : byte
 
     /// <summary>All values of <see cref="Threshold.OwnMetric"/> together.</summary>
     Sum,
+
+    /// <summary>Failed iterations for each one that completed or failed.</summary>
+    IterationErrorRate,
 }
 
 public enum ThresholdOperator : byte { Below, AtMost, Above, AtLeast }
@@ -81,6 +84,15 @@ public sealed partial record Threshold(
 
     /// <summary>Whether a lower value is better.</summary>
     internal bool WantsLess => Operator is ThresholdOperator.Below or ThresholdOperator.AtMost;
+
+    /// <summary>Whether it is about a time, in milliseconds.</summary>
+    internal bool IsOnLatency => Metric is ThresholdMetric.P50Ms or ThresholdMetric.P95Ms
+        or ThresholdMetric.P99Ms or ThresholdMetric.PercentileMs or ThresholdMetric.MinMs
+        or ThresholdMetric.AvgMs or ThresholdMetric.MaxMs;
+
+    /// <summary>Whether it is about a share that failed or was dropped.</summary>
+    internal bool IsOnLoss =>
+        Metric is ThresholdMetric.ErrorRate or ThresholdMetric.DropRate or ThresholdMetric.IterationErrorRate;
 
     /// <summary>Whether no further value can mend it, because it limits an extreme or a count.</summary>
     internal bool StaysCrossed => WantsLess

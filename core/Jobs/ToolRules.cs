@@ -53,6 +53,20 @@ public static class ToolRules
     public static bool TellsDetails(LoadTool? tool) =>
         tool is LoadTool.K6 or LoadTool.Locust or LoadTool.JMeter;
 
+    /// <summary>Whether its result says how its iterations ended.</summary>
+    public static bool CountsIterations(WorkflowSpec workflow) => workflow.Kind == WorkflowKind.Http
+        || workflow.Tool?.Tool is LoadTool.K6 or LoadTool.Locust or LoadTool.Artillery;
+
+    /// <summary>What the results of a tool cannot prove, as the rest of a sentence; null if there is nothing.
+    /// </summary>
+    public static string? UnprovenBy(LoadTool tool) => tool switch
+    {
+        LoadTool.K6 or LoadTool.Locust or LoadTool.Artillery => null,
+        LoadTool.JMeter => "iterations, so it is not proven that they reached their last step",
+        LoadTool.Wrk or LoadTool.Hey or LoadTool.Ab or LoadTool.Siege or LoadTool.Autocannon =>
+            "requests that are open at its end, so it is not proven that no user hung",
+    };
+
     /// <summary>What an exit code says about a script or its load; null if it says nothing certain.</summary>
     public static string? JudgementOf(LoadTool? tool, int? exitCode) => (tool, exitCode) switch
     {

@@ -90,6 +90,14 @@ public sealed partial record WorkflowSpec(
     [Field(17, Max = JobLimits.NanosecondsMax)]
     public Duration? WarmUp { get; init; }
 
+    [JobField(13, Seen.ByAll, "Time after the duration in which [iterations may finish](flow.md#the-end)",
+        Rule = "only for kind `http`", IsPlain = false, Example = "'30s'")]
+    [Field(44, Max = JobLimits.NanosecondsMax)]
+    public Duration? GracefulStop { get; init; }
+
+    /// <summary>After so much time beyond its duration, it counts as hung.</summary>
+    public Duration Overtime => Timeout + (GracefulStop ?? Duration.Zero);
+
     [JobField(0, Seen.ByAll, "Workflows that must complete first", Each = Forms.Name,
         Max = JobLimits.NameLengthMax, Rule = "no cycles", IsAlwaysWritten = true, Example = "['plain']")]
     [Field(8, CountMax = JobLimits.WorkflowsMax, Max = JobLimits.WorkflowsMax - 1)]

@@ -34,6 +34,9 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     /// <summary>The least time from the beginning of a user's run to that of its next one.</summary>
     public Duration? Pace { get; init; }
 
+    /// <summary>For how long iterations may go on after the duration.</summary>
+    public Duration GracefulStop { get; init; }
+
     /// <summary>What begins so early does not count.</summary>
     public Duration WarmUp { get; init; }
 
@@ -74,6 +77,7 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
             Curve = workflow.Stages.Count == 0 ? null : new LoadCurve(workflow.Stages),
             MaxVus = workflow.MaxVus,
             Pace = workflow.Pace,
+            GracefulStop = workflow.GracefulStop ?? Duration.Zero,
             WarmUp = workflow.WarmUp ?? Duration.Zero,
             Iterations = workflow.Iterations is { } runs
                 ? new LoopShare(place.Part, place.Parts) { Within = place.OfTotal }.Of(runs)

@@ -31,7 +31,6 @@ public sealed class LoadMachine
     private readonly LoadMeter _ignored;
     private ILoadPlan? _plan;
     private Instant _planDeadline = Instant.Never;
-    private Instant _end;
     private Instant? _endedAt;
     private int _users;
     private long _runs;
@@ -56,11 +55,13 @@ public sealed class LoadMachine
     }
 
     /// <summary>When it needs its next tick. An earlier one does no harm.</summary>
-    public Instant NextDeadline => Instant.Sooner(_planDeadline, new Instant(_thinking.KeyMin));
+    public Instant NextDeadline => Instant.Sooner(
+        Instant.Sooner(_planDeadline, new Instant(_thinking.KeyMin)),
+        _plan?.IsOver == true && !IsOver ? EndsAt + Load.Config.GracefulStop : Instant.Never);
 
     /// <summary>Whether it sends nothing more. The host calls <see cref="End"/> once its requests have ended.
     /// </summary>
-    public bool IsOver => Plan.IsOver;
+    public bool IsOver => Plan.IsOver && (Meter.Iterations.Open == 0 || !LetsFinish(Now));
 
     /// <inheritdoc cref="ILoadPlan.BusyUsers"/>
     public int BusyUsers => Plan.BusyUsers;
@@ -83,6 +84,9 @@ public sealed class LoadMachine
     /// <summary>What begins before does not count.</summary>
     internal Instant CountsFrom { get; private set; }
 
+    /// <summary>The end of its duration.</summary>
+    internal Instant EndsAt { get; private set; }
+
     /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
     internal bool KeepsMessages { get; }
 
@@ -93,12 +97,12 @@ public sealed class LoadMachine
     public void Begin(Instant now, WallTime? wall)
     {
         var config = Load.Config;
-        (Now, _planDeadline, CountsFrom, _end) = (now, now, now + config.WarmUp, now + config.Duration);
-        Meter.Begin(wall + config.WarmUp, CountsFrom);
+        (Now, _planDeadline, CountsFrom, EndsAt) = (now, now, now + config.WarmUp, now + config.Duration);
+        Meter.Begin(wall + config.WarmUp, CountsFrom, EndsAt, hasRate: config.Vus is null);
         _ramp.Begin(now);
         _plan = config.IsOnce ? new SingleIterationPlan(this)
-            : config.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, _end)
-            : new RatePlan(this, new ArrivalTimes(rate, now, config.Curve), PlannedShare, _end);
+            : config.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, EndsAt)
+            : new RatePlan(this, new ArrivalTimes(rate, now, config.Curve), PlannedShare, EndsAt);
     }
 
     /// <summary>Lets one user go on and begins one run, if they are due. So the host can send each request
@@ -141,6 +145,7 @@ public sealed class LoadMachine
         Invariant.Holds(IsOver);
         Now = Instant.Later(Now, now);
         while (_thinking.Count > 0) _thinking.Take().Abandon();
+        Invariant.Holds(Meter.Iterations.Open == 0);
         _endedAt = now;
     }
 
@@ -149,12 +154,15 @@ public sealed class LoadMachine
     public LoadNumbers Numbers(Instant now) => new(
         Meter.Copy(now, _endedAt is null ? BusyUsers : null),
         // The wait for the last responses is no load.
-        Duration.Longer(Duration.Zero, Instant.Sooner(now, _end) - CountsFrom),
+        Duration.Longer(Duration.Zero, Instant.Sooner(now, EndsAt) - CountsFrom),
         _lastRun < 0 ? 0 : (_lastRun / Load.Config.Place.Parts) + 1, HasSetupFailed,
-        _isCutOff || _endedAt is null ? null : _endedAt >= _end);
+        _isCutOff || _endedAt is null ? null : _endedAt >= EndsAt);
 
     /// <summary>An input can free a user, so the plan is asked again.</summary>
     internal void OnInput(Instant at) => _planDeadline = Now = Instant.Later(Now, at);
+
+    /// <summary>Whether iterations that have begun may go on.</summary>
+    internal bool LetsFinish(Instant at) => !_isCutOff && at < EndsAt + Load.Config.GracefulStop;
 
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;

@@ -39,7 +39,7 @@ public sealed partial class LoadUser
     {
         // A login page can answer differently to the cookies of an old session.
         (_meter, _isNewVisitor, _iteration.Now) = (_load.Meter, true, _load.Wall);
-        _timer.Begin(null, _load.Now);
+        _timer.Begin(null);
         Session!.OnSetupBegan(_load.Now);
         var number = IterationNumber.OfSetup(_numberInJob, _runs);
         if (_iteration.BeginSetup(number, _load.Load.RowOf))

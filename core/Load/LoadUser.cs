@@ -16,10 +16,10 @@ public sealed partial class LoadUser
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
     private readonly Iteration _iteration;
+    private readonly IterationTimer _timer;
 
     // Takes the request under way.
     private LoadMeter _meter;
-    private IterationTimer _timer;
     private long _runs;
 
     // Runs in a row that had no step to send, the current one included.
@@ -34,6 +34,7 @@ public sealed partial class LoadUser
         (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
         var program = load.Load.Program;
         _iteration = new Iteration(program, load.Parts, () => _meter);
+        _timer = new IterationTimer(load, _iteration);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
 
@@ -87,13 +88,13 @@ public sealed partial class LoadUser
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
         ShowResponse(null, response, []);
         (_meter, _hasSent) = (MeterAt(response.At), true);
-        if (Plan.MaySend(response.At))
+        if (_timer.MayGoOn(response.At))
         {
             Emit(LoadAction.Follow);
             return;
         }
 
-        if (!IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
+        _timer.Cut(isInStep: true, isRedirected: true);
         Plan.Free(this);
     }
 
@@ -152,6 +153,7 @@ public sealed partial class LoadUser
             else if (!isForbidden) _load.Load.Budget?.GiveBack();
         }
 
+        _timer.GiveUp(_hasSent);
         Plan.Refuse(this, limit);
     }
 
@@ -173,8 +175,7 @@ public sealed partial class LoadUser
         _isListening = false;
         if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
         else if (!IsInSetup) _meter.Drop(1, _load.Now);
-        _timer.EndRun(cutAt: _load.Now);
-        Abandon();
+        _timer.Cut(isInStep: true);
         Plan.Free(this);
     }
 
@@ -186,32 +187,32 @@ public sealed partial class LoadUser
         var number = new IterationNumber(_numberInJob, _runs++, _load.NextRun());
         _emptyRuns++;
         _iteration.Now = _load.Wall;
-        _timer.Begin(_load.Load.Config.IsPlain ? null : meter, _load.Now);
         // The plan has just allowed the iteration, so its first step does not ask again.
-        if (_iteration.Begin(number, _load.Load.RowOf)) GoOn();
-        else Plan.Dismiss(this, _load.Load.NoRowFor(number, isPerUser: false));
+        if (!_iteration.Begin(number, _load.Load.RowOf))
+        {
+            Plan.Dismiss(this, _load.Load.NoRowFor(number, isPerUser: false));
+            return;
+        }
+        _timer.Begin(meter);
+        GoOn();
     }
 
     /// <summary>The time that it wanted to wait is over.</summary>
     internal void Wake()
     {
         (_meter, _hasSent) = (MeterAt(_load.Now), true);
-        if (!Plan.MaySend(_load.Now)) Abandon();
+        if (!_timer.MayGoOn(_load.Now)) Abandon();
         GoOn();
     }
 
     /// <summary>The load has ended before the iteration.</summary>
-    internal void Abandon()
-    {
-        var isCut = _iteration.Cut();
-        _timer.EndRun(cutAt: isCut ? _load.Now : null);
-        if (isCut && !IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
-    }
+    internal void Abandon() => _timer.Cut(isInStep: false);
 
     private void GoOn()
     {
         if (!_iteration.MoveNext())
         {
+            _timer.End();
             if (_hasWebSocket) Emit(LoadAction.CloseWebSocket);
             else EndRun();
             return;
@@ -247,7 +248,6 @@ public sealed partial class LoadUser
             return;
         }
 
-        _timer.EndRun(cutAt: null);
         Session?.OnRunEnded();
         if ((_iteration.MissedThinking ?? IterationPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
             Plan.Delay(this, pause, _iteration.HasMissedSteps);
@@ -274,9 +274,9 @@ public sealed partial class LoadUser
 
     private void Think(Instant from)
     {
-        _timer.EndStep(_iteration.Current.Step.Request.Redirects > 0 ? _meter.TrafficOf(Step) : null, from);
         // After a failed setup, the session says how long the user waits.
         var think = IsInSetup && _iteration.MissedThinking is not null ? Duration.Zero : _iteration.Think();
+        _timer.EndStep(_meter, from, think);
         // Whatever sends waits for a tick, also without a pause: the host first reads all that has come.
         if (think == Duration.Zero && _iteration.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
         else _load.Sleep(this, from + think);

@@ -32,6 +32,9 @@ internal sealed partial class PeerReleases
     // of a held job.
     private const int LastingFaults = 12;
 
+    // The one that counts only proven load.
+    private const int ProvenLoads = 13;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
@@ -97,8 +100,11 @@ internal sealed partial class PeerReleases
 
     /// <summary>The terms as all nodes apply them. An older gate would keep another conclusion for the job,
     /// and an older manager does not tell which load is unknown.</summary>
-    public JobTerms ForAll(JobTerms terms) =>
-        OlderThan(WholeLoads) is null ? terms : terms with { MaxMissingLoad = null };
+    public JobTerms ForAll(JobTerms terms) => terms with
+    {
+        MaxMissingLoad = OlderThan(WholeLoads) is null ? terms.MaxMissingLoad : null,
+        NeedsProof = terms.NeedsProof && OlderThan(ProvenLoads) is null,
+    };
 
     /// <summary>The message as all nodes understand it. Older ones do not know that a load tool judged its
     /// load.</summary>

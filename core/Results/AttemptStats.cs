@@ -115,6 +115,10 @@ public sealed partial record AttemptStats(
     [Field(28)]
     public bool WorksWithoutRequests { get; init; }
 
+    /// <summary>Null before data format 14, and for a load tool that does not count them.</summary>
+    [Field(29)]
+    public IterationStats? Iterations { get; init; }
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -128,9 +132,11 @@ public sealed partial record AttemptStats(
     /// <summary>The sum of many parts. Everything is exact, in any order, except for the peak.</summary>
     public static AttemptStats Sum(IEnumerable<AttemptStats> parts) => parts.Aggregate(None, (sum, part) =>
     {
-        var both = Plus(sum, part).With(part);
+        var both = Plus(sum, part).With(part) with { Iterations = IterationStats.Merge(sum, part) };
         Invariant.Holds(both.Timed == sum.Timed + part.Timed);
         Invariant.Holds(both.Lag.Count == sum.Lag.Count + part.Lag.Count);
+        Invariant.Holds(both.Iterations is not { } all
+            || all.Begun == (sum.Iterations?.Begun ?? 0) + (part.Iterations?.Begun ?? 0));
         return both;
     });
 
@@ -150,6 +156,7 @@ public sealed partial record AttemptStats(
             CpuMilliseconds = CpuMilliseconds,
             PeakMemoryBytes = PeakMemoryBytes,
             Unsent = Unsent,
+            Iterations = Iterations is null ? null : Iterations with { Scenarios = [] },
             WorksWithoutRequests = WorksWithoutRequests,
         };
 

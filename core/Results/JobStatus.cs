@@ -40,6 +40,9 @@ public sealed record JobStatus(
     /// <inheritdoc cref="JobTerms.MaxMissingLoad"/>
     public int? MaxMissingLoad { get; init; }
 
+    /// <inheritdoc cref="JobTerms.NeedsProof"/>
+    public bool NeedsProof { get; init; }
+
     /// <summary>Its <c>before</c> steps; null if it has none.</summary>
     public BeforeAfterStatus? Before { get; init; }
 

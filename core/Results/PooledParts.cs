@@ -58,7 +58,8 @@ internal static class PooledParts
         stats.Steps.All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)
         + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds + one.Runs)
-        + stats.Steps.Sum(step => step.Timeline.Intervals.Sum(one => one.Requests))
+        + stats.Timeline.Intervals.Sum(one => one.Lost + one.Failed)
+            + stats.Steps.Sum(step => step.Timeline.Intervals.Sum(one => one.Requests))
         + stats.Metrics.Sum(metric => metric.Values.Count)
         <= JobLimits.CountMax;
 

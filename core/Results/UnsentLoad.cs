@@ -14,6 +14,7 @@ namespace Hyperscale.Det.Results;
 /// <param name="Runs">Runs of a <c>rate</c> or of <c>iterations</c> that were left when it ended.</param>
 /// <param name="AfterEnd">The time that was left when a load tool ended by itself.</param>
 /// <param name="InSetup">Users in a setup that has not failed.</param>
+/// <param name="Stalled">Users who waited for the target in vain, or beyond their pace.</param>
 [Encoded]
 public sealed partial record UnsentLoad(
     [Field(1, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long UserTime = 0,
@@ -23,7 +24,8 @@ public sealed partial record UnsentLoad(
     [Field(5, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long HeldBack = 0,
     [Field(6, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Runs = 0,
     [Field(7, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long AfterEnd = 0,
-    [Field(8, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long InSetup = 0)
+    [Field(8, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long InSetup = 0,
+    [Field(9, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Stalled = 0)
 {
     /// <summary>Exact, in any order; null if both are.</summary>
     public static UnsentLoad? Merge(UnsentLoad? a, UnsentLoad? b) => a is null || b is null
@@ -36,5 +38,6 @@ public sealed partial record UnsentLoad(
             a.HeldBack + b.HeldBack,
             a.Runs + b.Runs,
             a.AfterEnd + b.AfterEnd,
-            a.InSetup + b.InSetup);
+            a.InSetup + b.InSetup,
+            a.Stalled + b.Stalled);
 }

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results;
 
@@ -9,7 +10,8 @@ public enum IdleCause : byte { InSetup, NoSession, NoRow, NoConnection, HeldBack
 /// <remarks>Users have numbers from 0, and a load that wants n of them wants the first n. Only the time in
 /// which a user is wanted counts.</remarks>
 /// <param name="countsFrom">The end of the warm-up.</param>
-public sealed class UserTimes(Instant countsFrom)
+/// <param name="losses">Hears when users made no load; null without a timeline.</param>
+public sealed class UserTimes(Instant countsFrom, LossRecorder? losses = null)
 {
     private const long NanosecondsOfMillisecond = 1_000_000;
 
@@ -17,6 +19,7 @@ public sealed class UserTimes(Instant countsFrom)
     private readonly List<(IdleCause? Cause, Instant Since)> _users = [];
     private readonly Int128[] _idle = new Int128[(int)IdleCause.HeldBack + 1];
     private Int128 _all;
+    private Int128 _stalled;
     private int _wanted;
     private Instant _wantedSince;
     private Instant _end = Instant.Never;
@@ -56,6 +59,13 @@ public sealed class UserTimes(Instant countsFrom)
         _idle[(int)cause] += time;
     }
 
+    /// <summary>A user was in an iteration in this time, and did not get on.</summary>
+    public void Stall(Instant from, Instant to)
+    {
+        _stalled += Between(from, to);
+        Lose(losses, from, to);
+    }
+
     /// <summary>The load wants no users after this.</summary>
     public void End(Instant at) => _end = Instant.Sooner(_end, at);
 
@@ -70,13 +80,27 @@ public sealed class UserTimes(Instant countsFrom)
             Milliseconds(idle[(int)IdleCause.NoRow]),
             Milliseconds(idle[(int)IdleCause.NoConnection]),
             Milliseconds(idle[(int)IdleCause.HeldBack]),
-            InSetup: Milliseconds(idle[(int)IdleCause.InSetup]));
+            InSetup: Milliseconds(idle[(int)IdleCause.InSetup]),
+            Stalled: Milliseconds(_stalled));
     }
+
+    /// <summary>When load was lost. Users who are still idle are in it only after the end.</summary>
+    public Timeline Losses()
+    {
+        var all = losses?.Copy();
+        foreach (var (cause, since) in _users.Take(_end == Instant.Never ? 0 : _wanted))
+            if (cause is not (null or IdleCause.InSetup)) Lose(all, since, _end);
+        return all?.ToTimeline() ?? Timeline.Empty;
+    }
+
+    private void Lose(LossRecorder? recorder, Instant from, Instant to) =>
+        recorder?.LoseTime(from - countsFrom, Instant.Sooner(to, _end) - countsFrom);
 
     private void Settle(int user, Instant until)
     {
         var (cause, since) = _users[user];
         if (cause is { } known && user < _wanted) _idle[(int)known] += Between(since, until);
+        if (cause is not (null or IdleCause.InSetup) && user < _wanted) Lose(losses, since, until);
         _users[user] = (cause, Instant.Later(since, until));
     }
 

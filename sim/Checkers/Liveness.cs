@@ -47,7 +47,7 @@ public sealed class Liveness() : Checker("liveness", CheckerViews.None)
         var work = Duration.Zero;
         foreach (var job in World.Clients.Accepted.Values)
             foreach (var workflow in job.Spec.Workflows)
-                work += (workflow.Duration + workflow.Timeout + (workflow.Pause ?? Duration.Zero))
+                work += (workflow.Duration + workflow.Overtime + (workflow.Pause ?? Duration.Zero))
                         * job.Spec.Datacenters.Count;
         var healed = World.Faults.AllUpAt;
         foreach (var job in World.Clients.Accepted.Values)

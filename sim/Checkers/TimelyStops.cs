@@ -69,7 +69,7 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
     }
 
     private static Instant TimeoutOf(SimProcess process) =>
-        process.StartedAt + process.Workflow.Duration + process.Workflow.Timeout;
+        process.StartedAt + process.Workflow.Duration + process.Workflow.Overtime;
 
     private void JudgeWait(SimHost host, TelemetryEvent.JobEnded ended)
     {

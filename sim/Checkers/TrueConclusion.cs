@@ -27,6 +27,10 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
 
     private static readonly Duration Peak = Duration.FromSeconds(3);
 
+    // The product lets each attempt be 2 seconds late. Clocks differ a little.
+    private static readonly Duration Together = Duration.FromSeconds(1);
+    private static readonly Duration Apart = Duration.FromSeconds(3);
+
     private readonly SortedKeys<JobId> _judged = [];
 
     public override void OnAnswer(
@@ -48,6 +52,7 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             .Where(run => job.Spec.Workflows[run.Index].MakesLoad).ToList();
         foreach (var workflow in runs.GroupBy(run => run.Workflow))
         {
+            CameTogether(job, [.. workflow], report);
             var lost = workflow.Sum(run => Judge(job, run, report).Milliseconds * WeightOf(job, run));
             var known = workflow.Sum(run => run.Stats.Ran.Milliseconds * WeightOf(job, run));
             if (lost * 20 <= known + lost) continue;
@@ -70,9 +75,36 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         // A real load can lack runs for reasons of its own.
         var isDoubted = World.Plan.Options.Workload.HasLoadMachines
             ? report.Missing.Any(missing => missing.Cause == MissingCause.Unknown)
-            : report.Conclusion == JobConclusion.Inconclusive;
+            : report.Missing.Any(missing => missing is { IsTolerated: false, Cause: not MissingCause.Late });
         Require(!isWhole || !isDoubted,
             $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
+    }
+
+    // Half the load for twice the time is not the load. Parts that ran together are not late.
+    private void CameTogether(JobStatus job, List<SlotWorkflow> runs, JobReport report)
+    {
+        var workflow = job.Spec.Workflows[runs[0].Index];
+        var times = new LoadInTime(
+            workflow,
+            [
+                .. from run in runs
+                   from process in World.Processes.Of(job.Id, run.Datacenter)
+                   where process.Attempt.Slot.Slot == run.Slot && process.Attempt.Workflow == run.Index
+                   select (process, WeightOf(job, run)),
+            ],
+            World.Now);
+        var missing = report.Missing.FirstOrDefault(one => one.Workflow == workflow.Name);
+        Require(missing?.Cause != MissingCause.Late || times.Spread > Together || runs.Exists(HasPaused),
+            $"all parts of {job.Id} began within {times.Spread}, but {missing?.Text}");
+        if (!LoadInTime.IsSteady(workflow) || report.Conclusion != JobConclusion.Passed) return;
+
+        var parts = runs.DistinctBy(run => (PartOf(job, run.Slot), run.Index)).Sum(run => WeightOf(job, run));
+        var slack = runs.Sum(run => WeightOf(job, run) * Math.Max(1, run.Attempts)) * Apart.Milliseconds;
+        var planned = parts * workflow.Duration.Milliseconds;
+        Require(times.Best + slack >= planned * 0.9m,
+            $"{job.Id} passes with {times.Best / planned:0%} of workflow '{workflow.Name}' at one time");
+
+        static bool HasPaused(SlotWorkflow run) => run.Attempts != 1;
     }
 
     // A part does not make its load twice as fast because two datacenters had it.

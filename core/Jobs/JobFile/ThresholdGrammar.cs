@@ -21,7 +21,7 @@ public static class ThresholdGrammar
         ("requests", ThresholdMetric.Requests), ("rate", ThresholdMetric.Rate),
         ("avgMs", ThresholdMetric.AvgMs), ("minMs", ThresholdMetric.MinMs),
         ("dropped", ThresholdMetric.Dropped), ("dropRate", ThresholdMetric.DropRate),
-        ("checkRate", ThresholdMetric.CheckRate),
+        ("checkRate", ThresholdMetric.CheckRate), ("iterationErrorRate", ThresholdMetric.IterationErrorRate),
     ];
 
     // Longer operators come first.
@@ -166,6 +166,7 @@ public static class ThresholdGrammar
         ThresholdMetric.ErrorRate => "an errorRate",
         ThresholdMetric.DropRate => "a dropRate",
         ThresholdMetric.CheckRate => "a checkRate",
+        ThresholdMetric.IterationErrorRate => "an iterationErrorRate",
         _ => null,
     };
 }

@@ -42,6 +42,10 @@ internal sealed class ThresholdReader
             NoteUnmeasured(condition, threshold, named);
             if (WeakRules.NoteOn(threshold, named) is { } weak) condition.Note(weak);
             if (threshold.Phase is { } phase) CheckPhase(condition, phase, threshold.Step, named);
+            if (threshold.Metric == ThresholdMetric.IterationErrorRate
+                && named.Find(one => one.MakesLoad && !ToolRules.CountsIterations(one)) is { } other)
+                condition.Fault($"is also about workflow '{other.Name}', which counts no iterations; use "
+                    + "errorRate, or name another workflow in the threshold");
             // The steps of other kinds show only when they run.
             if (named.Any(workflow => workflow.Kind != WorkflowKind.Http)) continue;
             CheckSteps(condition, fields, threshold, [.. named.SelectMany(w => w.Scenario?.Steps ?? [])]);
@@ -138,7 +142,8 @@ internal sealed class ThresholdReader
             metric.Value.Fault("is about the whole script; remove step and check");
         else if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)
             at!.Value.Fault("is not about checks; use checkRate or remove check");
-        if (step is not null && threshold.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate)
+        if (step is not null && threshold.Metric
+            is ThresholdMetric.Dropped or ThresholdMetric.DropRate or ThresholdMetric.IterationErrorRate)
             at!.Value.Fault("is about whole iterations; remove step");
         _read.Add((at!.Value, fields, threshold));
         return threshold;

@@ -18,8 +18,8 @@ internal static class WeakRules
         var limit = threshold.LimitMillionths;
         var why = threshold switch
         {
-            { Metric: ThresholdMetric.ErrorRate or ThresholdMetric.DropRate, WantsLess: true }
-                when limit >= Half => $"it allows {Percent(limit)}; write 0.01 for one percent",
+            { IsOnLoss: true, WantsLess: true } when limit >= Half =>
+                $"it allows {Percent(limit)}; write 0.01 for one percent",
             { Metric: ThresholdMetric.CheckRate, WantsLess: false } when limit < Half =>
                 $"it lets {Percent(JobLimits.MillionthsMax - limit)} of the checks fail; write 0.99 for 99%",
             { Metric: ThresholdMetric.CheckRate, Operator: ThresholdOperator.AtMost }
@@ -63,10 +63,7 @@ internal static class WeakRules
     /// <summary>The longest timeout of the requests whose latency it limits; null if there is none.</summary>
     private static Duration? TimeoutOf(Threshold threshold, IReadOnlyList<WorkflowSpec> workflows)
     {
-        var isOfLatency = threshold.Phase is null or < Phase.FirstEvent
-            && threshold.Metric is ThresholdMetric.P50Ms or ThresholdMetric.P95Ms or ThresholdMetric.P99Ms
-                or ThresholdMetric.PercentileMs or ThresholdMetric.MinMs
-                or ThresholdMetric.AvgMs or ThresholdMetric.MaxMs;
+        var isOfLatency = threshold is { IsOnLatency: true, Phase: null or < Phase.FirstEvent };
         var loads = workflows.Where(workflow => workflow.MakesLoad).ToList();
         if (!isOfLatency || loads.Exists(workflow => workflow.Kind != WorkflowKind.Http)) return null;
 

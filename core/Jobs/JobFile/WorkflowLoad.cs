@@ -31,6 +31,21 @@ internal static class WorkflowLoad
         return load;
     }
 
+    /// <summary>Says if the think times keep every iteration from a step; null if they do not.</summary>
+    public static string? WhyTooShort(WorkflowSpec workflow)
+    {
+        var left = workflow.Duration + (workflow.GracefulStop ?? Duration.Zero);
+        foreach (var step in workflow.Scenario?.Steps ?? [])
+        {
+            if (step.IsOptional || step.Branch is not null) continue;
+            if (left <= Duration.Zero)
+                return $"ends before any iteration comes to step '{step.Name}'; raise the duration, or set "
+                    + "gracefulStop";
+            left -= (step.Think?.From ?? Duration.Zero) * step.Repeat;
+        }
+        return null;
+    }
+
     private static WorkflowSpec Counted(WorkflowSpec load, JsonValue at, JsonFields fields)
     {
         fields.Find("warmUp")?.Fault(

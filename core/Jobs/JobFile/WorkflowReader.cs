@@ -81,8 +81,9 @@ internal sealed class WorkflowReader(
         if (kind == WorkflowKind.Http && request > grace)
             fields.Note($"lets a request take {request}, but ends {grace} after its duration: a request that "
                 + "takes longer fails the workflow");
-        return workflow with
+        workflow = workflow with
         {
+            GracefulStop = fields.Find("gracefulStop")?.Duration(),
             Timeout = kind is null or WorkflowKind.Http ? grace : timeout ?? JobDefaults.WorkflowTimeout,
             DependsOn = fields.Find("dependsOn") is { } names ? DependsOn(names, index) : [],
             Http = http,
@@ -91,6 +92,8 @@ internal sealed class WorkflowReader(
             KeepsFailures = keepsFailures,
             Tool = toolBlock is { } block ? tools.Read(block) : null,
         };
+        if (WorkflowLoad.WhyTooShort(workflow) is { } note) fields.Note(note);
+        return workflow;
     }
 
     // A fixed request, or a scenario with its first request and its longest timeout.
@@ -119,7 +122,7 @@ internal sealed class WorkflowReader(
 
     private static void RefuseFieldsOfHttp(JsonFields fields)
     {
-        foreach (var name in (string[])["stages", "warmUp", "iterations", "pace", "steps"])
+        foreach (var name in (string[])["stages", "warmUp", "iterations", "pace", "gracefulStop", "steps"])
             fields.Find(name)?.Fault("is only for kind http; remove it or change the kind");
         fields.Find("onRetry")?.Fault(
             "is only for kind http, because commands and tools always start again; remove it");

@@ -45,13 +45,18 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>Hears which users make no load.</summary>
     public UserTimes UserTimes { get; private set; } = new(Instant.Never);
 
+    /// <summary>Is there after <see cref="Begin"/>.</summary>
+    public IterationMeter Iterations { get; private set; } = null!;
+
     /// <summary>Timers are this late on an idle computer too, so that is no lag.</summary>
     public Duration TimerSlack { get; init; }
 
     /// <summary>It counts from an instant on, which can be to come.</summary>
-    public void Begin(WallTime? wall, Instant at)
+    public void Begin(WallTime? wall, Instant at, Instant end, bool hasRate)
     {
-        (UserTimes, _began, _wall) = (new UserTimes(at), at, wall);
+        var losses = wall is null ? null : new LossRecorder(wall.Value);
+        (UserTimes, _began, _wall) = (new UserTimes(at, losses), at, wall);
+        Iterations = new IterationMeter(steps.Count, hasRate, at, end - at, losses);
         if (wall is not { } known) return;
         _timeline = new(known);
         if (_steps.Where(step => !step.IsSetup).ToList() is not [_, _, ..] several) return;
@@ -167,7 +172,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         {
             Dropped = _dropped,
             ErrorKinds = Listed(_errorKinds),
-            Timeline = _timeline?.ToTimeline(Since(now)) ?? Timeline.Empty,
+            Timeline = _timeline?.ToTimeline(Since(now)).Merge(UserTimes.Losses()) ?? Timeline.Empty,
+            Iterations = Iterations?.ToStats(),
             Unsent = UserTimes.At(now) with { Runs = _runsLeft },
             Slowest = _slowest,
             Users = busyUsers is { } busy ? Math.Max(busy, _users) : 0,

@@ -135,7 +135,7 @@ internal sealed partial class CorePlacement(
             var slot = ledger.Find(key)!;
             var spec = slot.Spec.Workflows[workflow];
             return (
-                new ActiveDispatch(key.Job, workflow, worker, spec.Cores, at, spec.Duration, spec.Timeout),
+                new ActiveDispatch(key.Job, workflow, worker, spec.Cores, at, spec.Duration, spec.Overtime),
                 slot.Needs.All[workflow].Length);
         }
     }

@@ -81,7 +81,7 @@ internal sealed partial class Workload(
     {
         Invariant.Holds(this is { StartedAt: null, Cause: null });
         StartedAt = turn.Now;
-        stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Timeout);
+        stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Overtime);
         var limits = LimitsOf(Spec, _workerBytes);
         turn.Outbox.Emit(new NodeEffect.StartWorkload(
             Attempt, Spec, Guard is null ? null : _config.Resources.MemoryLimitOf(limits)));
@@ -230,7 +230,7 @@ internal sealed partial class Workload(
             StopCause.Guarded =>
                 (AttemptState.KilledByGuard, WithFault(ReasonOf(kill!, exited), exited.Fault)),
             StopCause.Hung => (AttemptState.Failed, WithFault(
-                $"hung: stopped after its duration of {Spec.Duration} and timeout of {Spec.Timeout}",
+                $"hung: stopped after its duration of {Spec.Duration} and timeout of {Spec.Overtime}",
                 exited.Fault)),
             StopCause.NoFiles => (AttemptState.Failed, _stopReason),
             null when exited.Fault is { } fault => (AttemptState.Failed, fault),

@@ -38,6 +38,7 @@ public static partial class JobFields
         if (status.Before is { } before) writer.Nested(20, before, BeforeAfterStatus.Write);
         if (status.After is { } after) writer.Nested(21, after, BeforeAfterStatus.Write);
         if (status.MaxMissingLoad is { } missing) writer.Number(22, missing);
+        if (status.NeedsProof) writer.Flag(23, true);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
@@ -80,6 +81,7 @@ public static partial class JobFields
         20 => job with { Before = reader.Nested("before", BeforeAfterStatus.Read) },
         21 => job with { After = reader.Nested("after", BeforeAfterStatus.Read) },
         22 => job with { MaxMissingLoad = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax) },
+        23 => job with { NeedsProof = reader.Flag("needsProof") },
         _ => job,
     };
 

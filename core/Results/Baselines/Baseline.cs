@@ -106,7 +106,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
         List<string> unknown =
         [
             .. comparison.Differences.Where(one => one.Change == ChangeVerdict.Unknown).Select(NameOf),
-            .. comparison.Parts.Where(one => one.B is not null && one.Metric != "error rate")
+            .. comparison.Parts.Where(one => one.B is not null && one.Metric.StartsWith('p'))
                 .GroupBy(one => one.Place())
                 .Where(part => part.All(one => one.Change == ChangeVerdict.Unknown))
                 .Select(part => $"the latency in {part.Key}"),

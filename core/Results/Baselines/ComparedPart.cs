@@ -22,6 +22,15 @@ internal sealed record ComparedPart(
     private static readonly ImmutableArray<(string Name, double Rank)> Percentiles =
         [("p50 ms", 0.5), ("p95 ms", 0.95), ("p99 ms", 0.99)];
 
+    // With so many more requests in each iteration, more requests are not more work.
+    private const decimal RequestsOfIterationMax = 1.05m;
+
+    /// <summary>Only of the whole job and of a datacenter; null if they were not counted.</summary>
+    private IterationsJson? Iterations { get; init; }
+
+    /// <summary>For how long these began.</summary>
+    private decimal Seconds { get; init; }
+
     private decimal? ErrorRate =>
         Sample.Requests == 0 ? null : decimal.Round((decimal)Sample.Errors / Sample.Requests, 6);
 
@@ -31,11 +40,20 @@ internal sealed record ComparedPart(
     public static IEnumerable<ComparedPart> In(ReportJson run)
     {
         var timeline = new ComparedTimeline(run.Timeline);
-        yield return new(default, SampleOf(run.Totals, run.Distribution, run.Percentiles), timeline);
+        var seconds = Math.Min(run.PlannedSeconds, (decimal)timeline.Seconds);
+        yield return new(default, SampleOf(run.Totals, run.Distribution, run.Percentiles), timeline)
+        {
+            Iterations = run.Totals.Iterations,
+            Seconds = seconds,
+        };
         foreach (var part in run.Datacenters.Where(_ => run.Datacenters.Count > 1))
             yield return new(
                 (part.Name, null, null, null), SampleOf(part.Numbers, part.Distribution, part.Percentiles),
-                new ComparedTimeline(part.Timeline));
+                new ComparedTimeline(part.Timeline))
+            {
+                Iterations = part.Numbers.Iterations,
+                Seconds = seconds,
+            };
         foreach (var part in run.Workflows)
         {
             if (run.Workflows.Count > 1 && part.Numbers.Requests > 0)
@@ -55,18 +73,33 @@ internal sealed record ComparedPart(
     /// <param name="comparisons">How many metrics are compared in the whole run.</param>
     public IEnumerable<DifferenceJson> Against(ComparedPart before, decimal tolerance, int comparisons)
     {
-        var change = before.Timeline.Noise is { } noise && Timeline.IsLongEnough
-            ? new BaselineChange(noise, (double)tolerance, Timeline.Seconds, comparisons)
-            : null;
-        if (Place.Workflow is null)
-            yield return Row(
-                "requests/s", before.Throughput, Throughput,
-                (before.Throughput, Throughput) is ({ } was, { } now)
-                    ? change?.OfThroughput((double)was, (double)now)
-                    : null);
+        var change = Timeline.ChangeSince(before.Timeline, tolerance, comparisons);
+        if (Place.Workflow is null) yield return OfIterations(before, change) ?? OfRequests(before, change);
         yield return Row("error rate", before.ErrorRate, ErrorRate, change?.OfErrors(before.Sample, Sample));
         foreach (var (name, rank) in Percentiles)
             yield return Row(name, before.At(rank), At(rank), change?.OfLatency(rank, before.Sample, Sample));
+    }
+
+    private DifferenceJson OfRequests(ComparedPart before, BaselineChange? change) => Row(
+        "requests/s", before.Throughput, Throughput,
+        (before.Throughput, Throughput) is ({ } was, { } now)
+            ? change?.OfThroughput((double)was, (double)now)
+            : null);
+
+    /// <summary>Null if the requests are the work.</summary>
+    private DifferenceJson? OfIterations(ComparedPart before, BaselineChange? change)
+    {
+        if (before.Iterations is not { } a || Iterations is not { } b) return null;
+        var hasMore =
+            (decimal)Sample.Requests * a.All() > before.Sample.Requests * RequestsOfIterationMax * b.All();
+        if (!(a.HasPolls || b.HasPolls || hasMore) || Math.Min(before.Seconds, Seconds) <= 0) return null;
+
+        var (was, now) = ((a.Completed + a.CutOff) / before.Seconds, (b.Completed + b.CutOff) / Seconds);
+        // The end falls between other iterations, and the length of a load is known to a second.
+        var chance = ((double)was + Math.Max(a.CutOff, b.CutOff) + Math.Sqrt(a.Completed)) / (double)Seconds;
+        return Row(
+            "iterations/s", decimal.Round(was, 1), decimal.Round(now, 1),
+            change?.OfThroughput((double)was, (double)now, chance));
     }
 
     private decimal? At(double rank) =>

@@ -24,6 +24,12 @@ internal sealed class ComparedTimeline(TimelineJson? timeline)
     public BaselineNoise? Noise =>
         field ??= IsLongEnough ? BaselineNoise.Of(_whole, timeline!.Seconds) : null;
 
+    /// <summary>Null if a run is too short to be compared.</summary>
+    public BaselineChange? ChangeSince(ComparedTimeline before, decimal tolerance, int comparisons) =>
+        before.Noise is { } noise && IsLongEnough
+            ? new BaselineChange(noise, (double)tolerance, Seconds, comparisons)
+            : null;
+
     /// <summary>Requests a second; null without a whole interval.</summary>
     public decimal? Throughput => _whole.Count > 0
         ? decimal.Round(_whole.Average(one => (decimal)one.Requests) / timeline!.Seconds, 1)

@@ -15,7 +15,12 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
     public IReadOnlyList<DifferenceJson> Parts { get; init; } = [];
 
     /// <summary>Of the metric that did worst.</summary>
-    public ChangeVerdict Verdict => BaselineChange.Worst(Differences.Concat(Parts).Select(one => one.Change));
+    /// <remarks>A target that got less load has it easier, so such a run is never better.</remarks>
+    public ChangeVerdict Verdict =>
+        BaselineChange.Worst(Differences.Concat(Parts).Select(one => one.Change)) is var worst
+        && worst == ChangeVerdict.Better && LacksLoad ? ChangeVerdict.WithinNoise : worst;
+
+    private bool LacksLoad { get; init; }
 
     /// <summary>What could not be compared, in sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -25,12 +30,19 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
     {
         var pairs = ComparedPart.In(a).Join(
             ComparedPart.In(b), part => part.Place, part => part.Place, (was, now) => (was, now)).ToList();
-        var comparisons = pairs.Count * ComparedPart.MetricsMax;
+        var workflows = a.Workflows.Join(
+            b.Workflows, one => one.Name, one => one.Name, (was, now) => (was, now)).ToList();
+        var comparisons =
+            (pairs.Count * ComparedPart.MetricsMax) + (workflows.Count * ComparedIterations.MetricsMax);
+        var change = pairs[0].now.Timeline.ChangeSince(pairs[0].was.Timeline, tolerance, comparisons);
         var all = pairs.SelectMany(pair => pair.now.Against(pair.was, tolerance, comparisons))
+            .Concat(workflows.SelectMany(pair =>
+                change is null ? [] : ComparedIterations.Of(pair.was, pair.now, change)))
             .ToLookup(one => one.Workflow is null);
         return new ComparisonJson(RunJson.Of(a), RunJson.Of(b), [.. all[true]])
         {
             Parts = [.. all[false]],
+            LacksLoad = b.Untolerated().Any(),
             Notes = [.. OtherLoads(a, b), .. OnlyIn(a, b), .. OnlyIn(b, a), .. Lacks(a), .. Lacks(b)],
         };
     }

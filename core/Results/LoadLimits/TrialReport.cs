@@ -26,7 +26,7 @@ public static class TrialReport
             SetupErrors = SetupsOf(report).SelectMany(setup => setup.Steps).Sum(step => step.Errors),
             IsPartial = report.Coverage.Completed < report.Coverage.Slots,
             IsCutShort = WhyCutShort(report, steps) is not null,
-            HasFailedRuns = FailedRuns(report) is not null,
+            HasFailedRuns = WhyUndone(report) is not null,
             LatencyP50 = Time(totals.P50Ms ?? 0),
             Lag = totals.Lag is { } lag
                 ? new GeneratorLag(Time(lag.P50Ms), Time(lag.P95Ms), Time(lag.P99Ms), Time(lag.MaxMs))
@@ -49,8 +49,22 @@ public static class TrialReport
     public static string? RowsError(ReportJson report) =>
         report.Totals.ErrorKinds.Select(error => error.Kind).FirstOrDefault(ErrorCount.SaysNoRowLeft);
 
-    public static MissingLoadJson? FailedRuns(ReportJson report) =>
-        report.Untolerated().FirstOrDefault(missing => missing.Cause == MissingCause.FailedRuns);
+    /// <summary>Why the target did too few of the iterations, as what it did; null if it did them.</summary>
+    public static string? WhyUndone(ReportJson report)
+    {
+        // A tool can also end early by itself, which says nothing about the target.
+        var hasWaited =
+            report.Totals is { Phases: not null } or { Errors: > 0 } or { Iterations.Unfinished: > 0 };
+        var overdue = report.Workflows.FirstOrDefault(one => one.Numbers.Iterations is { } all
+            && LoadGap.Share(all.Overdue, all.All()) > JobDefaults.MaxMissingLoadMillionths);
+        return Text(MissingCause.FailedRuns) is { } failed ? $"failed too many iterations: {failed}"
+            : hasWaited && Text(MissingCause.Unfinished) is { } open ? $"finished too few iterations: {open}"
+            : overdue is null ? null
+            : $"finished too few iterations: workflow '{overdue.Name}' needed its gracefulStop to catch up";
+
+        string? Text(MissingCause cause) =>
+            report.Untolerated().FirstOrDefault(one => one.Cause == cause)?.Text;
+    }
 
     public static IEnumerable<NonLoadJson> SetupsOf(ReportJson report) =>
         (report.Apart ?? []).Where(part => part.Role == "setup");

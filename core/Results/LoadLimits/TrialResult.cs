@@ -43,7 +43,7 @@ public sealed record TrialResult(
     /// <summary>Whether iterations took so long that the later steps got less than the load.</summary>
     public bool IsCutShort { get; init; }
 
-    /// <summary>Whether iterations ended at failed steps so often that the later steps got less than the
+    /// <summary>Whether iterations failed or were unfinished so often that the later steps got less than the
     /// load.</summary>
     public bool HasFailedRuns { get; init; }
 

@@ -106,9 +106,11 @@ public sealed class BaselineChange(BaselineNoise noise, double tolerance, double
     }
 
     /// <param name="was">Requests a second in the baseline.</param>
-    public ChangeVerdict OfThroughput(double was, double now)
+    /// <param name="chance">By how much equal runs can differ; null for the noise of requests.</param>
+    public ChangeVerdict OfThroughput(double was, double now, double? chance = null)
     {
-        var margin = Math.Max(ShareMin * was, (_standardErrors * noise.Throughput) + noise.OneInterval);
+        var margin =
+            Math.Max(ShareMin * was, chance ?? (_standardErrors * noise.Throughput) + noise.OneInterval);
         if (Math.Abs(now - was) <= margin) return ChangeVerdict.WithinNoise;
         if (now > was) return ChangeVerdict.Better;
         return was - now > tolerance * was ? ChangeVerdict.Worse : ChangeVerdict.Tolerated;

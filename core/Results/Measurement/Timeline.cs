@@ -154,6 +154,13 @@ public sealed record TimelineInterval(
     /// <summary>Runs of a rate that began in this interval.</summary>
     public long Runs { get; init; }
 
+    /// <summary>The part of <see cref="Runs"/> that is unfinished, or of <see cref="UserMilliseconds"/> in
+    /// which users did not get on.</summary>
+    public long Lost { get; init; }
+
+    /// <summary>Iterations that began in this interval and failed.</summary>
+    public long Failed { get; init; }
+
     internal TimelineInterval Plus(TimelineInterval other) => new(
         Requests + other.Requests,
         Errors + other.Errors,
@@ -162,5 +169,7 @@ public sealed record TimelineInterval(
         Latency.Merge(other.Latency))
     {
         Runs = Runs + other.Runs,
+        Lost = Lost + other.Lost,
+        Failed = Failed + other.Failed,
     };
 }

@@ -40,6 +40,8 @@ public static class TimelineFields
         var isWithin = IsWithin(intervals, interval => interval.Requests)
             && IsWithin(intervals, interval => interval.Dropped)
             && IsWithin(intervals, interval => interval.Runs)
+            && IsWithin(intervals, interval => interval.Lost)
+            && IsWithin(intervals, interval => interval.Failed)
             && IsWithin(intervals, interval => interval.UserMilliseconds);
         if (isWithin && Timeline.TryCreate(seconds, first, [.. intervals], out var timeline))
         {
@@ -93,11 +95,13 @@ public static class TimelineFields
         if (interval.UserMilliseconds > 0) writer.Number(4, interval.UserMilliseconds);
         if (interval.Latency.Count > 0) writer.Nested(5, interval.Latency, LatencyHistogramFields.Write);
         if (interval.Runs > 0) writer.Number(6, interval.Runs);
+        if (interval.Lost > 0) writer.Number(7, interval.Lost);
+        if (interval.Failed > 0) writer.Number(8, interval.Failed);
     }
 
     private static TimelineInterval? ReadInterval(ref FieldReader reader)
     {
-        long requests = 0, errors = 0, dropped = 0, users = 0, runs = 0;
+        long requests = 0, errors = 0, dropped = 0, users = 0, runs = 0, lost = 0, failed = 0;
         var latency = LatencyHistogram.Empty;
         while (reader.Next(out var field))
         {
@@ -109,12 +113,16 @@ public static class TimelineFields
                 case 4: users = reader.Number("userMilliseconds", 0, CountMax); break;
                 case 5: latency = reader.Nested("latency", LatencyHistogramFields.Read) ?? latency; break;
                 case 6: runs = reader.Number("runs", 0, CountMax); break;
+                case 7: lost = reader.Number("lost", 0, CountMax); break;
+                case 8: failed = reader.Number("failed", 0, CountMax); break;
                 default: break;
             }
         }
 
         if (errors > requests || latency.Count > requests)
             reader.Fail($"there are more errors or latencies than the {requests} requests");
-        return reader.Fault is null ? new(requests, errors, dropped, users, latency) { Runs = runs } : null;
+        return reader.Fault is null
+            ? new(requests, errors, dropped, users, latency) { Runs = runs, Lost = lost, Failed = failed }
+            : null;
     }
 }

@@ -9,12 +9,10 @@ namespace Hyperscale.Det.Results.Reports;
 internal sealed record JobJudgement(
     IReadOnlyList<ThresholdVerdict> Thresholds, IReadOnlyList<MissingLoad> Missing, JobConclusion? Conclusion)
 {
-    /// <param name="maxMissingLoad">Null for a job that was stored before its load counted. It keeps the
-    /// conclusion that it had.</param>
-    public static JobJudgement Of(
-        JobSpec spec, JobState state, List<SlotWorkflow> runs, int? maxMissingLoad, bool isAborted,
-        bool isRestored)
+    /// <remarks>A job that was stored before its load counted keeps the conclusion that it had.</remarks>
+    public static JobJudgement Of(JobStatus job, List<SlotWorkflow> runs)
     {
+        var (spec, state) = (job.Spec, job.State);
         List<ThresholdVerdict> verdicts =
             [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
         var isCompleted = state == JobState.Completed;
@@ -22,13 +20,11 @@ internal sealed record JobJudgement(
         if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad) && !NeedsNoRequests(spec, runs)
             && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
             verdicts.Add(ThresholdVerdict.NoSuccess);
-        var missing = isCompleted
-            ? MissingLoad.In(spec, runs.Where(run => run.IsInCompletedSlot), maxMissingLoad, isRestored)
-            : [];
+        var missing = isCompleted ? MissingLoad.In(job, runs.Where(run => run.IsInCompletedSlot)) : [];
         var findings = new JobFindings(
             state,
-            isAborted,
-            IsJudged: spec.Thresholds.Count > 0 && maxMissingLoad is not null,
+            job.IsAborted,
+            IsJudged: spec.Thresholds.Count > 0 && job.MaxMissingLoad is not null,
             IsCrossed: verdicts.Exists(verdict => verdict.IsCrossed),
             LacksLoad: missing.Exists(one => !one.IsTolerated));
         return new JobJudgement(verdicts, missing, findings.Conclusion);

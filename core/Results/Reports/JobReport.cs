@@ -46,8 +46,7 @@ public sealed record JobReport(
     {
         var spec = status.Spec;
         List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
-        var (thresholds, missing, conclusion) = JobJudgement.Of(
-            spec, status.State, runs, status.MaxMissingLoad, status.IsAborted, status.IsRestored);
+        var (thresholds, missing, conclusion) = JobJudgement.Of(status, runs);
         // The parts of a workflow follow its first one.
         List<(string Name, List<SlotWorkflow> Runs)> workflows =
         [

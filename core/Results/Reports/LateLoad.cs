@@ -3,69 +3,123 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Reports;
 
-/// <summary>The load that the target lacked at its planned time, because a part that moved lags behind the
-/// others. Two halves of a spike that come one after the other are no spike.</summary>
-/// <param name="Millionths">Its share of the plan.</param>
-/// <param name="IsOfPeak">Whether the share is that of the highest stages.</param>
-internal readonly record struct LateLoad(int Millionths, bool IsOfPeak)
+/// <summary>Finds the load that the target lacked at its planned time, because a part lags behind after a
+/// retry, a move or a wait for cores. Two halves of a spike that come one after the other are no spike.
+/// </summary>
+internal static class LateLoad
 {
     // The plan is compared in so many pieces, and each stage in some at least.
     private const int Pieces = 1000;
     private const int PiecesOfStageMin = 8;
 
-    /// <summary>The highest stages are also judged by themselves, so that a long test cannot hide the loss of
-    /// a short spike.</summary>
     /// <param name="runs">Of one workflow.</param>
-    public static LateLoad In(JobSpec job, WorkflowSpec workflow, List<SlotWorkflow> runs)
+    public static LoadGap In(JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs)
     {
-        var hasTimes = workflow is { Rate: not null } or { Vus: not null, Iterations: null };
-        if (!hasTimes || job.Datacenters.Count == 1 || !runs.Exists(HasMoved)) return default;
+        var hasMoved = runs.Exists(HasMoved);
+        var none = new LoadGap(0, MissingCause.Late, hasMoved ? "the part of a lost datacenter came later"
+            : runs.Exists(run => run.Attempts > 1) ? "a retry came later"
+            : "some workers began later than others");
+        if (workflow is not ({ Rate: not null } or { Vus: not null, Iterations: null })) return none;
+        // Before data format 14, only a move was late.
+        if (!job.NeedsProof && (job.Spec.Datacenters.Count == 1 || !hasMoved)) return none;
+
         var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds);
-        var parts = runs.GroupBy(run => (Part: run.Order!.LoadPart!.Index, run.Index)).ToList();
-        var weight = parts.Sum(part => (long)job.Datacenters.MillionthsOf(part.Key.Part));
-        var moved = parts.Where(part => part.Any(HasMoved)).Select(part => (
-            Weight: job.Datacenters.MillionthsOf(part.Key.Part),
-            Spans: SpansOf(workflow, part, began).ToList())).ToList();
-        var (late, due, share, worst) = (Int128.Zero, Int128.Zero, 0, 0);
-        foreach (var level in StagesOf(workflow).GroupBy(MeanOf).OrderByDescending(same => same.Key))
-        {
-            foreach (var stage in level)
-            {
-                due += weight * Between(workflow, stage.From, stage.To);
-                foreach (var part in moved) late += part.Weight * Lacking(workflow, stage, part.Spans);
-            }
-
-            share = MissingLoad.Share(late, due);
-            worst = Math.Max(worst, share);
-        }
-
-        return new LateLoad(worst, IsOfPeak: worst > share);
-
-        Int128 MeanOf(Span stage) => Between(workflow, stage.From, stage.To) / (stage.To - stage.From);
+        List<Part> parts =
+        [
+            .. from same in runs.OrderBy(run => run.Slot).GroupBy(run => (run.PartName, run.Index))
+               let spans = job.NeedsProof ? OfAttempts(job, workflow, [.. same], began)
+                   : same.Any(HasMoved) ? OfSlots(workflow, same, began)
+                   : [new Span(StartOf(workflow), workflow.Duration.Milliseconds, Lag: 0)]
+               select new Part(same.First().WeightIn(job.Spec), [.. spans]),
+        ];
+        // If all parts lag, the target gets the rest of the plan whole, and only later.
+        var lagOfAll = job.NeedsProof ? parts.Min(part => part.Spans.LastOrDefault().Lag) : 0;
+        var (worst, ofAll) = ((long[])[0, lagOfAll]).Distinct().Min(lag => Lacking(workflow, parts, lag));
+        return none with { Millionths = worst, PeakFactor = worst > ofAll ? (decimal)worst / ofAll : null };
     }
 
-    private static IEnumerable<Span> StagesOf(WorkflowSpec workflow)
+    // The highest stages are also judged by themselves, so that a long test cannot hide a short spike.
+    private static (int Worst, int OfAll) Lacking(WorkflowSpec workflow, List<Part> parts, long lag)
     {
-        var (from, to) = (StartOf(workflow), 0L);
-        foreach (var length in workflow.Stages.Select(one => one.Duration).DefaultIfEmpty(workflow.Duration))
+        var whole = new Span(StartOf(workflow), workflow.Duration.Milliseconds, Lag: 0);
+        var lagging = parts.FindAll(part => part.Spans is not [var only] || only != whole);
+        var (late, due, share, worst) = (Int128.Zero, Int128.Zero, 0, 0);
+        foreach (var level in PlannedLoad.Levels(workflow))
         {
-            to += length.Milliseconds;
-            if (to > from) yield return new Span(from, to, Lag: 0);
-            from = Math.Max(from, to);
+            foreach (var (from, to) in level)
+            {
+                due += parts.Sum(part => (long)part.Weight) * PlannedLoad.Capped(workflow, from, to);
+                foreach (var part in lagging) late += part.Weight * Lacking(workflow, from, to, part, lag);
+            }
+            share = LoadGap.Share(late, due);
+            worst = Math.Max(worst, share);
         }
+        return (worst, share);
+    }
+
+    /// <param name="lag">By how much later the plan begins.</param>
+    private static Int128 Lacking(WorkflowSpec workflow, long start, long end, Part part, long lag)
+    {
+        var pieces = Math.Max(PiecesOfStageMin, Pieces / Math.Max(1, workflow.Stages.Count));
+        var (step, lacking) = (((end - start) / pieces) + 1, Int128.Zero);
+        for (var from = start; from < end; from += step)
+        {
+            var to = Math.Min(end, from + step);
+            var due = PlannedLoad.Capped(workflow, from, to);
+            foreach (var span in part.Spans)
+                due -= PlannedLoad.Capped(
+                    workflow, Math.Max(from + lag, span.From) - span.Lag,
+                    Math.Min(to + lag, span.To) - span.Lag);
+            lacking += Int128.Max(0, due);
+        }
+        return lacking;
     }
 
     private static bool HasMoved(SlotWorkflow run) => run.Order?.LoadPart is { HasMoved: true };
 
     private static long StartOf(WorkflowSpec workflow) => workflow.WarmUp?.Milliseconds ?? 0;
 
-    private static IEnumerable<Span> SpansOf(
+    /// <param name="began">When the first part began, by the clock of its worker.</param>
+    private static List<Span> OfAttempts(
+        JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> slots, long? began)
+    {
+        // Workers' clocks can differ. A part cannot have paused for longer than the job had time.
+        var took = (job.Ended - job.Submitted)?.Milliseconds ?? int.MaxValue;
+        var pauseMax = took - slots.Sum(run => run.Stats.Ran.Milliseconds);
+        var (start, spans) = (StartOf(workflow), new List<Span>());
+        var (ofSlot, place, to, pause) = (0L, start, start, 0L);
+        foreach (var run in slots)
+        {
+            foreach (var earlier in run.Earlier)
+            {
+                Add(earlier.Stats, earlier.Stats.Ran.Milliseconds);
+                pause += Duration.Longer(earlier.Gap, earlier.Unknown).Milliseconds;
+                place = Math.Max(start, ofSlot + (earlier.Next?.Place?.Milliseconds ?? 0));
+            }
+            // The load that the last attempt does not make is not late, and has its own label.
+            var (last, isLast) = (run.Parts[^1].Stats, run.Moved is not { IsDone: false });
+            Add(last, isLast ? workflow.Duration.Milliseconds - place : last.Ran.Milliseconds);
+            ofSlot = run.Moved?.Start.Place?.Milliseconds ?? 0;
+            place = Math.Max(start, ofSlot);
+        }
+        return spans;
+
+        void Add(AttemptStats stats, long length)
+        {
+            if (length <= 0) return;
+            var byClock = Math.Min((start + stats.Began?.UnixMilliseconds - began - to) ?? 0, pauseMax);
+            var from = to + Math.Max(0, Math.Max(pause, byClock) - LoadBalance.Slack.Milliseconds);
+            spans.Add(new Span(from, from + length, from - place));
+            (to, pause) = (from + length, 0);
+        }
+    }
+
+    private static IEnumerable<Span> OfSlots(
         WorkflowSpec workflow, IEnumerable<SlotWorkflow> all, long? began)
     {
-        // Datacenters never begin at the same moment, and only the lag of a move counts.
         began = all.Where(run => !HasMoved(run)).Min(run => run.Stats.Began?.UnixMilliseconds) ?? began;
         var place = StartOf(workflow);
-        foreach (var run in all.OrderBy(run => run.Slot))
+        foreach (var run in all)
         {
             var from = (StartOf(workflow) + run.Stats.Began?.UnixMilliseconds - began) ?? place;
             yield return new Span(from, from + run.Stats.Ran.Milliseconds, from - place);
@@ -73,29 +127,9 @@ internal readonly record struct LateLoad(int Millionths, bool IsOfPeak)
         }
     }
 
-    private static Int128 Lacking(WorkflowSpec workflow, Span stage, List<Span> spans)
-    {
-        var pieces = Math.Max(PiecesOfStageMin, Pieces / Math.Max(1, workflow.Stages.Count));
-        var (step, lacking) = (((stage.To - stage.From) / pieces) + 1, Int128.Zero);
-        for (var from = stage.From; from < stage.To; from += step)
-        {
-            var to = Math.Min(stage.To, from + step);
-            var due = Between(workflow, from, to);
-            foreach (var (first, last, lag) in spans)
-                due -= Between(workflow, Math.Max(from, first) - lag, Math.Min(to, last) - lag);
-            lacking += Int128.Max(0, due);
-        }
+    /// <summary>What one worker had at the start.</summary>
+    private sealed record Part(int Weight, List<Span> Spans);
 
-        return lacking;
-    }
-
-    private static Int128 Between(WorkflowSpec workflow, long from, long to) =>
-        to <= from ? 0 : Until(workflow, to) - Until(workflow, from);
-
-    private static Int128 Until(WorkflowSpec workflow, long time) => Int128.Min(
-        PlannedLoad.Until(workflow, Duration.FromMilliseconds(time)),
-        (Int128)(workflow.Iterations ?? long.MaxValue) * PlannedLoad.OfOneRun);
-
-    /// <summary>When a slot made load, in milliseconds of the plan, and how far it was behind.</summary>
+    /// <summary>When it made load, in milliseconds of the plan, and how far it was behind.</summary>
     private readonly record struct Span(long From, long To, long Lag);
 }

@@ -114,6 +114,10 @@ public static class LostThreshold
         {
             _ when rest == 0 || threshold.OwnMetric is not null => now,
             _ when threshold.Phase is { } phase => WithPhase(now, phase, rest, BestMicroseconds(threshold)),
+            ThresholdMetric.IterationErrorRate => AttemptStats.Sum([now, AttemptStats.None with
+            {
+                Iterations = threshold.WantsLess ? new(Completed: rest) : new(Failed: rest),
+            }]),
             ThresholdMetric.CheckRate => WithChecks(now, rest, arePassed: !threshold.WantsLess),
             ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Dropped
                 when threshold.WantsLess => now,

@@ -32,6 +32,53 @@ internal static class PlannedLoad
         return doubled;
     }
 
+    /// <summary>The load of one datacenter between two times in milliseconds, as runs or as milliseconds of
+    /// users.</summary>
+    public static decimal Between(WorkflowSpec workflow, long from, long to)
+    {
+        var (first, last) = (workflow.WarmUp?.Milliseconds ?? 0, workflow.Duration.Milliseconds);
+        return (decimal)(At(to) - At(from)) / (workflow.Rate is null ? 2 : OfOneRun);
+
+        Int128 At(long time) => Until(workflow, Duration.FromMilliseconds(Math.Clamp(time, first, last)));
+    }
+
+    /// <summary>The load of one worker, in the units of <see cref="Between"/>.</summary>
+    public static decimal Of(WorkflowSpec own)
+    {
+        var peak = own.Rate?.Thousandths ?? own.Vus ?? 1;
+        return Between(own, 0, long.MaxValue) * own.OwnOf(peak) / peak;
+    }
+
+    /// <summary>The most load that one worker makes in this time.</summary>
+    public static decimal AtPeakFor(WorkflowSpec own, Duration time) => time.Milliseconds
+        * (own.Rate is { } rate ? own.OwnOf(rate.Thousandths) / 1_000_000m : own.OwnOf(own.Vus ?? 0));
+
+    /// <summary>The stages after the warm-up in milliseconds, grouped by their mean load, the highest first.
+    /// </summary>
+    public static IEnumerable<List<(long From, long To)>> Levels(WorkflowSpec workflow)
+    {
+        var (from, to, stages) = (workflow.WarmUp?.Milliseconds ?? 0, 0L, new List<(long From, long To)>());
+        foreach (var length in workflow.Stages.Select(one => one.Duration).DefaultIfEmpty(workflow.Duration))
+        {
+            to += length.Milliseconds;
+            if (to > from) stages.Add((from, to));
+            from = Math.Max(from, to);
+        }
+        return stages.GroupBy(one => Capped(workflow, one.From, one.To) / (one.To - one.From))
+            .OrderByDescending(same => same.Key).Select(same => same.ToList());
+    }
+
+    /// <summary>The difference of <see cref="Until"/> between two times in milliseconds, as far as
+    /// <c>iterations</c> allow.</summary>
+    public static Int128 Capped(WorkflowSpec workflow, long from, long to)
+    {
+        return to <= from ? 0 : At(to) - At(from);
+
+        Int128 At(long time) => Int128.Min(
+            Until(workflow, Duration.FromMilliseconds(time)),
+            (Int128)(workflow.Iterations ?? long.MaxValue) * OfOneRun);
+    }
+
     /// <summary>Runs a second, or users, in each interval of the timeline. It goes on to the planned end if
     /// the load has ended early. Empty if the workflow has no plan, or the times are unknown.</summary>
     /// <param name="cells">The workflow in each datacenter. One that is missing was due with the first.

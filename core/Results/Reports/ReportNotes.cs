@@ -52,7 +52,7 @@ internal static class ReportNotes
         notes.AddRange(WithoutTraffic([.. runs.Where(run => run.Counts).Select(run => run.Stats)]));
         notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
             .Where(workflow => workflow.Tool is not null)
-            .Select(workflow => Source(workflow.Name, ToolRules.Of(workflow.Tool!.Tool))));
+            .SelectMany(workflow => Sources(workflow.Name, workflow.Tool!.Tool, status)));
         return notes;
     }
 
@@ -85,9 +85,15 @@ internal static class ReportNotes
                 + "requests; load tools and older releases do not measure them";
     }
 
-    private static string Source(string workflow, LoadToolTraits tool) =>
-        $"workflow '{workflow}' was measured by {tool.Name}"
-        + (tool.Latencies == "" ? "" : $", {tool.Latencies}");
+    private static IEnumerable<string> Sources(string workflow, LoadTool tool, JobStatus status)
+    {
+        var (name, latencies) = (ToolRules.Of(tool).Name, ToolRules.Of(tool).Latencies);
+        yield return $"workflow '{workflow}' was measured by {name}"
+            + (latencies == "" ? "" : $", {latencies}");
+        if (status is { NeedsProof: true, Spec.Thresholds.Count: > 0 }
+            && ToolRules.UnprovenBy(tool) is { } what)
+            yield return $"{name} does not report {what}; a threshold on requests or rate shows a lack";
+    }
 
     private static string NotReported(JobStatus status, SlotStatus slot)
     {

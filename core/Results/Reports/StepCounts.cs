@@ -33,12 +33,20 @@ internal sealed class StepCounts
 
     /// <summary>The names of the steps that had to run and have no request. Of a <c>choose</c>, a list that
     /// was begun has to run, and so has one list at least, unless a list can be without a request.</summary>
-    public List<string> NeverRan() =>
+    /// <param name="needsItems">Whether a <c>forEach</c> has to have an item at some time.</param>
+    public List<string> NeverRan(bool needsItems) =>
     [
-        .. All.Where(step => step is { Requests: 0, Spec.IsOptional: false }
+        .. All.Where(step => step.Requests == 0
+                && (needsItems ? step.Spec.Condition is null : !step.Spec.IsOptional)
                 && (step.Spec.Branch is not { } branch || WasChosen(branch) || WasNeverReached(branch)))
             .Select(step => step.Spec.Name),
     ];
+
+    /// <summary>Whether an iteration that fails at this step can miss a request.</summary>
+    public bool HasRest(StepSpec step) => step is not { Loops: [], Repeat: 1 }
+        || All.SkipWhile(one => !ReferenceEquals(one.Spec, step)).Skip(1).Any(later => !later.Spec.Always
+            && (later.Spec.Branch is not { } list || list.Choice != step.Branch?.Choice
+                || IsSame(list, step.Branch)));
 
     /// <summary>For each step with errors, how many requests its failed runs would surely have gone on
     /// with.</summary>

@@ -73,6 +73,8 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
                     : null,
             ThresholdMetric.ErrorRate => Share(stats.Errors, stats.Requests),
             ThresholdMetric.DropRate => Share(stats.Dropped, numbers.Due),
+            ThresholdMetric.IterationErrorRate =>
+                stats.Iterations is { } all ? Share(all.Failed, all.Completed + all.Failed) : null,
             ThresholdMetric.CheckRate => Share(
                 stats.Checks.Sum(check => check.Passed),
                 stats.Checks.Sum(check => check.Passed + check.Failed)),

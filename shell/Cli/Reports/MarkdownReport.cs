@@ -32,7 +32,11 @@ internal static class MarkdownReport
             ]),
             Thresholds(digest.Thresholds()),
             Table(digest.Steps()),
-            Bullets([digest.Datacenters(), .. digest.Checks(), digest.Apart(), .. digest.Metrics()]),
+            Bullets(
+            [
+                IterationLines.OfAll(report), digest.Datacenters(), .. digest.Checks(), digest.Apart(),
+                .. digest.Metrics(),
+            ]),
             Section("Baseline", Bullets([ComparisonView.Verdict(report)?.Text]), Table(digest.Baseline())),
             Section("What went wrong", Code(digest.Troubles())),
             Section("Notes", Bullets(report.Notes)),

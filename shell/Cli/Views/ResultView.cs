@@ -53,7 +53,8 @@ internal static class ResultView
         string?[] texts =
         [
             report.Targets.Count == 0 ? null : $"targets: {string.Join(", ", report.Targets)}",
-            .. MetricLines.Of(report), .. MetricLines.Slowest(report), .. PhaseSheet.Runs(report),
+            .. MetricLines.Of(report), .. MetricLines.Slowest(report), .. IterationLines.OfEach(report),
+            .. PhaseSheet.Runs(report),
             .. PhaseSheet.Lines(totals), ErrorLines.Errors(totals, int.MaxValue),
             totals.Errors == 0 ? null : Latency("successes", totals.Succeeded),
             totals.Errors == 0 ? null : Latency("errors", totals.Failed),

@@ -82,8 +82,7 @@ internal static class StepTexts
             report.Thresholds.Where(one => one is { Passed: false, Value: not null })
                 .Select(one => $"{one.Described()} (measured {Figures.Exact(Short(one.Value))})"));
         if (IsOnlyThresholds(result)) return crossed;
-        if (result.SetupErrors == 0)
-            return $"failed too many iterations: {TrialReport.FailedRuns(report)!.Text}";
+        if (result.SetupErrors == 0) return TrialReport.WhyUndone(report)!;
         var kinds = TrialReport.SetupsOf(report).SelectMany(setup => setup.ErrorKinds)
             .Select(error => error.Kind);
         return $"failed the setup of users ({Figures.Counted(result.SetupErrors, "error")}: "

@@ -25,9 +25,10 @@ internal sealed class ArtilleryReader : JsonDocumentReader
         results.Count((long)Number(counters, "http.requests"));
         results.AddBytes((long)Number(counters, "http.downloaded_bytes"));
         results.Drop((long)Number(counters, "vusers.skipped"));
-        results.Script.AddRuns((long)Number(counters, "vusers.created"));
-        results.SeeTime(Number(sums, "firstCounterAt") / 1000);
-        results.SeeTime(Number(sums, "lastCounterAt") / 1000);
+        results.Facts.Script.AddRuns((long)Number(counters, "vusers.created"));
+        results.Facts.Script.Failed = ToolResults.Sum(0, (long)Number(counters, "vusers.failed"));
+        results.Facts.SeeTime(Number(sums, "firstCounterAt") / 1000);
+        results.Facts.SeeTime(Number(sums, "lastCounterAt") / 1000);
         var (answers, badStatuses) = (0L, 0L);
         foreach (var (status, count) in Counts(counters, "http.codes."))
         {

@@ -12,11 +12,13 @@ internal sealed partial class JMeterPlan
     private const int DepthMax = 100;
 
     private readonly string _text;
+    private readonly HashSet<string> _properties;
     private readonly HashSet<string> _asserted = [];
 
     private JMeterPlan(string text)
     {
         _text = text;
+        _properties = [.. Property().Matches(text).Select(match => match.Groups["name"].Value)];
         try
         {
             // JMeter writes control characters as references, which XML 1.0 forbids.
@@ -47,19 +49,20 @@ internal sealed partial class JMeterPlan
     /// </summary>
     public bool HasAssertions(string label) => _asserted.Contains(label);
 
+    public bool Reads(string property) => _properties.Contains(property);
+
     /// <summary>The job file reaches a test plan only through properties, which a plan may ignore.</summary>
     public void NoteUnusedFields(ToolConfig config, ToolResults results)
     {
         // Other files may read them.
         if (_text.Contains("<IncludeController", StringComparison.Ordinal)) return;
-        var read = Property().Matches(_text).Select(match => match.Groups["name"].Value).ToHashSet();
         (string Field, string Property, bool IsGiven)[] fields =
         [
             ("vus", "vus", config.Vus is not null), ("ramp", "ramp", config.RampSeconds > 0),
             ("rate", "rate", config.Rate is not null), ("maxVus", "vus", config.MaxVus is not null),
             ("url", "url", config.Spec.Url is not null),
         ];
-        foreach (var (field, property, _) in fields.Where(one => one.IsGiven && !read.Contains(one.Property)))
+        foreach (var (field, property, _) in fields.Where(one => one.IsGiven && !Reads(one.Property)))
             results.Note($"the test plan overrides {field} of the job file; use ${{__P({property})}} in it");
     }
 

@@ -24,6 +24,7 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
         + "grpThreads,allThreads"u8);
 
     private Parent? _parent;
+    private long _threadsMax;
 
     public static ReadOnlySpan<byte> FirstColumn => "timeStamp,"u8;
 
@@ -87,10 +88,17 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
 
     private void SeeLoad(long begin, double end, ToolResults results)
     {
-        results.SeeTime(begin / 1000.0);
+        results.Facts.SeeTime(begin / 1000.0);
         if (results.Details is not { } details) return;
         details.SeeLoad(begin, end);
-        if (Number(_samples["allThreads"], out var threads)) details.SeeUsers(end, threads);
+        if (Number(_samples["allThreads"], out var threads))
+        {
+            // A plan with its own ramp still has to keep the threads that it has started.
+            _threadsMax = Math.Max(_threadsMax, (long)threads);
+            var hasVus = _plan?.Reads("vus") == true;
+            results.Facts.Users.HasOwnShape = !hasVus || !_plan!.Reads("ramp");
+            results.SeeUsers(end, threads, hasVus ? Math.Min(_threadsMax, config?.Vus ?? 0) : null);
+        }
         if (config?.Rate is not null) details.AddRun(begin);
     }
 

@@ -23,6 +23,9 @@ internal sealed partial class K6Messages(bool hasVus)
     private long _interrupted;
     private bool _isInProgress;
 
+    // Null before the first scenario.
+    private bool? _hasOnlyRates;
+
     /// <summary>Whether the user sees the line. Progress would push all else out of the output.</summary>
     public bool Read(ReadOnlySpan<byte> line, ToolResults results)
     {
@@ -30,7 +33,7 @@ internal sealed partial class K6Messages(bool hasVus)
         if (Progress().Match(text) is { Success: true } progress)
         {
             _interrupted = long.Parse(progress.Groups["cut"].ValueSpan, CultureInfo.InvariantCulture);
-            results.SecondsMax = Units.Where(unit => progress.Groups[unit.Unit].Success).Sum(unit =>
+            results.Facts.SecondsMax = Units.Where(unit => progress.Groups[unit.Unit].Success).Sum(unit =>
                 unit.Seconds * double.Parse(progress.Groups[unit.Unit].Value, CultureInfo.InvariantCulture));
             _isInProgress = true;
             return false;
@@ -38,6 +41,9 @@ internal sealed partial class K6Messages(bool hasVus)
 
         if (_isInProgress && (text == "" || text.Contains("% ]", StringComparison.Ordinal))) return false;
         _isInProgress = false;
+        if (Scenario().Match(text) is { Success: true } listed)
+            _hasOnlyRates = _hasOnlyRates != false && listed.Groups["rate"].Success;
+        results.Facts.Users.HasRate = _hasOnlyRates == true;
         if (CountedScenario().Match(text) is { Success: true } scenario)
         {
             if (_withMaxDuration.Count < ScenariosMax) _withMaxDuration.Add(scenario.Groups["name"].Value);
@@ -52,14 +58,15 @@ internal sealed partial class K6Messages(bool hasVus)
 
     public void End(ToolResults results)
     {
-        results.Script.AddUnfinished(_interrupted);
+        results.Facts.Script.AddCut(_interrupted);
+        results.Facts.Users.SeeInterrupted(_interrupted);
         results.Note("k6 cut off an iteration; its open request is not in the result", _interrupted);
     }
 
     private void ReadLog(string text, ToolResults results)
     {
         if (IterationError().Match(text) is { Success: true } thrown)
-            results.AddScriptErrors(MessageOf(thrown), 1);
+            results.AddScriptErrors(MessageOf(thrown), 1, ScenarioOfError().Match(text).Groups["name"].Value);
         else if (InvalidRequest().Match(text) is { Success: true } invalid)
         {
             results.Drop(1, DropReason.InvalidRequest);
@@ -104,6 +111,13 @@ internal sealed partial class K6Messages(bool hasVus)
 
     [GeneratedRegex(""" source=console$|,"source":"console",""")]
     private static partial Regex FromConsole();
+
+    // The fields of a line are sorted by name, so only the source follows.
+    [GeneratedRegex("""( scenario=|"scenario":")(?<name>[\w-]{1,200})""", RegexOptions.RightToLeft)]
+    private static partial Regex ScenarioOfError();
+
+    [GeneratedRegex(@"^ +\* [\w-]{1,200}: (Up to )?[0-9.]+ (?<rate>iterations/s )?")]
+    private static partial Regex Scenario();
 
     [GeneratedRegex(@"^ +\* (?<name>[\w-]{1,200}): [0-9]+ iterations .*\(maxDuration: ")]
     private static partial Regex CountedScenario();

@@ -68,7 +68,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
             case "grpc_req_duration": AddCall(Value(row), results); break;
             case "ws_connecting": AddConnection(Value(row), results); break;
             case "dropped_iterations": Drop((long)Value(row), results); break;
-            case "iterations": results.Script.AddRuns(1); break;
+            case "iterations": results.Facts.Script.AddRuns((long)Value(row), _points["scenario"]); break;
             case "checks": AddCheck(Value(row) != 0, results); break;
             case "vus": SeeUsers(Value(row), results); break;
             default: AddValue(metric.ToString(), row, results); break;
@@ -86,14 +86,14 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     private void SeeUsers(double count, ToolResults results)
     {
         if (count > 0) results.Details?.SeeLoad(At, At);
-        results.Details?.SeeUsers(At, count);
+        results.SeeUsers(At, count);
     }
 
     // A check of k6 belongs to no request, so its group stands for the step.
     private void AddCheck(bool isPassed, ToolResults results)
     {
         results.AddCheck(Group(), _points["check"], isPassed);
-        if (IsLoad) results.Script.SeeCheck(isPassed);
+        if (IsLoad) results.Facts.Script.SeeCheck(isPassed);
     }
 
     private void AddValue(string metric, ReadOnlySpan<byte> row, ToolResults results)
@@ -106,10 +106,15 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
             value = double.PositiveInfinity;
         details.AddValue(metric == "group_duration" ? $"{metric}{GroupMark}{Group()}" : metric, value);
         if (!IsLoad) return;
-        if (metric == "iteration_duration") details.SeeLoad(At - value, At);
+        if (metric == "iteration_duration")
+        {
+            details.SeeLoad(At - value, At);
+            results.Facts.Users.SeeIteration(
+                _points["scenario"], details.WallOf(At), ToolResults.Time(value));
+        }
         // k6 writes these also for a script that gets nothing done.
         else if (metric is not ("group_duration" or "grpc_streams" or "grpc_streams_msgs_sent"))
-            results.Script.SeeOwnValue();
+            results.Facts.Script.SeeOwnValue();
     }
 
     private void AddRequest(double milliseconds, ToolResults results)
@@ -169,11 +174,12 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         var (at, group) = (At, Group());
         if (IsLoad && at > 0)
         {
-            results.SeeTime(at / 1000);
+            results.Facts.SeeTime(at / 1000);
             results.Details?.SeeLoad(at - milliseconds, at);
         }
 
-        return new ToolRequest(group == "" ? name : $"{group}{GroupMark}{name}", at, null, milliseconds);
+        var step = group == "" ? name : $"{group}{GroupMark}{name}";
+        return new ToolRequest(step, at, null, milliseconds) { IsLoad = IsLoad };
     }
 
     private string NameOrUrl() => _points["name"] is not "" and var name ? name : _points["url"];

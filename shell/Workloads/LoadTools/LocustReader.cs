@@ -33,8 +33,10 @@ internal sealed class LocustReader(bool isShared) : ResultReader
         if (line.Users is { } users)
         {
             results.Details?.SeeLoad(line.At, line.At);
-            results.Details?.SeeUsers(line.At, users);
+            results.SeeUsers(line.At, users, line.Wanted);
         }
+        if (line.OpenMs is { } waited && results.Details is { } details)
+            results.Facts.Users.SeeOpenRequest(details.WallOf(line.At), ToolResults.Time(waited));
 
         var (name, bytes) = (RowName.Of(line.Name ?? ""), line.Bytes);
         foreach (var milliseconds in line.Ms ?? [])
@@ -51,6 +53,8 @@ internal sealed class LocustReader(bool isShared) : ResultReader
 /// <param name="At">Milliseconds since 1970.</param>
 /// <param name="Bytes">Of all these requests.</param>
 /// <param name="Ms">One entry for each request; null if it has no latency.</param>
+/// <param name="Wanted">How many users the script wants; null while they start.</param>
+/// <param name="OpenMs">For how long a request has waited that the end cut off.</param>
 internal sealed record LocustLine(
     double At = 0,
     string? Name = null,
@@ -59,7 +63,9 @@ internal sealed record LocustLine(
     IReadOnlyList<double?>? Ms = null,
     long Passed = 0,
     long Failed = 0,
-    long? Users = null);
+    long? Users = null,
+    long? Wanted = null,
+    double? OpenMs = null);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LocustLine))]

@@ -27,9 +27,13 @@ internal sealed class OwnScriptReader(double? timeoutMilliseconds, bool isShared
         switch (word)
         {
             case "timeouts": results.AddTimeouts(count, timeoutMilliseconds); break;
-            case "runs": results.Script.AddRuns(count); break;
-            case "unfinished": results.Script.AddUnfinished(count); break;
-            case "exception": results.AddScriptErrors(text, count); break;
+            case "runs": results.Facts.Script.AddRuns(count, text); break;
+            case "unfinished": results.Facts.Script.AddCut(count); break;
+            // A tab and the name of the task can follow the message.
+            case "exception":
+                var parts = text.Split('\t', 2);
+                results.AddScriptErrors(parts[0], count, parts.ElementAtOrDefault(1) ?? "");
+                break;
             case "cut": results.Note("a request was open at the end, and is not in the result", count); break;
             case "unreported": results.Note(UnreportedNote, count); break;
             case "failure": results.Note("the script called a request failed", text, count); break;
@@ -38,13 +42,14 @@ internal sealed class OwnScriptReader(double? timeoutMilliseconds, bool isShared
                 if (isShared) results.Note(MixNote);
                 break;
             case "seconds":
-                results.SecondsMax = number;
-                results.SeeTime(0);
-                results.SeeTime(number);
+                results.Facts.SecondsMax = number;
+                results.Facts.SeeTime(0);
+                results.Facts.SeeTime(number);
                 break;
             default:
                 if (NoteOf(word) is not { } note) return _lines.Read(line, results);
                 results.Note(note);
+                results.Facts.Users.HasOwnShape |= word == "shape-on";
                 break;
         }
 

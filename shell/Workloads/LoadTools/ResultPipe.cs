@@ -2,6 +2,8 @@ using System.Diagnostics;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -35,12 +37,7 @@ internal sealed class ResultPipe
     public ResultPipe(ToolConfig config, Action<WorkloadReport> report)
     {
         (_config, _report, _reader) = (config, report, ToolAdapter.Of(config.Spec.Tool).NewReader(config));
-        _results = new ToolResults
-        {
-            Details = ToolRules.TellsDetails(config.Spec.Tool)
-                ? new ScriptDetails(TimeProvider.System)
-                : null,
-        };
+        _results = ToolAdapter.Of(config.Spec.Tool).NewResults(config, TimeProvider.System);
     }
 
     private Duration Elapsed => new((long)Stopwatch.GetElapsedTime(_started).TotalNanoseconds);
@@ -62,13 +59,12 @@ internal sealed class ResultPipe
             return new WorkloadReport(null, null, $"{_config.Name} did not end its results");
         _reader.End(_results);
         _results.Details?.End();
-        var review = new ToolReview(_config, _results, Elapsed);
-        review.AddNotes(isWhole: exitCode == 0 && !isInterrupted);
+        var review = _results.Review(Elapsed);
         // A tool that failed has often written half of its results.
-        var fault = exitCode == 0 ? review.Fault
+        var fault = exitCode == 0 ? _results.Fault is { } found ? $"{_config.Name}: {found}" : review.Fault
             : _results.ExitCause is { } cause ? $"exit code {exitCode}: {cause}"
             : null;
-        return new WorkloadReport(Numbers(review.Ran), exitCode, fault);
+        return new(Numbers(review.AtEnd(isWhole: exitCode == 0 && !isInterrupted)), exitCode, fault);
     }
 
     private static Thread Follow(string name, Stream input, Action<Stream, Stream> read)
@@ -94,8 +90,7 @@ internal sealed class ResultPipe
                 if (_results is { IsEmpty: true, Details: null }) continue;
                 if (Stopwatch.GetElapsedTime(told) < ReportInterval) continue;
                 told = Stopwatch.GetTimestamp();
-                _report(
-                    new WorkloadReport(Numbers(new ToolReview(_config, _results, Elapsed).Ran), null, null));
+                _report(new(Numbers(_results.Review(Elapsed).SoFar()), null, null));
             }
         }
 
@@ -126,6 +121,6 @@ internal sealed class ResultPipe
         }
     }
 
-    private WorkloadNumbers Numbers(Duration ran) =>
-        WorkloadNumbers.Of(new MeasuredLoad(_results.ToStats(ran), LatencyDigest.Empty));
+    private static WorkloadNumbers Numbers(AttemptStats stats) =>
+        WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.Empty));
 }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Tools;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
@@ -23,8 +25,7 @@ internal abstract class ToolAdapter
     /// </summary>
     public virtual bool UsesOutput => false;
 
-    /// <summary>Whether it sends less than its rate when all connections are busy, and does not say
-    /// so.</summary>
+    /// <inheritdoc cref="ToolPlan.SkipsLateRequests"/>
     public virtual bool SkipsLateRequests => false;
 
     /// <summary>The arguments that follow its name.</summary>
@@ -36,10 +37,38 @@ internal abstract class ToolAdapter
     /// <summary>Notes for the result that follow from the job file alone.</summary>
     public virtual IEnumerable<string> Notes(ToolConfig config) => [];
 
-    /// <summary>Whether the arguments keep us from seeing the errors of the script.</summary>
+    /// <inheritdoc cref="ToolPlan.HidesErrors"/>
     public virtual bool HidesErrors(ToolConfig config) => false;
 
     public abstract ResultReader NewReader(ToolConfig config);
+
+    /// <summary>Empty results, with the notes that follow from the job file.</summary>
+    public ToolResults NewResults(ToolConfig config, TimeProvider clock)
+    {
+        var results = new ToolResults(PlanOf(config))
+        {
+            Details = ToolRules.TellsDetails(config.Spec.Tool) ? new ScriptDetails(clock) : null,
+        };
+        foreach (var note in Notes(config)) results.Note(note);
+        return results;
+    }
+
+    private ToolPlan PlanOf(ToolConfig config)
+    {
+        var traits = ToolRules.Of(config.Spec.Tool);
+        return new ToolPlan(config.Name, Duration.FromSeconds(config.Seconds))
+        {
+            Users = config.Vus,
+            Ramp = Duration.FromSeconds(config.RampSeconds),
+            Rate = config.Rate,
+            Connections = config.Connections,
+            IsPart = config.Part.Count > 1,
+            Overrides =
+                config.HasLoad ? [.. config.Spec.Among($"{traits.LoadOptions} {traits.TimeOptions}")] : [],
+            SkipsLateRequests = SkipsLateRequests,
+            HidesErrors = HidesErrors(config),
+        };
+    }
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];
 

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Load.Interpreter;
 using Hyperscale.Det.Sim.Load.Log;
@@ -25,6 +26,8 @@ internal sealed class Conclusion : ILoadChecker
         var hasPassed = outcome.Report.Conclusion == JobConclusion.Passed;
         if (hasPassed && outcome.Log.All(line => line.Arrivals.Count == 0))
             return "the job passed without any answer";
+        if (outcome.Report.Missing.FirstOrDefault(one => one.Cause == MissingCause.Unexplained) is { } gap)
+            return $"no cause explains a gap: {gap.Text}";
         if (outcome.Spec.Thresholds.Count == 0 || outcome.Report.State != JobState.Completed) return null;
         var workflows = LoggedWorkflow.In(outcome);
         return FlatteredThreshold(outcome, workflows)

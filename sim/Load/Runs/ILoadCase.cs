@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 [JsonDerivedType(typeof(SingleRun), "run")]
 [JsonDerivedType(typeof(WorseTarget), "worseTarget")]
 [JsonDerivedType(typeof(GapTrial), "gap")]
+[JsonDerivedType(typeof(TwinTrial), "twin")]
+[JsonDerivedType(typeof(ToolTwinTrial), "toolTwin")]
 [JsonDerivedType(typeof(LimitTrial), "limit")]
 [JsonDerivedType(typeof(BaselineTrial), "baseline")]
 internal interface ILoadCase
@@ -22,6 +24,9 @@ internal interface ILoadCase
     {
         3 or 13 => WorseTarget.Draw(seed, Rng.Stream(seed, "trial")),
         23 or 33 => GapTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        1 or 11 or 21 or 31 => TwinTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        2 or 22 => ToolTwinTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        6 when seed % 120 == 46 => LimitTrial.DrawWithExports(seed, Rng.Stream(seed, "trial")),
         6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),
         9 or 29 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
         _ => SingleRun.Draw(seed),

@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Sim.Load.Twins;
 using Hyperscale.Det.Sim.Load.Verdicts;
 using Hyperscale.Det.Sim.Load.World;
 
@@ -17,7 +18,8 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
     // Two equal random values among some thousands are rare, but they occur.
     private const int ChanceHitsMax = 1;
 
-    private static readonly Duration StepLength = Duration.FromSeconds(2);
+    // Shorter trials do not show a small queue of exports.
+    private Duration StepLength => Duration.FromSeconds(HasExports ? 10 : 2);
 
     // The target's queue takes the excess of a short step: 100 ms of it, or as much as p95Ms < 250 allows.
     private decimal HeldMax => Capacity * (ShedsLoad ? 1.08m : 1.13m);
@@ -27,6 +29,12 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
 
     /// <summary>For how many jobs the target is down after an overload.</summary>
     public int Downtime { get; init; }
+
+    /// <summary>Whether the target answers at once, and queues exports that users poll.</summary>
+    public bool HasExports { get; init; }
+
+    public static LimitTrial DrawWithExports(ulong seed, Rng rng) =>
+        new(seed, TwinJobs.ForLimit(rng), (int)rng.Between(3, 4), ShedsLoad: false) { HasExports = true };
 
     public static LimitTrial Draw(ulong seed, Rng rng) =>
         new(seed, VerdictJobs.ForLimit(rng), (int)rng.Between(30, 45), rng.Chance(1, 2))
@@ -75,7 +83,10 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
             var file = jobs.Write(Encoding.UTF8.GetBytes(Job.Text), job.Level, nextRuns.Of);
             var site = new LimitedSite(down > 0 ? 0 : Capacity, ShedsLoad, cache);
             var seed = Rng.Draw(Seed, "step", n: (ulong)job.Number);
-            var outcome = runner.Run(seed, Job with { Text = Encoding.UTF8.GetString(file) }, site);
+            var queue = new Trouble(TroubleKind.Queues, "", 0, Duration.Zero, Duration.FromMinutes(60));
+            var outcome = runner.Run(
+                seed, Job with { Text = Encoding.UTF8.GetString(file) },
+                HasExports ? new TwinSite(seed, queue, Capacity) : site);
             runner.Demand(
                 LoadCheckers.Judgements, site.Hits <= ChanceHitsMax,
                 $"job {job.Number} of limit asks for {site.Hits} items that the target has in its cache");

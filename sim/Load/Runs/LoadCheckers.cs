@@ -10,7 +10,10 @@ internal static class LoadCheckers
     /// </summary>
     public const string Judgements = "judgements";
 
-    public static IEnumerable<string> Names => Create().Select(checker => checker.Name).Append(Judgements);
+    /// <summary>The rule that compares a run with its healthy twin.</summary>
+    public const string Twins = "twins";
+
+    public static IEnumerable<string> Names => [.. Create().Select(one => one.Name), Judgements, Twins];
 
     /// <summary>Those that judge one run. A wrong request explains wrong counts, so causes come first.
     /// </summary>

@@ -108,17 +108,36 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
             / _spec.Duration.Nanoseconds / users / job.Datacenters.Count;
     }
 
+    // An iteration ends at its first failure. A threshold accepts so many, as if each step were sent once.
     private IEnumerable<(decimal, string)> StepsAfterFailures()
     {
         if (!workflow.IsLineByLine || workflow.Load.Count == 0) yield break;
-        if (Thresholds.Any(one => one.Metric is ThresholdMetric.ErrorRate or ThresholdMetric.CheckRate))
-            yield break;
-        var skipped = workflow.Load.Where(line => line.HasFailed).Sum(line => workflow.Steps
-            .SkipWhile(step => !ReferenceEquals(step, line.Step)).Skip(1)
-            .Where(step => HasLine(step) && (step.Branch is null || IsSameList(step, line.Step!)))
-            .Sum(step => step.Repeat));
+        var runs = workflow.Load.GroupBy(line => (line.User, Run: line.Line.Request.Header(JobHeaders.Run)))
+            .ToList();
+        if (runs.Exists(run => run.Key.Run is null)) yield break;
+
+        var failed = runs.Select(run => run.FirstOrDefault(line => line.HasFailed)?.Step).OfType<StepSpec>()
+            .Where(step => workflow.Steps.SkipWhile(one => !ReferenceEquals(one, step)).Skip(1)
+                .Any(later => HasLine(later) && (later.Branch is null || IsSameList(later, step))))
+            .ToList();
+        var accepted = Thresholds
+            .Where(one => one.Step is null || failed.Exists(step => step.Name == one.Step))
+            .Sum(ShareAccepted);
         yield return (
-            (decimal)skipped / (skipped + workflow.Load.Count),
-            $"failed runs skipped {skipped} requests, and {workflow.Load.Count} were sent");
+            ((decimal)failed.Count / runs.Count) - accepted,
+            $"{failed.Count} of {runs.Count} iterations failed before their last step");
+    }
+
+    private decimal ShareAccepted(Threshold threshold)
+    {
+        var steps = workflow.Steps.FindAll(step => (threshold.Step ?? step.Name) == step.Name);
+        var limit = threshold.LimitMillionths / 1e6m;
+        return threshold.Metric switch
+        {
+            ThresholdMetric.ErrorRate => limit * steps.Count,
+            ThresholdMetric.CheckRate => (1 - limit) * steps.Sum(step => step.Checks.Count),
+            ThresholdMetric.IterationErrorRate => limit,
+            _ => 0,
+        };
     }
 }

@@ -101,7 +101,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         }
 
         // Then its worker would take it for hung.
-        world.Threads.At(_began + workflow.Duration + workflow.Timeout, () =>
+        world.Threads.At(_began + workflow.Duration + workflow.Overtime, () =>
         {
             if (Outcome is null) throw new EndlessLoadException($"workflow '{workflow.Name}' does not end");
         });

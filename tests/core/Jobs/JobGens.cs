@@ -79,23 +79,7 @@ internal static partial class JobGens
         Text, Text, Gen.Long[0, 1L << 40], Gen.Long[0, 1L << 40],
         (step, name, passed, failed) => new CheckCount(step, name, passed, failed));
 
-    private static readonly Gen<TimelineInterval> Interval =
-        from latency in Histogram
-        from requests in Gen.Long[latency.Count, 1L << 38]
-        from errors in Gen.Long[0, requests]
-        from dropped in Gen.Long[0, 1L << 38]
-        from users in Gen.Long[0, 1L << 38]
-        select new TimelineInterval(requests, errors, dropped, users, latency);
-
-    public static readonly Gen<Timeline> Timeline =
-        from shift in Gen.Int[0, 5]
-        from first in Gen.Long[0, 1000]
-        from intervals in Interval.List[0, 4]
-        from kinds in Gen.Int[0, 40].Select(number => $"status {number}").List[0, intervals.Count * 8]
-        let errors = kinds.Select(kind => new TimelineErrors(kind, [.. intervals.Select(i => i.Errors / 32)]))
-        select Det.Results.Measurement.Timeline.TryCreate(1 << shift, first, [.. intervals], out var timeline)
-            ? timeline.WithErrorKinds([.. errors])!
-            : throw new InvalidOperationException("no timeline");
+    public static readonly Gen<Timeline> Timeline = TimelineGens.With(Histogram);
 
     public static readonly Gen<AttemptStats> AttemptStats =
         from succeeded in Histogram
@@ -129,7 +113,12 @@ internal static partial class JobGens
             Notes = notes,
             Failures = failures,
             Unsent = cpu is { } time ? new UnsentLoad(
-                time, time / 2, time / 3, time / 5, time / 7, dropped) : null,
+                time, time / 2, time / 3, time / 5, time / 7, dropped, Stalled: time / 9) : null,
+            Iterations = cpu is not { } count ? null : new(count, count / 2, count / 3, count / 5, 1, 2)
+            {
+                Overdue = count / 7,
+                Scenarios = [new("buy", count, count / 2)],
+            },
         };
 
     private static readonly Gen<EarlierAttempt> Earlier = Gen.Select(
@@ -225,6 +214,7 @@ internal static partial class JobGens
             MaxWait = wait,
             StopWithoutGate = silence,
             MaxMissingLoad = total % 2 == 0 ? null : total,
+            NeedsProof = total % 3 == 0,
         };
 
     public static readonly Gen<RetryShare> RetryShare =
@@ -286,6 +276,7 @@ internal static partial class JobGens
             IsRestored = isRestored,
             IsHeld = isHeld,
             MaxMissingLoad = spec.MaxMissingLoad,
+            NeedsProof = isHeld,
         };
 
     public static readonly Gen<JobExplanation> JobExplanation =

@@ -21,6 +21,7 @@ internal static class ValidJobs
     private static readonly Gen<Threshold> Threshold =
         from metric in Gen.Enum<ThresholdMetric>()
             .Where(metric => metric is not (ThresholdMetric.CheckRate or ThresholdMetric.Sum))
+            .Where(metric => metric != ThresholdMetric.IterationErrorRate)
         from comparison in Gen.Enum<ThresholdOperator>()
         let isShare = metric is ThresholdMetric.ErrorRate or ThresholdMetric.DropRate
         from limit in Gen.Long[0, isShare ? 1_000_000 : 1_000_000_000_000_000_000]

@@ -77,6 +77,9 @@ public sealed class Iteration
     /// <summary>Whether no step follows the current one, not even one that may be skipped.</summary>
     public bool IsAtEnd => !_hasNext ?? _cursor.IsAtEnd;
 
+    /// <inheritdoc cref="StepCursor.IsPolling"/>
+    public bool IsPolling => _cursor.IsPolling;
+
     /// <summary>Begins an iteration. Rows of data files are drawn by <paramref name="rows"/>: table and
     /// iteration to the row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
     /// <returns>False if a file has no row left for it: then there is no iteration.</returns>
@@ -309,6 +312,9 @@ public sealed class Iteration
         if (Current.Step.Think is not { } think) return Duration.Zero;
         return think.From == think.To ? think.From : Random.Between(think.From, think.To);
     }
+
+    /// <summary>The think times between its later steps, as far as they are sure.</summary>
+    public Duration ThinkingAhead() => _cursor.ThinkingAfter(Index);
 
     private static string Because(string? fault) => fault is null ? "" : $": {fault}";
 

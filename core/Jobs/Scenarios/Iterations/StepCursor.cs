@@ -93,6 +93,19 @@ internal sealed class StepCursor(
         return (missed, hasSteps);
     }
 
+    /// <summary>The think times between the steps after this one.</summary>
+    public Duration ThinkingAfter(int index)
+    {
+        var (sum, last) = (Duration.Zero, Duration.Zero);
+        foreach (var step in program.Steps.AsSpan()[Math.Min(index + 1, _end).._end])
+        {
+            if (!IsChosen(step) || step.Step.IsOptional) continue;
+            last = step.Step.Think is var (from, to) ? (from + to) / 2 : Duration.Zero;
+            sum = Duration.Shorter(sum + (last * step.Step.Repeat), PauseMax);
+        }
+        return sum - last;
+    }
+
     /// <summary>The step's <c>if</c> is neither true nor false. An iteration fails only once.
     /// </summary>
     private bool IsFailedBy(ProgramStep step)

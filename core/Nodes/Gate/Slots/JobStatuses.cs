@@ -38,6 +38,7 @@ internal sealed class JobStatuses(
             IsRestored = job.IsRestored,
             IsHeld = job.IsHeld,
             MaxMissingLoad = job.Terms.MaxMissingLoad,
+            NeedsProof = job.Terms.NeedsProof,
             IsAborted = job.Crossed is not null,
             Before = StatusOf(job, job.Once?.Before, now),
             After = after,

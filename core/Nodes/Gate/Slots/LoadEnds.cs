@@ -80,7 +80,7 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
                 ? BeginOf(told, workflow, contact, now)
                 : null;
             var latest = begin ?? (contact + SlotContact.Term);
-            end = Instant.Later(end, latest + workflow.Duration + workflow.Timeout);
+            end = Instant.Later(end, latest + workflow.Duration + workflow.Overtime);
         }
 
         return (job.Terms.StopWithoutGate is { } limit ? Instant.Sooner(end, contact + limit) : end) + Margin;

@@ -11,15 +11,19 @@ internal static class LedgerJobEnding
     public static JobEnding? Of(LedgerJob job)
     {
         if (!job.IsEnded) return null;
-        var (spec, status) = (job.Spec, job.ToNumbers(_ => []));
+        var (spec, status) = (job.Spec, job.ToNumbers(_ => []) with
+        {
+            MaxMissingLoad = job.Terms.MaxMissingLoad,
+            NeedsProof = job.Terms.NeedsProof,
+            IsAborted = job.Crossed is not null,
+            IsRestored = job.IsRestored,
+        });
         var results = job.Slots.SelectMany(slot => slot.Outcome?.Workflows ?? []);
         if (results.Any(result => result.Workflow >= spec.Workflows.Count)) return null;
         try
         {
             List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
-            var judgement = JobJudgement.Of(
-                spec, job.State, job.State == JobState.Completed ? runs : [], job.Terms.MaxMissingLoad,
-                isAborted: job.Crossed is not null, job.IsRestored);
+            var judgement = JobJudgement.Of(status, job.State == JobState.Completed ? runs : []);
             return new JobEnding(
                 judgement.Conclusion!.Value,
                 runs.Sum(run => run.Stats.Requests),

@@ -54,6 +54,10 @@ public sealed record NumbersJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Lag { get; init; }
 
+    /// <summary>Absent if a part of the load does not count them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IterationsJson? Iterations { get; init; }
+
     public static NumbersJson Of(ReportRow row) => Of(row.Stats) with
     {
         IsUnknown = row.IsUnknown,
@@ -84,6 +88,7 @@ public sealed record NumbersJson(
             Succeeded = isApart ? LatencyJson.Of(stats.Succeeded) : null,
             Failed = isApart ? LatencyJson.Of(stats.Failed) : null,
             Lag = LatencyJson.Of(stats.Lag),
+            Iterations = IterationsJson.Of(stats),
         }.With<NumbersJson>(stats.Traffic);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results.Reports.Json;
 
@@ -179,9 +180,16 @@ public sealed record ReportJson(
             Steps = part.Steps?.Zip(row.Stats.Steps, WithDistribution).ToList(),
             Distribution = PercentileJson.EachOf(row.Stats.Latency),
             Stages = stages.Count == 0 ? null : stages,
+            IterationDistribution = part.Numbers.Iterations?.TellMoreThan(part.Numbers) == true
+                ? PercentileJson.EachOf(LengthsOfIterations(row.Stats))
+                : null,
             NextRun = status.MaxMissingLoad is null ? null : runs.Max(run => run.NextRun),
         };
     }
+
+    private static LatencyHistogram LengthsOfIterations(AttemptStats stats) => stats.Traffic?.Of(Phase.Run)
+        ?? stats.Metrics.FirstOrDefault(one => one.Name == "iteration_duration")?.Values
+        ?? LatencyHistogram.Empty;
 
     private static StepJson WithDistribution(StepJson json, StepStats step) =>
         json with { Distribution = PercentileJson.EachOf(step.Latency) };
@@ -308,6 +316,11 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     /// <inheritdoc cref="PercentileJson.EachOf"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<decimal>? Distribution { get; init; }
+
+    /// <summary>The same for the durations of a workflow's iterations; absent if each is one request.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<decimal>? IterationDistribution { get; init; }
 
     /// <summary>The stages of a workflow; absent without any, and after a retry.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

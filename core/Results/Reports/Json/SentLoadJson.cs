@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
@@ -9,18 +10,34 @@ namespace Hyperscale.Det.Results.Reports.Json;
 public sealed record SentLoadJson(
     WallTime Start, int Seconds, string Unit, IReadOnlyList<decimal> Planned, IReadOnlyList<decimal> Sent)
 {
+    /// <summary>The part of <see cref="Sent"/> that is not missing; absent if that is all of it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<decimal>? Proven { get; init; }
+
     /// <summary>Null if either is unknown.</summary>
     internal static SentLoadJson? Of(JobStatus status, WorkflowSpec workflow, ReportRow row, JobReport report)
     {
         var (timeline, hasRate) = (row.Stats.Timeline, workflow.Rate is not null);
-        var sent = timeline.Intervals.Select(one => hasRate ? one.Runs : one.UserMilliseconds / 1000m)
-            .Select(sum => decimal.Round(sum / timeline.Seconds, 1)).ToList();
+        var missing = report.Missing.FirstOrDefault(one => one.Workflow == row.Workflow);
+        var sent = Levels(
+            timeline.Intervals.Select(one => (decimal)(hasRate ? one.Runs : one.UserMilliseconds)));
+        var proven = missing is null
+            ? sent
+            : Levels(ProvenLoad.In(timeline, hasRate, (missing.OfFailures, missing.OfAnyTime)));
         var cells = report.Cells.Where(cell => cell.Workflow == row.Workflow);
         // Some load tools tell neither runs nor users.
         if (sent is [] || (workflow.Tool is not null && sent.Sum() == 0)
             || PlannedLoad.In(status, workflow, timeline, cells) is not [_, ..] planned) return null;
         return new(
             timeline.Start, timeline.Seconds, hasRate ? "runs/s" : "users", planned,
-            [.. planned.Select((_, i) => sent.ElementAtOrDefault(i))]);
+            [.. planned.Select((_, i) => sent.ElementAtOrDefault(i))])
+        {
+            Proven = proven.SequenceEqual(sent)
+                ? null
+                : [.. planned.Select((_, i) => proven.ElementAtOrDefault(i))],
+        };
+
+        List<decimal> Levels(IEnumerable<decimal> sums) =>
+            [.. sums.Select(sum => decimal.Round(sum / (hasRate ? 1 : 1000) / timeline.Seconds, 1))];
     }
 }

@@ -6,7 +6,7 @@ function reportHead(status) {
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
     el('p', { class: 'faint' }, `job ${status.id} · submitted `, el('span', { class: 'time' }, timeText(status.submitted)),
       status.owner ? ` by ${status.owner}` : null),
-    el('dl', { class: 'facts' }, targetFact(report), loadFact(report), durationFact(status)),
+    el('dl', { class: 'facts' }, targetFact(report), loadFact(report), durationFact(status), iterationFact(report)),
     (report.missingLoad ?? []).filter(missing => !missing.isTolerated).map(missing => alert(`Load is missing: ${missing.text}.`)),
     status.slots.filter(slot => slot.loadUntil).map(slot => alert(
       `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`
@@ -34,6 +34,17 @@ function durationFact({ report, submitted, ended }) {
   const mayEndSooner = /; \d+ iterations? in all/.test(report.load?.text ?? '');
   return fact('planned duration', `${mayEndSooner ? 'at most ' : ''}${durationText(report.plannedSeconds)}`,
     took && `ended ${took} after submission`);
+}
+
+// Only of the workflows in which iterations tell more than requests do.
+function iterationFact({ workflows }) {
+  const telling = workflows.map(each => each.numbers).filter(({ iterations: all, requests, errors }) => all
+    && (all.unfinished > 0 || all.failed !== errors || all.completed + all.failed + all.cutOff !== requests));
+  if (telling.length === 0) return null;
+  const count = name => telling.reduce((sum, each) => sum + each.iterations[name], 0);
+  const others = [['failed', 'failed'], ['unfinished', 'unfinished'], ['cutOff', 'cut off by the end']]
+    .filter(([name]) => count(name) > 0).map(([name, words]) => `${numberText(count(name))} ${words}`);
+  return fact('iterations', `${numberText(count('completed'))} completed`, others.join(', '));
 }
 
 // A count that was never reported is not 0.

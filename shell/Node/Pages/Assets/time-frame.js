@@ -47,8 +47,8 @@ function rangeOf({ start, seconds, intervals }) {
   return [from, from + seconds * intervals.length];
 }
 
-const loadTimeline = ({ start, seconds, planned, sent }) =>
-  ({ start, seconds, intervals: planned.map((level, i) => ({ planned: level, sent: sent[i] })) });
+const loadTimeline = ({ start, seconds, planned, sent, proven }) =>
+  ({ start, seconds, intervals: planned.map((level, i) => ({ planned: level, sent: sent[i], proven: proven?.[i] })) });
 
 // Percentiles of several intervals cannot be merged, but the true one is never above the highest.
 function highestLatency(intervals, field) {

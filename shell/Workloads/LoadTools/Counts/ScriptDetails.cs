@@ -11,7 +11,11 @@ namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 /// <param name="Error">Its kind; null for a success.</param>
 /// <param name="Milliseconds">Null if it has no latency.</param>
 internal readonly record struct ToolRequest(
-    string Name, double At, string? Error, double? Milliseconds, long Bytes = 0);
+    string Name, double At, string? Error, double? Milliseconds, long Bytes = 0)
+{
+    /// <summary>False in the <c>setup</c> and <c>teardown</c> of a script.</summary>
+    public bool IsLoad { get; init; } = true;
+}
 
 /// <summary>The steps, metrics and timeline of a script.</summary>
 /// <remarks>Results come late and in batches, so they count at the tool's own time stamps. These are
@@ -30,6 +34,11 @@ internal sealed class ScriptDetails(TimeProvider clock)
     private readonly StampedTimeline _timeline = new(Timeline.IntervalsMax);
     private (long First, long Last)? _load;
     private (long At, long Count)? _users;
+
+    /// <summary>When the load began; null before that.</summary>
+    public WallTime? Began => _load is var (first, _) ? new WallTime(first) : null;
+
+    public WallTime WallOf(double stamp) => new(TimeOf(stamp));
 
     /// <summary>The load was under way from one time to another.</summary>
     public void SeeLoad(double from, double until)
@@ -92,7 +101,7 @@ internal sealed class ScriptDetails(TimeProvider clock)
             Metrics = metrics,
             Timeline = timeline,
             Users = _users?.Count,
-            Began = new WallTime(_load?.First ?? _started),
+            Began = Began ?? new WallTime(_started),
             Notes = NoteCount.Merge(stats.Notes, NotesOn(metrics)),
         };
     }

@@ -3,13 +3,14 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Tools;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 internal enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
 
 /// <summary>Adds up what a load tool tells.</summary>
-internal sealed class ToolResults
+internal sealed class ToolResults(ToolPlan? plan = null)
 {
     public const string UntimedTimeouts =
         "timeouts are not in the latencies: the tool does not report how long it waited";
@@ -18,11 +19,10 @@ internal sealed class ToolResults
     private const string NotSent = RequestErrors.NotSent;
     private const int ChecksMax = 256;
     private const int DetailLengthMax = 120;
-    private const double SecondsLimit = JobLimits.DurationSecondsMax;
 
     // In the order of DropReason.
     private static readonly string[] DropKinds =
-        [$"{NotSent}no free user", $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
+        [ToolReview.NoFreeUser, $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
 
     private readonly long[] _dropped = new long[DropKinds.Length];
     private readonly NamedCounts<(string Step, string Name), Verdicts> _checks =
@@ -35,7 +35,6 @@ internal sealed class ToolResults
     private readonly HistogramRecorder _answered = new();
     private readonly ToolNotes _notes = new();
     private long _bytes;
-    private (double First, double Last)? _times;
 
     /// <summary>What is wrong with the results; null if nothing is.</summary>
     public string? Fault { get; private set; }
@@ -47,21 +46,10 @@ internal sealed class ToolResults
 
     public bool IsEmpty => Requests == 0;
 
-    public bool HasInvalidRequests => _dropped[(int)DropReason.InvalidRequest] > 0;
-
-    /// <inheritdoc cref="AttemptStats.WorksWithoutRequests"/>
-    public bool WorksWithoutRequests { get; set; }
-
-    public ScriptIterations Script { get; } = new();
+    public ToolFacts Facts { get; } = new(plan ?? ToolPlan.None);
 
     /// <summary>Null for a tool that tells only totals, and for the file of a command.</summary>
     public ScriptDetails? Details { get; init; }
-
-    /// <summary>The load took at least so long.</summary>
-    public double SecondsMin => _times is var (first, last) ? Math.Min(last - first, SecondsLimit) : 0;
-
-    /// <summary>The load took at most so long; null if the tool does not tell.</summary>
-    public double? SecondsMax { get; set; }
 
     public void Succeed(double milliseconds)
     {
@@ -86,6 +74,21 @@ internal sealed class ToolResults
         else Count(1);
         AddBytes(request.Bytes);
         Details?.Add(request with { Error = kind });
+        if (!request.IsLoad) Facts.RequestsApart++;
+        else if (Details is not null && request.Milliseconds is { } waited)
+            Facts.Users.SeeRequest(request.Name, Details.WallOf(request.At), Time(waited), kind is not null);
+        else if (kind is not null && request.Milliseconds is { } lost && ErrorText.IsTimeout(kind))
+            Facts.Users.SeeTimeouts(1, Time(lost));
+    }
+
+    /// <summary>There were so many users since the last call, or since the load began.</summary>
+    /// <param name="announced">How many the script wants; null if it does not say.</param>
+    public void SeeUsers(double at, double count, long? announced = null)
+    {
+        if (Details is null) return;
+        Details.SeeUsers(at, count);
+        if (Details.Began is { } began) Facts.Users.SeeLoad(began);
+        Facts.Users.SeeAlive(Details.WallOf(at), (long)Math.Clamp(count, 0, JobLimits.VusMax), announced);
     }
 
     /// <summary>Requests that have ended, with errors.</summary>
@@ -97,6 +100,7 @@ internal sealed class ToolResults
     {
         count = Math.Clamp(count, 0, JobLimits.CountMax - _dropped.Sum());
         _dropped[(int)reason] += count;
+        Facts.HasInvalidRequests |= reason == DropReason.InvalidRequest;
         Details?.Drop(at, count);
     }
 
@@ -109,11 +113,6 @@ internal sealed class ToolResults
         if (isPassed) check.Passed = Sum(check.Passed, count, most);
         else check.Failed = Sum(check.Failed, count, most);
     }
-
-    /// <summary>The load was under way at this time, in seconds of any clock.</summary>
-    public void SeeTime(double seconds) => _times = _times is var (first, last)
-        ? (Math.Min(first, seconds), Math.Max(last, seconds))
-        : (seconds, seconds);
 
     /// <summary>Tells the user a fact.</summary>
     public void Note(string text) => _notes.Add(text, 0);
@@ -130,10 +129,10 @@ internal sealed class ToolResults
         if (count > 0) _notes.Add(text, ErrorText.OneLine(detail, DetailLengthMax), count);
     }
 
-    public void AddScriptErrors(string message, long count)
+    public void AddScriptErrors(string message, long count, string scenario = "")
     {
         if (count <= 0) return;
-        Script.Add(ErrorText.OneLine(message, DetailLengthMax), count);
+        Facts.Script.Add(ErrorText.OneLine(message, DetailLengthMax), count, scenario);
         Note("the script threw an exception", message, count);
     }
 
@@ -143,8 +142,13 @@ internal sealed class ToolResults
     {
         if (count <= 0) return;
         AddErrors(kind, count);
-        if (milliseconds is { } waited) AddFailedLatency(waited, count);
-        else Note(UntimedTimeouts);
+        if (milliseconds is not { } waited)
+        {
+            Note(UntimedTimeouts);
+            return;
+        }
+        AddFailedLatency(waited, count);
+        Facts.Users.SeeTimeouts(count, Time(waited));
     }
 
     public void AddErrors(string kind, long count)
@@ -176,11 +180,10 @@ internal sealed class ToolResults
         }
     }
 
-    /// <summary>Null unless the job file says how much load the tool is to make.</summary>
-    public UnsentLoad? Unsent { get; set; }
-
     /// <summary>Only the first fault is kept.</summary>
     public void Refuse(string fault) => Fault ??= fault;
+
+    public ToolReview Review(Duration elapsed) => new(Facts, ToStats(elapsed), elapsed);
 
     public AttemptStats ToStats(Duration ran)
     {
@@ -199,15 +202,13 @@ internal sealed class ToolResults
         {
             Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
             Ran = ran,
-            Runs = Script.Runs,
-            Unsent = Unsent,
+            Runs = Facts.Script.Runs,
             Checks =
             [
                 .. from one in _checks.All
                    select new CheckCount(one.Key.Step, one.Key.Name, one.Value.Passed, one.Value.Failed),
             ],
             Notes = _notes.All,
-            WorksWithoutRequests = WorksWithoutRequests,
         };
         return Details?.AddTo(stats) ?? stats;
     }
@@ -219,6 +220,8 @@ internal sealed class ToolResults
         double.IsFinite(milliseconds)
             ? (long)Math.Clamp(milliseconds * 1e6, 0, HistogramBuckets.LatencyMax)
             : 0;
+
+    public static Duration Time(double milliseconds) => new(Nanoseconds(milliseconds));
 
     private string KindOf(string error)
     {

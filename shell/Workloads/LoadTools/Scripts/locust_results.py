@@ -8,11 +8,12 @@ from collections import Counter, defaultdict
 from urllib.parse import urlsplit
 
 import gevent
+import gevent.local
 from locust import clients, events
 from locust.contrib import fasthttp
 from locust.exception import (
     CatchResponseError, InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, ResponseError, StopUser)
-from locust.runners import WorkerRunner
+from locust.runners import STATE_RUNNING, WorkerRunner
 from locust.user import users
 from locust.user.task import LOCUST_STATE_STOPPING, TaskSet
 
@@ -44,8 +45,8 @@ def as_json(**fields):
     return json.dumps(fields, ensure_ascii=False, separators=(",", ":"))
 
 
-def tell_users(count):
-    tell(as_json(at=round(time.time() * 1000), users=count))
+def tell_users(count, wanted=None):
+    tell(as_json(at=round(time.time() * 1000), users=count, wanted=wanted))
 
 
 class Requests:
@@ -97,7 +98,8 @@ class Results:
         self.clear()
         tell(*lines)
         if Load.runner:
-            tell_users(Load.runner.user_count)
+            is_steady = Load.runner.state == STATE_RUNNING
+            tell_users(Load.runner.user_count, users_of(Load.runner.environment) if is_steady else None)
 
 
 class Load:
@@ -110,7 +112,15 @@ class Load:
     unreported = 0
 
 
+class User(gevent.local.local):
+    """What the user of the current greenlet does."""
+    task = ""
+    # When it last began a task or a request, or ended a request.
+    since = None
+
+
 results = Results()
+current = User()
 
 
 def one_line(text):
@@ -131,6 +141,7 @@ def name_of(request_type="", name="", url=None, **_):
 
 @events.request.add_listener
 def on_request(response_time=0, response_length=0, exception=None, response=None, url=None, **others):
+    current.since = time.monotonic()
     status = getattr(response, "status_code", None)
     status = status if isinstance(status, int) else 0
     error = None
@@ -147,8 +158,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
 
 
 def add_exception(exception):
-    results.count("exception", one_line(f"{type(exception).__name__}: {exception}"))
-    results.count("runs")
+    results.count("exception", one_line(f"{type(exception).__name__}: {exception}") + "\t" + current.task)
+    on_task_ended()
 
 
 @events.user_error.add_listener
@@ -158,15 +169,17 @@ def on_user_error(exception, **_):
 
 # Locust has no events for a task that ends well, for an exception in on_start, or for a request that the end
 # cuts off.
-def watch(owner, name, on_return=None, on_raise=None):
+def watch(owner, name, on_return=None, on_raise=None, on_call=None):
     method = getattr(owner, name)
 
     @functools.wraps(method)
     def watched(*arguments, **named):
+        if on_call:
+            on_call(arguments[0])
         try:
             value = method(*arguments, **named)
         except BaseException as exception:
-            on_raise(exception)
+            on_raise(exception, arguments[0])
             raise
         if on_return:
             on_return(named, value)
@@ -175,21 +188,46 @@ def watch(owner, name, on_return=None, on_raise=None):
     setattr(owner, name, watched)
 
 
-def on_task_left(exception):
+def on_task(tasks):
+    task = tasks._task_queue[0]
+    current.task = "" if isinstance(task, type) else one_line(getattr(task, "__qualname__", "task"))
+    current.since = time.monotonic()
+
+
+def on_task_ended(*_):
+    results.count("runs", current.task)
+    current.task = ""
+
+
+def on_task_left(exception, tasks):
     if isinstance(exception, JUMPS):
-        results.count("runs")
-    elif isinstance(exception, gevent.GreenletExit):
+        on_task_ended()
+    # A set of tasks that is cut off between two of them has no task.
+    elif isinstance(exception, gevent.GreenletExit) and current.task:
         results.count("unfinished")
+        current.task = ""
+        # Other clients do not show their requests, so their silence counts.
+        if not isinstance(tasks.user, (users.HttpUser, fasthttp.FastHttpUser)):
+            tell_open()
 
 
-def on_user_left(exception):
+def tell_open():
+    tell(as_json(at=round(time.time() * 1000), openMs=round((time.monotonic() - current.since) * 1000)))
+
+
+def on_user_left(exception, _):
     if isinstance(exception, Exception):
         add_exception(exception)
 
 
-def on_request_left(exception):
+def on_request_began(_):
+    current.since = time.monotonic()
+
+
+def on_request_left(exception, _):
     if isinstance(exception, gevent.GreenletExit):
         results.count("cut")
+        tell_open()
 
 
 def on_request_made(named, response):
@@ -247,10 +285,10 @@ def count_stopped_users():
 
 
 count_stopped_users()
-watch(TaskSet, "execute_next_task", lambda *_: results.count("runs"), on_task_left)
+watch(TaskSet, "execute_next_task", on_task_ended, on_task_left, on_task)
 watch(users.User, "run", on_raise=on_user_left)
-watch(clients.HttpSession, "request", on_request_made, on_request_left)
-watch(fasthttp.FastHttpSession, "request", on_request_made, on_request_left)
+watch(clients.HttpSession, "request", on_request_made, on_request_left, on_request_began)
+watch(fasthttp.FastHttpSession, "request", on_request_made, on_request_left, on_request_began)
 report_left_blocks(clients.ResponseContextManager)
 report_left_blocks(fasthttp.ResponseContextManager)
 

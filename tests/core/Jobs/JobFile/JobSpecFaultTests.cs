@@ -17,7 +17,8 @@ public sealed class JobSpecFaultTests
         + "failureSamples, files, before, workflows and after";
 
     private const string OfWorkflow = "name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
-        + "stages, iterations, maxVus, pace, warmUp, dependsOn, pause, firstRun, onRetry, http, setup, "
+        + "stages, iterations, maxVus, pace, warmUp, gracefulStop, dependsOn, pause, firstRun, onRetry, "
+        + "http, setup, "
         + "setupAgain, steps, exec, tool and budget";
 
     private const string Rate = "use a number from 0.001 to 10000000 with at most three decimals";

@@ -292,8 +292,11 @@ public sealed class ResultReaderTests
     private static void AssertAccepted(LoadTool tool, string text)
     {
         var details = ToolRules.TellsDetails(tool) ? new ScriptDetails(TimeProvider.System) : null;
-        var results = new ToolResults { Details = details };
         var run = ToolRuns.Of(tool);
+        var results = new ToolResults(ToolAdapter.Of(tool).NewResults(run, TimeProvider.System).Facts.Plan)
+        {
+            Details = details,
+        };
         var reader = ToolAdapter.Of(tool).NewReader(run);
         foreach (var line in text.Split('\n').Select(Encoding.UTF8.GetBytes))
         {
@@ -302,9 +305,7 @@ public sealed class ResultReaderTests
         }
 
         reader.End(results);
-        var review = new ToolReview(run, results, Duration.Zero);
-        review.AddNotes(isWhole: true);
-        var load = new MeasuredLoad(results.ToStats(review.Ran), LatencyDigest.Empty);
+        var load = new MeasuredLoad(results.Review(Duration.Zero).AtEnd(isWhole: true), LatencyDigest.Empty);
         var numbers = WorkloadNumbers.Of(load);
         Assert.True(numbers.TryRead(out _, out var error), error);
     }

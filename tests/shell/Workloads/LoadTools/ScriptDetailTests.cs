@@ -212,17 +212,16 @@ public sealed class ScriptDetailTests
     private static AttemptStats Read(ToolConfig run, string rows, string message = "")
     {
         var clock = new Clock();
-        var results = new ToolResults { Details = new ScriptDetails(clock) };
+        var results = ToolAdapter.Of(run.Spec.Tool).NewResults(run, clock);
         var reader = ToolAdapter.Of(run.Spec.Tool).NewReader(run);
         clock.Milliseconds += 9000;
         foreach (var line in rows.Replace("~", $"{Start / 10_000}", StringComparison.Ordinal).Split('\n'))
             reader.Read(Encoding.UTF8.GetBytes(line), results);
         reader.ReadMessage(Encoding.UTF8.GetBytes(message), results);
         reader.End(results);
-        results.Details.End();
-        new ToolReview(run, results, Duration.Zero).AddNotes(isWhole: false);
+        results.Details!.End();
 
-        var stats = results.ToStats(Duration.Zero);
+        var stats = results.Review(Duration.Zero).AtEnd(isWhole: false);
         var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.Empty));
         Assert.True(numbers.TryRead(out _, out var error), error);
         Assert.Equal(stats.Requests, stats.Steps.Sum(step => step.Requests));

@@ -128,22 +128,45 @@ public sealed class ToolNoteTests
     public void The_rest_of_the_duration_is_missing_if_a_tool_ends_early(int seconds, long left)
     {
         var run = ToolRuns.Of(LoadTool.Locust) with { Vus = 2, Seconds = 60 };
-        var results = new ToolResults();
 
-        new ToolReview(run, results, Duration.FromSeconds(seconds)).AddNotes(isWhole: true);
+        var stats = Read(run, "").Review(Duration.FromSeconds(seconds)).AtEnd(isWhole: true);
 
-        Assert.Equal(new UnsentLoad(UserTime: 60_000, AfterEnd: left), Stats(results).Unsent);
+        Assert.Equal(new UnsentLoad(UserTime: 120_000, AfterEnd: 2 * left), stats.Unsent);
     }
+
+    [Theory]
+    [InlineData(Time + """level=error msg="scenario=x" executor=constant-vus scenario=buy source=s""")]
+    [InlineData("""{"executor":"constant-vus","level":"error","msg":"broken","scenario":"buy"}""")]
+    public void An_exception_fails_an_iteration_of_its_scenario(string line)
+    {
+        var stats = Stats(Read(K6, line, """
+            metric_name,timestamp,metric_value,scenario
+            iterations,1798234884,1.000000,browse
+            iterations,1798234884,1.000000,buy
+            """));
+
+        Assert.Equal((1, 1), (stats.Iterations!.Completed, stats.Iterations.Failed));
+        Assert.Equal([new("browse", 1, 0), new("buy", 1, 1)], stats.Iterations.Scenarios);
+    }
+
+    [Theory]
+    [InlineData("* a: 10.00 iterations/s for 5s (maxVUs: 10, gracefulStop: 30s)", true)]
+    [InlineData("* a: Up to 50.00 iterations/s for 5s over 2 stages (maxVUs: 10)", true)]
+    [InlineData("* a: Up to 5 looping VUs for 5s over 2 stages\n  * b: 1.00 iterations/s for 5s", false)]
+    [InlineData("* a: 20 iterations shared among 1 VUs (maxDuration: 2s, gracefulStop: 30s)", false)]
+    public void A_script_has_a_rate_only_if_all_its_scenarios_have(string scenarios, bool hasRate) =>
+        Assert.Equal(hasRate, Read(K6, $"  {scenarios}").Facts.Users.HasRate);
 
     private static ToolResults Read(ToolConfig run, string messages, string rows = "")
     {
-        var (results, reader) = (new ToolResults(), ToolAdapter.Of(run.Spec.Tool).NewReader(run));
+        var tool = ToolAdapter.Of(run.Spec.Tool);
+        var (results, reader) = (tool.NewResults(run, TimeProvider.System), tool.NewReader(run));
         foreach (var line in messages.Split('\n')) reader.ReadMessage(Encoding.UTF8.GetBytes(line), results);
         foreach (var line in rows.Split('\n')) reader.Read(Encoding.UTF8.GetBytes(line), results);
         reader.End(results);
-        new ToolReview(run, results, Duration.Zero).AddNotes(isWhole: false);
         return results;
     }
 
-    private static AttemptStats Stats(ToolResults results) => results.ToStats(Duration.FromSeconds(1));
+    private static AttemptStats Stats(ToolResults results) =>
+        results.Review(Duration.Zero).AtEnd(isWhole: false);
 }

@@ -1,0 +1,212 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Tools;
+using static Hyperscale.Det.Results.Reports.LoadGap;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>The plan of a workflow minus its proof, for job files and tools, and over all attempts and
+/// datacenters.</summary>
+/// <remarks>Planned load has not begun, began at another time, failed, is unfinished, or is proven. Causes
+/// only label these parts: what has no label is missing all the same. A job without
+/// <see cref="JobStatus.NeedsProof"/> lacks only what the causes of its release name.</remarks>
+internal sealed class LoadBalance
+{
+    /// <summary>Loads never begin at the same moment, and a handover takes a moment too.</summary>
+    public static readonly Duration Slack = Duration.FromSeconds(2);
+
+    // The share of their time that users may spend in setups that succeed.
+    private const int SetupsMax = Whole / 4;
+
+    private readonly JobStatus _job;
+    private readonly WorkflowSpec _workflow;
+    private readonly List<SlotWorkflow> _runs;
+    private readonly StepCounts? _steps;
+    private readonly UnsentLoad _unsent;
+
+    // Null if a worker has not counted them, or the job needs no proof.
+    private readonly IterationStats? _iterations;
+
+    // A threshold of the whole job can hold only because other workflows dilute this one.
+    private readonly List<Threshold> _limits;
+
+    /// <param name="runs">Of the workflow with this index, and of its further parts.</param>
+    public LoadBalance(JobStatus job, int index, List<SlotWorkflow> runs)
+    {
+        (_job, _workflow, _runs) = (job, job.Spec.Workflows[index], runs);
+        _steps = StepCounts.Of(_workflow, runs);
+        var sum = AttemptStats.Sum(runs.Select(run => run.Stats.WithoutDetails() with
+        {
+            Iterations = run.Stats.Iterations,
+        }));
+        (_unsent, _iterations) = (sum.Unsent ?? new(), job.NeedsProof ? sum.Iterations : null);
+        _limits =
+        [
+            .. job.Spec.Thresholds.Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name)
+                .Where(one =>
+                    one.IsOnLoss || one.Metric is ThresholdMetric.Dropped or ThresholdMetric.CheckRate)
+                .Where(one => !ThresholdVerdict.Of(one, job.Spec, runs).IsCrossed),
+        ];
+    }
+
+    // The workflow as each worker had it at the start, with the slots that ran it.
+    private IEnumerable<(WorkflowSpec Own, List<SlotWorkflow> Runs)> Parts =>
+        from same in _runs.GroupBy(run => (run.PartName, run.Index))
+        select (_job.Spec.Workflows[same.Key.Index] with { LoadPart = same.First().Order?.LoadPart },
+            same.ToList());
+
+    public List<LoadGap> Gaps()
+    {
+        var (left, unknown) = (RunsLeft(), Unknown());
+        // The silence of a lost attempt is unknown time, skipped iterations and late load, and counts once.
+        var (ofMoves, skipped) =
+            (UnknownIn(run => run.Moved is not null), _workflow.Iterations is null ? 0 : left.Millionths);
+        var late = LateLoad.In(_job, _workflow, _runs);
+        var counted = Math.Max(_job.NeedsProof ? unknown.Millionths : ofMoves, skipped);
+        List<LoadGap> notBegun =
+            [Dropped(), .. Absent(), left with { Millionths = left.Millionths - Math.Min(ofMoves, skipped) }];
+        List<LoadGap> gaps =
+        [
+            .. notBegun,
+            .. new FailedIterations(_workflow, _runs, _steps, _limits).Gaps(_iterations),
+            .. _job.NeedsProof ? [Unfinished(), Unexplained([.. notBegun, unknown])] : (LoadGap[])[],
+        ];
+        return
+        [
+            .. _job.NeedsProof ? ProvenLoad.AtPeak(_job.Spec, _workflow, _runs, gaps) : gaps,
+            unknown,
+            late with { Millionths = Math.Max(0, late.Millionths - counted) },
+            .. NeverRan().Select(text =>
+                new LoadGap(Whole, MissingCause.NeverRan, text) { IsOfAnyTime = true }),
+        ];
+    }
+
+    private LoadGap Dropped()
+    {
+        var (dropped, due) = (_runs.Sum(run => run.Stats.Dropped), _runs.Sum(run => run.DueIn(_job.Spec)));
+        // A request that users cannot send ends their iteration, however many others they have sent.
+        if (_workflow is { Scenario: not null, Rate: null } && _iterations is not null)
+            due = Math.Min(due, Math.Max(_iterations.Begun, dropped));
+        return new(Share(dropped, due), MissingCause.Dropped, "requests were due and dropped")
+        {
+            IsJudged = _limits.Exists(one =>
+                one is { Metric: ThresholdMetric.Dropped or ThresholdMetric.DropRate, WantsLess: true }),
+            IsOfAnyTime = _workflow.Rate is null,
+        };
+    }
+
+    private IEnumerable<LoadGap> Absent()
+    {
+        var all = _unsent.UserTime;
+        // Setups are part of the duration, but no threshold sees them. With iterations they cost no runs.
+        var inSetup = _workflow.Iterations is null ? Share(_unsent.InSetup, all) : 0;
+        return
+        [
+            new(Share(_unsent.WithoutSession, all), MissingCause.NoSession,
+                _workflow.Tool is null ? "the setup of users failed" : "its tool had too few users"),
+            new(Share(_unsent.WithoutRows, all), MissingCause.NoRows,
+                "a data file had no rows left for users"),
+            new(Share(_unsent.WithoutConnection, all), MissingCause.NoConnection, "users got no connection"),
+            new(Share(_unsent.HeldBack, all), MissingCause.HeldBack, "the workflow's budget held its ramp"),
+            new(Share(_unsent.AfterEnd, all), MissingCause.Unfinished, "its tool ended before the duration"),
+            new(Math.Max(0, inSetup - SetupsMax), MissingCause.SlowSetup,
+                $"users spent {Percent(inSetup)} of their time in their setup") { IsOfAnyTime = true },
+        ];
+    }
+
+    private LoadGap RunsLeft()
+    {
+        var (left, planned) = (0L, 0L);
+        foreach (var (workflow, same) in Parts)
+        {
+            var iterations = workflow.Iterations is { } all ? workflow.OwnOf(all) : (long?)null;
+            var own = workflow.PlannedRuns ?? iterations ?? 0;
+            // A move leaves out the iterations that the lost datacenter may have done.
+            var undone = iterations is { } wanted && same.Any(run => run.Moved is not null)
+                ? wanted - same.SelectMany(run => run.Parts).Sum(attempt => attempt.Stats.Runs ?? 0)
+                : same.Sum(run => run.Stats.Unsent?.Runs ?? 0);
+            // A rate may have no time for all its iterations. Then the job does not describe the others.
+            left += Math.Max(0, undone - ((iterations ?? own) - own));
+            planned += own;
+        }
+        var (cause, text) = _runs.Exists(run => run.Stats.ErrorKinds.Any(kind => kind.IsAboutRows))
+            ? (MissingCause.NoRows, "a data file had no rows left for iterations")
+            : _workflow.Iterations is null
+                ? (MissingCause.NoSession, "no user had a session for the last iterations")
+                : (MissingCause.Unfinished, "it ended before all its iterations were done");
+        return new LoadGap(Share(left, planned), cause, text);
+    }
+
+    private LoadGap Unfinished() => _workflow is { Rate: null, Iterations: null } && _unsent.UserTime > 0
+        ? new(Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, _workflow.Pace is null
+            ? "users waited for work that the target did not finish"
+            : "the target made iterations longer than the pace")
+        : new(Share(_iterations?.Unfinished ?? 0, _iterations?.Begun ?? 0), MissingCause.Unfinished,
+            "iterations were still waiting for the target at the end");
+
+    /// <param name="labels">All that is known about load that has not begun.</param>
+    private LoadGap Unexplained(List<LoadGap> labels)
+    {
+        var (begun, planned, slack) = _workflow switch
+        {
+            // Arguments can replace the load of the job file. Then the tool tells nothing as unsent.
+            { Tool: not null, Rate: not null } when _unsent.UserTime > 0 => (
+                Math.Max(_runs.Sum(run => run.Stats.Requests), _iterations?.Begun ?? 0),
+                Parts.Sum(part => PlannedLoad.Of(part.Own)) * ToolReview.RateShareMin,
+                Parts.Sum(part => PlannedLoad.AtPeakFor(part.Own, Slack))),
+            _ when _workflow.Kind != WorkflowKind.Http || _iterations is null => default,
+            { Rate: null, Iterations: null } => (
+                _unsent.UserTime,
+                Parts.Sum(part => PlannedLoad.Of(part.Own)),
+                // A ramp has whole users.
+                Parts.Sum(part => PlannedLoad.AtPeakFor(part.Own, Slack)
+                    + (_workflow is { Ramp: null, Stages: [] } ? 0 : _workflow.Duration.Milliseconds))),
+            _ => (
+                _iterations.Begun,
+                Parts.Sum(part =>
+                    (decimal)(part.Own.PlannedRuns ?? part.Own.OwnOf(_workflow.Iterations!.Value))),
+                _runs.Sum(run => run.Attempts)),
+        };
+        var share = ShareOf(planned - slack - begun, planned) - labels.Sum(gap => gap.Millionths);
+        return new(
+            Math.Max(0, share), MissingCause.Unexplained, "the result has less than the job file plans");
+    }
+
+    // The earlier cluster may have made the whole load.
+    private LoadGap Unknown() => _job.IsRestored
+        ? new(Whole / 2, MissingCause.Unknown, "it may have run before the cluster was restored")
+        : new(UnknownIn(_ => true), MissingCause.Unknown,
+            "an attempt was lost with requests that it had not reported");
+
+    private int UnknownIn(Func<SlotWorkflow, bool> counts)
+    {
+        var (all, unknown) = (Int128.Zero, Int128.Zero);
+        foreach (var run in _runs)
+        {
+            // A second of a larger share is more load.
+            Int128 weight = run.WeightIn(_job.Spec);
+            all += weight * (run.Stats.Ran.Milliseconds + run.Unknown.Milliseconds);
+            if (counts(run)) unknown += weight * run.Unknown.Milliseconds;
+        }
+        return Share(unknown, all);
+    }
+
+    private IEnumerable<string> NeverRan()
+    {
+        var name = $"workflow '{_workflow.Name}'";
+        if (_workflow.Scenario is null
+            && _runs.TrueForAll(run => run.Stats is { Requests: 0, WorksWithoutRequests: false }))
+            yield return $"{name} made no request";
+        if (_steps?.NeverRan(_job.NeedsProof) is [_, ..] names)
+            yield return $"{UnusedSteps.Named(names)} of {name} never ran";
+        foreach (var part in _iterations?.Scenarios ?? [])
+            if (part.Failed > 0 && part.Failed >= part.Ended)
+                yield return $"no iteration of '{part.Name}' in {name} completed";
+        // These stand in for the count of a release that has none.
+        var good = _runs.Sum(run => (run.Stats.Traffic?.Of(Phase.Run).Count ?? 0) - run.Stats.Errors);
+        // The duration can end before maxRounds fails a run.
+        var polls = _steps?.All.FindAll(step => step is { Spec.Poll: not null, Requests: > 0 });
+        if (polls?.Find(step => (step.Held ?? good) <= 0) is { } polled)
+            yield return $"the until of step '{polled.Spec.Name}' in {name} never held";
+    }
+}

@@ -1,0 +1,35 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>A part of a workflow's plan that has no proof, with the label that explains it.</summary>
+/// <param name="Millionths">Its share of the plan.</param>
+internal sealed record LoadGap(int Millionths, MissingCause Cause, string Text)
+{
+    public const int Whole = JobLimits.MillionthsMax;
+
+    /// <summary>Whether a threshold says that the job accepts it.</summary>
+    public bool IsJudged { get; init; }
+
+    /// <summary>Whether it has no place in the timeline.</summary>
+    public bool IsOfAnyTime { get; init; }
+
+    /// <summary>How many times its share of the highest stages exceeds that of the whole plan; null unless
+    /// <see cref="Millionths"/> is that share.</summary>
+    public decimal? PeakFactor { get; init; }
+
+    public bool IsOfPeak => PeakFactor is not null;
+
+    /// <summary>Rounded up, so that a tolerance of 0% tolerates nothing.</summary>
+    public static int Share(Int128 part, Int128 all) =>
+        part <= 0 || all <= 0 ? 0 : (int)Int128.Min(Whole, ((part * Whole) + all - 1) / all);
+
+    /// <inheritdoc cref="Share(Int128, Int128)"/>
+    public static int ShareOf(decimal part, decimal all) =>
+        part <= 0 || all <= 0 ? 0 : (int)Math.Ceiling(Math.Min(part, all) / all * Whole);
+
+    public static string Percent(int millionths) => millionths < 1000
+        ? "less than 0.1%"
+        : string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.#}%");
+}

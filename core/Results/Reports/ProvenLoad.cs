@@ -1,0 +1,86 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>The proven load of a workflow over time, for its plot and for its highest stages.</summary>
+internal static class ProvenLoad
+{
+    /// <summary>For each interval, in runs or in milliseconds of users.</summary>
+    /// <param name="shares">From <see cref="SharesOf"/>.</param>
+    public static List<decimal> In(Timeline timeline, bool hasRate, (int Failures, int AnyTime) shares)
+    {
+        var (all, failed) = (timeline.Intervals.Sum(SentIn), timeline.Intervals.Sum(one => one.Failed));
+        var (ofFailures, anyTime) = (shares.Failures / 1e6m, shares.AnyTime / 1e6m);
+        // A script does not say when its failed iterations began.
+        if (failed == 0) anyTime += ofFailures;
+        var ofOne = failed == 0 ? 0 : ofFailures * all / failed;
+        return
+        [
+            .. timeline.Intervals.Select(one =>
+                Math.Max(0, (SentIn(one) * (1 - anyTime)) - one.Lost - (ofOne * one.Failed))),
+        ];
+
+        long SentIn(TimelineInterval one) => hasRate ? one.Runs : one.UserMilliseconds;
+    }
+
+    /// <summary>The shares of the whole plan that the timeline does not show by itself.</summary>
+    public static (int Failures, int AnyTime) SharesOf(List<LoadGap> gaps)
+    {
+        return (Sum(gap => gap.Cause == MissingCause.FailedRuns), Sum(gap => gap.IsOfAnyTime));
+
+        int Sum(Func<LoadGap, bool> counts) => (int)Math.Min(
+            LoadGap.Whole, gaps.Where(counts).Sum(gap => gap.Millionths / (gap.PeakFactor ?? 1)));
+    }
+
+    /// <summary>The gaps as shares of the highest stages, if these lack more than the whole plan. So a long
+    /// test cannot hide the loss of a short spike.</summary>
+    public static List<LoadGap> AtPeak(
+        JobSpec job, WorkflowSpec workflow, List<SlotWorkflow> runs, List<LoadGap> gaps)
+    {
+        var open = gaps.FindAll(gap => !gap.IsJudged);
+        var share = open.Sum(gap => gap.Millionths);
+        if (share == 0 || workflow is { Stages: [] } or { Iterations: not null }) return gaps;
+        if (runs.Min(run => run.Stats.Began?.UnixMilliseconds) is not { } began) return gaps;
+        if (runs.Exists(run => run.Stats is { Timeline.IsEmpty: true, Requests: > 0 } && run.Part.Index == 0))
+            return gaps;
+
+        var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
+        var proven = In(timeline, workflow.Rate is not null, SharesOf(open));
+        var mayDrop = workflow.Rate is not null
+            && gaps.Exists(gap => gap is { Cause: MissingCause.Dropped, IsJudged: true });
+        var copies = runs.DistinctBy(run => run.PartName).Sum(run => run.WeightIn(job) / 1e6m);
+        var peak = PlannedLoad.Levels(workflow).First();
+        // When the first interval begins, in the time of the plan.
+        var start = timeline.Start.UnixMilliseconds - began + (workflow.WarmUp?.Milliseconds ?? 0);
+        var length = timeline.Seconds * 1000L;
+        var lacking = 0m;
+        foreach (var (from, to) in Joined(peak, start, length))
+        {
+            lacking += copies * PlannedLoad.Between(workflow, start + (from * length), start + (to * length));
+            for (var i = (int)Math.Min(from, proven.Count); i < Math.Min(to, proven.Count); i++)
+                lacking -= proven[i] + (mayDrop ? timeline.Intervals[i].Dropped : 0);
+        }
+
+        // Workers begin at different times, so the timeline alone could make a gap up.
+        lacking = Math.Min(lacking, copies * PlannedLoad.Between(workflow, 0, long.MaxValue) * share / 1e6m);
+        var due = copies * peak.Sum(stage => PlannedLoad.Between(workflow, stage.From, stage.To));
+        var factor = (decimal)LoadGap.ShareOf(lacking, due) / share;
+        return factor <= 1 ? gaps : [.. gaps.Select(gap => gap.IsJudged
+            ? gap
+            : gap with { Millionths = (int)(gap.Millionths * factor), PeakFactor = factor })];
+    }
+
+    /// <summary>The numbers of the intervals that touch these stages, each once.</summary>
+    private static IEnumerable<(long From, long To)> Joined(
+        List<(long From, long To)> stages, long start, long length)
+    {
+        var next = 0L;
+        foreach (var stage in stages)
+        {
+            var from = Math.Max(next, (stage.From - start) / length);
+            next = Math.Max(from, (stage.To - start + length - 1) / length);
+            yield return (from, next);
+        }
+    }
+}

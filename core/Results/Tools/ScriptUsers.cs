@@ -1,0 +1,149 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Results.Tools;
+
+/// <summary>The time of a tool's users: for how long they were alive, missing, or waited in vain.</summary>
+/// <remarks>Sums are milliseconds of users, as in <see cref="UnsentLoad"/>.</remarks>
+public sealed class ScriptUsers(ToolPlan plan)
+{
+    // Tools need a moment to start and to stop their users, and tell their number only now and then.
+    private static readonly Duration StartSlack = Duration.FromMilliseconds(1500);
+    private static readonly Duration SampleSlack = Duration.FromMilliseconds(500);
+
+    private readonly SortedMap<string, UsualWait> _requests = [];
+    private readonly SortedMap<string, UsualWait> _iterations = [];
+    private LossRecorder? _losses;
+    private WallTime? _began;
+    private WallTime _sampledAt;
+    private WallTime _lastResponse;
+    private long _peak;
+    private long _ended;
+    private decimal _alive;
+    private decimal _inIterations;
+    private decimal _wanted;
+    private decimal _absent;
+    private decimal _stalled;
+
+    /// <summary>Whether the script, and not the job file, says how many users there are at each time.
+    /// </summary>
+    public bool HasOwnShape { get; set; }
+
+    /// <summary>Whether iterations begin at a rate, so that a user who waits keeps none from beginning.
+    /// </summary>
+    public bool HasRate { get; set; } = plan.Rate is not null;
+
+    /// <summary>How many iterations that the end cut off had waited for longer than usual.</summary>
+    internal long Unfinished { get; private set; }
+
+    internal Timeline Losses => HasRate ? Timeline.Empty : _losses?.ToTimeline() ?? Timeline.Empty;
+
+    /// <summary>The load was under way at this time.</summary>
+    public void SeeLoad(WallTime at)
+    {
+        if (_began is null) (_began, _sampledAt, _lastResponse, _losses) = (at, at, at, new LossRecorder(at));
+    }
+
+    /// <summary>There were so many users since the last call.</summary>
+    /// <param name="announced">How many the script wants; null if it does not say.</param>
+    public void SeeAlive(WallTime at, long alive, long? announced = null)
+    {
+        if (_began is not { } began || at <= _sampledAt) return;
+        var (from, length) = (_sampledAt - began - StartSlack, (at - _sampledAt).Milliseconds);
+        (_sampledAt, _peak, _alive) = (at, Math.Max(_peak, alive), _alive + ((decimal)alive * length));
+        if (from < Duration.Zero || at - began > plan.Duration - SampleSlack) return;
+
+        var wanted = plan is { IsBinding: true, Users: { } all } && !HasOwnShape
+            ? from < plan.Ramp ? (long)((Int128)all * from.Nanoseconds / plan.Ramp.Nanoseconds) : all
+            : announced ?? alive;
+        _wanted += (decimal)wanted * length;
+        _absent += (decimal)Math.Max(0, wanted - alive) * length;
+    }
+
+    /// <summary>A request of the load has ended.</summary>
+    public void SeeRequest(string name, WallTime at, Duration waited, bool isError)
+    {
+        SeeLoad(Before(at, waited));
+        if (at > _lastResponse) _lastResponse = at;
+        if (!isError) Learn(_requests, name, at, waited);
+        else if (waited > UsualWait.Slack) Stall(at, waited, _requests.GetValueOrDefault(name)?.Median, 1);
+    }
+
+    /// <summary>Requests timed out at unknown times.</summary>
+    public void SeeTimeouts(long count, Duration waited) => _stalled += (decimal)count * waited.Milliseconds;
+
+    /// <summary>The end has cut off a request.</summary>
+    public void SeeOpenRequest(WallTime at, Duration waited)
+    {
+        SeeLoad(Before(at, waited));
+        if (Stall(at, waited, LongestOf(_requests), 1)) Unfinished++;
+    }
+
+    /// <summary>An iteration has ended, in a tool that tells no open requests.</summary>
+    public void SeeIteration(string scenario, WallTime at, Duration length)
+    {
+        SeeLoad(Before(at, length));
+        (_ended, _inIterations) = (_ended + 1, _inIterations + length.Milliseconds);
+        Learn(_iterations, scenario, at, length);
+    }
+
+    /// <summary>That tool has ended, and has cut off so many iterations.</summary>
+    public void SeeInterrupted(long count)
+    {
+        if (_began is not { } began || count <= 0) return;
+        var (ran, usual) = (_sampledAt - began, LongestOf(_iterations));
+        if (HasRate && usual is { } known)
+        {
+            // So many were running at any time.
+            var young = (Int128)(_ended + count) * (known + UsualWait.Slack).Milliseconds
+                / Math.Max(1, Duration.Shorter(ran, plan.Duration).Milliseconds);
+            Unfinished += (long)Int128.Max(0, count - young - 1);
+            return;
+        }
+
+        // They had the users' time that no other iteration had. A script can also be one endless iteration.
+        var left = (_alive - _inIterations - ((decimal)_peak * SampleSlack.Milliseconds)) / count;
+        var (age, limit) = usual is null
+            ? (_sampledAt - _lastResponse, LongestOf(_requests) + SampleSlack + SampleSlack)
+            : (Duration.FromMilliseconds((long)Math.Clamp(left, 0, ran.Milliseconds)), usual);
+        if (Stall(_sampledAt, age, limit, count)) Unfinished += count;
+    }
+
+    /// <summary>Null if there is no plan for users.</summary>
+    internal UnsentLoad? ToUnsent()
+    {
+        var planned = plan is { IsBinding: true, Users: { } users } && !HasOwnShape
+            ? (decimal)users * (plan.Duration - (plan.Ramp / 2)).Milliseconds
+            : 0;
+        var all = Math.Min(Math.Max(planned, _alive + _absent), JobLimits.CountMax);
+        return HasRate || all == 0 ? null : new UnsentLoad(
+            (long)all, WithoutSession: (long)(_absent / Math.Max(1, _wanted) * all),
+            Stalled: (long)Math.Min(_stalled, all));
+    }
+
+    private static WallTime Before(WallTime at, Duration time) =>
+        new(Math.Max(0, at.UnixMilliseconds - time.Milliseconds));
+
+    // An open request has no name yet, so it may be of the slowest kind.
+    private static Duration? LongestOf(SortedMap<string, UsualWait> kinds) =>
+        kinds.Values.Max(kind => kind.Median);
+
+    private void Learn(SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration waited)
+    {
+        if (!kinds.TryGetValue(name, out var kind))
+        {
+            if (kinds.Count == JobLimits.StepsMax) return;
+            kinds[name] = kind = new UsualWait();
+        }
+        kind.Record(waited, at - _began!.Value - waited, plan.Duration);
+    }
+
+    private bool Stall(WallTime at, Duration waited, Duration? usual, long users)
+    {
+        var (excess, until) = (UsualWait.Excess(waited, usual), at - _began!.Value);
+        _stalled += (decimal)users * excess.Milliseconds;
+        _losses!.LoseTime(until - excess, until, Math.Min(users, JobLimits.VusMax));
+        return excess > Duration.Zero;
+    }
+}

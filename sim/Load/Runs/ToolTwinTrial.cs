@@ -1,0 +1,74 @@
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Sim.Load.Jobs;
+using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Sim.Load.Twins;
+using Hyperscale.Det.Sim.Load.World;
+
+namespace Hyperscale.Det.Sim.Load.Runs;
+
+/// <summary>A <see cref="TwinTrial"/> for the model of a load tool.</summary>
+internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Trouble) : ILoadCase
+{
+    public static ToolTwinTrial Draw(ulong seed, Rng rng)
+    {
+        var harm = rng.Pick(Enum.GetValues<ToolHarm>());
+        var (isK6, seconds) = (harm != ToolHarm.LosesUsers && rng.Chance(1, 2), rng.Between(10, 60));
+        var script = isK6 ? "test.js" : "test.py";
+        var workflow = new JsonObject
+        {
+            ["name"] = "script",
+            ["kind"] = isK6 ? "k6" : "locust",
+            ["vus"] = rng.Between(4, 30),
+            ["duration"] = $"{seconds}s",
+            ["tool"] = new JsonObject { ["script"] = script },
+        };
+        if (rng.Chance(1, 3)) workflow["ramp"] = $"{rng.Between(1, seconds / 3)}s";
+        var job = new JsonObject
+        {
+            ["name"] = "twin",
+            ["thresholds"] = new JsonArray("p50Ms < 1000", "errorRate < 0.02"),
+            ["workflows"] = new JsonArray(workflow),
+        };
+        var from = Duration.FromSeconds(rng.Pick([0, seconds / 10, seconds / 2]));
+        return new ToolTwinTrial(
+            seed, new LoadJob(JobWriter.Text(job), new Dictionary<string, string> { [script] = "a script" }),
+            new ToolTrouble(harm, rng.Pick([5, 20, 50, 100]), from));
+    }
+
+    public IEnumerable<string> Troubles() => [$"second run: {Trouble}"];
+
+    public void Run(LoadRunner runner)
+    {
+        var (healthy, all) = RunWith(null);
+        runner.Demand(
+            LoadCheckers.Twins, healthy.Conclusion == JobConclusion.Passed,
+            $"a healthy run is {healthy.Conclusion}: {string.Join("; ", healthy.Missing)}");
+        var (worse, less) = RunWith(Trouble);
+        runner.Demand(
+            LoadCheckers.Twins, less >= all * TwinTrial.WorkMin || worse.Conclusion != JobConclusion.Passed,
+            $"the job passed with {less / all:0%} of the healthy run's work");
+    }
+
+    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble)
+    {
+        var spec = JobRun.Read(Job);
+        var model = new ToolModel(spec.Workflows[0], Seed, trouble);
+        var outcome = model.Run();
+        var (job, slot) = outcome.State == AttemptState.Completed
+            ? (JobState.Completed, SlotState.Completed)
+            : (JobState.Failed, SlotState.Failed);
+        var result = new SlotOutcome(slot, "", [new WorkflowResult(0, 1, "worker", outcome)]);
+        var status = new JobStatus(
+            new JobId(0, 1), spec, job, "", 1, default, null,
+            [new(0, "dc", SlotPhase.Reported, "", result, [])])
+        {
+            MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
+            NeedsProof = true,
+        };
+        return (JobReport.Of(status), model.Work);
+    }
+}

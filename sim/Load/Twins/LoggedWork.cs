@@ -1,0 +1,68 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Jobs;
+using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Sim.Load.Verdicts;
+
+namespace Hyperscale.Det.Sim.Load.Twins;
+
+/// <summary>The work in the log of a <see cref="TwinSite"/>: iterations that reached each of their steps. For
+/// users without a pace, it is the seconds that they spent in such iterations.</summary>
+internal sealed class LoggedWork
+{
+    private readonly List<Visit> _visits = [];
+    private readonly bool _isTime;
+    private readonly Duration _usual;
+
+    public LoggedWork(LoadOutcome outcome)
+    {
+        var workflow = LoggedWorkflow.In(outcome).Single();
+        Spec = workflow.Spec;
+        _isTime = Spec is { Rate: null, Iterations: null, Pace: null };
+        var needed = workflow.Steps.Where(step => !step.Always).ToList();
+        foreach (var user in workflow.Load.GroupBy(line => line.User))
+        {
+            var runs = user.GroupBy(line => line.Line.Request.Header(JobHeaders.Run)).ToList();
+            foreach (var (index, run) in runs.Index())
+            {
+                // A user who waits in vain does not get on, also in the last step.
+                var isDone = needed.TrueForAll(step => run.Any(line => line.Step!.Name == step.Name))
+                    && (!_isTime || run.All(line => line.Line.Answered is not null));
+                var next = runs.ElementAtOrDefault(index + 1)?.First().At;
+                var end = Duration.Longer(run.Last().At, _isTime ? next ?? default : default);
+                _visits.Add(new Visit(run.First().At, end, isDone, [.. run.Select(line => line.Step!.Name)]));
+            }
+        }
+        // Users who only take longer still get on. A rate that does not keep up does not.
+        var lengths = _visits.Where(one => one.IsDone).Select(one => one.End - one.Began).DefaultIfEmpty();
+        _usual = _isTime ? lengths.Max() : lengths.Min();
+    }
+
+    public WorkflowSpec Spec { get; }
+
+    public int Begun => _visits.Count;
+
+    /// <summary>How many iterations have no request of this step.</summary>
+    public int Without(string step) => _visits.Count(visit => !visit.Steps.Contains(step));
+
+    /// <summary>Of the iterations that began in this time.</summary>
+    /// <param name="excused">So many iterations that are not done count as usual ones.</param>
+    public decimal Between(Duration from, Duration until, decimal excused = 0)
+    {
+        var visits = _visits.FindAll(visit => visit.Began >= from && visit.Began < until);
+        var undone = Math.Min(excused, visits.Count(visit => !visit.IsDone));
+        return visits.Sum(WorkOf) + (undone * (_isTime ? _usual.Milliseconds / 1000m : 1));
+    }
+
+    // The end of the load takes no work from an iteration that could not have been done by then.
+    private decimal WorkOf(Visit visit)
+    {
+        var age = Spec.Duration - visit.Began;
+        if (!visit.IsDone && age > _usual) return 0;
+        var length = visit.IsDone ? Duration.Shorter(visit.End - visit.Began, age) : age;
+        return _isTime ? length.Milliseconds / 1000m : 1;
+    }
+
+    /// <param name="Began">Since its generator began.</param>
+    private sealed record Visit(Duration Began, Duration End, bool IsDone, List<string> Steps);
+}

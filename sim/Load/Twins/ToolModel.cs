@@ -1,0 +1,124 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Tools;
+
+namespace Hyperscale.Det.Sim.Load.Twins;
+
+internal enum ToolHarm : byte { Hangs, TimesOut, Throws, LosesUsers }
+
+/// <param name="Percent">Of the users.</param>
+internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
+{
+    public override string ToString() => $"from {From} on, {Percent}% of the users " + Harm switch
+    {
+        ToolHarm.Hangs => "get no answer",
+        ToolHarm.TimesOut => "get no answer, and time out",
+        ToolHarm.Throws => "throw in the middle of each iteration",
+        ToolHarm.LosesUsers => "are gone",
+    };
+}
+
+/// <summary>Stands for k6 or Locust: users with two requests and a sleep in each iteration. It tells the
+/// facts that the tool's reader would find.</summary>
+/// <remarks>Locust cuts its users off at the end, and tells each open request. k6 waits for 30 seconds, and
+/// tells only how many iterations it has interrupted.</remarks>
+/// <param name="trouble">Null for a healthy run.</param>
+internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? trouble)
+{
+    private const long Start = 1_800_000_000_000;
+    private const long Timeout = 3000;
+
+    private readonly Rng _rng = Rng.Stream(seed, "tool");
+    private readonly bool _isK6 = workflow.Tool!.Tool == LoadTool.K6;
+    private readonly long _length = workflow.Duration.Milliseconds;
+    private readonly List<(long At, Action<ToolFacts> Tell)> _events = [];
+    private readonly List<(long Microseconds, long Count)> _answered = [];
+    private readonly List<(long Microseconds, long Count)> _failed = [];
+    private readonly List<(long From, long Until)> _lives = [];
+    private long _interrupted;
+
+    /// <summary>The milliseconds that users spent in iterations whose requests were all answered.</summary>
+    public long Work { get; private set; }
+
+    private long End => _length + (_isK6 ? 30_000 : 0);
+
+    public AttemptOutcome Run()
+    {
+        // The quick ones make most iterations, and so hide the others.
+        var sleeps = (Quick: _rng.Between(20, 300), Slow: _rng.Between(300, 2000));
+        for (var user = 0; user < workflow.Vus; user++)
+        {
+            var isHit = user * 100 < workflow.Vus * trouble?.Percent;
+            var from = (workflow.Ramp?.Milliseconds ?? 0) * user / workflow.Vus!.Value;
+            var isSlow = 2 * user < workflow.Vus;
+            _lives.Add(
+                (from, Live(from, isSlow ? "buy" : "browse", isSlow ? sleeps.Slow : sleeps.Quick, isHit)));
+        }
+        var last = Math.Max(_length, _lives.Max(life => life.Until));
+        for (var at = 0L; at <= last; at += _isK6 ? 1000 : 500) Sample(at);
+
+        var plan = new ToolPlan("tool", workflow.Duration) { Users = workflow.Vus };
+        var facts = new ToolFacts(plan with { Ramp = workflow.Ramp ?? default });
+        facts.Users.SeeLoad(new WallTime(Start));
+        foreach (var (_, tell) in _events.OrderBy(one => one.At)) tell(facts);
+        facts.Script.AddCut(_interrupted);
+        if (_isK6) facts.Users.SeeInterrupted(_interrupted);
+        var measured = new AttemptStats(
+            _answered.Count + _failed.Count, _failed.Count, 0, 0, LatencyHistogram.From(_answered), [])
+        {
+            Failed = LatencyHistogram.From(_failed),
+        };
+        var review = new ToolReview(facts, measured, Duration.FromMilliseconds(last));
+        var state = review.Fault is null ? AttemptState.Completed : AttemptState.Failed;
+        return new AttemptOutcome(state, review.Fault ?? "", 0, review.AtEnd(isWhole: true), default);
+    }
+
+    private static WallTime Wall(long at) => new(Start + at);
+
+    private void Sample(long at) => _events.Add((at, facts =>
+        facts.Users.SeeAlive(Wall(at), _lives.Count(life => life.From <= at && at <= life.Until))));
+
+    /// <summary>Returns when the user ends.</summary>
+    private long Live(long now, string scenario, long sleep, bool isHit)
+    {
+        while (now < _length)
+        {
+            var (began, harm) =
+                (now, isHit && now >= trouble!.From.Milliseconds ? trouble.Harm : (ToolHarm?)null);
+            if (harm == ToolHarm.LosesUsers) return now;
+            if (!Request(ref now, "first", null)) return End;
+            if (harm == ToolHarm.Throws) _events.Add((now, facts => facts.Script.Add("error", 1, scenario)));
+            else if (!Request(ref now, "second", harm)) return End;
+
+            var end = now += _rng.Between(sleep / 2, sleep);
+            if (harm is null) Work += Math.Min(end, _length) - began;
+            _events.Add((end, facts => facts.Script.AddRuns(1, scenario)));
+            if (_isK6)
+                _events.Add((end, facts =>
+                    facts.Users.SeeIteration(scenario, Wall(end), Duration.FromMilliseconds(end - began))));
+        }
+        return Math.Min(now, End);
+    }
+
+    /// <summary>False if the end cuts it off.</summary>
+    private bool Request(ref long now, string name, ToolHarm? harm)
+    {
+        var waited =
+            harm switch { ToolHarm.Hangs => End, ToolHarm.TimesOut => Timeout, _ => _rng.Between(5, 80) };
+        var (began, at) = (now, now += waited);
+        if (at > End)
+        {
+            _interrupted++;
+            if (!_isK6)
+                _events.Add((End, facts =>
+                    facts.Users.SeeOpenRequest(Wall(End), Duration.FromMilliseconds(End - began))));
+            return false;
+        }
+        (harm is null ? _answered : _failed).Add((waited * 1000, 1));
+        _events.Add((at, facts =>
+            facts.Users.SeeRequest(name, Wall(at), Duration.FromMilliseconds(waited), harm is not null)));
+        return true;
+    }
+}

@@ -1,0 +1,23 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Load.Twins;
+
+internal enum TroubleKind : byte { Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins }
+
+/// <summary>Makes the target of the second run do less work.</summary>
+/// <param name="Page">The one that hangs or fails.</param>
+/// <param name="Percent">Of the requests, exports or users. For a queue, how much capacity it lacks.</param>
+/// <param name="From">Since the world began, as is <paramref name="Until"/>.</param>
+internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Duration From, Duration Until)
+{
+    public override string ToString() => $"from {From} to {Until}, " + Kind switch
+    {
+        TroubleKind.Hangs => $"{Percent}% of the answers of page {Page} never end",
+        TroubleKind.Fails => $"{Percent}% of the answers of page {Page} have status 500",
+        TroubleKind.NeverDone => $"{Percent}% of the exports are never done",
+        TroubleKind.EmptyLists => "all lists are empty",
+        TroubleKind.Queues => $"exports wait in a queue that lacks {Percent}% of the capacity",
+        TroubleKind.SlowExports => "exports take five times as long",
+        TroubleKind.RefusesLogins => $"{Percent}% of the users cannot log in",
+    };
+}

@@ -1,0 +1,142 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Tests.Core.Jobs;
+
+namespace Hyperscale.Det.Tests.Core.Results.Reports;
+
+public sealed class LoadBalanceTests
+{
+    private const long Noon = 1_800_000_000_000;
+    private const string Plain = "'duration': '100s', 'rate': 1, 'http': { 'url': 'http://h/' }";
+    private const string Polling = """
+        'duration': '100s', 'rate': 1, 'steps': [
+          { 'name': 'a', 'url': 'http://h/', 'until': '${vu} == 7' }, { 'name': 'b', 'url': 'http://h/' }]
+        """;
+
+    [Theory]
+    [InlineData("'errorRate < 0.01'", JobConclusion.Inconclusive)]
+    [InlineData("'errorRate < 0.25'", JobConclusion.Passed)]
+    [InlineData("{ 'condition': 'errorRate < 0.4', 'step': 'b' }", JobConclusion.Inconclusive)]
+    [InlineData("'iterationErrorRate <= 0.4'", JobConclusion.Passed)]
+    [InlineData("'iterationErrorRate < 0.4'", JobConclusion.ThresholdCrossed)]
+    public void Polls_do_not_dilute_failed_iterations(string threshold, JobConclusion conclusion) =>
+        Assert.Equal(conclusion, JobReport.Of(Job(Polling, threshold, Result(GaveUp()))).Conclusion);
+
+    [Fact]
+    public void A_stored_job_keeps_its_conclusion() => Assert.Equal(
+        JobConclusion.Passed,
+        JobReport.Of(Job(Polling, "'errorRate < 0.01'", Result(GaveUp())) with { NeedsProof = false })
+            .Conclusion);
+
+    [Fact]
+    public void A_worker_that_counts_no_iterations_lacks_no_load()
+    {
+        var old = Result(Sent(50) with { Iterations = null }) with { Workflow = 1 };
+
+        var report = JobReport.Of(Job($"{Plain}, 'workers': 2", "'p95Ms < 9'", Result(Sent(50)), old));
+
+        Assert.Empty(report.Missing);
+        Assert.Null(report.Totals.Stats.Iterations);
+    }
+
+    [Fact]
+    public void Load_without_proof_is_missing_also_without_a_cause()
+    {
+        var missing = Assert.Single(JobReport.Of(Job(Plain, "'p95Ms < 9'", Result(Sent(49)))).Missing);
+
+        Assert.Equal((MissingCause.Unexplained, 500_000), (missing.Cause, missing.Millionths));
+    }
+
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(52, 250_000)]
+    public void A_retry_that_comes_later_lacks_at_the_planned_time(int gapSeconds, int millionths)
+    {
+        var retried = Resumed(Sent(25, seconds: 50), gapSeconds, Sent(25, seconds: 50));
+
+        var job = Job(
+            $"{Plain}, 'workers': 2", "'p95Ms < 9'", retried, Result(Sent(50)) with { Workflow = 1 });
+
+        Assert.Equal(millionths, JobReport.Of(job).Missing.Sum(one => one.Millionths));
+    }
+
+    [Fact]
+    public void A_spike_is_whole_if_all_its_load_comes_later()
+    {
+        const string Spike = """
+            'rate': 1, 'http': { 'url': 'http://h/' }, 'stages': [{ 'duration': '500s', 'rate': 1 },
+              { 'duration': 0, 'rate': 9 }, { 'duration': '5s', 'rate': 9 }]
+            """;
+
+        var job = Job(Spike, "'p95Ms < 9'", Resumed(Sent(50, seconds: 50), 15, Sent(495, seconds: 455)));
+
+        Assert.Equal(JobConclusion.Passed, JobReport.Of(job).Conclusion);
+    }
+
+    [Theory]
+    [InlineData(101, JobConclusion.Passed)]
+    [InlineData(161, JobConclusion.Inconclusive)]
+    public void A_part_is_only_as_late_as_the_length_of_the_job_allows(int took, JobConclusion conclusion)
+    {
+        var later = Result(Sent(50) with { Began = new WallTime(Noon + 60_000) }) with { Workflow = 1 };
+        var job = Job(
+            $"{Plain}, 'workers': 2", "'p95Ms < 9'", Result(Sent(50) with { Began = new(Noon) }), later);
+
+        var report = JobReport.Of(job with { Submitted = new(Noon), Ended = new(Noon + (took * 1000)) });
+
+        Assert.Equal(conclusion, report.Conclusion);
+    }
+
+    private static AttemptStats GaveUp() => Sent(4120) with
+    {
+        Errors = 40,
+        Iterations = new(Completed: 60, Failed: 40),
+        Steps =
+        [
+            new("a", 4060, 40, 0, LatencyHistogram.Empty, LatencyHistogram.Empty) { Held = 60 },
+            new("b", 60, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty),
+        ],
+    };
+
+    private static JobStatus Job(string load, string threshold, params WorkflowResult[] results)
+    {
+        var spec = TestJob.ReadValid($$"""
+            { 'name': 'j', 'thresholds': [{{threshold}}],
+              'workflows': [{ 'name': 'w', 'kind': 'http', {{load}} }] }
+            """.Replace('\'', '"'));
+        var slot = new SlotStatus(0, "a", SlotPhase.Reported, "", new(SlotState.Completed, "", results), []);
+        return new JobStatus(default, spec, JobState.Completed, "", 1, default, null, [slot])
+        {
+            MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
+            NeedsProof = true,
+        };
+    }
+
+    private static WorkflowResult Resumed(AttemptStats first, int gapSeconds, AttemptStats second) =>
+        Result(second) with
+        {
+            Attempts = 2,
+            Earlier =
+            [
+                new(1, "worker", AttemptState.Lost, "", first)
+                {
+                    Next = new ResumePoint(first.Ran, 0),
+                    Gap = Duration.FromSeconds(gapSeconds),
+                },
+            ],
+        };
+
+    private static WorkflowResult Result(AttemptStats stats) =>
+        new(0, 1, "worker", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default));
+
+    private static AttemptStats Sent(long requests, int seconds = 100) => AttemptStats.None with
+    {
+        Requests = requests,
+        Succeeded = LatencyHistogram.From([(5000, requests)]),
+        Ran = Duration.FromSeconds(seconds),
+        Iterations = new(Completed: requests),
+    };
+}
