@@ -136,6 +136,8 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
 
     private void Close(IterationEnd end)
     {
+        if (_isOverdue is not null && load.Load.Config is { Vus: not null, GracefulStop: var grace })
+            load.Overtime += Duration.Longer(default, Duration.Shorter(_lastEnd!.Value - load.EndsAt, grace));
         Iterations.End(end, Began, counts: _meter == load.Meter);
         _meter = null;
     }

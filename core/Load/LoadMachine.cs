@@ -87,6 +87,13 @@ public sealed class LoadMachine
     /// <summary>The end of its duration.</summary>
     internal Instant EndsAt { get; private set; }
 
+    /// <summary>When the iteration after its last one is due; never without a rate.</summary>
+    internal Instant NextDue { get; set; } = Instant.Never;
+
+    /// <summary>For how long its <c>vus</c> went on after the duration, all together. That is load too.
+    /// </summary>
+    internal Duration Overtime { get; set; }
+
     /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
     internal bool KeepsMessages { get; }
 
@@ -154,7 +161,8 @@ public sealed class LoadMachine
     public LoadNumbers Numbers(Instant now) => new(
         Meter.Copy(now, _endedAt is null ? BusyUsers : null),
         // The wait for the last responses is no load.
-        Duration.Longer(Duration.Zero, Instant.Sooner(now, EndsAt) - CountsFrom),
+        Duration.Longer(Duration.Zero, Instant.Sooner(now, LoadEndsAt) - CountsFrom)
+            + (Overtime / Math.Max(1, _users)),
         _lastRun < 0 ? 0 : (_lastRun / Load.Config.Place.Parts) + 1, HasSetupFailed,
         _isCutOff || _endedAt is null ? null : _endedAt >= EndsAt);
 
@@ -166,6 +174,8 @@ public sealed class LoadMachine
 
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;
+
+    private Instant LoadEndsAt => Load.Budget?.IsUsedUp == true ? Instant.Sooner(NextDue, EndsAt) : EndsAt;
 
     private LoopShare PlannedShare => _share with { Within = Load.Config.Place.OfTotal };
 

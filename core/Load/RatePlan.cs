@@ -245,6 +245,7 @@ internal sealed class RatePlan : ILoadPlan
         var meter = _load.MeterAt(_nextAt);
         meter.Lag(now - _nextAt);
         MoveTo(_next + 1);
+        _load.NextDue = _nextAt;
         if (!user.NeedsSetup)
         {
             Run(user, meter);

@@ -66,7 +66,8 @@ public sealed class TrueRefusals()
         if (message is Message.ClientAnswer { Response: ClientResponse.Unavailable refusal })
             Require(
                 World.Now < Formed || IsHit(Harm.Nodes | Harm.Settings, World.Now)
-                    || HasOlderBuild(World.Now) || (MayBeFull && Excuse(Probe.ExcusedByFault)),
+                    || HasOlderBuild(World.Now)
+                    || (MayBeFull && IsOverload(refusal.Reason) && Excuse(Probe.ExcusedByFault)),
                 $"nothing is wrong, and {host.Id} turns {to} away: {refusal.Reason}");
         if (message is Message.ReserveSlot reserve) Learn(host, reserve.Slot.Job);
         if (message is Message.StartSlot start) _started.Add(start.Slot.Job);
@@ -77,6 +78,10 @@ public sealed class TrueRefusals()
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted })
             Learn(host, accepted.Job);
     }
+
+    private static bool IsOverload(string reason) => reason.Contains("too many", StringComparison.Ordinal)
+        || reason.Contains("more submissions than", StringComparison.Ordinal)
+        || reason.Contains("cannot keep up", StringComparison.Ordinal);
 
     // A job with a key can be withdrawn before it starts. The refusal is true then.
     public override void OnEnd()

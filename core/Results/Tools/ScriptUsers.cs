@@ -74,10 +74,11 @@ public sealed class ScriptUsers(ToolPlan plan)
     public void SeeTimeouts(long count, Duration waited) => _stalled += (decimal)count * waited.Milliseconds;
 
     /// <summary>The end has cut off a request.</summary>
-    public void SeeOpenRequest(WallTime at, Duration waited)
+    public void SeeOpenRequest(string name, WallTime at, Duration waited)
     {
         SeeLoad(Before(at, waited));
-        if (Stall(at, waited, LongestOf(_requests), 1)) Unfinished++;
+        var usual = _requests.GetValueOrDefault(name)?.Median ?? LongestOf(_requests);
+        if (Stall(at, waited, usual, 1)) Unfinished++;
     }
 
     /// <summary>An iteration has ended, in a tool that tells no open requests.</summary>
@@ -125,7 +126,7 @@ public sealed class ScriptUsers(ToolPlan plan)
     private static WallTime Before(WallTime at, Duration time) =>
         new(Math.Max(0, at.UnixMilliseconds - time.Milliseconds));
 
-    // An open request has no name yet, so it may be of the slowest kind.
+    // What has no known name may be of the slowest kind.
     private static Duration? LongestOf(SortedMap<string, UsualWait> kinds) =>
         kinds.Values.Max(kind => kind.Median);
 

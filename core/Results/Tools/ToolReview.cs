@@ -46,7 +46,9 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
 
     private bool IsTooLong => facts.SecondsMin > Seconds + Slack;
 
-    private bool IsTooShort => (facts.SecondsMax ?? elapsed.Milliseconds / 1000.0) < Seconds - Slack;
+    private double SecondsMax => Math.Max(0, facts.SecondsMax ?? elapsed.Milliseconds / 1000.0);
+
+    private bool IsTooShort => SecondsMax < Seconds - Slack;
 
     /// <summary>The numbers of a tool that is still running.</summary>
     public AttemptStats SoFar() => measured with
@@ -71,7 +73,7 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
         // Each worker has the same share of a rate, so its time can stand for that share.
         var unsent = stats.Unsent ?? new UnsentLoad(_plan.Duration.Milliseconds);
         var isDropped = _plan is { SkipsLateRequests: true, Rate: not null };
-        var left = IsTooShort && !isDropped ? Math.Max(0, (_plan.Duration - elapsed).Milliseconds) : 0;
+        var left = IsTooShort && !isDropped ? (long)((Seconds - SecondsMax) * 1000) : 0;
         var afterEnd = (Int128)unsent.UserTime * left / Math.Max(1, _plan.Duration.Milliseconds);
         stats = stats with { Unsent = unsent with { AfterEnd = (long)afterEnd } };
         return isDropped ? WithShortfall(stats, _plan.Rate!.Value * Seconds) : stats;

@@ -35,10 +35,10 @@ internal sealed class LocustReader(bool isShared) : ResultReader
             results.Details?.SeeLoad(line.At, line.At);
             results.SeeUsers(line.At, users, line.Wanted);
         }
-        if (line.OpenMs is { } waited && results.Details is { } details)
-            results.Facts.Users.SeeOpenRequest(details.WallOf(line.At), ToolResults.Time(waited));
 
         var (name, bytes) = (RowName.Of(line.Name ?? ""), line.Bytes);
+        if (line.OpenMs is { } waited && results.Details is { } details)
+            results.Facts.Users.SeeOpenRequest(name, details.WallOf(line.At), ToolResults.Time(waited));
         foreach (var milliseconds in line.Ms ?? [])
         {
             results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes));

@@ -156,6 +156,8 @@ internal sealed class Counts : ILoadChecker
         // A run that was due in the warm-up counts if it begins after it, once its user has logged in.
         if (workflow.WarmUp is not null && (stats.Dropped > 0 || generator.Steps[0].IsSetup)) yield break;
         yield return Within(generator, "runs that began", begun, 0, most);
+        if (stats.Dropped == 0 && workflow.WarmUp is null)
+            yield return Equal(generator, "iterations", stats.Iterations!.Begun, begun);
         if (workflow.Rate is not null)
             yield return Within(
                 $"the timeline of {generator}", "runs", stats.Timeline.Intervals.Sum(one => one.Runs), begun,

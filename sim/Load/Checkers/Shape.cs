@@ -64,8 +64,9 @@ internal sealed class Shape : ILoadChecker
         var (workflow, stats) = (generator.Workflow, generator.Stats);
         if (workflow.IsOnce) yield break;
         var end = generator.Life.Began + workflow.Duration;
-        if (generator.Requests.Find(
-            request => generator.Since(request.Earliest) > generator.Resumed(end)) is { } late)
+        // Only an iteration that has begun may go on.
+        if ((After(generator.Requests, end + (workflow.GracefulStop ?? Duration.Zero))
+            ?? After(generator.Opener?.Requests ?? [], end)) is { } late)
             yield return $"{late} began after the end of its workflow";
         foreach (var fault in OfDrops(generator)) yield return fault;
         if (generator.Opener is not { } opener) yield break;
@@ -82,6 +83,9 @@ internal sealed class Shape : ILoadChecker
             ? OfUsersMax(generator, runs).Concat(isHealthy ? OfUsersMin(generator) : [])
             : OfRate(generator, runs, isHealthy && isPrompt);
         foreach (var fault in faults) yield return fault;
+
+        WireRequest? After(List<WireRequest> requests, Instant at) =>
+            requests.Find(request => generator.Since(request.Earliest) > generator.Resumed(at));
     }
 
     private IEnumerable<string> OfRate(GeneratorTraffic generator, List<WireRequest> runs, bool isHealthy)

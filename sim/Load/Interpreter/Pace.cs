@@ -57,12 +57,16 @@ internal static class Pace
         // A stage with fewer users stops some of them in the middle of a run.
         if (life.IsStopped || (workflow.Json["stages"] is not null && !workflow.HasRate)) return true;
         // A late loop still begins the runs that a rate had planned before the end.
-        return (user.Next is null || workflow.HasRate) && life.Began + workflow.LengthMin <= user.Ready.To;
+        return (user.Next is null || workflow.HasRate)
+            && life.Began + workflow.LengthMin + GraceOf(user) <= user.Ready.To;
     }
 
     /// <summary>Whether the load has surely ended before the user's next step.</summary>
     public static bool IsOver(UserLog user) =>
-        user.Workflow.Length is { } length
+        user.Workflow.Length + GraceOf(user) is { } length
         && user.Timing.Life.Began + length + Timing.Grain + user.Timing.Stalled(Instant.Zero, user.Ready.From)
             < user.Ready.From;
+
+    private static Duration GraceOf(UserLog user) =>
+        (user.IsInSetup ? null : JobScript.DurationOf(user.Workflow.Json["gracefulStop"])) ?? Duration.Zero;
 }

@@ -32,6 +32,7 @@ internal sealed class LoadWriter(Dice dice)
             workflow["pace"] = dice.Duration(dice.Pick(200, 700, 1500));
         if (dice.Uses("hung", 8)) workflow["timeout"] = dice.Pick("40s", "1m");
         if (dice.Uses("firstRun", 8)) workflow["firstRun"] = dice.Pick(1, 7, 5000);
+        if (dice.Uses("gracefulStop", 4)) workflow["gracefulStop"] = dice.Duration(dice.Pick(300, 5000));
     }
 
     /// <summary>So long that its timeline gets longer intervals, and keep-alives and sessions end.</summary>

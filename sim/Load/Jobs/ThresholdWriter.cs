@@ -13,7 +13,7 @@ internal static class ThresholdWriter
     ];
 
     private static readonly IReadOnlyList<string> OfLoads =
-        [.. OfSteps, "rate > 2", "dropped < 1", "dropRate <= 0.2"];
+        [.. OfSteps, "rate > 2", "dropped < 1", "dropRate <= 0.2", "iterationErrorRate < 0.1"];
 
     public static JsonArray Write(Dice dice, JsonArray workflows) =>
         [.. Enumerable.Range(0, dice.Between(1, 3)).Select(_ => One(dice, dice.Pick([.. workflows])!))];

@@ -43,6 +43,11 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             healthy.Report.Conclusion == JobConclusion.Passed,
             $"a healthy run is {healthy.Report.Conclusion}: {string.Join("; ", healthy.Report.Missing)}");
 
+        var told = worse.Report.Totals.Stats.Iterations!;
+        Demand(
+            all.Spec.WarmUp is not null || (told.Begun == less.Begun && told.Completed == less.Completed),
+            $"the log has {less.Completed} completed of {less.Begun} iterations, and the report {told}");
+
         var (last, isGraceful) = (all.Spec.Scenario!.Steps[^1].Name, all.Spec.GracefulStop is not null);
         Demand(
             !isGraceful || all.Without(last) == 0,

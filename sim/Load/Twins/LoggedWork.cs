@@ -28,6 +28,9 @@ internal sealed class LoggedWork
                 // A user who waits in vain does not get on, also in the last step.
                 var isDone = needed.TrueForAll(step => run.Any(line => line.Step!.Name == step.Name))
                     && (!_isTime || run.All(line => line.Line.Answered is not null));
+                if (run.All(line => !line.HasFailed) && run.Any(line => line.Step!.Name == TwinSite.Pay)
+                    && run.Last().Step == workflow.Steps[^1])
+                    Completed++;
                 var next = runs.ElementAtOrDefault(index + 1)?.First().At;
                 var end = Duration.Longer(run.Last().At, _isTime ? next ?? default : default);
                 _visits.Add(new Visit(run.First().At, end, isDone, [.. run.Select(line => line.Step!.Name)]));
@@ -41,6 +44,9 @@ internal sealed class LoggedWork
     public WorkflowSpec Spec { get; }
 
     public int Begun => _visits.Count;
+
+    /// <summary>Iterations without a fault that have all their steps, but for an empty list.</summary>
+    public int Completed { get; }
 
     /// <summary>How many iterations have no request of this step.</summary>
     public int Without(string step) => _visits.Count(visit => !visit.Steps.Contains(step));

@@ -113,7 +113,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
             _interrupted++;
             if (!_isK6)
                 _events.Add((End, facts =>
-                    facts.Users.SeeOpenRequest(Wall(End), Duration.FromMilliseconds(End - began))));
+                    facts.Users.SeeOpenRequest(name, Wall(End), Duration.FromMilliseconds(End - began))));
             return false;
         }
         (harm is null ? _answered : _failed).Add((waited * 1000, 1));

@@ -236,6 +236,21 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(100, JobReport.Of(moved).Totals.Requests);
     }
 
+    [Fact]
+    public async Task Data_of_format_14_opens_with_iterations_that_failed()
+    {
+        await using var cluster = await OpenAsync("data-format-14.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var report = ReportJson.Of(await cluster.EndOf(Assert.Single(jobs).Id));
+
+        Assert.Equal(JobConclusion.Inconclusive, jobs[0].Ending!.Conclusion);
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+        Assert.Equal((1, 5), (report.Totals.Iterations!.Completed, report.Totals.Iterations.Failed));
+        Assert.NotNull(report.Workflows[0].SentLoad!.Proven);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

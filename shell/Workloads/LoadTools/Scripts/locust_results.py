@@ -117,6 +117,8 @@ class User(gevent.local.local):
     task = ""
     # When it last began a task or a request, or ended a request.
     since = None
+    # The method, URL and name of its last request.
+    request = ("", "", None)
 
 
 results = Results()
@@ -175,7 +177,7 @@ def watch(owner, name, on_return=None, on_raise=None, on_call=None):
     @functools.wraps(method)
     def watched(*arguments, **named):
         if on_call:
-            on_call(arguments[0])
+            on_call(*arguments, **named)
         try:
             value = method(*arguments, **named)
         except BaseException as exception:
@@ -211,8 +213,9 @@ def on_task_left(exception, tasks):
             tell_open()
 
 
-def tell_open():
-    tell(as_json(at=round(time.time() * 1000), openMs=round((time.monotonic() - current.since) * 1000)))
+def tell_open(name=""):
+    waited = round((time.monotonic() - current.since) * 1000)
+    tell(as_json(at=round(time.time() * 1000), name=name, openMs=waited))
 
 
 def on_user_left(exception, _):
@@ -220,14 +223,16 @@ def on_user_left(exception, _):
         add_exception(exception)
 
 
-def on_request_began(_):
+def on_request_began(_session, method="", url="", name=None, *_, **__):
     current.since = time.monotonic()
+    current.request = method, url, name
 
 
 def on_request_left(exception, _):
     if isinstance(exception, gevent.GreenletExit):
         results.count("cut")
-        tell_open()
+        method, url, name = current.request
+        tell_open(name_of(method, name or url, url))
 
 
 def on_request_made(named, response):
@@ -307,6 +312,8 @@ def users_of(environment):
 
 @events.init.add_listener
 def on_init(environment, **_):
+    # The clock of gevent stood still during the imports. They would count as a part of --run-time.
+    gevent.get_hub().loop.update_now()
     gevent.spawn(write_regularly)
     if isinstance(environment.runner, WorkerRunner):
         return
