@@ -239,7 +239,8 @@ public sealed class ReleasedDataTests : IDisposable
     [Fact]
     public async Task Data_of_format_14_opens_with_iterations_that_failed()
     {
-        await using var cluster = await OpenAsync("data-format-14.tgz", TestCluster.Small with { Gates = 1 });
+        await using var cluster = await OpenAsync(
+            "data-format-14.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
 
         var jobs = Assert.IsType<ClientResponse.Jobs>(
             await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
