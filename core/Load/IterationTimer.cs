@@ -25,8 +25,11 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
     private (int Step, Duration Waited) _current;
     private (int Step, Duration Waited) _slowest;
 
-    // Null until it goes on after the duration.
-    private bool? _isOverdue;
+    // By how much it was behind when the duration ended; null before that.
+    private Duration? _overdue;
+
+    // Whether it has a step after the duration.
+    private bool _goesOn;
 
     /// <summary>When the user's iteration or setup began.</summary>
     public Instant Began { get; private set; }
@@ -40,7 +43,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
     {
         Invariant.Holds(_meter is null);
         (_meter, Began, _waitsFrom, _lastEnd, _step) = (meter, load.Now, load.Now, null, 0);
-        (_waited, _current, _slowest, _isOverdue) = (default, default, default, null);
+        (_waited, _current, _slowest, _overdue, _goesOn) = (default, default, default, null, false);
         if (meter is not null) Iterations.Begin(counts: meter == load.Meter);
     }
 
@@ -64,24 +67,33 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
         _current = (first, first == _current.Step ? _current.Waited + waited : waited);
         if (_current.Waited > _slowest.Waited) _slowest = _current;
         _waited += waited;
-        _waitsFrom = step.Loops is not [] && iteration.IsPolling ? at : at + think;
-        if (iteration.IsAtEnd) End();
-        else if (at + think >= load.EndsAt) _isOverdue ??= DelayAt(load.EndsAt) > Duration.Zero;
+        var isLast = iteration.IsAtEnd;
+        _waitsFrom = isLast || (step.Loops is not [] && iteration.IsPolling) ? at : at + think;
+        if ((isLast ? at : at + think) >= load.EndsAt)
+        {
+            _goesOn |= !isLast;
+            // A rate has sent its last request in time, however late the response is.
+            if (_goesOn || load.Load.Config.Vus is not null)
+                _overdue ??= Iterations.KnowsUsual ? DelayAt(load.EndsAt) : Duration.Zero;
+        }
+        if (isLast) End();
     }
 
     /// <summary>The iteration has no further step. Only the first end of an iteration counts.</summary>
     public void End()
     {
         if (_meter is null) return;
+        var overdue = _overdue ?? Duration.Zero;
         if (_lastEnd is { } end)
         {
             Time(end, isWhole: true);
-            Stall(HasFailed ? Iterations.Excess(_slowest.Step, _waited) : Duration.Zero, end);
-            if (!HasFailed) Iterations.Learn(_slowest.Step, _waited, Began);
+            if (HasFailed) Stall(Iterations.Excess(_slowest.Step, _waited), end);
+            else Stall(overdue, Instant.Sooner(end, load.EndsAt));
+            if (!HasFailed && overdue == Duration.Zero) Iterations.Learn(_slowest.Step, _waited, Began);
         }
         Close(HasFailed ? IterationEnd.Failed
             : _lastEnd is null ? IterationEnd.Empty
-            : _isOverdue == true ? IterationEnd.Overdue
+            : overdue > Duration.Zero ? IterationEnd.Overdue
             : IterationEnd.Completed);
     }
 
@@ -136,7 +148,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
 
     private void Close(IterationEnd end)
     {
-        if (_isOverdue is not null && load.Load.Config is { Vus: not null, GracefulStop: var grace })
+        if (_goesOn && load.Load.Config is { Vus: not null, GracefulStop: var grace })
             load.Overtime += Duration.Longer(default, Duration.Shorter(_lastEnd!.Value - load.EndsAt, grace));
         Iterations.End(end, Began, counts: _meter == load.Meter);
         _meter = null;

@@ -18,7 +18,7 @@ public sealed partial record IterationStats(
     [Field(5, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Empty = 0,
     [Field(6, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Running = 0)
 {
-    /// <summary>Of the completed ones, those that would be unfinished without <c>gracefulStop</c>.</summary>
+    /// <summary>Of the completed ones, those that were unfinished when the duration ended.</summary>
     [Field(7, Max = JobLimits.CountMax, IsClipped = true)]
     public long Overdue { get; init; }
 

@@ -151,11 +151,11 @@ public static class ThresholdGrammar
         millionths = 0;
         var isNumber = decimal.TryParse(
             text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number);
+        if ((number > 1 || text.EndsWith('%')) && ShareName(metric) is { } name)
+            return $"{name} from 0 to 1, such as 0.01 for one in a hundred";
         if (!isNumber) return "a number of 0 or more, such as 200 or 0.01";
         var point = text.IndexOf('.');
         if (point >= 0 && text.Length - point > 7) return "a number with at most six decimals";
-        if (number > 1 && ShareName(metric) is { } name)
-            return $"{name} from 0 to 1, such as 0.01 for one in a hundred";
         if (number > LimitMax) return "a number of at most 1000000000000";
         millionths = (long)(number * 1_000_000);
         return null;

@@ -55,12 +55,9 @@ public static class TrialReport
         // A tool can also end early by itself, which says nothing about the target.
         var hasWaited =
             report.Totals is { Phases: not null } or { Errors: > 0 } or { Iterations.Unfinished: > 0 };
-        var overdue = report.Workflows.FirstOrDefault(one => one.Numbers.Iterations is { } all
-            && LoadGap.Share(all.Overdue, all.All()) > JobDefaults.MaxMissingLoadMillionths);
         return Text(MissingCause.FailedRuns) is { } failed ? $"failed too many iterations: {failed}"
             : hasWaited && Text(MissingCause.Unfinished) is { } open ? $"finished too few iterations: {open}"
-            : overdue is null ? null
-            : $"finished too few iterations: workflow '{overdue.Name}' needed its gracefulStop to catch up";
+            : null;
 
         string? Text(MissingCause cause) =>
             report.Untolerated().FirstOrDefault(one => one.Cause == cause)?.Text;

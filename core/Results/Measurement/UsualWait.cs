@@ -2,46 +2,46 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Measurement;
 
-/// <summary>How long one kind of work usually waits for the target: the median of the work that succeeded.
-/// </summary>
-/// <remarks>Only the first third of a load counts. A queue that grows would otherwise raise the usual wait,
-/// and excuse itself.</remarks>
-public sealed class UsualWait
+/// <summary>How long one kind of work usually waits for the target: nine tenths of the work that succeeded
+/// waited no longer.</summary>
+/// <remarks>A queue that grows must not raise the usual wait, and so excuse itself. So only the first tenth
+/// of a load counts, and beyond half of the load's length only the median does.</remarks>
+public sealed class UsualWait(Duration lengthOfLoad)
 {
     /// <summary>A wait that is only so much longer than usual is chance.</summary>
     public static readonly Duration Slack = Duration.FromMilliseconds(250);
 
     // Rare work counts also later, until it has so many waits.
-    private const int CountMin = 5;
+    private const int CountMin = 10;
 
-    // So many buckets become one. The median is then at most 12% too high.
+    // So many buckets become one. The wait is then at most 12% too high.
     private const int Step = 16;
 
     private readonly long[] _counts = new long[(HistogramBuckets.Count / Step) + 1];
     private long _count;
 
     /// <summary>Null if no such work has succeeded.</summary>
-    public Duration? Median
-    {
-        get
-        {
-            if (_count == 0) return null;
-            var at = 0;
-            for (var below = _counts[0]; 2 * below <= _count; below += _counts[at]) at++;
-            return new Duration(HistogramBuckets.MiddleOf((at * Step) + Step - 1));
-        }
-    }
+    public Duration? Length => _count == 0
+        ? null
+        : Duration.Longer(Quantile(tenths: 5), Duration.Shorter(Quantile(tenths: 9), lengthOfLoad / 2));
 
     /// <param name="began">Since the load began.</param>
-    public void Record(Duration waited, Duration began, Duration lengthOfLoad)
+    public void Record(Duration waited, Duration began, long count = 1)
     {
-        if (_count >= CountMin && began > lengthOfLoad / 3) return;
+        if (_count >= CountMin && began > lengthOfLoad / 10) return;
         var nanoseconds = Math.Clamp(waited.Nanoseconds, 0, HistogramBuckets.LatencyMax);
-        _counts[HistogramBuckets.IndexOf(nanoseconds) / Step]++;
-        _count++;
+        _counts[HistogramBuckets.IndexOf(nanoseconds) / Step] += count;
+        _count += count;
     }
 
     /// <summary>By how much a wait is longer than usual; zero if that can be chance.</summary>
     public static Duration Excess(Duration waited, Duration? usual) =>
         waited - (usual ?? Duration.Zero) is var excess && excess > Slack ? excess : Duration.Zero;
+
+    private Duration Quantile(int tenths)
+    {
+        var at = 0;
+        for (var below = _counts[0]; 10 * below < tenths * _count; below += _counts[at]) at++;
+        return new Duration(HistogramBuckets.MiddleOf((at * Step) + Step - 1));
+    }
 }

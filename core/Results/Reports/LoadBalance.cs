@@ -139,10 +139,10 @@ internal sealed class LoadBalance
 
     private LoadGap Unfinished() => _workflow is { Rate: null, Iterations: null } && _unsent.UserTime > 0
         ? new(Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, _workflow.Pace is null
-            ? "users waited for work that the target did not finish"
+            ? "users waited much longer than usual, in vain or until the end"
             : "the target made iterations longer than the pace")
-        : new(Share(_iterations?.Unfinished ?? 0, _iterations?.Begun ?? 0), MissingCause.Unfinished,
-            "iterations were still waiting for the target at the end");
+        : new(Share((_iterations?.Unfinished + _iterations?.Overdue) ?? 0, _iterations?.Begun ?? 0),
+            MissingCause.Unfinished, "at the end, iterations had waited much longer than usual");
 
     /// <param name="labels">All that is known about load that has not begun.</param>
     private LoadGap Unexplained(List<LoadGap> labels)

@@ -76,7 +76,9 @@ public sealed record MissingLoad(
                 : (never.Cause, never.Text);
 
         var unknown = main.Count(gap => gap.Cause == MissingCause.Unknown);
-        var unsent = main.Exists(gap => gap.Cause == MissingCause.Late) ? "not sent on time" : "not sent";
+        var unsent = main.Exists(gap => gap.Cause == MissingCause.Late) ? "not sent on time"
+            : main[0].Cause is MissingCause.Unfinished or MissingCause.FailedRuns ? "not done"
+            : "not sent";
         var (upTo, what) = unknown == 0 ? ("", $"was {unsent}")
             : ("up to ", unknown == main.Count ? "is unknown" : $"was {unsent} or is unknown");
         var load = main.Exists(gap => gap.IsOfPeak) ? "peak load" : "load";

@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Results.Tools;
 /// <remarks>Sums are milliseconds of users, as in <see cref="UnsentLoad"/>.</remarks>
 public sealed class ScriptUsers(ToolPlan plan)
 {
+    /// <summary>The scenario that stands for what a user does before its first iteration.</summary>
+    public const string Start = "on_start";
+
     // Tools need a moment to start and to stop their users, and tell their number only now and then.
     private static readonly Duration StartSlack = Duration.FromMilliseconds(1500);
     private static readonly Duration SampleSlack = Duration.FromMilliseconds(500);
@@ -36,6 +39,9 @@ public sealed class ScriptUsers(ToolPlan plan)
 
     /// <summary>How many iterations that the end cut off had waited for longer than usual.</summary>
     internal long Unfinished { get; private set; }
+
+    /// <summary>Whether the end has cut off iterations of a kind that never ended.</summary>
+    internal bool HasEndlessIterations { get; private set; }
 
     internal Timeline Losses => HasRate ? Timeline.Empty : _losses?.ToTimeline() ?? Timeline.Empty;
 
@@ -66,30 +72,47 @@ public sealed class ScriptUsers(ToolPlan plan)
     {
         SeeLoad(Before(at, waited));
         if (at > _lastResponse) _lastResponse = at;
-        if (!isError) Learn(_requests, name, at, waited);
-        else if (waited > UsualWait.Slack) Stall(at, waited, _requests.GetValueOrDefault(name)?.Median, 1);
+        // Where a tool tells its iterations, they say who was overdue.
+        if (!isError && (_ended > 0 || !WasOverdue(_requests, name, at, waited, 1)))
+            Learn(_requests, name, at, waited, 1);
+        if (isError && waited > UsualWait.Slack)
+            Stall(at, waited, _requests.GetValueOrDefault(name)?.Length, 1);
     }
 
     /// <summary>Requests timed out at unknown times.</summary>
     public void SeeTimeouts(long count, Duration waited) => _stalled += (decimal)count * waited.Milliseconds;
 
-    /// <summary>The end has cut off a request.</summary>
-    public void SeeOpenRequest(string name, WallTime at, Duration waited)
+    /// <summary>The end has cut off a user.</summary>
+    /// <param name="request">Its name and age; null if none was open.</param>
+    /// <param name="iteration">Its scenario and age; null outside of one.</param>
+    public void SeeCutOff(
+        WallTime at, (string Name, Duration Age)? request, (string Name, Duration Age)? iteration)
     {
-        SeeLoad(Before(at, waited));
-        var usual = _requests.GetValueOrDefault(name)?.Median ?? LongestOf(_requests);
-        if (Stall(at, waited, usual, 1)) Unfinished++;
+        SeeLoad(Before(at, request?.Age ?? Duration.Zero));
+        var excess = request is var (name, age)
+            ? UsualWait.Excess(age, _requests.GetValueOrDefault(name)?.Length ?? LongestOf(_requests))
+            : Duration.Zero;
+        if (iteration is var (scenario, length))
+        {
+            // An iteration can be an endless loop, but a user's start has to end.
+            var usual = _iterations.GetValueOrDefault(scenario)?.Length;
+            if (usual is null && scenario != Start) HasEndlessIterations = true;
+            else excess = Duration.Longer(excess, UsualWait.Excess(length, usual));
+        }
+        if (Lose(at - _began!.Value, excess, 1)) Unfinished++;
     }
 
-    /// <summary>An iteration has ended, in a tool that tells no open requests.</summary>
-    public void SeeIteration(string scenario, WallTime at, Duration length)
+    /// <summary>So many iterations of this length have ended.</summary>
+    public void SeeIteration(string scenario, WallTime at, Duration length, long count = 1)
     {
         SeeLoad(Before(at, length));
-        (_ended, _inIterations) = (_ended + 1, _inIterations + length.Milliseconds);
-        Learn(_iterations, scenario, at, length);
+        count = Math.Clamp(count, 0, JobLimits.CountMax - _ended);
+        (_ended, _inIterations) = (_ended + count, _inIterations + ((decimal)length.Milliseconds * count));
+        if (!WasOverdue(_iterations, scenario, at, length, count))
+            Learn(_iterations, scenario, at, length, count);
     }
 
-    /// <summary>That tool has ended, and has cut off so many iterations.</summary>
+    /// <summary>A tool that tells only their number has cut off so many iterations at its end.</summary>
     public void SeeInterrupted(long count)
     {
         if (_began is not { } began || count <= 0) return;
@@ -109,6 +132,7 @@ public sealed class ScriptUsers(ToolPlan plan)
             ? (_sampledAt - _lastResponse, LongestOf(_requests) + SampleSlack + SampleSlack)
             : (Duration.FromMilliseconds((long)Math.Clamp(left, 0, ran.Milliseconds)), usual);
         if (Stall(_sampledAt, age, limit, count)) Unfinished += count;
+        else HasEndlessIterations = usual is null;
     }
 
     /// <summary>Null if there is no plan for users.</summary>
@@ -128,21 +152,33 @@ public sealed class ScriptUsers(ToolPlan plan)
 
     // What has no known name may be of the slowest kind.
     private static Duration? LongestOf(SortedMap<string, UsualWait> kinds) =>
-        kinds.Values.Max(kind => kind.Median);
+        kinds.Values.Max(kind => kind.Length);
 
-    private void Learn(SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration waited)
+    // Work that ends after the duration is no progress within it.
+    private bool WasOverdue(
+        SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration length, long users)
+    {
+        var late = at - _began!.Value - plan.Duration;
+        return late > Duration.Zero && kinds.GetValueOrDefault(name)?.Length is { } usual
+            && Lose(plan.Duration, UsualWait.Excess(length - late, usual), users);
+    }
+
+    private void Learn(
+        SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration waited, long count)
     {
         if (!kinds.TryGetValue(name, out var kind))
         {
             if (kinds.Count == JobLimits.StepsMax) return;
-            kinds[name] = kind = new UsualWait();
+            kinds[name] = kind = new UsualWait(plan.Duration);
         }
-        kind.Record(waited, at - _began!.Value - waited, plan.Duration);
+        kind.Record(waited, at - _began!.Value - waited, count);
     }
 
-    private bool Stall(WallTime at, Duration waited, Duration? usual, long users)
+    private bool Stall(WallTime at, Duration waited, Duration? usual, long users) =>
+        Lose(at - _began!.Value, UsualWait.Excess(waited, usual), users);
+
+    private bool Lose(Duration until, Duration excess, long users)
     {
-        var (excess, until) = (UsualWait.Excess(waited, usual), at - _began!.Value);
         _stalled += (decimal)users * excess.Milliseconds;
         _losses!.LoseTime(until - excess, until, Math.Min(users, JobLimits.VusMax));
         return excess > Duration.Zero;

@@ -86,6 +86,9 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
         if (IsTooLong)
             yield return $"the load took longer than the duration of {_plan.Duration}: the script overrides "
                 + "the duration, or its last iterations ended late";
+        if (isWhole && facts.Users.HasEndlessIterations)
+            yield return "a task or scenario of the script never came to its end, so it is not proven that "
+                + "it gets on";
         if (isWhole && IsTooShort && (HasRequests || WorksWithoutRequests))
             yield return $"{_plan.Name} ended the load before the duration of {_plan.Duration} was over";
     }

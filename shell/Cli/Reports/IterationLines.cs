@@ -21,8 +21,8 @@ internal static class IterationLines
     {
         (long Count, string Word)[] counts =
         [
-            (all.Sum(one => one.Completed), "completed"), (all.Sum(one => one.Failed), "failed"),
-            (all.Sum(one => one.Unfinished), "unfinished"),
+            (all.Sum(one => one.Completed), "completed"), (all.Sum(one => one.Overdue), "of them overdue"),
+            (all.Sum(one => one.Failed), "failed"), (all.Sum(one => one.Unfinished), "unfinished"),
             (all.Sum(one => one.CutOff), "cut off by the end"),
         ];
         return string.Join(", ", counts.Where((one, index) => index == 0 || one.Count > 0)

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Tools;
 using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
@@ -28,6 +30,15 @@ internal sealed class LocustReader(bool isShared) : ResultReader
         return true;
     }
 
+    private static void AddTask(LocustLine line, string request, WallTime at, ScriptUsers users)
+    {
+        (string Name, Duration Length)? task =
+            line.TaskMs is { } length ? (line.Task ?? "", ToolResults.Time(length)) : null;
+        if (line.IsCut)
+            users.SeeCutOff(at, line.OpenMs is { } open ? (request, ToolResults.Time(open)) : null, task);
+        else if (task is { } ended) users.SeeIteration(ended.Name, at, ended.Length, line.Count);
+    }
+
     private static void Add(LocustLine line, ToolResults results)
     {
         if (line.Users is { } users)
@@ -37,8 +48,7 @@ internal sealed class LocustReader(bool isShared) : ResultReader
         }
 
         var (name, bytes) = (RowName.Of(line.Name ?? ""), line.Bytes);
-        if (line.OpenMs is { } waited && results.Details is { } details)
-            results.Facts.Users.SeeOpenRequest(name, details.WallOf(line.At), ToolResults.Time(waited));
+        if (results.Details is { } details) AddTask(line, name, details.WallOf(line.At), results.Facts.Users);
         foreach (var milliseconds in line.Ms ?? [])
         {
             results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes));
@@ -54,7 +64,9 @@ internal sealed class LocustReader(bool isShared) : ResultReader
 /// <param name="Bytes">Of all these requests.</param>
 /// <param name="Ms">One entry for each request; null if it has no latency.</param>
 /// <param name="Wanted">How many users the script wants; null while they start.</param>
-/// <param name="OpenMs">For how long a request has waited that the end cut off.</param>
+/// <param name="IsCut">Whether the end has cut a user off, after <paramref name="OpenMs"/> in a request and
+/// <paramref name="TaskMs"/> in a task.</param>
+/// <param name="Count">Otherwise, how many tasks of this name and length have ended.</param>
 internal sealed record LocustLine(
     double At = 0,
     string? Name = null,
@@ -65,7 +77,11 @@ internal sealed record LocustLine(
     long Failed = 0,
     long? Users = null,
     long? Wanted = null,
-    double? OpenMs = null);
+    bool IsCut = false,
+    double? OpenMs = null,
+    string? Task = null,
+    double? TaskMs = null,
+    long Count = 0);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LocustLine))]

@@ -33,7 +33,9 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             ["thresholds"] = new JsonArray("p50Ms < 1000", "errorRate < 0.02"),
             ["workflows"] = new JsonArray(workflow),
         };
-        var from = Duration.FromSeconds(rng.Pick([0, seconds / 10, seconds / 2]));
+        // Against a target that is slow from the start, only a threshold can say what is too slow.
+        var from = Duration.FromSeconds(
+            harm == ToolHarm.AnswersAfterEnd ? seconds / 2 : rng.Pick([0, seconds / 10, seconds / 2]));
         return new ToolTwinTrial(
             seed, new LoadJob(JobWriter.Text(job), new Dictionary<string, string> { [script] = "a script" }),
             new ToolTrouble(harm, rng.Pick([5, 20, 50, 100]), from));

@@ -28,6 +28,9 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         var trouble = new Trouble(
             kind, rng.Pick([TwinSite.Home, TwinSite.Home, TwinSite.Pay]), rng.Pick([3, 15, 30, 60, 85]), from,
             hasSpike ? TwinJobs.SpikeUntil : Always);
+        // No job is longer, and a gracefulStop is enough to finish them.
+        if (kind == TroubleKind.DoneAfterEnd)
+            trouble = trouble with { From = Duration.FromSeconds(5), Until = Duration.FromSeconds(13) };
         return new TwinTrial(seed, TwinJobs.For(kind, hasSpike, rng), trouble);
     }
 

@@ -26,14 +26,17 @@ internal sealed class LoggedWork
             foreach (var (index, run) in runs.Index())
             {
                 // A user who waits in vain does not get on, also in the last step.
-                var isDone = needed.TrueForAll(step => run.Any(line => line.Step!.Name == step.Name))
+                var isDone = needed.TrueForAll(step =>
+                        run.Any(line => line.Step == step && line.At < Spec.Duration))
                     && (!_isTime || run.All(line => line.Line.Answered is not null));
                 if (run.All(line => !line.HasFailed) && run.Any(line => line.Step!.Name == TwinSite.Pay)
                     && run.Last().Step == workflow.Steps[^1])
                     Completed++;
                 var next = runs.ElementAtOrDefault(index + 1)?.First().At;
                 var end = Duration.Longer(run.Last().At, _isTime ? next ?? default : default);
-                _visits.Add(new Visit(run.First().At, end, isDone, [.. run.Select(line => line.Step!.Name)]));
+                _visits.Add(new Visit(
+                    run.First().At, end, isDone, IsLast: next is null,
+                    [.. run.Select(line => line.Step!.Name)]));
             }
         }
         // Users who only take longer still get on. A rate that does not keep up does not.
@@ -64,11 +67,11 @@ internal sealed class LoggedWork
     private decimal WorkOf(Visit visit)
     {
         var age = Spec.Duration - visit.Began;
-        if (!visit.IsDone && age > _usual) return 0;
+        if (!visit.IsDone && age > _usual) return _isTime && visit.IsLast ? _usual.Milliseconds / 1000m : 0;
         var length = visit.IsDone ? Duration.Shorter(visit.End - visit.Began, age) : age;
         return _isTime ? length.Milliseconds / 1000m : 1;
     }
 
     /// <param name="Began">Since its generator began.</param>
-    private sealed record Visit(Duration Began, Duration End, bool IsDone, List<string> Steps);
+    private sealed record Visit(Duration Began, Duration End, bool IsDone, bool IsLast, List<string> Steps);
 }

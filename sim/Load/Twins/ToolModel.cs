@@ -6,7 +6,7 @@ using Hyperscale.Det.Results.Tools;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-internal enum ToolHarm : byte { Hangs, TimesOut, Throws, LosesUsers }
+internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers }
 
 /// <param name="Percent">Of the users.</param>
 internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
@@ -14,6 +14,7 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
     public override string ToString() => $"from {From} on, {Percent}% of the users " + Harm switch
     {
         ToolHarm.Hangs => "get no answer",
+        ToolHarm.AnswersAfterEnd => "get no answer until the duration is over",
         ToolHarm.TimesOut => "get no answer, and time out",
         ToolHarm.Throws => "throw in the middle of each iteration",
         ToolHarm.LosesUsers => "are gone",
@@ -105,20 +106,26 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
     /// <summary>False if the end cuts it off.</summary>
     private bool Request(ref long now, string name, ToolHarm? harm)
     {
-        var waited =
-            harm switch { ToolHarm.Hangs => End, ToolHarm.TimesOut => Timeout, _ => _rng.Between(5, 80) };
+        var waited = harm switch
+        {
+            ToolHarm.Hangs => End,
+            ToolHarm.AnswersAfterEnd => Math.Max(0, _length - now) + 2000,
+            ToolHarm.TimesOut => Timeout,
+            _ => _rng.Between(5, 80),
+        };
         var (began, at) = (now, now += waited);
         if (at > End)
         {
             _interrupted++;
             if (!_isK6)
                 _events.Add((End, facts =>
-                    facts.Users.SeeOpenRequest(name, Wall(End), Duration.FromMilliseconds(End - began))));
+                    facts.Users.SeeCutOff(Wall(End), (name, Duration.FromMilliseconds(End - began)), null)));
             return false;
         }
-        (harm is null ? _answered : _failed).Add((waited * 1000, 1));
+        var isError = harm == ToolHarm.TimesOut;
+        (isError ? _failed : _answered).Add((waited * 1000, 1));
         _events.Add((at, facts =>
-            facts.Users.SeeRequest(name, Wall(at), Duration.FromMilliseconds(waited), harm is not null)));
+            facts.Users.SeeRequest(name, Wall(at), Duration.FromMilliseconds(waited), isError)));
         return true;
     }
 }

@@ -2,7 +2,10 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-internal enum TroubleKind : byte { Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins }
+internal enum TroubleKind : byte
+{
+    Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins, DoneAfterEnd,
+}
 
 /// <summary>Makes the target of the second run do less work.</summary>
 /// <param name="Page">The one that hangs or fails.</param>
@@ -16,6 +19,7 @@ internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Durat
         TroubleKind.Fails => $"{Percent}% of the answers of page {Page} have status 500",
         TroubleKind.NeverDone => $"{Percent}% of the exports are never done",
         TroubleKind.EmptyLists => "all lists are empty",
+        TroubleKind.DoneAfterEnd => "exports are done only when this time is over",
         TroubleKind.Queues => $"exports wait in a queue that lacks {Percent}% of the capacity",
         TroubleKind.SlowExports => "exports take five times as long",
         TroubleKind.RefusesLogins => $"{Percent}% of the users cannot log in",

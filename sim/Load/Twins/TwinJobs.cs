@@ -80,7 +80,7 @@ internal static class TwinJobs
         JsonArray steps = [NewStep(TwinSite.Home)];
         steps[0]!["think"] = rng.Chance(1, 2) ? "200ms" : new JsonArray("100ms", "500ms");
         if (trouble is TroubleKind.NeverDone or TroubleKind.Queues or TroubleKind.SlowExports
-            || rng.Chance(1, 5))
+            or TroubleKind.DoneAfterEnd || rng.Chance(1, 5))
             foreach (var step in ExportSteps(rng.Pick([12, 100]))) steps.Add(step);
         if (trouble == TroubleKind.EmptyLists || rng.Chance(1, 5))
         {

@@ -55,7 +55,7 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
 
     private int NewExport(TroubleKind? kind, Instant now)
     {
-        var start = now;
+        var start = kind == TroubleKind.DoneAfterEnd ? WorldClock.Start + trouble!.Until : now;
         if (kind == TroubleKind.Queues)
         {
             start = Instant.Later(_freeAt, now);

@@ -16,7 +16,7 @@ public sealed record IterationsJson(long Completed, long Failed, long Unfinished
 
     /// <summary>Whether they tell more than the requests do.</summary>
     public bool TellMoreThan(NumbersJson numbers) =>
-        Unfinished > 0 || Failed != numbers.Errors || All() != numbers.Requests;
+        Unfinished + Overdue > 0 || Failed != numbers.Errors || All() != numbers.Requests;
 
     public long All() => Completed + Failed + Unfinished + CutOff;
 

@@ -39,10 +39,10 @@ function durationFact({ report, submitted, ended }) {
 // Only of the workflows in which iterations tell more than requests do.
 function iterationFact({ workflows }) {
   const telling = workflows.map(each => each.numbers).filter(({ iterations: all, requests, errors }) => all
-    && (all.unfinished > 0 || all.failed !== errors || all.completed + all.failed + all.cutOff !== requests));
+    && (all.unfinished > 0 || all.overdue > 0 || all.failed !== errors || all.completed + all.failed + all.cutOff !== requests));
   if (telling.length === 0) return null;
-  const count = name => telling.reduce((sum, each) => sum + each.iterations[name], 0);
-  const others = [['failed', 'failed'], ['unfinished', 'unfinished'], ['cutOff', 'cut off by the end']]
+  const count = name => telling.reduce((sum, each) => sum + (each.iterations[name] ?? 0), 0);
+  const others = [['overdue', 'of them overdue'], ['failed', 'failed'], ['unfinished', 'unfinished'], ['cutOff', 'cut off by the end']]
     .filter(([name]) => count(name) > 0).map(([name, words]) => `${numberText(count(name))} ${words}`);
   return fact('iterations', `${numberText(count('completed'))} completed`, others.join(', '));
 }

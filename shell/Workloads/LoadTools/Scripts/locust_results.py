@@ -73,6 +73,7 @@ class Results:
         self.requests = defaultdict(Requests)
         self.checks = Counter()
         self.counts = Counter()
+        self.tasks = Counter()
 
     def add(self, name, milliseconds, length, error):
         at = int(time.time() * 1000)
@@ -94,6 +95,8 @@ class Results:
     def write(self):
         lines = [line for (_, name, error), same in self.requests.items() for line in same.lines(name, error)]
         lines += [as_json(name=name, **{verdict: count}) for (name, verdict), count in self.checks.items()]
+        at = int(time.time() * 1000)
+        lines += [as_json(at=at, task=task, taskMs=ms, count=n) for (task, ms), n in self.tasks.items()]
         lines += [f"{word} {count} {text}" for (word, text), count in self.counts.items()]
         self.clear()
         tell(*lines)
@@ -115,10 +118,12 @@ class Load:
 class User(gevent.local.local):
     """What the user of the current greenlet does."""
     task = ""
+    task_began = None
     # When it last began a task or a request, or ended a request.
     since = None
-    # The method, URL and name of its last request.
+    # The method, URL and name of its last request, and whether the end has cut that off.
     request = ("", "", None)
+    is_in_request = False
 
 
 results = Results()
@@ -161,7 +166,7 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
 
 def add_exception(exception):
     results.count("exception", one_line(f"{type(exception).__name__}: {exception}") + "\t" + current.task)
-    on_task_ended()
+    count_task()
 
 
 @events.user_error.add_listener
@@ -190,32 +195,53 @@ def watch(owner, name, on_return=None, on_raise=None, on_call=None):
     setattr(owner, name, watched)
 
 
+def begin_task(name):
+    current.task = name
+    current.task_began = current.since = time.monotonic()
+
+
+# Two digits keep the lines few.
+def time_task():
+    if current.task:
+        results.tasks[current.task, float(f"{(time.monotonic() - current.task_began) * 1000:.2g}")] += 1
+
+
 def on_task(tasks):
     task = tasks._task_queue[0]
-    current.task = "" if isinstance(task, type) else one_line(getattr(task, "__qualname__", "task"))
-    current.since = time.monotonic()
+    begin_task("" if isinstance(task, type) else one_line(getattr(task, "__qualname__", "task")))
+
+
+def count_task():
+    results.count("runs", current.task)
+    current.task = ""
 
 
 def on_task_ended(*_):
-    results.count("runs", current.task)
-    current.task = ""
+    time_task()
+    count_task()
 
 
 def on_task_left(exception, tasks):
     if isinstance(exception, JUMPS):
         on_task_ended()
     # A set of tasks that is cut off between two of them has no task.
-    elif isinstance(exception, gevent.GreenletExit) and current.task:
+    elif isinstance(exception, gevent.GreenletExit) and (current.task or current.is_in_request):
         results.count("unfinished")
-        current.task = ""
-        # Other clients do not show their requests, so their silence counts.
-        if not isinstance(tasks.user, (users.HttpUser, fasthttp.FastHttpUser)):
-            tell_open()
+        tell_cut(tasks.user)
 
 
-def tell_open(name=""):
-    waited = round((time.monotonic() - current.since) * 1000)
-    tell(as_json(at=round(time.time() * 1000), name=name, openMs=waited))
+def tell_cut(user):
+    now, (method, url, name) = time.monotonic(), current.request
+    # Other clients do not show their requests, so their silence counts.
+    is_waiting = current.is_in_request or not isinstance(user, (users.HttpUser, fasthttp.FastHttpUser))
+    # The last tasks that ended say what is usual.
+    if results.tasks:
+        results.write()
+    tell(as_json(
+        at=round(time.time() * 1000), isCut=True, name=name_of(method, name or url, url), task=current.task,
+        openMs=round((now - current.since) * 1000) if is_waiting else None,
+        taskMs=round((now - current.task_began) * 1000) if current.task else None))
+    current.task, current.is_in_request = "", False
 
 
 def on_user_left(exception, _):
@@ -231,8 +257,7 @@ def on_request_began(_session, method="", url="", name=None, *_, **__):
 def on_request_left(exception, _):
     if isinstance(exception, gevent.GreenletExit):
         results.count("cut")
-        method, url, name = current.request
-        tell_open(name_of(method, name or url, url))
+        current.is_in_request = True
 
 
 def on_request_made(named, response):
@@ -272,24 +297,35 @@ def report_left_blocks(response_class):
 
 
 # User.run swallows StopUser, and calls on_stop while it does so. Locust raises it too, for a stopping user.
-def count_stopped_users():
+def watch_users():
     run = users.User.run
 
     def counting_run(user):
-        on_stop = user.on_stop
+        on_start, on_stop = user.on_start, user.on_stop
+
+        def timed_on_start():
+            begin_task("on_start")
+            try:
+                on_start()
+                time_task()
+            except gevent.GreenletExit:
+                tell_cut(user)
+                raise
+            finally:
+                current.task = ""
 
         def counting_on_stop():
             if isinstance(sys.exc_info()[1], StopUser) and user._state != LOCUST_STATE_STOPPING:
                 results.count("stopped")
             on_stop()
 
-        user.on_stop = counting_on_stop
+        user.on_start, user.on_stop = timed_on_start, counting_on_stop
         run(user)
 
     users.User.run = counting_run
 
 
-count_stopped_users()
+watch_users()
 watch(TaskSet, "execute_next_task", on_task_ended, on_task_left, on_task)
 watch(users.User, "run", on_raise=on_user_left)
 watch(clients.HttpSession, "request", on_request_made, on_request_left, on_request_began)

@@ -90,6 +90,28 @@ public sealed class LoadBalanceTests
         Assert.Equal(conclusion, report.Conclusion);
     }
 
+    [Fact]
+    public void A_long_test_does_not_hide_that_its_spike_was_dropped()
+    {
+        const string Spike = """
+            'rate': 10, 'http': { 'url': 'http://h/' }, 'stages': [{ 'duration': '200s', 'rate': 10 },
+              { 'duration': 0, 'rate': 20 }, { 'duration': '5s', 'rate': 20 }]
+            """;
+        var seconds = Enumerable.Range(0, 205).Select(second => Timeline.Of(
+            (Noon / 1000) + second,
+            TimelineInterval.None with { Runs = 10, Dropped = second < 200 ? 0 : 10 }));
+        var stats = Sent(2050, seconds: 205) with
+        {
+            Dropped = 50,
+            Began = new(Noon),
+            Timeline = seconds.Aggregate((a, b) => a.Merge(b)),
+        };
+
+        var missing = Assert.Single(JobReport.Of(Job(Spike, "'p95Ms < 9'", Result(stats))).Missing);
+
+        Assert.StartsWith("50% of the peak load", missing.Text, StringComparison.Ordinal);
+    }
+
     private static AttemptStats GaveUp() => Sent(4120) with
     {
         Errors = 40,

@@ -1,0 +1,50 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools;
+
+namespace Hyperscale.Det.Tests.Core.Results.Tools;
+
+public sealed class ToolReviewTests
+{
+    private static readonly Duration Second = Duration.FromSeconds(1);
+
+    private readonly ToolFacts _facts = new(new ToolPlan("tool", Second * 10) { Users = 1 });
+
+    [Fact]
+    public void Iterations_are_counted_by_scenario()
+    {
+        _facts.Script.AddRuns(1000, "browse");
+        _facts.Script.AddRuns(4, "buy");
+        _facts.Script.Add("error", 3, "buy");
+
+        Assert.Equal([new("browse", 1000, 0), new("buy", 4, 3)], Stats().Iterations!.Scenarios);
+    }
+
+    [Theory]
+    [InlineData("export", 8000, false)]
+    [InlineData(ScriptUsers.Start, 9000, false)]
+    [InlineData("endless", 0, true)]
+    public void A_task_that_is_much_older_than_usual_at_the_end_is_lost_time(
+        string task, long lost, bool isNoted)
+    {
+        _facts.Users.SeeIteration("export", At(1), Second);
+        _facts.Users.SeeCutOff(At(10), request: null, (task, Second * 9));
+
+        Assert.InRange(Stats().Unsent!.Stalled, lost - 120, lost);
+        Assert.Equal(isNoted, Stats().Notes.Any(note => note.Text.Contains("not proven")));
+    }
+
+    [Fact]
+    public void Requests_of_setup_and_teardown_are_no_load()
+    {
+        _facts.RequestsApart = 2;
+
+        var review = new ToolReview(_facts, AttemptStats.None with { Requests = 2 }, Second * 10);
+
+        Assert.Equal("tool made requests only in setup or teardown; see its output", review.Fault);
+    }
+
+    private static WallTime At(int second) => new(1_800_000_000_000 + (second * 1000));
+
+    private AttemptStats Stats() => new ToolReview(_facts, AttemptStats.None, Second * 10).AtEnd(true);
+}
