@@ -1,5 +1,4 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Jobs.Scenarios;
 
 namespace Hyperscale.Det.Results.Reports;
 

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.SloHealth;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Tools;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
