@@ -42,7 +42,7 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
         return new ComparisonJson(RunJson.Of(a), RunJson.Of(b), [.. all[true]])
         {
             Parts = [.. all[false]],
-            LacksLoad = b.Untolerated().Any(),
+            LacksLoad = b.State != JobState.Completed || b.Untolerated().Any(),
             Notes = [.. OtherLoads(a, b), .. OnlyIn(a, b), .. OnlyIn(b, a), .. Lacks(a), .. Lacks(b)],
         };
     }

@@ -25,9 +25,13 @@ public sealed class UsualWait(Duration lengthOfLoad)
         ? null
         : Duration.Longer(Quantile(tenths: 5), Duration.Shorter(Quantile(tenths: 9), lengthOfLoad / 2));
 
+    /// <summary>Of all work that succeeded, also late in the load.</summary>
+    public Duration Longest { get; private set; }
+
     /// <param name="began">Since the load began.</param>
     public void Record(Duration waited, Duration began, long count = 1)
     {
+        if (waited > Longest) Longest = waited;
         if (_count >= CountMin && began > lengthOfLoad / 10) return;
         var nanoseconds = Math.Clamp(waited.Nanoseconds, 0, HistogramBuckets.LatencyMax);
         _counts[HistogramBuckets.IndexOf(nanoseconds) / Step] += count;

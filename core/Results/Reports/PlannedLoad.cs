@@ -39,7 +39,8 @@ internal static class PlannedLoad
         var (first, last) = (workflow.WarmUp?.Milliseconds ?? 0, workflow.Duration.Milliseconds);
         return (decimal)(At(to) - At(from)) / (workflow.Rate is null ? 2 : OfOneRun);
 
-        Int128 At(long time) => Until(workflow, Duration.FromMilliseconds(Math.Clamp(time, first, last)));
+        Int128 At(long time) =>
+            Until(workflow, Duration.FromMilliseconds(Math.Min(Math.Max(time, first), last)));
     }
 
     /// <summary>The load of one worker, in the units of <see cref="Between"/>.</summary>

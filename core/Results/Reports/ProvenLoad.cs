@@ -50,7 +50,7 @@ internal static class ProvenLoad
         var mayDrop = workflow.Rate is not null
             && gaps.Exists(gap => gap is { Cause: MissingCause.Dropped, IsJudged: true });
         var copies = runs.DistinctBy(run => run.PartName).Sum(run => run.WeightIn(job) / 1e6m);
-        var peak = PlannedLoad.Levels(workflow).First();
+        var peak = PlannedLoad.Levels(workflow).FirstOrDefault([]);
         // When the first interval begins, in the time of the plan.
         var start = timeline.Start.UnixMilliseconds - began + (workflow.WarmUp?.Milliseconds ?? 0);
         var length = timeline.Seconds * 1000L;

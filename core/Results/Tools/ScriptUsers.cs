@@ -5,7 +5,8 @@ using Hyperscale.Det.Results.Measurement;
 namespace Hyperscale.Det.Results.Tools;
 
 /// <summary>The time of a tool's users: for how long they were alive, missing, or waited in vain.</summary>
-/// <remarks>Sums are milliseconds of users, as in <see cref="UnsentLoad"/>.</remarks>
+/// <remarks>Sums are milliseconds of users, as in <see cref="UnsentLoad"/>. The length of an iteration has
+/// the script's sleeps in it, so at the end only what exceeds the longest one is lost.</remarks>
 public sealed class ScriptUsers(ToolPlan plan)
 {
     /// <summary>The scenario that stands for what a user does before its first iteration.</summary>
@@ -73,10 +74,8 @@ public sealed class ScriptUsers(ToolPlan plan)
         SeeLoad(Before(at, waited));
         if (at > _lastResponse) _lastResponse = at;
         // Where a tool tells its iterations, they say who was overdue.
-        if (!isError && (_ended > 0 || !WasOverdue(_requests, name, at, waited, 1)))
-            Learn(_requests, name, at, waited, 1);
-        if (isError && waited > UsualWait.Slack)
-            Stall(at, waited, _requests.GetValueOrDefault(name)?.Length, 1);
+        if (!isError) Take(_requests, name, at, waited, users: 1, mayBeOverdue: _ended == 0);
+        else if (waited > UsualWait.Slack) Stall(at, waited, _requests.GetValueOrDefault(name)?.Length, 1);
     }
 
     /// <summary>Requests timed out at unknown times.</summary>
@@ -95,7 +94,7 @@ public sealed class ScriptUsers(ToolPlan plan)
         if (iteration is var (scenario, length))
         {
             // An iteration can be an endless loop, but a user's start has to end.
-            var usual = _iterations.GetValueOrDefault(scenario)?.Length;
+            var usual = _iterations.GetValueOrDefault(scenario)?.Longest;
             if (usual is null && scenario != Start) HasEndlessIterations = true;
             else excess = Duration.Longer(excess, UsualWait.Excess(length, usual));
         }
@@ -108,15 +107,15 @@ public sealed class ScriptUsers(ToolPlan plan)
         SeeLoad(Before(at, length));
         count = Math.Clamp(count, 0, JobLimits.CountMax - _ended);
         (_ended, _inIterations) = (_ended + count, _inIterations + ((decimal)length.Milliseconds * count));
-        if (!WasOverdue(_iterations, scenario, at, length, count))
-            Learn(_iterations, scenario, at, length, count);
+        Take(_iterations, scenario, at, length, count, mayBeOverdue: true);
     }
 
     /// <summary>A tool that tells only their number has cut off so many iterations at its end.</summary>
     public void SeeInterrupted(long count)
     {
         if (_began is not { } began || count <= 0) return;
-        var (ran, usual) = (_sampledAt - began, LongestOf(_iterations));
+        var ran = _sampledAt - began;
+        var usual = HasRate ? LongestOf(_iterations) : _iterations.Values.Max(one => (Duration?)one.Longest);
         if (HasRate && usual is { } known)
         {
             // So many were running at any time.
@@ -154,24 +153,20 @@ public sealed class ScriptUsers(ToolPlan plan)
     private static Duration? LongestOf(SortedMap<string, UsualWait> kinds) =>
         kinds.Values.Max(kind => kind.Length);
 
-    // Work that ends after the duration is no progress within it.
-    private bool WasOverdue(
-        SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration length, long users)
+    private void Take(
+        SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration length, long users,
+        bool mayBeOverdue)
     {
         var late = at - _began!.Value - plan.Duration;
-        return late > Duration.Zero && kinds.GetValueOrDefault(name)?.Length is { } usual
-            && Lose(plan.Duration, UsualWait.Excess(length - late, usual), users);
-    }
-
-    private void Learn(
-        SortedMap<string, UsualWait> kinds, string name, WallTime at, Duration waited, long count)
-    {
-        if (!kinds.TryGetValue(name, out var kind))
+        // Work that ends after the duration is no progress within it, and says nothing about what is usual.
+        if (kinds.TryGetValue(name, out var kind) && late > Duration.Zero)
         {
-            if (kinds.Count == JobLimits.StepsMax) return;
-            kinds[name] = kind = new UsualWait(plan.Duration);
+            if (mayBeOverdue) Lose(plan.Duration, UsualWait.Excess(length - late, kind.Longest), users);
+            return;
         }
-        kind.Record(waited, at - _began!.Value - waited, count);
+        if (kind is null && kinds.Count == JobLimits.StepsMax) return;
+        if (kind is null) kinds[name] = kind = new UsualWait(plan.Duration);
+        kind.Record(length, at - _began.Value - length, users);
     }
 
     private bool Stall(WallTime at, Duration waited, Duration? usual, long users) =>

@@ -76,7 +76,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
     private (decimal Share, string Where) LeastShare(JobSpec spec, LoggedWork all, LoggedWork less)
     {
         var excused = spec.Thresholds.Select(one => ShareExcusedBy(one, all.Spec)).Max() * less.Begun;
-        var inAll = ShareIn(all.Spec.WarmUp ?? Duration.Zero, Always);
+        var inAll = ShareIn(all.CountsFrom, Always);
         var inSpike = all.Spec.Stages.Count > 0 ? ShareIn(TwinJobs.SpikeFrom, TwinJobs.SpikeUntil) : 1;
         return inSpike < inAll ? (inSpike, " in its highest stage") : (inAll, "");
 

@@ -46,6 +46,10 @@ internal sealed class LoggedWork
 
     public WorkflowSpec Spec { get; }
 
+    /// <summary>An iteration of the warm-up can have much of a user's later time, so time counts from the
+    /// start.</summary>
+    public Duration CountsFrom => _isTime ? Duration.Zero : Spec.WarmUp ?? Duration.Zero;
+
     public int Begun => _visits.Count;
 
     /// <summary>Iterations without a fault that have all their steps, but for an empty list.</summary>

@@ -30,8 +30,18 @@ public sealed class ToolReviewTests
         _facts.Users.SeeIteration("export", At(1), Second);
         _facts.Users.SeeCutOff(At(10), request: null, (task, Second * 9));
 
-        Assert.InRange(Stats().Unsent!.Stalled, lost - 120, lost);
+        Assert.Equal(lost, Stats().Unsent!.Stalled);
         Assert.Equal(isNoted, Stats().Notes.Any(note => note.Text.Contains("not proven")));
+    }
+
+    [Fact]
+    public void A_rare_long_path_of_a_script_is_not_overdue()
+    {
+        _facts.Users.SeeIteration("shop", At(1), Second, count: 100);
+        _facts.Users.SeeIteration("shop", At(6), Second * 5);
+        _facts.Users.SeeIteration("shop", At(11), Second * 5);
+
+        Assert.Equal(0, Stats().Unsent!.Stalled);
     }
 
     [Fact]

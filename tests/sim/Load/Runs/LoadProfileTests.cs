@@ -10,7 +10,9 @@ public sealed class LoadProfileTests
     private static readonly IProfile Profile = AllProfiles.Named("load")!;
 
     [Theory]
-    [InlineData(1, "run")]
+    [InlineData(4, "run")]
+    [InlineData(1, "twin")]
+    [InlineData(2, "toolTwin")]
     [InlineData(3, "worseTarget")]
     [InlineData(23, "gap")]
     [InlineData(6, "limit")]
