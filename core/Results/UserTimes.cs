@@ -15,6 +15,8 @@ public sealed class UserTimes(Instant countsFrom, LossRecorder? losses = null)
 {
     private const long NanosecondsOfMillisecond = 1_000_000;
 
+    private static readonly Duration OpenSetupMax = Duration.FromSeconds(2);
+
     // By user. Its time before Since is counted.
     private readonly List<(IdleCause? Cause, Instant Since)> _users = [];
     private readonly Int128[] _idle = new Int128[(int)IdleCause.HeldBack + 1];
@@ -67,7 +69,14 @@ public sealed class UserTimes(Instant countsFrom, LossRecorder? losses = null)
     }
 
     /// <summary>The load wants no users after this.</summary>
-    public void End(Instant at) => _end = Instant.Sooner(_end, at);
+    /// <remarks>A user who has long been in a setup by then has not got through it.</remarks>
+    public void End(Instant at)
+    {
+        _end = Instant.Sooner(_end, at);
+        for (var user = 0; user < _users.Count; user++)
+            if (_users[user] is (IdleCause.InSetup, var since) && _end - since > OpenSetupMax)
+                _users[user] = (IdleCause.NoSession, since);
+    }
 
     public UnsentLoad At(Instant now)
     {

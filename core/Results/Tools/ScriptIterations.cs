@@ -57,14 +57,15 @@ public sealed class ScriptIterations
     }
 
     /// <summary>Null if the tool does not count iterations.</summary>
-    /// <param name="unfinished">How many of those that were cut off had waited too long.</param>
-    internal IterationStats? ToStats(long unfinished)
+    /// <param name="users">Know which of them had waited too long at the end.</param>
+    internal IterationStats? ToStats(ScriptUsers users)
     {
         if (Runs is null && _cut == 0) return null;
         var failed = Math.Max(_broken, Failed);
-        unfinished = Math.Min(unfinished, _cut);
-        return new(Math.Max(0, (Runs ?? 0) - failed), failed, unfinished, _cut - unfinished)
+        var (completed, unfinished) = (Math.Max(0, (Runs ?? 0) - failed), Math.Min(users.Unfinished, _cut));
+        return new(completed, failed, unfinished, _cut - unfinished)
         {
+            Overdue = Math.Min(users.Overdue, completed),
             // The messages of a tool can be ahead of its numbers.
             Scenarios =
                 [.. _scenarios.Values.Select(one => one with { Ended = Math.Max(one.Ended, one.Failed) })],

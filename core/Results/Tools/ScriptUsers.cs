@@ -41,6 +41,9 @@ public sealed class ScriptUsers(ToolPlan plan)
     /// <summary>How many iterations that the end cut off had waited for longer than usual.</summary>
     internal long Unfinished { get; private set; }
 
+    /// <inheritdoc cref="IterationStats.Overdue"/>
+    internal long Overdue { get; private set; }
+
     /// <summary>Whether the end has cut off iterations of a kind that never ended.</summary>
     internal bool HasEndlessIterations { get; private set; }
 
@@ -161,7 +164,9 @@ public sealed class ScriptUsers(ToolPlan plan)
         // Work that ends after the duration is no progress within it, and says nothing about what is usual.
         if (kinds.TryGetValue(name, out var kind) && late > Duration.Zero)
         {
-            if (mayBeOverdue) Lose(plan.Duration, UsualWait.Excess(length - late, kind.Longest), users);
+            // The queue behind a rate grows, and so would its longest iteration.
+            var excess = UsualWait.Excess(length - late, HasRate ? kind.Length : kind.Longest);
+            if (mayBeOverdue && Lose(plan.Duration, excess, users)) Overdue += users;
             return;
         }
         if (kind is null && kinds.Count == JobLimits.StepsMax) return;

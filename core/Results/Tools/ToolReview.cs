@@ -55,7 +55,7 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
     {
         Ran = Ran,
         Runs = facts.Script.Runs,
-        Iterations = _plan.HidesErrors ? null : facts.Script.ToStats(facts.Users.Unfinished),
+        Iterations = _plan.HidesErrors ? null : facts.Script.ToStats(facts.Users),
         Timeline = measured.Timeline.Merge(facts.Users.Losses),
         Unsent = facts.Users.ToUnsent(),
     };

@@ -34,6 +34,18 @@ public sealed class UserTimesTests
     }
 
     [Fact]
+    public void A_user_who_has_long_been_in_its_setup_at_the_end_had_no_session()
+    {
+        var times = new UserTimes(At(0));
+        times.Want(2, At(0));
+        times.Idle(0, IdleCause.InSetup, At(0));
+        times.Idle(1, IdleCause.InSetup, At(9000));
+        times.End(At(10_000));
+
+        Assert.Equal(new UnsentLoad(20_000, WithoutSession: 10_000, InSetup: 1000), times.At(At(10_000)));
+    }
+
+    [Fact]
     public void The_sums_are_those_of_a_count_in_every_millisecond() =>
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, Users], Gen.Int[0, 5]).List[0, 40].Sample(moves =>
         {

@@ -45,6 +45,21 @@ public sealed class ToolReviewTests
     }
 
     [Fact]
+    public void Iterations_of_a_rate_are_overdue_if_their_queue_grows()
+    {
+        _facts.Users.HasRate = true;
+        for (var tenth = 0; tenth < 100; tenth++)
+        {
+            var length = Duration.FromMilliseconds(100 * (tenth + 1));
+            _facts.Users.SeeIteration("export", At(0) + (length * 2), length);
+            _facts.Script.AddRuns(1);
+        }
+
+        // Half of them end too late. The youngest of these were not yet late at the end.
+        Assert.InRange(Stats().Iterations!.Overdue, 35, 50);
+    }
+
+    [Fact]
     public void Requests_of_setup_and_teardown_are_no_load()
     {
         _facts.RequestsApart = 2;
