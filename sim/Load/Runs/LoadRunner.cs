@@ -16,6 +16,9 @@ internal sealed class LoadRunner(TextWriter? trace)
     private long _events;
     private long _requests;
 
+    /// <summary>For a case without a world; null if nobody watches.</summary>
+    public TextWriter? Trace => trace;
+
     public static LoadResult Run(ILoadCase one, TextWriter? trace = null)
     {
         var runner = new LoadRunner(trace);

@@ -45,21 +45,22 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
 
     public void Run(LoadRunner runner)
     {
-        var (healthy, all) = RunWith(null);
+        var (healthy, all) = RunWith(null, runner.Trace);
         runner.Demand(
             LoadCheckers.Twins, healthy.Conclusion == JobConclusion.Passed,
             $"a healthy run is {healthy.Conclusion}: {string.Join("; ", healthy.Missing)}");
-        var (worse, less) = RunWith(Trouble);
+        var (worse, less) = RunWith(Trouble, runner.Trace);
         runner.Demand(
             LoadCheckers.Twins, less >= all * TwinTrial.WorkMin || worse.Conclusion != JobConclusion.Passed,
             $"the job passed with {less / all:0%} of the healthy run's work");
     }
 
-    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble)
+    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble, TextWriter? trace)
     {
         var spec = JobRun.Read(Job);
-        var model = new ToolModel(spec.Workflows[0], Seed, trouble);
+        var model = new ToolModel(spec.Workflows[0], Seed, trouble, trace);
         var outcome = model.Run();
+        trace?.Write($"the tool ends: {outcome.Stats.Iterations}; {outcome.Stats.Unsent}\n");
         var (job, slot) = outcome.State == AttemptState.Completed
             ? (JobState.Completed, SlotState.Completed)
             : (JobState.Failed, SlotState.Failed);

@@ -26,7 +26,7 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
 /// <remarks>Locust cuts its users off at the end, and tells each open request. k6 waits for 30 seconds, and
 /// tells only how many iterations it has interrupted.</remarks>
 /// <param name="trouble">Null for a healthy run.</param>
-internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? trouble)
+internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? trouble, TextWriter? trace)
 {
     private const long Start = 1_800_000_000_000;
     private const long Timeout = 3000;
@@ -114,6 +114,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
             _ => _rng.Between(5, 80),
         };
         var (began, at) = (now, now += waited);
+        trace?.Write($"{began} ms: the server takes '{name}', and needs {waited} ms\n");
         if (at > End)
         {
             _interrupted++;
