@@ -204,6 +204,7 @@ internal sealed class RatePlan : ILoadPlan
             _budget?.GiveBack();
             var lacksSessions = isTooLate || _troubled.Count + _held.Count > 0;
             Drop(_limit ?? (lacksSessions ? NoSession : _busy), DueAt(now) - _next);
+            _load.NextDue = now;
         }
 
         MoveTo(DueAt(now));
@@ -258,6 +259,8 @@ internal sealed class RatePlan : ILoadPlan
 
     private void Run(LoadUser user, LoadMeter meter)
     {
+        // A login can hold it back beyond the time of the next one.
+        _load.NextDue = Instant.Later(_load.NextDue, _load.Now);
         _free.OnRun(user);
         user.Begin(meter);
         if (!_isUsedUp) meter.Run(_load.Now);
