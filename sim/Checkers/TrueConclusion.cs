@@ -192,10 +192,9 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     private Duration LoadTimeOf(SimProcess process)
     {
         var ran = Instant.Sooner(process.EndedAt, World.Now) - process.StartedAt;
-        // The load of a rate ends when its last iteration begins. A first step can be sent several times.
-        if (process is { Workflow: { Rate: not null, Iterations: { } all } own, Machine.Runs: { } runs }
-            && runs.Count > 0)
-            ran = runs[(int)Math.Clamp(own.OwnOf(all), 1, runs.Count) - 1].At - process.StartedAt;
+        // The load of a rate ends when its last iteration begins. A first step can be sent often, or never.
+        if (process is { Workflow: { Rate: not null, Iterations: { } all } own, Machine.Runs: { } runs })
+            ran = runs.Take((int)own.OwnOf(all)).Select(run => run.At - process.StartedAt).LastOrDefault();
         var warmUp = process.Workflow.WarmUp ?? Duration.Zero;
         return Duration.Longer(Duration.Shorter(ran, process.Workflow.Duration) - warmUp, Duration.Zero);
     }
