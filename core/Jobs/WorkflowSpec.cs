@@ -95,6 +95,9 @@ public sealed partial record WorkflowSpec(
     [Field(44, Max = JobLimits.NanosecondsMax)]
     public Duration? GracefulStop { get; init; }
 
+    /// <summary>In this time it can begin requests.</summary>
+    public Duration SendingTime => Duration + (GracefulStop ?? Duration.Zero);
+
     /// <summary>After so much time beyond its duration, it counts as hung.</summary>
     public Duration Overtime => Timeout + (GracefulStop ?? Duration.Zero);
 

@@ -88,7 +88,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
         {
             Time(end, isWhole: true);
             if (HasFailed) Stall(Iterations.Excess(_slowest.Step, _waited), end);
-            else Stall(overdue, Instant.Sooner(end, load.EndsAt));
+            else Stall(overdue, Instant.Sooner(end, load.EndsAt), isLate: overdue > Duration.Zero);
             if (!HasFailed && overdue == Duration.Zero) Iterations.Learn(_slowest.Step, _waited, Began);
         }
         Close(HasFailed ? IterationEnd.Failed
@@ -110,10 +110,10 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
             return;
         }
 
-        var at = Instant.Sooner(load.Now, load.EndsAt + load.Load.Config.GracefulStop);
+        var at = Instant.Sooner(load.Now, load.CutsOffAt);
         var delay = DelayAt(at);
         Time(load.Now, isWhole: false);
-        Stall(delay, at);
+        Stall(delay, at, isLate: !HasFailed && delay > Duration.Zero);
         Close(HasFailed ? IterationEnd.Failed
             : delay > Duration.Zero ? IterationEnd.Unfinished
             : IterationEnd.CutOff);
@@ -129,11 +129,13 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
     private Duration DelayAt(Instant at) =>
         Iterations.Excess(_slowest.Step, _waited + (at - _waitsFrom) - iteration.ThinkingAhead());
 
-    // With a pace, a user has time to spare, and loses only what the target takes beyond it.
-    private void Stall(Duration delay, Instant at)
+    // With a pace, a user has time to spare, and loses only what the target takes beyond it. But the plan is
+    // iterations, so one that is unfinished or overdue loses all its time.
+    private void Stall(Duration delay, Instant at, bool isLate = false)
     {
         var config = load.Load.Config;
-        if (config.Pace is { } pace) delay = Duration.Shorter(at - Began - pace, _waited);
+        if (config.Pace is { } pace)
+            delay = isLate ? at - Began : Duration.Shorter(at - Began - pace, _waited);
         if (delay > Duration.Zero && config.Vus is not null) load.Meter.UserTimes.Stall(at - delay, at);
     }
 
@@ -148,8 +150,8 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
 
     private void Close(IterationEnd end)
     {
-        if (_goesOn && load.Load.Config is { Vus: not null, GracefulStop: var grace })
-            load.Overtime += Duration.Longer(default, Duration.Shorter(_lastEnd!.Value - load.EndsAt, grace));
+        if (_goesOn && load.Load.Config.Vus is not null && _lastEnd > load.EndsAt)
+            load.GraceUsed += Instant.Sooner(_lastEnd.Value, load.CutsOffAt) - load.EndsAt;
         Iterations.End(end, Began, counts: _meter == load.Meter);
         _meter = null;
     }

@@ -57,7 +57,7 @@ public sealed class LoadMachine
     /// <summary>When it needs its next tick. An earlier one does no harm.</summary>
     public Instant NextDeadline => Instant.Sooner(
         Instant.Sooner(_planDeadline, new Instant(_thinking.KeyMin)),
-        _plan?.IsOver == true && !IsOver ? EndsAt + Load.Config.GracefulStop : Instant.Never);
+        _plan?.IsOver == true && !IsOver ? CutsOffAt : Instant.Never);
 
     /// <summary>Whether it sends nothing more. The host calls <see cref="End"/> once its requests have ended.
     /// </summary>
@@ -87,12 +87,15 @@ public sealed class LoadMachine
     /// <summary>The end of its duration.</summary>
     internal Instant EndsAt { get; private set; }
 
+    /// <summary>The end of its <c>gracefulStop</c>.</summary>
+    internal Instant CutsOffAt => EndsAt + Load.Config.GracefulStop;
+
     /// <summary>When the iteration after its last one is due; never without a rate.</summary>
     internal Instant NextDue { get; set; } = Instant.Never;
 
     /// <summary>For how long its <c>vus</c> went on after the duration, all together. That is load too.
     /// </summary>
-    internal Duration Overtime { get; set; }
+    internal Duration GraceUsed { get; set; }
 
     /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
     internal bool KeepsMessages { get; }
@@ -162,7 +165,7 @@ public sealed class LoadMachine
         Meter.Copy(now, _endedAt is null ? BusyUsers : null),
         // The wait for the last responses is no load.
         Duration.Longer(Duration.Zero, Instant.Sooner(now, LoadEndsAt) - CountsFrom)
-            + (Overtime / Math.Max(1, _users)),
+            + (GraceUsed / Math.Max(1, _users)),
         _lastRun < 0 ? 0 : (_lastRun / Load.Config.Place.Parts) + 1, HasSetupFailed,
         _isCutOff || _endedAt is null ? null : _endedAt >= EndsAt);
 
@@ -170,7 +173,7 @@ public sealed class LoadMachine
     internal void OnInput(Instant at) => _planDeadline = Now = Instant.Later(Now, at);
 
     /// <summary>Whether iterations that have begun may go on.</summary>
-    internal bool LetsFinish(Instant at) => !_isCutOff && at < EndsAt + Load.Config.GracefulStop;
+    internal bool LetsFinish(Instant at) => !_isCutOff && at < CutsOffAt;
 
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;

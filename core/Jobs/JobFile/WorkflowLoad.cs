@@ -34,7 +34,7 @@ internal static class WorkflowLoad
     /// <summary>Says if the think times keep every iteration from a step; null if they do not.</summary>
     public static string? WhyTooShort(WorkflowSpec workflow)
     {
-        var left = workflow.Duration + (workflow.GracefulStop ?? Duration.Zero);
+        var left = workflow.SendingTime;
         foreach (var step in workflow.Scenario?.Steps ?? [])
         {
             if (step.IsOptional || step.Branch is not null) continue;

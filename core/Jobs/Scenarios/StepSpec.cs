@@ -115,4 +115,7 @@ public sealed partial record StepSpec(
 public sealed record StepBranch(int Choice, int List, IReadOnlyList<int> Weights);
 
 /// <summary>A pause after a step, evenly random between the two.</summary>
-public sealed record ThinkTime(Duration From, Duration To);
+public sealed record ThinkTime(Duration From, Duration To)
+{
+    internal Duration Mean => (From + To) / 2;
+}

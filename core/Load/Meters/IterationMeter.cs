@@ -27,7 +27,7 @@ internal sealed class IterationMeter(
     public long Open { get; private set; }
 
     /// <summary>Whether an iteration has completed.</summary>
-    public bool KnowsUsual => _usual.Length is not null;
+    public bool KnowsUsual => _usual.IsKnown;
 
     /// <param name="counts">False in the warm-up.</param>
     public void Begin(bool counts) => (Open, _running) = (Open + 1, _running + (counts ? 1 : 0));

@@ -21,7 +21,7 @@ internal sealed class PreviewRun
     private PreviewRun(WorkflowSpec workflow, int stride)
     {
         (Workflow, Stride) = (workflow, stride);
-        Series = new LoadSeries(workflow.ToScenario().Steps.Count, LengthOf(workflow));
+        Series = new LoadSeries(workflow.ToScenario().Steps.Count, workflow.SendingTime);
         var curve = workflow.Stages.Count == 0 ? null : new LoadCurve(workflow.Stages);
         _ramp = new VuRamp(workflow.Ramp ?? Duration.Zero, workflow.Vus ?? 0, curve);
     }
@@ -51,10 +51,6 @@ internal sealed class PreviewRun
         : (long)Math.Round(Series.MeanWeight * (_parts[0].Stats.Runs ?? 0)));
 
     private long Ticks { get; set; }
-
-    /// <summary>In this time a workflow can begin requests.</summary>
-    public static Duration LengthOf(WorkflowSpec workflow) =>
-        workflow.Duration + (workflow.GracefulStop ?? Duration.Zero);
 
     /// <summary>Runs as much of the load as the ticks allow.</summary>
     public static PreviewRun Of(WorkflowSpec workflow, PreviewSetting setting)

@@ -43,7 +43,7 @@ public sealed record WorkflowPreview(
         var free = run.Stats.Any(stats => stats.ErrorKinds.Count > 0)
             ? PreviewRun.Of(WithoutLimits(workflow), setting)
             : run;
-        var shown = Duration.Shorter(run.Ran, PreviewRun.LengthOf(workflow));
+        var shown = Duration.Shorter(run.Ran, workflow.SendingTime);
         return new WorkflowPreview(
             workflow.Name,
             run.IsWhole ? run.Ran : workflow.Duration,

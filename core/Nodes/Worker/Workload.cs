@@ -230,7 +230,7 @@ internal sealed partial class Workload(
             StopCause.Guarded =>
                 (AttemptState.KilledByGuard, WithFault(ReasonOf(kill!, exited), exited.Fault)),
             StopCause.Hung => (AttemptState.Failed, WithFault(
-                $"hung: stopped after its duration of {Spec.Duration} and timeout of {Spec.Overtime}",
+                $"hung: stopped after its duration of {Spec.SendingTime} and timeout of {Spec.Timeout}",
                 exited.Fault)),
             StopCause.NoFiles => (AttemptState.Failed, _stopReason),
             null when exited.Fault is { } fault => (AttemptState.Failed, fault),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Measurement;
@@ -163,6 +164,12 @@ public sealed partial class LatencyHistogram
         var last = HistogramBuckets.IndexOf(limit.Nanoseconds);
         return Buckets.Where(bucket => bucket.Index > last).Sum(bucket => bucket.Count);
     }
+
+    /// <summary>The sum of the latencies that <see cref="CountAbove"/> counts.</summary>
+    internal long MillisecondsAbove(Duration limit) => limit >= Max ? 0 : (long)Math.Min(
+        JobLimits.CountMax,
+        Buckets.Where(bucket => bucket.Index > HistogramBuckets.IndexOf(limit.Nanoseconds))
+            .Sum(bucket => HistogramBuckets.MiddleOf(bucket.Index) / 1e6m * bucket.Count));
 
     private static LatencyHistogram OfSorted(IReadOnlyList<Centroid> latencies, Duration min, Duration max)
     {

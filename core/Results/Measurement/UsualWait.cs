@@ -11,7 +11,8 @@ public sealed class UsualWait(Duration lengthOfLoad)
     /// <summary>A wait that is only so much longer than usual is chance.</summary>
     public static readonly Duration Slack = Duration.FromMilliseconds(250);
 
-    // Rare work counts also later, until it has so many waits.
+    // Rare work counts also later, until it has so many waits. A later wait counts only if a shorter one
+    // follows it, which a growing queue does not have.
     private const int CountMin = 10;
 
     // So many buckets become one. The wait is then at most 12% too high.
@@ -19,9 +20,12 @@ public sealed class UsualWait(Duration lengthOfLoad)
 
     private readonly long[] _counts = new long[(HistogramBuckets.Count / Step) + 1];
     private long _count;
+    private Duration _lastLate;
 
-    /// <summary>Null if no such work has succeeded.</summary>
-    public Duration? Length => _count == 0
+    /// <summary>Whether such work has succeeded.</summary>
+    public bool IsKnown => _count > 0;
+
+    public Duration? Length => !IsKnown
         ? null
         : Duration.Longer(Quantile(tenths: 5), Duration.Shorter(Quantile(tenths: 9), lengthOfLoad / 2));
 
@@ -32,15 +36,24 @@ public sealed class UsualWait(Duration lengthOfLoad)
     public void Record(Duration waited, Duration began, long count = 1)
     {
         if (waited > Longest) Longest = waited;
-        if (_count >= CountMin && began > lengthOfLoad / 10) return;
-        var nanoseconds = Math.Clamp(waited.Nanoseconds, 0, HistogramBuckets.LatencyMax);
-        _counts[HistogramBuckets.IndexOf(nanoseconds) / Step] += count;
-        _count += count;
+        if (_count == 0 || began <= lengthOfLoad / 10) Add(waited, count);
+        else if (_count < CountMin)
+        {
+            if (waited < _lastLate) Add(_lastLate, 1);
+            _lastLate = waited;
+        }
     }
 
     /// <summary>By how much a wait is longer than usual; zero if that can be chance.</summary>
     public static Duration Excess(Duration waited, Duration? usual) =>
         waited - (usual ?? Duration.Zero) is var excess && excess > Slack ? excess : Duration.Zero;
+
+    private void Add(Duration waited, long count)
+    {
+        var nanoseconds = Math.Clamp(waited.Nanoseconds, 0, HistogramBuckets.LatencyMax);
+        _counts[HistogramBuckets.IndexOf(nanoseconds) / Step] += count;
+        _count += count;
+    }
 
     private Duration Quantile(int tenths)
     {

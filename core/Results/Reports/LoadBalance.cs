@@ -69,7 +69,7 @@ internal sealed class LoadBalance
         [
             .. notBegun,
             .. new FailedIterations(_workflow, _runs, _steps, _limits).Gaps(_iterations),
-            .. _job.NeedsProof ? [Unfinished(), Unexplained([.. notBegun, unknown])] : (LoadGap[])[],
+            .. _job.NeedsProof ? [.. Unfinished(), Unexplained([.. notBegun, unknown])] : (LoadGap[])[],
         ];
         return
         [
@@ -77,7 +77,7 @@ internal sealed class LoadBalance
             unknown,
             late with { Millionths = Math.Max(0, late.Millionths - counted) },
             .. NeverRan().Select(text =>
-                new LoadGap(Whole, MissingCause.NeverRan, text) { IsOfAnyTime = true }),
+                new LoadGap(Whole, MissingCause.NeverRan, text) { Place = GapPlace.AnyTime }),
         ];
     }
 
@@ -91,7 +91,7 @@ internal sealed class LoadBalance
         {
             IsJudged = _limits.Exists(one =>
                 one is { Metric: ThresholdMetric.Dropped or ThresholdMetric.DropRate, WantsLess: true }),
-            IsOfAnyTime = _workflow.Rate is null,
+            Place = _workflow.Rate is null ? GapPlace.AnyTime : GapPlace.Shown,
         };
     }
 
@@ -110,7 +110,7 @@ internal sealed class LoadBalance
             new(Share(_unsent.HeldBack, all), MissingCause.HeldBack, "the workflow's budget held its ramp"),
             new(Share(_unsent.AfterEnd, all), MissingCause.Unfinished, "its tool ended before the duration"),
             new(Math.Max(0, inSetup - SetupsMax), MissingCause.SlowSetup,
-                $"users spent {Percent(inSetup)} of their time in their setup") { IsOfAnyTime = true },
+                $"users spent {Percent(inSetup)} of their time in their setup") { Place = GapPlace.AnyTime },
         ];
     }
 
@@ -137,12 +137,26 @@ internal sealed class LoadBalance
         return new LoadGap(Share(left, planned), cause, text);
     }
 
-    private LoadGap Unfinished() => _workflow is { Rate: null, Iterations: null } && _unsent.UserTime > 0
-        ? new(Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, _workflow.Pace is null
-            ? "users waited much longer than usual, in vain or until the end"
-            : "the target made iterations longer than the pace")
-        : new(Share((_iterations?.Unfinished + _iterations?.Overdue) ?? 0, _iterations?.Begun ?? 0),
-            MissingCause.Unfinished, "at the end, iterations had waited much longer than usual");
+    private IEnumerable<LoadGap> Unfinished()
+    {
+        if (_workflow is not { Rate: null, Iterations: null } || _unsent.UserTime == 0)
+        {
+            yield return new(
+                Share((_iterations?.Unfinished + _iterations?.Overdue) ?? 0, _iterations?.Begun ?? 0),
+                MissingCause.Unfinished, "at the end, iterations had waited much longer than usual");
+            yield break;
+        }
+        yield return new(
+            Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, _workflow.Pace is null
+                ? "users waited much longer than usual, in vain or until the end"
+                : "the target made iterations longer than the pace");
+        // A pace has counted that time as stalled.
+        if (_workflow.Pace is not null) yield break;
+        yield return new(
+            Share(Hangs.In(_job.Spec, _workflow, _runs), _unsent.UserTime), MissingCause.Unfinished,
+            "for seconds, the target answered none of the waiting users")
+        { Place = GapPlace.Silence };
+    }
 
     /// <param name="labels">All that is known about load that has not begun.</param>
     private LoadGap Unexplained(List<LoadGap> labels)

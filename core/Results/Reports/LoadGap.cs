@@ -3,6 +3,18 @@ using Hyperscale.Det.Jobs;
 
 namespace Hyperscale.Det.Results.Reports;
 
+/// <summary>When the load of a gap was missing.</summary>
+internal enum GapPlace : byte
+{
+    /// <summary>The timeline shows it by itself.</summary>
+    Shown,
+
+    /// <summary>In the intervals without an answer.</summary>
+    Silence,
+
+    AnyTime,
+}
+
 /// <summary>A part of a workflow's plan that has no proof, with the label that explains it.</summary>
 /// <param name="Millionths">Its share of the plan.</param>
 internal sealed record LoadGap(int Millionths, MissingCause Cause, string Text)
@@ -12,8 +24,7 @@ internal sealed record LoadGap(int Millionths, MissingCause Cause, string Text)
     /// <summary>Whether a threshold says that the job accepts it.</summary>
     public bool IsJudged { get; init; }
 
-    /// <summary>Whether it has no place in the timeline.</summary>
-    public bool IsOfAnyTime { get; init; }
+    public GapPlace Place { get; init; }
 
     /// <summary>How many times its share of the highest stages exceeds that of the whole plan; null unless
     /// <see cref="Millionths"/> is that share.</summary>

@@ -31,11 +31,7 @@ public enum MissingCause : byte
 public sealed record MissingLoad(
     string Workflow, int Millionths, MissingCause Cause, string Text, bool IsTolerated)
 {
-    /// <summary>The share that failed iterations lack. The timeline says when they began.</summary>
-    internal int OfFailures { get; private init; }
-
-    /// <summary>The share that has no place in the timeline.</summary>
-    internal int OfAnyTime { get; private init; }
+    internal GapShares Shares { get; private init; }
 
     /// <summary>One entry for each workflow of a completed job that lacks load, the worst first.</summary>
     /// <param name="runs">Only those of datacenters that completed. The others are for <c>bestEffort</c> to
@@ -57,14 +53,14 @@ public sealed record MissingLoad(
         if (share == 0) return null;
         var isTolerated =
             Math.Min(LoadGap.Whole, gaps.Where(gap => !gap.IsJudged).Sum(gap => gap.Millionths)) <= tolerance;
-        var (failures, anyTime) = ProvenLoad.SharesOf(gaps);
+        var shares = GapShares.Of(gaps);
         // A cause that hardly matters would only hide the others. So would one that the job accepts.
         gaps.RemoveAll(gap => gap.IsJudged && !isTolerated);
         var least = gaps.Max(gap => gap.Millionths) / 10;
         var (cause, text) = InWords(
             workflow, share,
             [.. gaps.Where(gap => gap.Millionths > least).OrderByDescending(one => one.Millionths)]);
-        return new(workflow, share, cause, text, isTolerated) { OfFailures = failures, OfAnyTime = anyTime };
+        return new(workflow, share, cause, text, isTolerated) { Shares = shares };
     }
 
     private static (MissingCause Cause, string Text) InWords(string workflow, int share, List<LoadGap> main)

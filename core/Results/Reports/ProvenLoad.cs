@@ -7,30 +7,26 @@ namespace Hyperscale.Det.Results.Reports;
 internal static class ProvenLoad
 {
     /// <summary>For each interval, in runs or in milliseconds of users.</summary>
-    /// <param name="shares">From <see cref="SharesOf"/>.</param>
-    public static List<decimal> In(Timeline timeline, bool hasRate, (int Failures, int AnyTime) shares)
+    public static List<decimal> In(Timeline timeline, bool hasRate, GapShares shares)
     {
-        var (all, failed) = (timeline.Intervals.Sum(SentIn), timeline.Intervals.Sum(one => one.Failed));
-        var (ofFailures, anyTime) = (shares.Failures / 1e6m, shares.AnyTime / 1e6m);
-        // A script does not say when its failed iterations began.
-        if (failed == 0) anyTime += ofFailures;
-        var ofOne = failed == 0 ? 0 : ofFailures * all / failed;
+        var all = timeline.Intervals.Sum(SentIn);
+        var anyTime = shares.AnyTime / 1e6m;
+        var ofFailed = Spread(shares.Failures, timeline.Intervals.Sum(one => one.Failed));
+        var ofSilent = Spread(shares.Silence, timeline.Intervals.Sum(Hangs.SilentIn));
         return
         [
-            .. timeline.Intervals.Select(one =>
-                Math.Max(0, (SentIn(one) * (1 - anyTime)) - one.Lost - (ofOne * one.Failed))),
+            .. timeline.Intervals.Select(one => Math.Max(0, (SentIn(one) * (1 - anyTime)) - one.Lost
+                - (ofFailed * one.Failed) - (ofSilent * Hangs.SilentIn(one)))),
         ];
 
         long SentIn(TimelineInterval one) => hasRate ? one.Runs : one.UserMilliseconds;
-    }
 
-    /// <summary>The shares of the whole plan that the timeline does not show by itself.</summary>
-    public static (int Failures, int AnyTime) SharesOf(List<LoadGap> gaps)
-    {
-        return (Sum(gap => gap.Cause == MissingCause.FailedRuns), Sum(gap => gap.IsOfAnyTime));
-
-        int Sum(Func<LoadGap, bool> counts) => (int)Math.Min(
-            LoadGap.Whole, gaps.Where(counts).Sum(gap => gap.Millionths / (gap.PeakFactor ?? 1)));
+        // A script does not say when its failed iterations began, and other workers can fill a silence.
+        decimal Spread(int share, long places)
+        {
+            if (places == 0) anyTime += share / 1e6m;
+            return places == 0 ? 0 : share / 1e6m * all / places;
+        }
     }
 
     /// <summary>The gaps as shares of the highest stages, if these lack more than the whole plan. So a long
@@ -46,7 +42,7 @@ internal static class ProvenLoad
             return gaps;
 
         var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
-        var proven = In(timeline, workflow.Rate is not null, SharesOf(open));
+        var proven = In(timeline, workflow.Rate is not null, GapShares.Of(open));
         var mayDrop = workflow.Rate is not null
             && gaps.Exists(gap => gap is { Cause: MissingCause.Dropped, IsJudged: true });
         var copies = runs.DistinctBy(run => run.PartName).Sum(run => run.WeightIn(job) / 1e6m);
@@ -82,5 +78,19 @@ internal static class ProvenLoad
             next = Math.Max(from, (stage.To - start + length - 1) / length);
             yield return (from, next);
         }
+    }
+}
+
+/// <summary>The shares of the whole plan, in millionths, that the timeline does not show by itself.</summary>
+internal readonly record struct GapShares(int Failures, int Silence, int AnyTime)
+{
+    public static GapShares Of(List<LoadGap> gaps)
+    {
+        return new(
+            Sum(gap => gap.Cause == MissingCause.FailedRuns), Sum(gap => gap.Place == GapPlace.Silence),
+            Sum(gap => gap.Place == GapPlace.AnyTime));
+
+        int Sum(Func<LoadGap, bool> counts) => (int)Math.Min(
+            LoadGap.Whole, gaps.Where(counts).Sum(gap => gap.Millionths / (gap.PeakFactor ?? 1)));
     }
 }

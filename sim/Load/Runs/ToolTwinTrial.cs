@@ -38,7 +38,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             harm == ToolHarm.AnswersAfterEnd ? seconds / 2 : rng.Pick([0, seconds / 10, seconds / 2]));
         return new ToolTwinTrial(
             seed, new LoadJob(JobWriter.Text(job), new Dictionary<string, string> { [script] = "a script" }),
-            new ToolTrouble(harm, rng.Pick([5, 20, 50, 100]), from));
+            new ToolTrouble(harm, harm == ToolHarm.Pauses ? 100 : rng.Pick([5, 20, 50, 100]), from));
     }
 
     public IEnumerable<string> Troubles() => [$"second run: {Trouble}"];

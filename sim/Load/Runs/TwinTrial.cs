@@ -31,6 +31,8 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         // No job is longer, and a gracefulStop is enough to finish them.
         if (kind == TroubleKind.DoneAfterEnd)
             trouble = trouble with { From = Duration.FromSeconds(5), Until = Duration.FromSeconds(13) };
+        if (kind == TroubleKind.Pauses)
+            trouble = trouble with { From = Duration.FromSeconds(3), Until = Duration.FromSeconds(8) };
         return new TwinTrial(seed, TwinJobs.For(kind, hasSpike, rng), trouble);
     }
 

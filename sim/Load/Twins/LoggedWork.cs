@@ -10,6 +10,8 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 /// users without a pace, it is the seconds that they spent in such iterations.</summary>
 internal sealed class LoggedWork
 {
+    private static readonly Duration WaitMax = Duration.FromSeconds(3);
+
     private readonly List<Visit> _visits = [];
     private readonly bool _isTime;
     private readonly Duration _usual;
@@ -25,10 +27,10 @@ internal sealed class LoggedWork
             var runs = user.GroupBy(line => line.Line.Request.Header(JobHeaders.Run)).ToList();
             foreach (var (index, run) in runs.Index())
             {
-                // A user who waits in vain does not get on, also in the last step.
+                // A user who waits in vain or for seconds does not get on, also in the last step.
                 var isDone = needed.TrueForAll(step =>
                         run.Any(line => line.Step == step && line.At < Spec.Duration))
-                    && (!_isTime || run.All(line => line.Line.Answered is not null));
+                    && (!_isTime || run.All(line => line.Line.Answered - line.Line.Sent < WaitMax));
                 if (run.All(line => !line.HasFailed) && run.Any(line => line.Step!.Name == TwinSite.Pay)
                     && run.Last().Step == workflow.Steps[^1])
                     Completed++;

@@ -6,7 +6,7 @@ using Hyperscale.Det.Results.Tools;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers }
+internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers, Pauses }
 
 /// <param name="Percent">Of the users.</param>
 internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
@@ -15,6 +15,7 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
     {
         ToolHarm.Hangs => "get no answer",
         ToolHarm.AnswersAfterEnd => "get no answer until the duration is over",
+        ToolHarm.Pauses => "get no answer for two fifths of the duration",
         ToolHarm.TimesOut => "get no answer, and time out",
         ToolHarm.Throws => "throw in the middle of each iteration",
         ToolHarm.LosesUsers => "are gone",
@@ -38,12 +39,15 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
     private readonly List<(long Microseconds, long Count)> _answered = [];
     private readonly List<(long Microseconds, long Count)> _failed = [];
     private readonly List<(long From, long Until)> _lives = [];
+    private readonly TimelineRecorder _timeline = new(Wall(0));
     private long _interrupted;
 
     /// <summary>The milliseconds that users spent in iterations whose requests were all answered.</summary>
     public long Work { get; private set; }
 
     private long End => _length + (_isK6 ? 30_000 : 0);
+
+    private long PauseEnd => trouble!.From.Milliseconds + (_length * 2 / 5);
 
     public AttemptOutcome Run()
     {
@@ -70,6 +74,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
             _answered.Count + _failed.Count, _failed.Count, 0, 0, LatencyHistogram.From(_answered), [])
         {
             Failed = LatencyHistogram.From(_failed),
+            Timeline = _timeline.ToTimeline(Duration.FromMilliseconds(last).Nanoseconds),
         };
         var review = new ToolReview(facts, measured, Duration.FromMilliseconds(last));
         var state = review.Fault is null ? AttemptState.Completed : AttemptState.Failed;
@@ -78,8 +83,12 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
 
     private static WallTime Wall(long at) => new(Start + at);
 
-    private void Sample(long at) => _events.Add((at, facts =>
-        facts.Users.SeeAlive(Wall(at), _lives.Count(life => life.From <= at && at <= life.Until))));
+    private void Sample(long at)
+    {
+        var alive = _lives.Count(life => life.From <= at && at <= life.Until);
+        _events.Add((at, facts => facts.Users.SeeAlive(Wall(at), alive)));
+        _events.Add((at, _ => _timeline.Users(Duration.FromMilliseconds(at).Nanoseconds, alive)));
+    }
 
     /// <summary>Returns when the user ends.</summary>
     private long Live(long now, string scenario, long sleep, bool isHit)
@@ -88,6 +97,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
         {
             var (began, harm) =
                 (now, isHit && now >= trouble!.From.Milliseconds ? trouble.Harm : (ToolHarm?)null);
+            if (harm == ToolHarm.Pauses && now >= PauseEnd) harm = null;
             if (harm == ToolHarm.LosesUsers) return now;
             if (!Request(ref now, "first", null)) return End;
             if (harm == ToolHarm.Throws) _events.Add((now, facts => facts.Script.Add("error", 1, scenario)));
@@ -110,6 +120,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
         {
             ToolHarm.Hangs => End,
             ToolHarm.AnswersAfterEnd => Math.Max(0, _length - now) + 2000,
+            ToolHarm.Pauses => Math.Max(5, PauseEnd - now),
             ToolHarm.TimesOut => Timeout,
             _ => _rng.Between(5, 80),
         };
@@ -125,6 +136,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
         }
         var isError = harm == ToolHarm.TimesOut;
         (isError ? _failed : _answered).Add((waited * 1000, 1));
+        _events.Add((at, _ => _timeline.Request(Duration.FromMilliseconds(at).Nanoseconds, isError, null)));
         _events.Add((at, facts =>
             facts.Users.SeeRequest(name, Wall(at), Duration.FromMilliseconds(waited), isError)));
         return true;

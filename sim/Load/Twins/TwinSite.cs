@@ -33,6 +33,7 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
         var isOn = now - WorldClock.Start >= trouble?.From && now - WorldClock.Start < trouble?.Until;
         var kind = isOn ? trouble?.Kind : null;
         var latency = _rng.Between(Duration.FromMilliseconds(5), Duration.FromMilliseconds(40));
+        if (kind == TroubleKind.Pauses) latency += WorldClock.Start + trouble!.Until - now;
         if (kind is TroubleKind.Hangs or TroubleKind.Fails && path[1] == trouble!.Page && IsHit())
             return kind == TroubleKind.Fails ? Json(500, "{}") : Json(200, "{}", Duration.FromMinutes(60));
 

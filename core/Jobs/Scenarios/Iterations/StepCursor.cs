@@ -100,7 +100,7 @@ internal sealed class StepCursor(
         foreach (var step in program.Steps.AsSpan()[Math.Min(index + 1, _end).._end])
         {
             if (!IsChosen(step) || step.Step.IsOptional) continue;
-            last = step.Step.Think is var (from, to) ? (from + to) / 2 : Duration.Zero;
+            last = step.Step.Think?.Mean ?? Duration.Zero;
             sum = Duration.Shorter(sum + (last * step.Step.Repeat), PauseMax);
         }
         return sum - last;
@@ -224,7 +224,7 @@ internal sealed class StepCursor(
     {
         if (step.Step.Think is not { } think) return Duration.Zero;
         times = step.DependsOnResponses ? Math.Min(times, 1) : Holds(step) == true ? times : 0;
-        return (think.From + think.To) / 2 * times;
+        return think.Mean * times;
     }
 
     /// <param name="Items">Null for a loop with a condition.</param>

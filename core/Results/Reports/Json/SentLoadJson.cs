@@ -21,9 +21,7 @@ public sealed record SentLoadJson(
         var missing = report.Missing.FirstOrDefault(one => one.Workflow == row.Workflow);
         var sent = Levels(
             timeline.Intervals.Select(one => (decimal)(hasRate ? one.Runs : one.UserMilliseconds)));
-        var proven = missing is null
-            ? sent
-            : Levels(ProvenLoad.In(timeline, hasRate, (missing.OfFailures, missing.OfAnyTime)));
+        var proven = missing is null ? sent : Levels(ProvenLoad.In(timeline, hasRate, missing.Shares));
         var cells = report.Cells.Where(cell => cell.Workflow == row.Workflow);
         // Some load tools tell neither runs nor users.
         if (sent is [] || (workflow.Tool is not null && sent.Sum() == 0)

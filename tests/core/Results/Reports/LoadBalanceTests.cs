@@ -112,6 +112,28 @@ public sealed class LoadBalanceTests
         Assert.StartsWith("50% of the peak load", missing.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("'p95Ms < 9'", 40_000, 400_000)]
+    [InlineData("'maxMs < 50000'", 40_000, 0)]
+    [InlineData("'p95Ms < 9'", 1, 0)]
+    public void Seconds_without_an_answer_are_missing_if_users_waited_longer_than_the_job_allows(
+        string threshold, long longestMilliseconds, int millionths)
+    {
+        var seconds = Enumerable.Range(0, 100).Select(second => Timeline.Of(
+            (Noon / 1000) + second,
+            new TimelineInterval(second is < 30 or >= 70 ? 5 : 0, 0, 0, 1000, LatencyHistogram.Empty)));
+        var stats = Sent(300) with
+        {
+            Succeeded = LatencyHistogram.From([(1000, 299), (longestMilliseconds * 1000, 1)]),
+            Unsent = new UnsentLoad(UserTime: 100_000),
+            Timeline = seconds.Aggregate((a, b) => a.Merge(b)),
+        };
+
+        var report = JobReport.Of(Job(Plain.Replace("rate", "vus"), threshold, Result(stats)));
+
+        Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths), tolerance: 2000.0);
+    }
+
     private static AttemptStats GaveUp() => Sent(4120) with
     {
         Errors = 40,
