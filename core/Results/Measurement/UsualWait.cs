@@ -20,6 +20,7 @@ public sealed class UsualWait(Duration lengthOfLoad)
 
     private readonly long[] _counts = new long[(HistogramBuckets.Count / Step) + 1];
     private long _count;
+    private long _seen;
     private Duration _lastLate;
 
     /// <summary>Whether such work has succeeded.</summary>
@@ -37,11 +38,12 @@ public sealed class UsualWait(Duration lengthOfLoad)
     {
         if (waited > Longest) Longest = waited;
         if (_count == 0 || began <= lengthOfLoad / 10) Add(waited, count);
-        else if (_count < CountMin)
+        else if (_seen < CountMin)
         {
             if (waited < _lastLate) Add(_lastLate, 1);
             _lastLate = waited;
         }
+        _seen += count;
     }
 
     /// <summary>By how much a wait is longer than usual; zero if that can be chance.</summary>

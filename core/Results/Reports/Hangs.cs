@@ -4,12 +4,15 @@ using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results.Reports;
 
-/// <summary>Finds the time in which the target answered none of a datacenter's <c>vus</c>, and then went
-/// on. Each user has only one slow request from that, so percentiles do not show it.</summary>
+/// <summary>Finds the time in which the target hardly answered a datacenter's <c>vus</c>, and then
+/// went on. Each user has only one slow request from that, so percentiles do not show it.</summary>
 internal static class Hangs
 {
     // A wait is a hang only if it is so many times the median of the slowest step.
     private const int TimesUsual = 10;
+
+    // Users get under this share of their mean rate of answers. New users still get their first pages.
+    private const decimal SilentBelow = 0.25m;
 
     /// <summary>In milliseconds of users.</summary>
     public static long In(JobSpec job, WorkflowSpec workflow, List<SlotWorkflow> runs)
@@ -27,10 +30,20 @@ internal static class Hangs
             .Aggregate(LoadBalance.Slack, Duration.Longer);
         // Users who think at the same time are silent too, so requests must have waited for that long.
         return slots.Sum(stats =>
-            Math.Min(stats.Timeline.Intervals.Sum(SilentIn), stats.Succeeded.MillisecondsAbove(tolerated)));
+            Math.Min(SilentIn(stats.Timeline).Sum(), stats.Succeeded.MillisecondsAbove(tolerated)));
     }
 
-    /// <summary>The users' time without an answer that does not count as lost already.</summary>
-    public static long SilentIn(TimelineInterval one) =>
-        one.Requests > 0 ? 0 : Math.Max(0, one.UserMilliseconds - one.Lost);
+    /// <summary>For each interval, the users' time in silence that does not count as lost already.</summary>
+    public static List<long> SilentIn(Timeline timeline)
+    {
+        var all = timeline.Intervals;
+        var time = all.Sum(one => (decimal)one.UserMilliseconds);
+        var mean = time == 0 ? 0 : all.Sum(one => (decimal)one.Requests) / time;
+        return
+        [
+            .. all.Select(one => one.Requests < mean * SilentBelow * one.UserMilliseconds
+                ? Math.Max(0, one.UserMilliseconds - one.Lost)
+                : 0),
+        ];
+    }
 }

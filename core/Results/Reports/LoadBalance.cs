@@ -154,7 +154,7 @@ internal sealed class LoadBalance
         if (_workflow.Pace is not null) yield break;
         yield return new(
             Share(Hangs.In(_job.Spec, _workflow, _runs), _unsent.UserTime), MissingCause.Unfinished,
-            "for seconds, the target answered none of the waiting users")
+            "for seconds, the target hardly answered the waiting users")
         { Place = GapPlace.Silence };
     }
 

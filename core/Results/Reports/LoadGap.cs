@@ -9,7 +9,7 @@ internal enum GapPlace : byte
     /// <summary>The timeline shows it by itself.</summary>
     Shown,
 
-    /// <summary>In the intervals without an answer.</summary>
+    /// <summary>In the intervals with hardly an answer.</summary>
     Silence,
 
     AnyTime,

@@ -12,11 +12,12 @@ internal static class ProvenLoad
         var all = timeline.Intervals.Sum(SentIn);
         var anyTime = shares.AnyTime / 1e6m;
         var ofFailed = Spread(shares.Failures, timeline.Intervals.Sum(one => one.Failed));
-        var ofSilent = Spread(shares.Silence, timeline.Intervals.Sum(Hangs.SilentIn));
+        var silent = Hangs.SilentIn(timeline);
+        var ofSilent = Spread(shares.Silence, silent.Sum());
         return
         [
-            .. timeline.Intervals.Select(one => Math.Max(0, (SentIn(one) * (1 - anyTime)) - one.Lost
-                - (ofFailed * one.Failed) - (ofSilent * Hangs.SilentIn(one)))),
+            .. timeline.Intervals.Select((one, i) => Math.Max(0, (SentIn(one) * (1 - anyTime)) - one.Lost
+                - (ofFailed * one.Failed) - (ofSilent * silent[i]))),
         ];
 
         long SentIn(TimelineInterval one) => hasRate ? one.Runs : one.UserMilliseconds;

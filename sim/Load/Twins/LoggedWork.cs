@@ -60,13 +60,21 @@ internal sealed class LoggedWork
     /// <summary>How many iterations have no request of this step.</summary>
     public int Without(string step) => _visits.Count(visit => !visit.Steps.Contains(step));
 
-    /// <summary>Of the iterations that began in this time.</summary>
+    /// <summary>The iterations that began in this time, or the seconds that lie in it.</summary>
     /// <param name="excused">So many iterations that are not done count as usual ones.</param>
     public decimal Between(Duration from, Duration until, decimal excused = 0)
     {
         var visits = _visits.FindAll(visit => visit.Began >= from && visit.Began < until);
         var undone = Math.Min(excused, visits.Count(visit => !visit.IsDone));
-        return visits.Sum(WorkOf) + (undone * (_isTime ? _usual.Milliseconds / 1000m : 1));
+        return (_isTime ? _visits.Sum(TimeWithin) : visits.Sum(WorkOf))
+            + (undone * (_isTime ? _usual.Milliseconds / 1000m : 1));
+
+        decimal TimeWithin(Visit visit)
+        {
+            var began = visit.Began.Milliseconds / 1000m;
+            var end = Math.Min(began + WorkOf(visit), until.Milliseconds / 1000m);
+            return Math.Max(0, end - Math.Max(began, from.Milliseconds / 1000m));
+        }
     }
 
     // The end of the load takes no work from an iteration that could not have been done by then.
