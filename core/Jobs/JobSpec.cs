@@ -57,6 +57,11 @@ public sealed partial record JobSpec(
     [Field(7, CountMax = JobLimits.ThresholdsMax)]
     public IReadOnlyList<Threshold> Thresholds { get; init; } = Thresholds;
 
+    // The reader puts it into the workflows.
+    [JobField(0, Seen.ByAll, "What `${TARGET}` stands for, unless `--target` is given", Is = Forms.Url,
+        Example = "'https://shop.example'")]
+    private static string? Target => null;
+
     // The reader applies it to the workflows.
     [JobField(0, Seen.ByAll, "Sends only [this share](variables.md#another-load) of the load",
         Max = 16, Default = "100%", Example = "'10%'")]

@@ -30,6 +30,9 @@ public abstract record TelemetryEvent
         IReadOnlyList<string> Datacenters,
         IReadOnlyList<string> Spilled) : TelemetryEvent;
 
+    /// <summary>A slot that waited for cores has left this datacenter for one that has them.</summary>
+    public sealed record SlotSpilled(SlotKey Slot, string Datacenter) : TelemetryEvent;
+
     /// <summary>A result showed how much time a datacenter adds.</summary>
     /// <param name="ObservedMs">Mean so far, in milliseconds.</param>
     /// <param name="BlendedMs">Combined with the predicted round trip.</param>

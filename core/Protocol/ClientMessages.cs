@@ -80,6 +80,15 @@ public abstract partial record ClientRequest
         /// <summary>Whether the job has latency targets.</summary>
         [Field(3)]
         public bool HasSlo { get; init; }
+
+        /// <summary>The whole job. With it, the answer is that of a submission, and all gates are asked.
+        /// </summary>
+        [Field(4, Codec = typeof(JobFields))]
+        public JobSpec? Spec { get; init; }
+
+        /// <summary>Whether only the asked gate answers.</summary>
+        [Field(5)]
+        public bool LocalOnly { get; init; }
     }
 
     /// <summary>Asks for the replicas of every gate, or with <paramref name="LocalOnly"/> only of the asked
@@ -173,7 +182,15 @@ public abstract partial record ClientResponse
 
     public sealed record Explained([Field(1)] JobExplanation Job) : ClientResponse;
 
-    public sealed record Routed([Field(1)] RoutingReport Report) : ClientResponse;
+    public sealed record Routed([Field(1)] RoutingReport Report) : ClientResponse
+    {
+        /// <summary>The asked gate comes first. Empty unless the question had the whole job.</summary>
+        [Field(2, CountMax = ProtocolLimits.GatesMax)]
+        public IReadOnlyList<GateChoice> Choices { get; init; } = [];
+
+        [Field(3, CountMax = DecisionNote.StoredMax)]
+        public IReadOnlyList<DecisionNote> Notes { get; init; } = [];
+    }
 
     /// <param name="Missing">Gates that did not answer in time, and ledger groups without a leader. Their
     /// jobs may be missing in the list.</param>

@@ -119,6 +119,10 @@ public sealed partial record AttemptStats(
     [Field(29)]
     public IterationStats? Iterations { get; init; }
 
+    /// <summary>For how long its guard has warned or throttled it.</summary>
+    [Field(30, CountMax = GuardTime.CountMax)]
+    public IReadOnlyList<GuardTime> Guarded { get; init; } = [];
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -156,6 +160,7 @@ public sealed partial record AttemptStats(
             CpuMilliseconds = CpuMilliseconds,
             PeakMemoryBytes = PeakMemoryBytes,
             Unsent = Unsent,
+            Guarded = Guarded,
             Iterations = Iterations is null ? null : Iterations with { Scenarios = [] },
             WorksWithoutRequests = WorksWithoutRequests,
         };
@@ -235,6 +240,7 @@ public sealed partial record AttemptStats(
             ? PeakMemoryBytes
             : other.PeakMemoryBytes ?? PeakMemoryBytes,
         Unsent = UnsentLoad.Merge(Unsent, other.Unsent),
+        Guarded = GuardTime.Merge(Guarded, other.Guarded),
         Users = (Users + other.Users) ?? Users ?? other.Users,
         Began = Began < other.Began ? Began : other.Began ?? Began,
         WorksWithoutRequests = WorksWithoutRequests || other.WorksWithoutRequests,

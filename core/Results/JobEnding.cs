@@ -1,3 +1,5 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Results;
@@ -12,6 +14,14 @@ public sealed partial record JobEnding(
     /// <summary>Whether it has no requests only because none were reported.</summary>
     [Field(4)]
     public bool IsUnknown { get; init; }
+
+    /// <summary>Null without latencies.</summary>
+    [Field(5)]
+    public Duration? P95 { get; init; }
+
+    /// <summary>The first threshold that it crossed; null if there is none.</summary>
+    [Field(6, Max = JobLimits.NameLengthMax, IsClipped = true)]
+    public string? Crossed { get; init; }
 
     private JobEnding? AfterRead(ref FieldReader reader)
     {

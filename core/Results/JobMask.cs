@@ -36,6 +36,9 @@ public readonly record struct JobMask(string? Reader)
         After = Masked(job.After, job.Spec.After),
         // These lines name the first request of each workflow, with the values of variables.
         Slo = job.Spec.Workflows.Any(HasValuesInUrl) ? [] : job.Slo,
+        Decisions = job.Spec.Workflows.Any(HasValuesInUrl)
+            ? [.. job.Decisions.Where(note => note.Ad != DecisionNote.Slo)]
+            : job.Decisions,
     };
 
     public JobExplanation Apply(JobExplanation job) => !Hides(job.Status.Owner) ? job : job with

@@ -23,6 +23,9 @@ public sealed record JobStatus(
     /// <summary>Its latencies in each datacenter, as text; empty if unknown.</summary>
     public IReadOnlyList<string> Slo { get; init; } = [];
 
+    /// <summary>What its gates did: how they placed it, and the retries that they granted.</summary>
+    public IReadOnlyList<DecisionNote> Decisions { get; init; } = [];
+
     /// <summary>Whether it was ended early because a threshold could no longer hold.</summary>
     public bool IsAborted { get; init; }
 

@@ -24,7 +24,8 @@ public static class CliProgram
         };
         // By default "@x" means "read arguments from file x". Here it is plain text: keys may begin with @.
         var parsed = CreateRoot(context, verbose).Parse(
-            arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+            arguments is [] ? ["--help"] : arguments,
+            new ParserConfiguration { ResponseFileTokenReplacer = null });
         var isNode = parsed.CommandResult.Command.Name is "gate" or "manager" or "worker" or "up" or "dev";
         context = context with { HasJsonErrors = isNode && LogLine.IsJson };
         var lack = OperatingSystem.IsLinux()
@@ -46,7 +47,9 @@ public static class CliProgram
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = null,
             };
-            return await parsed.InvokeAsync(configuration);
+            var code = await parsed.InvokeAsync(configuration);
+            // A script that lost its arguments must not seem to succeed.
+            return arguments is [] ? (int)ExitCode.Usage : code;
         }
         catch (Exception e)
         {

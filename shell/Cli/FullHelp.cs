@@ -35,6 +35,9 @@ internal sealed class FullHelp(HelpAction usual, IReadOnlyList<CommandGroup> gro
         A first job, which needs no cluster and no server of yours:
           hyperscale new
           hyperscale run job.yaml
+
+        One address of yours, without a job file:
+          hyperscale run http://127.0.0.1:8080/ --rate 10 --duration 30s
         """;
 
     public override bool ClearsParseErrors => true;

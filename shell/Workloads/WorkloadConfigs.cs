@@ -49,7 +49,12 @@ internal static class WorkloadConfigs
                 Invariant.Holds(workflow.Http is not null);
                 var http = HttpConfigOf(
                     workflow, attempt.Workflow, attempt.Slot.Slot, attempt.Slot.Epoch, attempt.Attempt);
-                http = http with { FilesDirectory = directory, AllowedTargets = rules.Targets?.Written };
+                http = http with
+                {
+                    FilesDirectory = directory,
+                    AllowedTargets = rules.Targets?.Written,
+                    Source = rules.SourceOf(workflow),
+                };
                 return (
                     WorkloadProgram.LoadHttp,
                     WorkloadControl.Encode(http, WorkloadJson.Default.HttpLoadConfig));

@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Load.Generator;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -27,6 +28,9 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
     /// node file does not know how its host was installed.</summary>
     public static string? DefaultUser =>
         Environment.GetEnvironmentVariable(UserVariable) is { Length: > 0 } name ? name : null;
+
+    /// <inheritdoc cref="HttpLoadConfig.Source"/>
+    public Func<WorkflowSpec, string?> SourceOf { get; init; } = _ => null;
 
     /// <summary>Whether each command gets a directory of its own, also without files.</summary>
     public bool GivesDirectories => Commands is not null || User is not null;

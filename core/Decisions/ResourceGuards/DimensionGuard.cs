@@ -48,6 +48,14 @@ internal sealed partial class DimensionGuard
 
     public GuardLevel Level { get; private set; }
 
+    /// <summary>For how long it has been at this level or a higher one.</summary>
+    [field: NotInFingerprint("only told to the user")]
+    public Duration Warned { get; private set; }
+
+    /// <inheritdoc cref="Warned"/>
+    [field: NotInFingerprint("only told to the user")]
+    public Duration Throttled { get; private set; }
+
     /// <summary>In the unit of the resource.</summary>
     public double ThresholdOf(GuardLevel level) => _thresholds[(int)level];
 
@@ -56,6 +64,8 @@ internal sealed partial class DimensionGuard
     /// <param name="passed">Time since the last sample; zero for the first.</param>
     public void Observe(double raw, double estimate, Duration passed)
     {
+        if (Level >= GuardLevel.Warn) Warned += passed;
+        if (Level >= GuardLevel.Throttle) Throttled += passed;
         for (var i = 1; i < Levels; i++)
         {
             _violations[i] = _violations[i].With(

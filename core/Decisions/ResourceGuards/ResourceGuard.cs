@@ -72,6 +72,15 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
         ? Math.Max(_monitor.PeakMemoryBytes, _bytesAtKill ?? 0)
         : null;
 
+    /// <summary>Only of the resources that it has warned of.</summary>
+    public IReadOnlyList<GuardTime> Times => _dimensions.All(one => one.Warned == Duration.Zero) ? [] :
+    [
+        .. from resource in Dimensions
+           let guard = _dimensions[(int)resource]
+           where guard.Warned > Duration.Zero
+           select new GuardTime(resource, guard.Warned, guard.Throttled),
+    ];
+
     private bool IsRead => Metrics.SampleCount > 0;
 
     /// <summary>The current throttle; null without one.</summary>

@@ -29,6 +29,9 @@ public sealed record DatacenterCandidate(
     /// <summary>How fast the job's targets answer it.</summary>
     public TargetStanding Targets { get; init; }
 
+    /// <summary>All targets that answer it slower than others, also those of other jobs.</summary>
+    public IReadOnlyList<string> SlowTargets { get; init; } = [];
+
     public HealthSignals Signals { get; init; } = HealthSignals.Healthy;
 }
 
@@ -43,7 +46,7 @@ public sealed record RoutingView(IReadOnlyList<DatacenterCandidate> Datacenters,
     /// <summary>Above this relative error, the gate's own coordinate is not used.</summary>
     public const double BootstrapErrorMax = 0.8;
 
-    /// <summary>Whether a gate with this coordinate routes only by load.</summary>
+    /// <summary>Whether a gate with this coordinate ignores the round trips that it predicts.</summary>
     public static bool IsBootstrapping(long samples, double error) =>
         samples < BootstrapSamples || error > BootstrapErrorMax;
 }

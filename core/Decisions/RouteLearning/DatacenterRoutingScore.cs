@@ -14,8 +14,7 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 /// <param name="CircuitPressure">Open circuits / managers.</param>
 /// <param name="LoadFactor">From utilization and circuit pressure; 1 to 1.7.</param>
 /// <param name="PreferenceFactor">0.9 for a preferred datacenter.</param>
-/// <param name="Score">The product of latency and factors. Without latency if the gate has no coordinate
-/// yet.</param>
+/// <param name="Score">The product of latency and factors.</param>
 public readonly record struct DatacenterRoutingScore(
     string Datacenter,
     DatacenterHealth Bucket,
@@ -29,6 +28,9 @@ public readonly record struct DatacenterRoutingScore(
     double PreferenceFactor,
     double Score)
 {
+    /// <summary>From how many jobs <see cref="ObservedLatencyMs"/> was learned.</summary>
+    public long ObservedJobs { get; init; }
+
     /// <summary>Why the health is not better.</summary>
     public HealthReason Reason { get; init; }
 

@@ -11,8 +11,8 @@ public sealed partial class GateJobRouter
         candidate.Capacity.IsFresh && candidate.Capacity.AvailableCores >= request.CoresRequired;
 
     /// <summary>Whether the job starts there, whatever the scores are.</summary>
-    private static bool IsWanted(DatacenterCandidate candidate, RoutingRequest request) =>
-        request.Prefers(candidate.Name) && HasCores(candidate, request)
+    private bool IsWanted(DatacenterCandidate candidate, RoutingRequest request) =>
+        request.Prefers(candidate.Name) && (HasCores(candidate, request) || !capacity.IsSpilloverEnabled)
         && HealthOf(candidate) < DatacenterHealth.Degraded;
 
     private static DatacenterHealth HealthOf(DatacenterCandidate candidate) =>
@@ -41,10 +41,10 @@ public sealed partial class GateJobRouter
     /// <remarks>If a datacenter cannot be compared with others, one job with an slo goes elsewhere to
     /// make the comparison. A job in several datacenters makes it by itself.</remarks>
     private List<LatencyDetour> AvoidSlow(
-        RoutingRequest request, RoutingView view, int eligible, int primaries, bool isKept)
+        RoutingRequest request, RoutingView view, int eligible, int primaries)
     {
         var detours = new List<LatencyDetour>();
-        var mayCompare = isKept && request is { Count: 1, HasSlo: true };
+        var mayCompare = request is { Count: 1, HasSlo: true, IsPlaced: false };
         for (var i = 0; i < primaries; i++)
         {
             var home = view.Datacenters[_ranked[i].Index];

@@ -34,8 +34,7 @@ public sealed partial class GateJobRouter(
     public RoutingDecision RouteJob(RoutingRequest request, RoutingView view, Instant now) =>
         Decide(request, view, IncumbentsOf(request.Class), isKept: true, now);
 
-    /// <summary>What <see cref="RouteJob"/> would decide, without comparisons of latencies. Changes
-    /// nothing.</summary>
+    /// <summary>What <see cref="RouteJob"/> would decide. Changes nothing.</summary>
     public RoutingDecision Preview(RoutingRequest request, RoutingView view, Instant now)
     {
         var slot = _classes.Find(request.Class);
@@ -82,7 +81,7 @@ public sealed partial class GateJobRouter(
         if (TakePreferred(request, view, eligible, primaries)) reason = RoutingReason.Preferred;
         var toBeat = primaries == 0 ? (PlaceToBeat?)null : PlaceOf(_ranked[primaries - 1]);
         var spillovers = Spill(request, view, eligible, primaries);
-        var detours = AvoidSlow(request, view, eligible, primaries, isKept);
+        var detours = AvoidSlow(request, view, eligible, primaries);
         if (detours.Count > 0) reason = RoutingReasons.Of(detours[^1].Why);
         var ranking = new DatacenterRoutingScore[eligible];
         for (var i = 0; i < eligible; i++) ranking[i] = _scores[_ranked[i].Index];

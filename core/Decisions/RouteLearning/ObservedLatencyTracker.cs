@@ -6,7 +6,11 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 /// <summary>Predicted and observed latency of a datacenter, combined by the weight of the
 /// observations.</summary>
 /// <param name="Confidence">Weight of the observations, from 0 to 1.</param>
-public readonly record struct BlendedLatency(double BlendedMs, double ObservedMs, double Confidence);
+public readonly record struct BlendedLatency(double BlendedMs, double ObservedMs, double Confidence)
+{
+    /// <summary>How many jobs were observed.</summary>
+    public long Samples { get; init; }
+}
 
 public enum ObservationVerdict : byte
 {
@@ -67,7 +71,7 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         var blended = (confidence * state.EwmaMs) + ((1 - confidence) * rttMs);
         // Rounding must not move the result outside of the two values.
         var (low, high) = state.EwmaMs < rttMs ? (state.EwmaMs, rttMs) : (rttMs, state.EwmaMs);
-        return new BlendedLatency(Math.Clamp(blended, low, high), state.EwmaMs, confidence);
+        return new(Math.Clamp(blended, low, high), state.EwmaMs, confidence) { Samples = state.SampleCount };
     }
 
     public void CheckInvariants()

@@ -45,10 +45,8 @@ public readonly record struct RoutingAlternative(
 {
     public string Text => Kind switch
     {
-        AlternativeKind.ScoreBelow =>
-            $"{Wanted} with a score below {Number(Needed)}; it has {Number(Actual)}",
-        AlternativeKind.ScoreBelowAfterHoldDown =>
-            $"{Wanted} {Detail} with a score below {Number(Needed)}; it has {Number(Actual)}",
+        AlternativeKind.ScoreBelow => $"{Wanted} {LowerScore}",
+        AlternativeKind.ScoreBelowAfterHoldDown => $"{Wanted} {Detail} {LowerScore}",
         AlternativeKind.BucketAtLeast =>
             $"{Wanted} if it were {(DatacenterHealth)Needed}; it is {(DatacenterHealth)Actual}",
         AlternativeKind.CoresInTime => string.Create(
@@ -63,6 +61,10 @@ public readonly record struct RoutingAlternative(
     };
 
     private string Wanted => $"{Datacenter} would get the job";
+
+    private string LowerScore => Number(Needed) == Number(Actual)
+        ? $"with a slightly lower score than its {Number(Actual)}"
+        : $"with a score below {Number(Needed)}; it has {Number(Actual)}";
 
     private static string Number(double value) =>
         string.Create(CultureInfo.InvariantCulture, $"{value:F1}");
@@ -88,17 +90,21 @@ public static class RoutingExplanation
     }
 
     /// <summary>The decision as text: reason, ranking, spillover, alternatives.</summary>
-    public static IReadOnlyList<string> Lines(RoutingDecision decision)
+    /// <param name="current">Where the job is now; null if it has not moved.</param>
+    public static IReadOnlyList<string> Lines(RoutingDecision decision, IEnumerable<string>? current = null)
     {
         var lines = new List<string> { $"{decision.Outcome}: {RoutingTexts.Of(decision.Reason)}" };
         for (var i = 0; i < decision.Ranking.Count; i++)
         {
-            var place = i < decision.PrimaryCount ? "primary" : "fallback";
+            var place = i < decision.PrimaryCount ? "chosen" : "fallback";
             lines.Add($"{place} {Describe(decision.Ranking[i])}");
         }
 
+        current ??= decision.Primaries;
+        // A job that spillover lets stay can leave for another reason.
         foreach (var spillover in decision.Spillovers)
-            lines.Add($"{spillover.PrimaryDatacenter}: {Describe(spillover)}");
+            if (spillover.ShouldSpill || current.Contains(spillover.PrimaryDatacenter))
+                lines.Add($"{spillover.PrimaryDatacenter}: {Describe(spillover)}");
         foreach (var alternative in Alternatives(decision)) lines.Add(alternative.Text);
         return [.. lines, .. Signals(decision)];
     }
@@ -137,7 +143,7 @@ public static class RoutingExplanation
         return toBeat.HeldUntil is { } until
             ? new(
                 name, AlternativeKind.ScoreBelowAfterHoldDown, toBeat.Score, score.Score,
-                $"in {until - decision.At}")
+                $"in {Wait(until - decision.At)}")
             : new(name, AlternativeKind.ScoreBelow, toBeat.Score, score.Score, "");
     }
 
@@ -178,5 +184,7 @@ public static class RoutingExplanation
             + $"{spillover.SpilloverDatacenter}: {Wait(spillover.SpilloverWait)}, with "
             + $"{spillover.LatencyPenaltyMs:F1} ms more latency)");
 
-    private static string Wait(Duration? wait) => wait?.ToString() ?? "unknown";
+    /// <summary>In whole seconds, rounded up.</summary>
+    public static string Wait(Duration? wait) =>
+        wait is { } known ? $"{Duration.FromSeconds((known.Milliseconds + 999) / 1000)}" : "unknown";
 }

@@ -36,13 +36,14 @@ internal static partial class RoutingFields
         WriteReals(writer, 3, parts);
         writer.Number(4, (long)score.Reason);
         if (score.SloLevel is { } level) writer.Number(5, (long)level);
+        if (score.ObservedJobs > 0) writer.Number(6, score.ObservedJobs);
     }
 
     public static DatacenterRoutingScore ReadScore(ref FieldReader reader)
     {
         var (datacenter, bucket, reason) = ("", DatacenterHealth.Unhealthy, HealthReason.None);
         SloLevel? level = null;
-        var parts = new double[Parts];
+        var (parts, jobs) = (new double[Parts], 0L);
         while (reader.Next(out var field))
         {
             switch (field)
@@ -52,6 +53,7 @@ internal static partial class RoutingFields
                 case 3: ReadReals(ref reader, "values", parts); break;
                 case 4: reason = reader.Choice("reason", HealthReason.Resources); break;
                 case 5: level = reader.Choice("level", SloLevel.Critical); break;
+                case 6: jobs = reader.Number("jobs"); break;
                 default: break;
             }
         }
@@ -63,6 +65,7 @@ internal static partial class RoutingFields
         {
             Reason = reason,
             SloLevel = level,
+            ObservedJobs = jobs,
         };
     }
 

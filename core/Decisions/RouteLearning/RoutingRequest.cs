@@ -84,6 +84,10 @@ public sealed partial class RoutingRequest
     /// <summary>Whether the job has latency targets.</summary>
     public bool HasSlo { get; init; }
 
+    /// <summary>Whether the job has had its datacenters. Only a new job goes elsewhere to compare latencies.
+    /// </summary>
+    public bool IsPlaced { get; init; }
+
     public JobClass Class { get; }
 
     public bool Prefers(in DatacenterName datacenter) => Contains(_preferred, datacenter);

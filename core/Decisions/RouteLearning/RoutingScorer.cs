@@ -17,20 +17,21 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
     public const double LatencyMinMs = 1;
 
     /// <summary>Computes the score of a candidate. Asks for its latency only once.</summary>
-    /// <param name="isBootstrap">Whether the gate has no coordinate yet. Then only load counts.</param>
+    /// <param name="isBootstrap">Whether the gate has no coordinate yet. Then the prediction is the same
+    /// for all, and what was learned still counts.</param>
     public DatacenterRoutingScore Score(
         DatacenterCandidate candidate,
         RoutingRequest request,
         bool isBootstrap,
         Instant now)
     {
-        var latency = GetBlendedLatency(candidate, now);
+        var latency =
+            GetBlendedLatency(isBootstrap ? candidate with { RttMs = LatencyMinMs } : candidate, now);
         var capacity = candidate.Capacity;
         var circuits = candidate.Managers == 0 ? 1 : (double)candidate.OpenCircuits / candidate.Managers;
         var load = 1 + (weights.Utilization * capacity.Utilization) + (weights.Circuits * circuits);
         var preference = request.Prefers(candidate.Name) ? weights.Preferred : 1;
-        var score = load * preference;
-        if (!isBootstrap) score *= Math.Max(LatencyMinMs, latency.BlendedMs);
+        var score = load * preference * Math.Max(LatencyMinMs, latency.BlendedMs);
         return new DatacenterRoutingScore(
             candidate.Name.Text,
             CandidateFilter.BucketOf(candidate),
@@ -46,7 +47,19 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
         {
             Reason = CandidateFilter.ReasonOf(candidate),
             SloLevel = candidate.SloLevel,
+            ObservedJobs = latency.Samples,
         };
+    }
+
+    /// <summary>Whether one datacenter would come before the other if nothing was learned of them.</summary>
+    public static bool WinsUnlearned(
+        DatacenterRoutingScore one, DatacenterRoutingScore other, bool isBootstrap)
+    {
+        var order = Unlearned(one).CompareTo(Unlearned(other));
+        return (order == 0 ? string.CompareOrdinal(one.Datacenter, other.Datacenter) : order) < 0;
+
+        double Unlearned(DatacenterRoutingScore score) => score.LoadFactor * score.PreferenceFactor
+            * Math.Max(LatencyMinMs, isBootstrap ? 0 : score.PredictedRttMs);
     }
 
     public BlendedLatency GetBlendedLatency(DatacenterCandidate candidate, Instant now) =>

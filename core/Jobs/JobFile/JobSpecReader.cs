@@ -44,12 +44,12 @@ public static class JobSpecReader
     {
         using var document = JsonText.Parse(utf8Json, findings);
         if (document is null) return null;
-        var placeholder = new TargetPlaceholder(target, findings);
         var fields = new JsonValue(document.RootElement, "$", findings, Shape)
             .Fields(("a workflow", WorkflowSpec.Declared));
         var thresholds = new ThresholdReader();
         if (fields is null) return null;
-        var spec = Job(fields, placeholder, thresholds, out var values);
+        var own = fields.Find("target")?.Trimmed();
+        var spec = Job(fields, new TargetPlaceholder(target ?? own, findings), thresholds, out var values);
         if (findings.IsStored) return spec;
         // Steps that could not be read would seem to be unknown.
         if (!findings.HasFaults) thresholds.CheckNames(spec.Workflows);

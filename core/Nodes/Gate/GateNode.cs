@@ -70,14 +70,15 @@ public sealed partial class GateNode : IReplicaNode
         var (works, deadlines) = (_slots.Works, _slots.Deadlines);
         var statuses = new JobStatuses(
             Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing);
+        var placement = new JobPlacement(config, _releases, _board, _routing);
         _submissions = new GateSubmissions(
             id, topology, config, Ledger, _replicas, _load, _forwarding, _files.OfJobs,
-            new JobPlacement(config, _releases, _board, _routing), statuses);
+            placement, statuses);
         _ofJobs = new JobRequests(
             topology, config, Ledger, _replicas, _load, _forwarding, works, deadlines, statuses,
             new JobExplanations(works, deadlines, statuses, _board, _routing), _archive, _releases);
         var ofCluster = new ClusterRequests(
-            id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain, _reach,
+            id, topology, Ledger, _replicas, _load, _forwarding, _routing, placement, _board, _drain, _reach,
             new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain));
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);

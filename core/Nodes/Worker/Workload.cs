@@ -64,7 +64,12 @@ internal sealed partial class Workload(
 
     /// <summary>What it has reported, with its measured resource use.</summary>
     public AttemptStats Stats => Guard is { } guard
-        ? Reported with { CpuMilliseconds = guard.CpuMilliseconds, PeakMemoryBytes = guard.PeakMemoryBytes }
+        ? Reported with
+        {
+            CpuMilliseconds = guard.CpuMilliseconds,
+            PeakMemoryBytes = guard.PeakMemoryBytes,
+            Guarded = guard.Times,
+        }
         : Reported;
 
     /// <summary>A heartbeat's answer says how long its slot may still run without a gate.</summary>

@@ -39,17 +39,22 @@ public static partial class JobFields
         if (status.After is { } after) writer.Nested(21, after, BeforeAfterStatus.Write);
         if (status.MaxMissingLoad is { } missing) writer.Number(22, missing);
         if (status.NeedsProof) writer.Flag(23, true);
+        foreach (var note in status.Decisions) writer.Nested(24, note, DecisionNote.Write);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
     {
         var (slots, slo) = (new List<SlotStatus>(), new List<string>());
+        var notes = new List<DecisionNote>();
         var job = new JobStatus(default, null!, JobState.Accepted, "", 0, default, null, slots) { Slo = slo };
         WallTime? since = null;
         while (reader.Next(out var field))
         {
             if (field == 8) reader.Element("slots", slots, JobLimits.DatacentersMax, SlotStatus.Read);
             else if (field == 9) since = ReadWallTime(ref reader, "since");
+            // The note on retries comes beside the stored ones.
+            else if (field == 24)
+                reader.Element("decisions", notes, DecisionNote.StoredMax + 1, DecisionNote.Read);
             else if (field != 10) job = WithField(ref reader, field, job);
             else if (reader.HasRoom("slo", slo.Count, JobLimits.RoutingLinesMax))
                 slo.Add(reader.Text("slo", JobLimits.ReasonLengthMax));
@@ -62,7 +67,7 @@ public static partial class JobFields
         reader.Require(5, "revision");
         reader.Require(6, "submitted");
         if (reader.Fault is null) CheckWorkflows(ref reader, job.Spec, slots);
-        return reader.Fault is null ? job with { Since = since ?? job.Submitted } : null;
+        return reader.Fault is null ? job with { Since = since ?? job.Submitted, Decisions = notes } : null;
     }
 
     private static JobStatus WithField(ref FieldReader reader, int field, JobStatus job) => field switch

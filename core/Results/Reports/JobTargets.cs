@@ -8,9 +8,14 @@ internal static class JobTargets
     /// <summary>Scheme, host and port of each, in the order of the job file.</summary>
     public static List<string> Of(JobStatus status) =>
     [
-        .. status.Spec.Workflows.SelectMany(workflow => UrlsOf(workflow, status.IsMasked))
-            .Select(OriginOf).OfType<string>().Distinct(StringComparer.OrdinalIgnoreCase),
+        .. status.Spec.Workflows.SelectMany(workflow => Of(workflow, status.IsMasked))
+            .Distinct(StringComparer.OrdinalIgnoreCase),
     ];
+
+    /// <inheritdoc cref="Of(JobStatus)"/>
+    public static IEnumerable<string> Of(WorkflowSpec workflow, bool isMasked) =>
+        UrlsOf(workflow, isMasked).Select(OriginOf).OfType<string>()
+            .Distinct(StringComparer.OrdinalIgnoreCase);
 
     // The first request of a scenario has its constants filled in, and only the owner may see these.
     private static IEnumerable<string?> UrlsOf(WorkflowSpec workflow, bool isMasked) =>

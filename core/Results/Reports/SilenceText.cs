@@ -17,7 +17,8 @@ public static class SilenceText
             ? $"{datacenter} has been silent for {Duration.FromSeconds(known)}"
             : $"{datacenter} has not confirmed the stop";
         if (until is not { } end) return $"{silence}; its load has ended by itself";
-        var advice = state is JobState.Accepted or JobState.Running
+        // A datacenter that answers has only not confirmed it yet.
+        var advice = state is JobState.Accepted or JobState.Running || seconds is null
             ? ""
             : ". It stops as soon as a gate reaches it";
         var time = TimeFormat.TryParse("yyyy-MM-ddTHH:mm:ss.SSSZ")!.Of(end);

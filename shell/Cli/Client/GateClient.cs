@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net.Http.Headers;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
@@ -68,15 +67,11 @@ internal sealed partial class GateClient : IDisposable
     public Task<AcceptedJson> SubmitAsync(
         ReadOnlyMemory<byte> job, string? target, IdempotencyKey key, CancellationToken cancellation) =>
         AskAsync(
-            () => new HttpRequestMessage(
-                HttpMethod.Post,
-                target is null ? "v1/jobs" : $"v1/jobs?target={Uri.EscapeDataString(target)}")
+            () =>
             {
-                Content = new ReadOnlyMemoryContent(job)
-                {
-                    Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
-                },
-                Headers = { { SubmissionKey.Header, key.Text } },
+                var request = Posting("v1/jobs", job, target);
+                request.Headers.Add(SubmissionKey.Header, key.Text);
+                return request;
             },
             ApiJson.Compact.AcceptedJson,
             NewTries(RequestEffect.RepeatableChange, TryLimits.OfSubmitting, isPatient: false),
@@ -113,17 +108,21 @@ internal sealed partial class GateClient : IDisposable
                 HttpMethod.Get, $"v1/jobs?limit={limit}{JobFilterText.QueryOf(filter)}"),
             ApiJson.Compact.JobListJson, cancellation);
 
-    /// <summary>Where a job would go, as a gate sees it.</summary>
+    /// <summary>Where a submission of this job file would go.</summary>
+    public Task<RoutingJson> RouteAsync(
+        ReadOnlyMemory<byte> job, string? target, CancellationToken cancellation) =>
+        AskAsync(() => Posting("v1/routing", job, target), ApiJson.Compact.RoutingJson, cancellation);
+
+    /// <summary>Begins or ends a trouble in a cluster of <c>dev</c>.</summary>
+    public Task<TroublesJson> TroubleAsync(HttpMethod method, string query, CancellationToken cancellation) =>
+        AskAsync(() => new(method, $"v1/troubles?{query}"), ApiJson.Compact.TroublesJson, cancellation);
+
+    /// <summary>The live page of a job, at the gate that answered last.</summary>
+    public string PageOf(JobId job) => $"{Name(_gates[_current])}/#/jobs/{job}";
+
+    /// <summary>Where a job of this size would go, whatever its target.</summary>
     public Task<RoutingJson> RouteAsync(ClientRequest.PreviewRoute job, CancellationToken cancellation) =>
-        AskAsync(
-            () => new HttpRequestMessage(
-                HttpMethod.Get,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"v1/routing?count={job.Datacenters.Count}&cores={job.CoresRequired}")
-                + Named("prefer", job.Datacenters.Preferred) + Named("only", job.Datacenters.Only)
-                + (job.HasSlo ? "&slo=true" : "")),
-            ApiJson.Compact.RoutingJson, cancellation);
+        AskAsync(() => new(HttpMethod.Get, RouteQuery.Of(job)), ApiJson.Compact.RoutingJson, cancellation);
 
     /// <summary>The cluster as a gate knows it, with every gate's ledger groups.</summary>
     public Task<ClusterJson> ClusterAsync(CancellationToken cancellation, bool isPatient = false) =>
@@ -163,9 +162,14 @@ internal sealed partial class GateClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private static string Named(string parameter, IReadOnlyList<string> names) => names.Count == 0
-        ? ""
-        : $"&{parameter}={string.Join(',', names.Select(Uri.EscapeDataString))}";
+    private static HttpRequestMessage Posting(string path, ReadOnlyMemory<byte> job, string? target) =>
+        new(HttpMethod.Post, target is null ? path : $"{path}?target={Uri.EscapeDataString(target)}")
+        {
+            Content = new ReadOnlyMemoryContent(job)
+            {
+                Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
+            },
+        };
 
     /// <summary>A gate's URL without a trailing slash.</summary>
     public static string Name(Uri gate) => gate.GetLeftPart(UriPartial.Path).TrimEnd('/');

@@ -1,3 +1,6 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.JobFile.Json;
@@ -9,7 +12,8 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 /// <summary>A job file on the disk.</summary>
 internal sealed class LocalJob
 {
-    private const string StandIn = "http://target.invalid";
+    /// <summary>Takes the place of a target that is not given.</summary>
+    public const string StandIn = "http://target.invalid";
 
     private readonly List<JobUrlUse> _urls = [];
     private readonly string _file;
@@ -45,8 +49,25 @@ internal sealed class LocalJob
     public IEnumerable<JobUrlUse> Urls =>
         _urls.Where(use => !use.Url.StartsWith(StandIn, StringComparison.Ordinal));
 
-    /// <summary>Whether the job uses <c>${TARGET}</c>.</summary>
-    public bool NeedsTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
+    /// <summary>Whether the job uses <c>${TARGET}</c>, and has no <c>target</c> of its own.</summary>
+    public bool NeedsTarget => UsesTarget && !HasOwnTarget;
+
+    private bool UsesTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
+
+    private bool HasOwnTarget
+    {
+        get
+        {
+            using var job = JsonText.Parse(Bytes, out _);
+            return job?.RootElement is { ValueKind: JsonValueKind.Object } root
+                && root.TryGetProperty("target", out var target) && target.ValueKind != JsonValueKind.Null;
+        }
+    }
+
+    /// <summary>A job that has no file.</summary>
+    /// <param name="name">Stands for the file in messages.</param>
+    public static LocalJob Of(string name, JsonObject job, string? scale) =>
+        new(name, Encoding.UTF8.GetBytes(job.ToJsonString()), [], scale);
 
     /// <summary>Takes the job's secrets out of the environment of this process, so open a job only
     /// once.</summary>
@@ -98,6 +119,13 @@ internal sealed class LocalJob
             ExitCode.Usage, [.. faults.Select(fault => Told(fault.Path, fault.Message))]);
     }
 
+    /// <summary>Warns of a <c>--target</c> that has no effect; null if there is none.</summary>
+    public string? NoteOn(string? target) => target is null || UsesTarget
+        ? null
+        : "--target has no effect, because the job has no ${TARGET}: the load goes to "
+            + (Urls.Select(use => Uri.TryCreate(use.Url, UriKind.Absolute, out var to) ? to.Authority : null)
+                .OfType<string>().FirstOrDefault() ?? "what the job itself names");
+
     /// <summary>A message with the file, the JSON path and the line it is about.</summary>
     public string Told(string path, string message) => _isScaled && path == "$.scale"
         ? $"--scale {message}"
@@ -133,6 +161,7 @@ internal sealed class LocalJob
         if (faults.Count == 0 && spec is not null) TlsFileCheck.Read(spec, _local.Found, faults, notes);
         if (faults.Count > 0 || spec is null) return null;
         notes.AddRange(_local.NotesFor([.. spec.Workflows.SelectMany(one => one.Exec?.Command ?? [])]));
+        if (NoteOn(target) is { } unused) notes.Add(new JobNote("$", unused));
         if (_local.Found.Count > 0) Bytes = _local.DescribeIn(Bytes, described);
         return spec;
     }

@@ -66,7 +66,7 @@ internal static class OptionParsers
             CustomParser = result =>
             {
                 var text = result.Tokens[0].Value;
-                Url(result, name, text);
+                Url(result, name, text, example: "http://127.0.0.1:8080");
                 return text.TrimEnd('/');
             },
         };

@@ -16,7 +16,7 @@ internal static class CsvReport
     [
         "part", "workflow", "datacenter", "worker", "step", "requests", "errors", "dropped", "bytes_received",
         "p50_ms", "p95_ms", "p99_ms", "max_ms", "bytes_sent", "connections", "statuses",
-        .. PhaseNames.All.SelectMany(ColumnsOf), "resent", .. PhaseNames.Spans.SelectMany(ColumnsOf),
+        .. PhaseNames.All.SelectMany(ColumnsOf), "resent", .. PhaseNames.Spans.SelectMany(ColumnsOf), "note",
     ];
 
     public static string Write(StatusJson status)
@@ -32,7 +32,8 @@ internal static class CsvReport
         using (var csv = new CsvWriter(text, settings))
         {
             Line(csv, [.. Columns]);
-            Line(csv, ["job", null, null, null, null, .. Numbers(report.Totals)]);
+            Line(csv, ["job", null, null, null, null, .. Numbers(report.Totals)],
+                DecisionLines.WithTarget(report));
             foreach (var part in report.Datacenters)
                 Line(csv, ["datacenter", null, part.Name, null, null, .. Numbers(part.Numbers)]);
             foreach (var part in report.Workflows)
@@ -60,9 +61,10 @@ internal static class CsvReport
     private static IEnumerable<string> ColumnsOf(Phase phase) => ((string[])["avg", "p50", "p95"])
         .Select(figure => $"{JsonNamingPolicy.SnakeCaseLower.ConvertName(PhaseNames.Of(phase))}_{figure}_ms");
 
-    private static void Line(CsvWriter csv, IReadOnlyList<object?> cells)
+    private static void Line(CsvWriter csv, IReadOnlyList<object?> cells, IEnumerable<string>? notes = null)
     {
-        for (var i = 0; i < Columns.Length; i++) csv.WriteField(i < cells.Count ? cells[i] : null);
+        for (var i = 0; i < Columns.Length - 1; i++) csv.WriteField(i < cells.Count ? cells[i] : null);
+        csv.WriteField(string.Join("; ", notes ?? []));
         csv.NextRecord();
     }
 

@@ -50,8 +50,9 @@ internal static class JUnitReport
             }
 
             // They are no tests: the job's end and its thresholds decide.
-            if (report.Apart is { } apart)
-                xml.WriteElementString("system-out", string.Join('\n', apart.Select(Counts)));
+            string[] told = [.. DecisionLines.WithTarget(report).Select(Figures.Clean),
+                .. (report.Apart ?? []).Select(Counts)];
+            if (told.Length > 0) xml.WriteElementString("system-out", string.Join('\n', told));
             xml.WriteEndElement();
             xml.WriteEndElement();
         }

@@ -34,11 +34,15 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
     private bool HasLoad => _report.Totals is { Requests: > 0 } or { IsUnknown: true }
         || plan.Workflows.Any(workflow => workflow.MakesLoad);
 
-    /// <summary>That all datacenters have completed goes without saying.</summary>
-    public ShownLine Job() => SlotLines.Job(
-        status.State == JobState.Completed && _report.Coverage.Completed == _report.Coverage.Slots
-            ? status with { Reason = "" }
-            : status);
+    /// <summary>That all datacenters have completed goes without saying, and <see cref="Troubles"/> tells why
+    /// workflows failed.</summary>
+    public ShownLine Job() => SlotLines.Job(status with
+    {
+        Reason = status.State == JobState.Completed && _report.Coverage.Completed == _report.Coverage.Slots
+            ? ""
+            : status.Slots.Where(SlotLines.IsToldByWorkflow).Aggregate(status.Reason, (text, slot) =>
+                text.Replace($"; {slot.Datacenter}: {slot.Reason}", "", StringComparison.Ordinal)),
+    });
 
     /// <summary>Null for a job that only runs commands.</summary>
     public string? Sent()

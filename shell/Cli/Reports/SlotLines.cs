@@ -50,7 +50,7 @@ internal static class SlotLines
         slots = [.. slots.Where(slot => slot.Share is not { IsLost: true })];
         var places =
             from slot in slots
-            where slot.State is not (null or SlotState.Completed)
+            where slot.State is not (null or SlotState.Completed) && !IsToldByWorkflow(slot)
             group slot by (Word: Figures.Word(slot.State!.Value), slot.Reason) into same
             select new ShownLine(
                 $"{Places(same)} {Figures.WithReason(same.Key.Word, same.Key.Reason)}", same.Key.Word);
@@ -63,6 +63,11 @@ internal static class SlotLines
             select line;
         return places.Concat(workflows);
     }
+
+    /// <summary>Whether the line of a workflow has the reason why its datacenter failed.</summary>
+    public static bool IsToldByWorkflow(SlotJson slot) => slot.State == SlotState.Failed
+        && slot.Workflows.Any(one => one is { State: not (null or AttemptState.Completed), Reason: not "" }
+            && slot.Reason.EndsWith(one.Reason, StringComparison.Ordinal));
 
     /// <summary>Planned against sent load, for each share of a total or part that may move.</summary>
     public static IEnumerable<string> Shares(IEnumerable<ShareJson?>? shares) =>
@@ -115,7 +120,9 @@ internal static class SlotLines
         List<(SlotJson Slot, WorkflowJson Workflow)> same, int outputLinesMax)
     {
         var (slot, workflow) = same[0];
-        var word = Figures.Word(workflow.State!.Value);
+        var word = workflow.State == AttemptState.KilledByGuard
+            ? "killed"
+            : Figures.Word(workflow.State!.Value);
         var tries = Figures.Counted(workflow.Attempts, "attempt");
         var others = same.Count == 1 ? "" : $" (also in {Places(same.Skip(1).Select(one => one.Slot))})";
         var output = (workflow.Output ?? "").TrimEnd().Split('\n')

@@ -1,5 +1,3 @@
-using System.Net;
-using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Node.Cluster;
 using Hyperscale.Det.Shell.Node.Http;
@@ -29,8 +27,9 @@ internal sealed class ServedCluster : IAsyncDisposable
     /// <summary>From the start until every worker was known to every gate.</summary>
     public TimeSpan ReadyAfter => _cluster.ReadyAfter;
 
+    /// <param name="troubles">Only for <c>dev</c>.</param>
     public static async Task<ServedCluster> StartAsync(
-        ClusterShape shape, ILogger logger, CancellationToken cancellation)
+        ClusterShape shape, ILogger logger, CancellationToken cancellation, DevTroubles? troubles = null)
     {
         var options = new EmbeddedClusterOptions(
             shape.Gates, shape.Datacenters, shape.Managers, shape.Workers, shape.Cores, shape.DataDirectory)
@@ -38,6 +37,8 @@ internal sealed class ServedCluster : IAsyncDisposable
             // A signal first cancels a job or lets it end; who handles it disposes the cluster.
             EndsOnSignals = false,
             Names = shape.Names,
+            Network = troubles?.Network,
+            SourceOf = troubles is null ? null : troubles.SourceOf,
             Settings = GivenSettings.OfEnvironment(GivenSettings.OfProcess()),
         };
         options.Settings.LogWarnings(logger);
@@ -45,7 +46,11 @@ internal sealed class ServedCluster : IAsyncDisposable
         var served = new ServedCluster(cluster, isTemporary: shape.DataDirectory is null);
         try
         {
-            await served.ServeAsync(shape.Http, options.Settings.Idempotency, logger, cancellation);
+            var api = ServedNode.OptionsOf(shape.Http, options.Settings.Idempotency) with
+            {
+                MoreRoutes = troubles is null ? [] : new TroubleEndpoints(troubles, cluster).Routes,
+            };
+            await served.ServeAsync(api, logger, cancellation);
             return served;
         }
         catch
@@ -67,15 +72,13 @@ internal sealed class ServedCluster : IAsyncDisposable
         await _cluster.DisposeAsync();
     }
 
-    private async Task ServeAsync(
-        IPEndPoint first, IdempotencyConfig idempotency, ILogger logger, CancellationToken cancellation)
+    private async Task ServeAsync(ApiOptions first, ILogger logger, CancellationToken cancellation)
     {
-        foreach (var gate in _cluster.Gates)
+        foreach (var gate in _cluster.Topology.Gates)
         {
-            var endpoint = _apis.Count == 0 ? first : new IPEndPoint(first.Address, 0);
             _apis.Add(await ApiServer.StartAsync(
-                ServedNode.OptionsOf(endpoint, idempotency),
-                ServedNode.GateOf(gate, _cluster.Topology, _cluster.Metrics),
+                _apis.Count == 0 ? first : first with { Endpoint = new(first.Endpoint.Address, 0) },
+                new HostedGate(() => _cluster.NodeOf(gate), _cluster.Topology, _cluster.Metrics),
                 logger,
                 cancellation));
         }

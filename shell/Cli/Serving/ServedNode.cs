@@ -1,7 +1,6 @@
 using System.Net;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Journals;
@@ -76,7 +75,7 @@ internal sealed class ServedNode : IAsyncDisposable
                         AllowedTargets = settings.AllowedTargets,
                     },
                     settings.Role == NodeRole.Gate
-                        ? GateOf(node, settings.Topology, metrics)
+                        ? new HostedGate(node, settings.Topology, metrics)
                         : new HostedNode(node, settings.Topology, metrics),
                     logger, CancellationToken.None)
                 : null;
@@ -110,10 +109,6 @@ internal sealed class ServedNode : IAsyncDisposable
         {
             PendingWithin = TimeSpan.FromMilliseconds(idempotency.PendingWaitTimeout.Milliseconds),
         };
-
-    /// <summary>A gate as its HTTP API sees it.</summary>
-    public static IGateApi GateOf(RunningNode node, Topology topology, MetricsRegistry metrics) =>
-        new HostedGate(node, topology, metrics);
 
     /// <summary>Has the node end its work and hand over what it leads, for a limited time. Clients are still
     /// served.</summary>

@@ -9,6 +9,7 @@ internal readonly record struct TargetResponse(int Status, ReadOnlyMemory<byte> 
     public static readonly TargetResponse Unavailable = Ok with
     {
         Status = StatusCodes.Status503ServiceUnavailable,
+        Body = "failed on purpose, by --error-rate\n"u8.ToArray(),
     };
 
     /// <summary>Value of the cookie <c>session</c>; null to set none.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Text;
@@ -26,6 +27,7 @@ public sealed class TargetServer : IAsyncDisposable
     private readonly Shop _shop = new();
     private readonly TargetCounts _paths = new(PathsMax, "served", "errors");
     private readonly KestrelServer _server;
+    private readonly ConcurrentDictionary<IPAddress, TimeSpan> _delays = [];
     private long _served;
     private long _errors;
     private long _messages;
@@ -73,6 +75,9 @@ public sealed class TargetServer : IAsyncDisposable
         return target;
     }
 
+    /// <summary>From now on, responses to this address come so much later.</summary>
+    public void SlowDown(IPAddress client, TimeSpan delay) => _delays[client] = delay;
+
     public async ValueTask DisposeAsync()
     {
         // Connections that are still open are cut, not awaited.
@@ -92,13 +97,13 @@ public sealed class TargetServer : IAsyncDisposable
         var route = Shop.RouteOf(context.Request);
         var name = $"{context.Request.Method} {route ?? context.Request.Path.Value}";
         _paths.Add(name, 0);
-        await WaitAsync();
+        await WaitAsync(context);
         if (Echo.IsAskedFor(context) && !IsError(number))
         {
             await Echo.RunAsync(context, () =>
             {
                 Interlocked.Increment(ref _messages);
-                return WaitAsync();
+                return WaitAsync(context);
             });
             return;
         }
@@ -134,8 +139,10 @@ public sealed class TargetServer : IAsyncDisposable
         await http.BodyWriter.WriteAsync(response.Body);
     }
 
-    private Task WaitAsync() => Pause.AtLeastAsync(
-        _options.Latency + (_options.Jitter * Random.Shared.NextDouble()), TimeProvider.System);
+    private Task WaitAsync(HttpContext context) => Pause.AtLeastAsync(
+        _options.Latency + (_options.Jitter * Random.Shared.NextDouble())
+            + _delays.GetValueOrDefault(context.Connection.RemoteIpAddress ?? IPAddress.None),
+        TimeProvider.System);
 
     // Evenly spread, so that any thousand requests hold exactly the wanted errors.
     private bool IsError(long number) =>

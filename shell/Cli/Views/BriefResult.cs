@@ -40,12 +40,12 @@ internal static partial class BriefResult
         .. Enumerable.Range(4, 13).Reverse().Select(steps => Narrow with { StepsMax = steps }),
     ];
 
-    /// <summary>The planned load. A line that is too long loses the words that say least.</summary>
+    /// <summary>The planned load, without the words that say least.</summary>
     public static string LoadLine(string load)
     {
-        var line = $"load: {load}";
-        if (line.Length > WidthMax) line = ShareOfEach().Replace(line, "");
-        return line.Length > WidthMax ? line.Replace(" on the target", "", StringComparison.Ordinal) : line;
+        var line = $"load: {load}".Replace(" on the target", "", StringComparison.Ordinal)
+            .Replace(" in all (", " (", StringComparison.Ordinal);
+        return line.Length > WidthMax ? ShareOfEach().Replace(line, "") : line;
     }
 
     /// <param name="linesAfter">How many lines the caller adds before the conclusion.</param>
@@ -83,6 +83,7 @@ internal static partial class BriefResult
             .. new[] { ComparisonView.Verdict(report) }.OfType<ShownLine>(),
             .. Plain(digest.Checks()),
             .. digest.Troubles(),
+            .. Plain(DecisionLines.Of(report.Decisions)),
             .. report.Notes.Select(note => new ShownLine($"note: {note}")),
         ];
         if (digest.LeftOut.Text is { } rest)

@@ -20,6 +20,10 @@ internal static class ClusterView
         Screen.Draw(NodeSheets.OfDatacenters(cluster), context);
         foreach (var line in hasAll ? cluster.Datacenters.SelectMany(SignalsOf) : [])
             context.Out.WriteLine(Figures.Clean(line));
+        foreach (var datacenter in cluster.Datacenters)
+            foreach (var target in datacenter.Latencies?.SlowTargets ?? [])
+                context.Out.WriteLine(
+                    Figures.Clean($"{target} responds slower in {datacenter.Name} than elsewhere"));
         context.Out.WriteLine();
         var shown = hasAll ? cluster.Nodes! : NodeSheets.Fitting(cluster.Nodes!);
         Screen.Draw(NodeSheets.OfNodes(shown, cluster), context);

@@ -19,7 +19,10 @@ internal static class ExplanationView
             Figures.Clean($"{job.Id} {Figures.WithReason(state, job.Reason)}"), state, context);
         context.Out.WriteLine($"{state} since {Since(job.Since, now)}");
         context.Out.WriteLine(Figures.Clean(Completion(job.Completion)));
-        context.Out.WriteLine(Budget(job.RetryBudget));
+        // The note on retries says the same.
+        if (job is not { RetryBudget: { Granted: > 0, Unheard: 0 }, Decisions: not null })
+            context.Out.WriteLine(Budget(job.RetryBudget));
+        foreach (var line in DecisionLines.Of(job.Decisions)) context.Out.WriteLine(Figures.Clean(line));
         foreach (var (name, steps) in BeforeAfterLines.Of(job.Before, job.After))
             context.Out.WriteLine(Figures.Clean($"{name}: {steps}"));
         Screen.Draw(Slots(job.Slots), context);
@@ -77,7 +80,7 @@ internal static class ExplanationView
             + $"at most {Figures.Count(budget.PerWorkflow)} a workflow";
 
     private static Sheet Slots(IReadOnlyList<SlotExplanationJson> slots) => new(
-        [new("slot"), new("phase"), new("retries", IsNumber: true), new("why")],
+        [new("datacenter"), new("phase"), new("retries", IsNumber: true), new("why")],
         slots.Select(slot => (IReadOnlyList<string>)
         [
             Place(slot),
@@ -94,7 +97,8 @@ internal static class ExplanationView
     private static Sheet Workflows(
         IReadOnlyList<(SlotExplanationJson Slot, WorkflowExplanationJson Workflow)> workflows) => new(
         [
-            new("slot"), new("workflow"), new("attempts", IsNumber: true), new("retries", IsNumber: true),
+            new("datacenter"), new("workflow"), new("attempts", IsNumber: true),
+            new("retries", IsNumber: true),
             new("left", IsNumber: true), new("state"), new("reason"),
         ],
         workflows.Select(each => (IReadOnlyList<string>)
@@ -145,7 +149,7 @@ internal static class ExplanationView
     };
 
     private static Sheet Waits(ExplanationJson job, WallTime now) => new(
-        [new("slot"), new("workflow"), new("waits for"), new("since"), new("until"), new("reason")],
+        [new("datacenter"), new("workflow"), new("waits for"), new("since"), new("until"), new("reason")],
         job.Waits.Select(wait => (IReadOnlyList<string>)
         [
             Place(job, wait.Slot, wait.Datacenter),

@@ -25,6 +25,6 @@ internal static class JobsSheet
         job.Conclusion is { } known ? ConclusionText.Words(known, job.Errors ?? 0) : Figures.None,
         ConclusionText.ErrorShare(job.Errors ?? 0, job.Requests ?? 0),
         Figures.Time(job.Submitted), job.Name, .. hasOwner ? [job.Owner ?? Figures.None] : (string[])[],
-        job.Reason.Length > 0 ? job.Reason : Figures.None,
+        job.Crossed ?? (job.Reason.Length > 0 ? job.Reason : Figures.None),
     ];
 }

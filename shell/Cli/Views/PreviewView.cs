@@ -32,9 +32,13 @@ internal static class PreviewView
         {
             var where = places.Shares.ElementAtOrDefault(part)?.Datacenter
                 ?? (part == 0 ? "each datacenter" : "each other datacenter");
-            var requests = load.Sum(workflow => RequestsOf(places.PartOf(part)!, workflow, job));
+            // Users are whole, so equal shares can get different numbers of them.
+            var each = Enumerable.Range(part, part < places.Shares.Count ? 1 : places.Count - part)
+                .Select(same => load.Sum(workflow => RequestsOf(places.PartOf(same)!, workflow, job)))
+                .ToList();
             yield return $"{DatacenterShare.Percent(places.MillionthsOf(part))} of the load in {where}: "
-                + $"about {Figures.Counted(requests, "request")}";
+                + (each.Max() - each.Min() > 1 ? $"about {Figures.Count(each.Min())} to " : "about ")
+                + Figures.Counted(each.Max(), "request");
         }
 
         if (!places.MovesOnLoss) yield break;

@@ -1,5 +1,8 @@
 using System.Globalization;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Node.Json;
 
@@ -10,42 +13,77 @@ internal static class RoutingDecisionView
 {
     public static void Draw(RoutingJson routing, DatacenterChoice places, CliContext context)
     {
+        IReadOnlyList<string> chosen = routing.Choices is [var own, ..]
+            ? own.Datacenters
+            : [.. routing.Datacenters.Where(one => one.IsPrimary).Select(one => one.Datacenter)];
+        string?[] lines =
+        [
+            Sentence(routing, chosen),
+            .. DecisionLines.Of(routing.Decisions),
+            Disagreement(routing.Choices ?? [], chosen),
+            .. routing.Excluded.Where(one => context.IsVerbose || one.Reason != "not_in_only")
+                .Select(one => $"{one.Datacenter} is excluded: {one.Reason}"),
+            places.IsTotal ? $"load: {places.Split}" : null,
+            .. places.Named.Intersect(routing.Excluded.Select(one => one.Datacenter))
+                .Select(name => $"the job cannot start without {name}, which has a share"),
+        ];
+        foreach (var line in lines.OfType<string>()) context.Out.WriteLine(Figures.Clean(line));
+        if (!context.IsVerbose) return;
+
         var outcome = Figures.Word(routing.Outcome);
         Screen.Line($"{outcome}: {routing.Reason}", outcome, context);
-        if (routing.Datacenters.Count > 0) Screen.Draw(Candidates(routing.Datacenters), context);
-        foreach (var spillover in routing.Spillovers) context.Out.WriteLine(Figures.Clean(Of(spillover)));
-        foreach (var excluded in routing.Excluded)
-            context.Out.WriteLine(Figures.Clean($"{excluded.Datacenter} is excluded: {excluded.Reason}"));
-        foreach (var line in routing.Instead.Concat(routing.Signals ?? []))
-            context.Out.WriteLine(Figures.Clean(line));
-        if (places.IsTotal) context.Out.WriteLine(Figures.Clean($"load: {places.Split}"));
-        foreach (var name in places.Named.Intersect(routing.Excluded.Select(one => one.Datacenter)))
-            context.Out.WriteLine(Figures.Clean($"the job cannot start without {name}, which has a share"));
+        if (routing.Datacenters.Count > 0) Screen.Draw(Candidates(routing.Datacenters, chosen), context);
+        string[] details = [.. routing.Spillovers.Select(Of), .. routing.Instead, .. routing.Signals ?? []];
+        foreach (var line in details) context.Out.WriteLine(Figures.Clean(line));
     }
 
-    private static Sheet Candidates(IReadOnlyList<CandidateJson> candidates) => new(
+    private static string Sentence(RoutingJson routing, IReadOnlyList<string> chosen)
+    {
+        if (chosen.Count == 0) return "No datacenter can run the job now.";
+        var waits = routing.Datacenters.Where(one => chosen.Contains(one.Datacenter)).Select(one => one.Wait);
+        var start = waits.Any(wait => wait is null) ? "after a wait for cores"
+            : waits.Max() is { Nanoseconds: > 0 } longest ? $"after about {RoutingExplanation.Wait(longest)}"
+            : "at once";
+        return $"The job would run in {string.Join(", ", chosen)}, {start}"
+            + (routing.Outcome == RoutingOutcome.Degraded ? ", but the cluster has problems there." : ".");
+    }
+
+    private static string? Disagreement(IReadOnlyList<GateChoice> choices, IReadOnlyList<string> chosen)
+    {
+        List<string> others =
         [
-            new("datacenter"), new("place"), new("cores in"), new("bucket"), new("why"), new("score", true),
-            new("latency ms", true), new("observed ms", true), new("by", true), new("rtt ms", true),
-            new("load", true), new("slo", true), new("level"),
-            new("prefer", true),
-        ],
-        candidates.Select(candidate => (IReadOnlyList<string>)
-        [
-            candidate.Datacenter, candidate.IsPrimary ? "primary" : "fallback",
-            candidate.Wait?.ToString() ?? "unknown",
-            Figures.Word(candidate.Bucket), candidate.Why, One(candidate.Score), One(candidate.LatencyMs),
-            One(candidate.ObservedMs), Two(candidate.ObservedConfidence), One(candidate.PredictedRttMs),
-            Two(candidate.Load), Two(candidate.Slo),
-            candidate.SloLevel ?? "", Two(candidate.Preference),
-        ]));
+            .. from one in choices
+               where !one.Datacenters.ToHashSet().SetEquals(chosen)
+               select $"{one.Gate} would choose {string.Join(", ", one.Datacenters.DefaultIfEmpty("none"))}",
+        ];
+        return others.Count == 0
+            ? null
+            : $"Any gate can get the job, and each learns by itself: {string.Join("; ", others)}.";
+    }
+
+    private static Sheet Candidates(IReadOnlyList<CandidateJson> candidates, IReadOnlyList<string> chosen) =>
+        new(
+            [
+                new("datacenter"), new("place"), new("cores in"), new("health"), new("why"),
+                new("score", true), new("latency ms", true), new("learned ms", true), new("jobs", true),
+                new("weight", true), new("rtt ms", true), new("load", true), new("prefer", true), new("slo"),
+            ],
+            candidates.Select(one => (IReadOnlyList<string>)
+            [
+                one.Datacenter, chosen.Contains(one.Datacenter) ? "chosen" : "fallback",
+                RoutingExplanation.Wait(one.Wait), Figures.Word(one.Bucket), one.Why, One(one.Score),
+                One(one.LatencyMs), One(one.ObservedMs), Figures.Count(one.ObservedJobs),
+                Two(one.ObservedConfidence), One(one.PredictedRttMs), Two(one.Load), Two(one.Preference),
+                // The level's name in JSON reads like the opposite.
+                one.SloLevel == "exceeding" ? "well met" : one.SloLevel ?? "",
+            ]));
 
     private static string Of(SpilloverJson spillover)
     {
-        var wait = spillover.Wait?.ToString() ?? "unknown";
+        var wait = RoutingExplanation.Wait(spillover.Wait);
         var there = spillover.To is null
             ? ""
-            : $"; {spillover.To} has them in {spillover.WaitThere?.ToString() ?? "unknown time"}";
+            : $"; {spillover.To} has them in {RoutingExplanation.Wait(spillover.WaitThere)}";
         return $"{spillover.Datacenter}: {spillover.Reason}, cores in {wait}{there}";
     }
 

@@ -130,7 +130,7 @@ public sealed class NodeTelemetry : ITelemetrySink
                 break;
             case TelemetryEvent.JobRouted or TelemetryEvent.LatencyObserved
                 or TelemetryEvent.ObservationsDecayed or TelemetryEvent.TargetJudged
-                or TelemetryEvent.LatenciesDropped:
+                or TelemetryEvent.LatenciesDropped or TelemetryEvent.SlotSpilled:
                 _routing.On(node, telemetry);
                 break;
             case TelemetryEvent.GuardLevelChanged or TelemetryEvent.WorkloadThrottled

@@ -48,6 +48,10 @@ internal sealed class RoutingTelemetry(Meter meter, ILogger logger)
                     new("reason", RoutingNames.Of(routed.Reason)));
                 if (routed.Spilled.Count > 0) _spilled.Add(routed.Spilled.Count, label);
                 break;
+            case TelemetryEvent.SlotSpilled spilled:
+                NodeLog.JobSpilled(logger, node, $"{spilled.Slot.Job}", spilled.Datacenter);
+                _spilled.Add(1, label);
+                break;
             case TelemetryEvent.LatencyObserved observed:
                 OnLatency(node, observed);
                 break;

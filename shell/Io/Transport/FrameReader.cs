@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 /// it is read.</remarks>
 internal sealed class FrameReader(PeerConnection connection) : IDisposable
 {
+    public const string Closed = "closed by the peer";
+
     private const int BufferBytes = 8 * 1024;
 
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
@@ -37,7 +39,7 @@ internal sealed class FrameReader(PeerConnection connection) : IDisposable
             var read = await connection.ReceiveAsync(_buffer.AsMemory(_end), cancellation);
             _end += read;
             if (read > 0) continue;
-            End = IsEmpty ? "closed by the peer" : "closed by the peer in the middle of a frame";
+            End = IsEmpty ? Closed : $"{Closed} in the middle of a frame";
         }
 
         return payload;

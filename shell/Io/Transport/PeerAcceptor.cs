@@ -112,7 +112,10 @@ internal sealed partial class PeerAcceptor(
     private void Refuse(string peer, string address, string reason)
     {
         context.Metrics.Refused();
-        ShellLog.PeerRefused(context.Logger, context.Self, peer, address, reason);
+        // Two nodes that start together dial each other, and one of them hangs up.
+        if (reason == FrameReader.Closed)
+            ShellLog.PeerDisconnected(context.Logger, context.Self, peer, address, reason);
+        else ShellLog.PeerRefused(context.Logger, context.Self, peer, address, reason);
     }
 
     private static string AddressOf(Socket socket)

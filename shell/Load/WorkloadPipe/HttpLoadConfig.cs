@@ -39,6 +39,9 @@ public sealed record HttpLoadConfig
     /// <summary>Where load may go; null for everywhere.</summary>
     public IReadOnlyList<string>? AllowedTargets { get; init; }
 
+    /// <summary>The address to connect from; null if the job or the system chooses.</summary>
+    public string? Source { get; init; }
+
     /// <summary>Where the job's files are; null if it has none.</summary>
     public string? FilesDirectory { get; init; }
 
@@ -53,7 +56,11 @@ public sealed record HttpLoadConfig
         };
 
     /// <summary>What its users do, with the values of the job's <c>before</c>.</summary>
-    public ScenarioSpec ToScenario() => GivenValue.Fill(Workflow.ToScenario(), Workflow.Given);
+    public ScenarioSpec ToScenario()
+    {
+        var scenario = GivenValue.Fill(Workflow.ToScenario(), Workflow.Given);
+        return Source is null ? scenario : scenario with { SourceAddresses = [Source] };
+    }
 
     /// <summary>What the load machine needs of it.</summary>
     public LoadConfig ToLoad(ScenarioSpec scenario) => LoadConfig.Of(

@@ -42,6 +42,8 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         {
             Log = LogOptions,
             EmptyDisk = EmptyDisk.LostDisk,
+            Network = options.Network is { } network ? network.Around : null,
+            SourceOf = options.SourceOf,
             Host = NodeHostOptions.Default with { StopWithin = StopWithin },
             Transport = TransportOptions.Default with { FlushWithin = FlushWithin, IsLocal = true },
         };
@@ -60,6 +62,9 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     }
 
     public Topology Topology => _plan.Topology;
+
+    /// <summary>The gates, then the managers and workers of each datacenter.</summary>
+    public IReadOnlyList<NodeId> Nodes => [.. _plan.Nodes.Select(node => node.Settings.Id)];
 
     /// <summary>Where gates and managers listen to their peers.</summary>
     public IReadOnlyDictionary<NodeId, PeerAddress> Addresses => _plan.Addresses;
@@ -126,8 +131,12 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         if (isCrash) await node.CrashAsync();
         else await node.StopAsync();
         if (meanwhile is not null) await meanwhile();
-        Start(_plan.Nodes.Single(planned => planned.Settings.Id == id) with { Listener = null });
+        StartAgain(id);
     }
+
+    /// <summary>Starts a node that has ended, at its address and with its data.</summary>
+    public void StartAgain(NodeId id) =>
+        Start(_plan.Nodes.Single(planned => planned.Settings.Id == id) with { Listener = null });
 
     public ValueTask DisposeAsync()
     {

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Io.Config;
 
 namespace Hyperscale.Det.Shell.Node.Cluster;
@@ -25,6 +26,13 @@ public sealed record EmbeddedClusterOptions(
 
     /// <summary>Of every node.</summary>
     public ReadSettings Settings { get; init; } = ReadSettings.Default;
+
+    /// <summary>Null if nothing disturbs the messages of its nodes.</summary>
+    internal TroubledNetwork? Network { get; init; }
+
+    /// <summary>The address from which a datacenter sends a workflow's load; null if the system chooses.
+    /// </summary>
+    internal Func<string, WorkflowSpec, string?>? SourceOf { get; init; }
 
     /// <summary>How long the cluster may take until every worker is known to every gate.</summary>
     public TimeSpan ReadyWithin { get; init; } = TimeSpan.FromSeconds(30);

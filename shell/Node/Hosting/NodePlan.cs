@@ -83,7 +83,10 @@ internal sealed record NodePlan(
                 ? new NoLog()
                 : OpenDisk(settings, services, observer),
             settings.Role == NodeRole.Worker
-                ? ProcessWorkloadRunner.With(files, WorkloadRules.Of(settings))
+                ? ProcessWorkloadRunner.With(files, WorkloadRules.Of(settings) with
+                {
+                    SourceOf = workflow => services.SourceOf?.Invoke(datacenter, workflow),
+                })
                 : null,
             node is GateNode gate
                 ? new ClusterMonitor(

@@ -1,6 +1,9 @@
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Journals;
+using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Io.Transport;
 
@@ -28,6 +31,13 @@ public sealed record NodeServices(MetricsRegistry Metrics, TimeProvider Time, IL
     public string TemporaryDirectory { get; init; } = Path.GetTempPath();
 
     public WalOptions Log { get; init; } = WalOptions.Default;
+
+    /// <summary>Puts something between a node and its sockets; null for nothing.</summary>
+    internal Func<NodeId, IPeerTransport, IMailbox<NodeInput>, IPeerTransport>? Network { get; init; }
+
+    /// <summary>The address from which a datacenter sends a workflow's load; null if the system chooses.
+    /// </summary>
+    internal Func<string, WorkflowSpec, string?>? SourceOf { get; init; }
 
     /// <summary>Records the only node of the process; null for no journal.</summary>
     internal JournalWriter? Journal { get; init; }

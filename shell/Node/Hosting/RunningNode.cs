@@ -33,8 +33,9 @@ public sealed class RunningNode : IAsyncDisposable
         INodeLog? log = null;
         var telemetry = new NodeTelemetry(services.Metrics.Meter, services.Logger);
         telemetry.Begin(plan.Node.Id, plan.Role);
+        var network = services.Network?.Invoke(plan.Node.Id, transport, mailbox) ?? transport;
         _host = NodeHost.Start(new NodeHostParts(
-            plan.Node, mailbox, transport, observer => log = plan.OpenLog(observer), plan.Workloads,
+            plan.Node, mailbox, network, observer => log = plan.OpenLog(observer), plan.Workloads,
             telemetry, plan.Observe, services.Time, services.Host, services.Logger)
         {
             SampleInterval = plan.SampleInterval,

@@ -17,6 +17,9 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
     /// <summary>Lets workers join; null if none may.</summary>
     internal WorkerAdmission? Admission { get; init; }
 
+    /// <summary>Routes that only this gate has.</summary>
+    internal IReadOnlyList<ApiRoute> MoreRoutes { get; init; } = [];
+
     /// <summary>Who may use the API; null for everybody.</summary>
     public AccessTokens? Tokens { get; init; }
 

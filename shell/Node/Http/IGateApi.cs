@@ -20,22 +20,16 @@ public interface IGateApi : INodeApi
 }
 
 /// <summary>A gate that runs in this process.</summary>
-public sealed class HostedGate : HostedNode, IGateApi
+public sealed class HostedGate(Func<RunningNode> current, Topology topology, MetricsRegistry metrics)
+    : HostedNode(current, topology, metrics), IGateApi
 {
-    private readonly RunningNode _node;
-
     public HostedGate(RunningNode node, Topology topology, MetricsRegistry metrics)
-        : base(node, topology, metrics)
-    {
-        Invariant.Holds(node.Cluster is not null);
-        _node = node;
-        Cluster = node.Cluster;
-    }
+        : this(() => node, topology, metrics) => Invariant.Holds(node.Cluster is not null);
 
-    public ClusterMonitor Cluster { get; }
+    public ClusterMonitor Cluster => Node.Cluster!;
 
-    public int WaitingJobs => _node.Condition?.WaitingJobs ?? 0;
+    public int WaitingJobs => Node.Condition?.WaitingJobs ?? 0;
 
     public Task<ClientResponse> AskAsync(ClientRequest request, CancellationToken cancellation) =>
-        _node.AskAsync(request, cancellation);
+        Node.AskAsync(request, cancellation);
 }

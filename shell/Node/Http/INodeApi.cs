@@ -24,23 +24,31 @@ public interface INodeApi
 }
 
 /// <summary>A node that runs in this process.</summary>
-public class HostedNode(RunningNode node, Topology topology, MetricsRegistry metrics) : INodeApi
+/// <param name="current">A node that starts again is another object.</param>
+public class HostedNode(Func<RunningNode> current, Topology topology, MetricsRegistry metrics) : INodeApi
 {
-    public NodeId Id => node.Id;
+    public HostedNode(RunningNode node, Topology topology, MetricsRegistry metrics)
+        : this(() => node, topology, metrics)
+    {
+    }
+
+    protected RunningNode Node => current();
+
+    public NodeId Id => Node.Id;
 
     public Topology Topology => topology;
 
     public MetricsRegistry Metrics => metrics;
 
-    public string? WhyNotServing => node switch
+    public string? WhyNotServing => Node switch
     {
         { IsServing: true, IsDraining: true, Cluster: null } => $"{Id} is about to stop",
         { IsServing: true, IsDraining: true } => $"{Id} is about to stop; use another gate",
-        { IsServing: true } => node.Condition?.WhyNotReady,
+        { IsServing: true } => Node.Condition?.WhyNotReady,
         { Completion.IsFaulted: true } => $"{Id} has failed; see its log",
         { Completion.IsCompleted: true } => $"{Id} has stopped",
         _ => $"{Id} is starting or stopping",
     };
 
-    public DiskShortage? DiskShortage => node.DiskShortage;
+    public DiskShortage? DiskShortage => Node.DiskShortage;
 }

@@ -33,6 +33,12 @@ internal sealed class JobEndpoints(
             Needs = AccessRole.Submit,
             Change = "submit",
         },
+        new("POST", "/v1/routing", "where this job file would run, and why; it submits nothing", ["target"],
+            RouteAsync)
+        {
+            Needs = AccessRole.Read,
+            Change = null,
+        },
         new("GET", "/v1/jobs", "list jobs, newest first; ?limit=50, at most 1000; ?name=, ?state= and "
             + "?owner= filter them", ["limit", "name", "state", "owner"], ListAsync),
         new("GET", "/v1/jobs/{id}", "a job's status and, after its end, its report", [], GetAsync),
@@ -75,10 +81,31 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        var verdict = hasRoom
-            ? await _body.UseAsync(
-                context.Request, body => SubmitAsync(context, key, body), caller?.JobFileBytes)
-            : RequestBody.Verdict.NoRoom;
+        await TellAsync(context, hasRoom
+            ? await UseJobAsync(context, (spec, notes) => SubmitAsync(context, key, spec, notes))
+            : RequestBody.Verdict.NoRoom);
+    }
+
+    private async Task RouteAsync(HttpContext context)
+    {
+        if (SubmissionFault(context.Request) is { } fault) await Problems.WriteAsync(context, fault);
+        else await TellAsync(context, await UseJobAsync(context, (spec, _) => RouteAsync(context, spec)));
+    }
+
+    private async Task RouteAsync(HttpContext context, JobSpec spec)
+    {
+        var question = RoutingJson.RequestOf(spec) with { Spec = spec };
+        var answer = await gate.AskAsync(question, context.RequestAborted);
+        if (answer is ClientResponse.Routed routed)
+            await _json.WriteAsync(context, RoutingJson.Of(routed), ApiJson.Compact.RoutingJson);
+        else
+            await Problems.WriteAsync(context, answer, Problems.Unanswered);
+    }
+
+    /// <summary>Answers a request whose body could not be read.</summary>
+    private async Task TellAsync(HttpContext context, RequestBody.Verdict verdict)
+    {
+        var caller = RequestAccess.CallerOf(context);
         switch (verdict)
         {
             case RequestBody.Verdict.Complete:
@@ -96,7 +123,15 @@ internal sealed class JobEndpoints(
         }
     }
 
-    private async Task SubmitAsync(HttpContext context, IdempotencyKey? key, ReadOnlyMemory<byte> body)
+    /// <param name="use">Gets the job of the request's body, unless it has faults.</param>
+    private Task<RequestBody.Verdict> UseJobAsync(
+        HttpContext context, Func<JobSpec, List<JobNote>, Task> use) =>
+        _body.UseAsync(
+            context.Request, body => UseJobAsync(context, body, use),
+            RequestAccess.CallerOf(context)?.JobFileBytes);
+
+    private async Task UseJobAsync(
+        HttpContext context, ReadOnlyMemory<byte> body, Func<JobSpec, List<JobNote>, Task> use)
     {
         var target = context.Request.Query["target"];
         body = BodyCharset.Decode(context.Request, body);
@@ -114,6 +149,12 @@ internal sealed class JobEndpoints(
             return;
         }
 
+        await use(spec, notes);
+    }
+
+    private async Task SubmitAsync(
+        HttpContext context, IdempotencyKey? key, JobSpec spec, List<JobNote> notes)
+    {
         var caller = RequestAccess.CallerOf(context);
         var submit = new ClientRequest.SubmitJob(spec, key) { Owner = caller?.Name };
         if (await _quotas.SubmitAsync(caller, submit, context.RequestAborted) is not { } answer)

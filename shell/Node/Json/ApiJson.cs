@@ -30,6 +30,7 @@ namespace Hyperscale.Det.Shell.Node.Json;
 [JsonSerializable(typeof(RoutingJson))]
 [JsonSerializable(typeof(SeriesJson))]
 [JsonSerializable(typeof(StatusJson))]
+[JsonSerializable(typeof(TroublesJson))]
 [JsonSerializable(typeof(ValidationJson))]
 [JsonSerializable(typeof(PreviewJson))]
 [JsonSerializable(typeof(VersionJson))]

@@ -64,6 +64,13 @@ public sealed record SummaryJson(JobId Id, string Name, JobState State, string R
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public decimal? ErrorRate { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public decimal? P95Ms { get; init; }
+
+    /// <summary>The first threshold that the job crossed; absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Crossed { get; init; }
+
     /// <summary>The name of the token that submitted the job; absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Owner { get; init; }
@@ -78,6 +85,8 @@ public sealed record SummaryJson(JobId Id, string Name, JobState State, string R
             Owner = job.Owner,
             Conclusion = job.Ending?.Conclusion,
             IsHeld = job.IsHeld,
+            P95Ms = job.Ending?.P95?.Nanoseconds / 1000 / 1000m,
+            Crossed = job.Ending?.Crossed,
             Requests = job.Ending is { IsUnknown: false } ? job.Ending.Requests : null,
             Errors = job.Ending is { IsUnknown: false } ? job.Ending.Errors : null,
             ErrorRate = job.Ending is { IsUnknown: false } ending

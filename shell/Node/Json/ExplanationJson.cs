@@ -4,6 +4,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 
 namespace Hyperscale.Det.Shell.Node.Json;
@@ -28,6 +29,10 @@ public sealed record ExplanationJson(
     IReadOnlyList<string> Routing,
     IReadOnlyList<string> Slo)
 {
+    /// <inheritdoc cref="ReportJson.Decisions"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DecisionNote>? Decisions { get; init; }
+
     /// <summary>Its steps before the load; absent if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BeforeAfterJson? Before { get; init; }
@@ -52,6 +57,7 @@ public sealed record ExplanationJson(
             explanation.Routing,
             status.Slo)
         {
+            Decisions = DecisionNotes.Of(status) is [_, ..] notes ? notes : null,
             Before = BeforeAfterJson.Of(status.Before),
             After = BeforeAfterJson.Of(status.After),
         };

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
@@ -5,6 +6,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Node.Json;
 
@@ -25,6 +27,20 @@ public sealed record RoutingJson(
     /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
     public IReadOnlyList<string>? Signals { get; init; }
 
+    /// <summary>What each gate would choose, this one first; absent unless the job file was sent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<GateChoice>? Choices { get; init; }
+
+    /// <summary>What latencies, free cores and earlier jobs do to the choice; absent if nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DecisionNote>? Decisions { get; init; }
+
+    public static RoutingJson Of(ClientResponse.Routed routed) => Of(routed.Report) with
+    {
+        Choices = routed.Choices.Count == 0 ? null : routed.Choices,
+        Decisions = routed.Notes.Count == 0 ? null : routed.Notes,
+    };
+
     public static RoutingJson Of(RoutingReport report) => new(
         report.Outcome,
         RoutingNames.Of(report.Reason),
@@ -32,6 +48,7 @@ public sealed record RoutingJson(
             .. report.Ranking.Select((score, i) => CandidateJson.Of(score, i < report.PrimaryCount) with
             {
                 Wait = report.Waits.ElementAtOrDefault(i),
+                ObservedJobs = score.ObservedJobs,
             }),
         ],
         [.. report.Excluded.Select(excluded => new ExclusionJson(excluded.Datacenter, excluded.Text))],
@@ -41,12 +58,9 @@ public sealed record RoutingJson(
         Signals = report.Signals,
     };
 
-    /// <summary>What to ask a gate about a job.</summary>
+    /// <summary>What every release understands of a job.</summary>
     public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
-        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec).CoresRequired)
-        {
-            HasSlo = spec.Slo is not null,
-        };
+        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec).CoresRequired);
 }
 
 /// <summary>A datacenter that the job can go to, with every component of its score; lower is
@@ -83,6 +97,9 @@ public sealed record CandidateJson(
     double Preference,
     double Cooldown)
 {
+    /// <summary>From how many jobs <see cref="ObservedMs"/> was learned.</summary>
+    public long ObservedJobs { get; init; }
+
     /// <summary>Until the job would have its cores; null where that is not known.</summary>
     public Duration? Wait { get; init; }
 

@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 public sealed class ArgumentTests
 {
     [Theory]
-    [InlineData("", "no command given; use one of new, convert, validate, try, preview, run, limit,")]
+    [InlineData("--verbose", "no command given; use one of new, convert, validate, try, preview, run,")]
     [InlineData("tagret", "unknown command 'tagret'; use one of new, convert")]
     [InlineData("submit", "Required argument 'JOB' missing for command: 'submit'.")]
     [InlineData("run a.json b.json", "Unrecognized command or argument 'b.json'.")]

@@ -126,10 +126,11 @@ internal sealed class CliProcess : IAsyncDisposable
 internal sealed record CliResult(int Code, string Out, string Error)
 {
     /// <summary>Standard error without the notices that a gate took 10 s or more, which a busy machine can
-    /// cause. An earlier notice stays, and so does an all-clear that follows none.</summary>
+    /// cause. An earlier notice stays, and so does an all-clear that follows none. A job's page is no
+    /// complaint either.</summary>
     public string Complaints => Regex.Replace(
         Error,
         @"(?m)^(hyperscale: still waiting for a gate after \d\d+ s: .*\n)+"
-        + @"(hyperscale: \S+ answers now\r?\n)?",
+        + @"(hyperscale: \S+ answers now\r?\n)?|^hyperscale: page: \S+\r?\n",
         "");
 }

@@ -31,7 +31,7 @@ public sealed class ExitCodeTests : IDisposable
         await using var api = await GateOfAsync(JobSamples.Status(state, 1));
         var result = await CliCall.RunAsync("submit", _job, "--wait", "--gate", $"{api.Url}");
 
-        Assert.Equal((code, ""), (result.Code, result.Error));
+        Assert.Equal((code, ""), (result.Code, result.Complaints));
         Assert.Contains($"{JobSamples.Id} 'checkout' {Word(state)}", result.Out, StringComparison.Ordinal);
     }
 
@@ -149,7 +149,7 @@ public sealed class ExitCodeTests : IDisposable
         });
         var result = await CliCall.RunAsync("submit", _job, "--gate", $"{api.Url}");
 
-        Assert.Equal((0, $"{JobSamples.Id}\n", ""), (result.Code, result.Out, result.Error));
+        Assert.Equal((0, $"{JobSamples.Id}\n", ""), (result.Code, result.Out, result.Complaints));
         var keys = api.Gate.Asked.Cast<ClientRequest.SubmitJob>().Select(submit => submit.Key).ToList();
         Assert.Equal(3, keys.Count);
         Assert.NotNull(Assert.Single(keys.Distinct()));
@@ -166,7 +166,8 @@ public sealed class ExitCodeTests : IDisposable
             string[] given = key is null ? [] : ["--idempotency-key", key];
             await using var process = CliProcess.StartWith(
                 ("XDG_STATE_HOME", state), ["submit", _job, "--gate", $"{api.Url}", .. given]);
-            Assert.Equal((0, ""), (await process.EndAsync()) is var end ? (end.Code, end.Error) : default);
+            var end = await process.EndAsync();
+            Assert.Equal((0, ""), (end.Code, end.Complaints));
         }
 
         Directory.Delete(state, recursive: true);
@@ -187,7 +188,7 @@ public sealed class ExitCodeTests : IDisposable
         var result = await CliCall.RunAsync(
             "submit", _job, "--gate", $"{api.Url}", "--idempotency-key", "@order:1");
 
-        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Equal((0, ""), (result.Code, result.Complaints));
         var submit = Assert.IsType<ClientRequest.SubmitJob>(Assert.Single(api.Gate.Asked));
         Assert.Equal("@order:1", submit.Key!.Value.Text);
     }
@@ -212,7 +213,7 @@ public sealed class ExitCodeTests : IDisposable
             : new ClientResponse.Accepted(JobSamples.Id));
         var result = await CliCall.RunAsync("submit", _job, "--gate", $"{api.Url}");
 
-        Assert.Equal((0, $"{JobSamples.Id}\n", ""), (result.Code, result.Out, result.Error));
+        Assert.Equal((0, $"{JobSamples.Id}\n", ""), (result.Code, result.Out, result.Complaints));
         Assert.Equal(3, asked);
     }
 
@@ -241,7 +242,8 @@ public sealed class ExitCodeTests : IDisposable
 
         Assert.Equal(4, result.Code);
         Assert.Equal(
-            $"hyperscale: cancelling job {running.Id}; press Ctrl-C again to exit at once\n", result.Error);
+            $"hyperscale: cancelling job {running.Id}; press Ctrl-C again to exit at once\n",
+            result.Complaints);
         Assert.Contains($"{running.Id} 'checkout' cancelled", result.Out, StringComparison.Ordinal);
     }
 
@@ -295,7 +297,7 @@ public sealed class ExitCodeTests : IDisposable
 
         Assert.Equal(
             (130, $"hyperscale: stopped watching; job {running.Id} keeps running\n"),
-            (result.Code, result.Error));
+            (result.Code, result.Complaints));
         Assert.Empty(api.Gate.Asked.OfType<ClientRequest.CancelJob>());
     }
 
@@ -312,7 +314,7 @@ public sealed class ExitCodeTests : IDisposable
         foreach (var command in commands)
         {
             var result = await CliCall.RunAsync([.. command, "--json", "--gate", $"{api.Url}"]);
-            Assert.Equal((0, ""), (result.Code, result.Error));
+            Assert.Equal((0, ""), (result.Code, result.Complaints));
             using var json = System.Text.Json.JsonDocument.Parse(result.Out);
             Assert.Contains("012-0000000042", json.RootElement.GetRawText(), StringComparison.Ordinal);
         }

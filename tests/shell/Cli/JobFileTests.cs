@@ -94,7 +94,8 @@ public sealed class JobFileTests : IDisposable
         Assert.Equal(
             new CliResult(
                 0, $"{JobSamples.Id}\n",
-                "hyperscale: load: 1.5 requests/s on the target in all (0.5 in each of 3 datacenters)\n"),
+                "hyperscale: load: 1.5 requests/s on the target in all (0.5 in each of 3 datacenters)\n"
+                + $"hyperscale: page: {api.Url.GetLeftPart(UriPartial.Authority)}/#/jobs/{JobSamples.Id}\n"),
             result);
         var sent = Assert.IsType<ClientRequest.SubmitJob>(Assert.Single(api.Gate.Asked)).Spec;
         Assert.Equal("GET", sent.Workflows[0].Http!.Method);

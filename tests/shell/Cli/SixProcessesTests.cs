@@ -26,7 +26,7 @@ public sealed class SixProcessesTests : IDisposable
         var result = await CliProcess.RunAsync(
             "submit", _job, "--wait", "--json", "--gate", cluster.Url, "--target", target.Url);
 
-        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Equal((0, ""), (result.Code, result.Complaints));
         var report = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ReportJson)!;
         Assert.Equal(JobState.Completed, report.State);
         Assert.Equal(target.Served, report.Totals.Requests);

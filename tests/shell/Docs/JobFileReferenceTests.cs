@@ -41,7 +41,7 @@ public sealed class JobFileReferenceTests
         Page.HasNo(
             from block in FieldTables.Blocks()
             from field in block.Own
-            where field.Example is not null && field.Name != "scale"
+            where field.Example is not null && field.Name is not ("scale" or "target")
             where !places[field].Any(path => IsKept(path, field))
             select $"the example of {block.Table}.{field.Name} is refused or lost");
     }

@@ -29,6 +29,7 @@ internal sealed class PageFollower : IAsyncDisposable
             else if (kind != "sh") Save(text);
             else if (text.Split(' ') is [_, "target", "--port", _, .. var options])
                 Target = await ServeAsync(["target", "--port", "0", .. options]);
+            else if (text.Split(' ') is [_, "dev", .. var shape]) await StartDevAsync(shape);
             else await RunAsync(text);
         }
     }
@@ -45,6 +46,12 @@ internal sealed class PageFollower : IAsyncDisposable
     {
         if (_server is not null) await _server.DisposeAsync();
         Directory.Delete(Folder, recursive: true);
+    }
+
+    private async Task StartDevAsync(string[] shape)
+    {
+        Gate = await ServeAsync(["dev", "--http", "127.0.0.1:0", .. shape]);
+        Target = (await _server!.LineAsync("test target at ")).Split(' ')[^1];
     }
 
     private static string WithoutNumbers(string text) => Regex.Replace(text, @" *\d[\d.]*| +", " ");
@@ -65,7 +72,7 @@ internal sealed class PageFollower : IAsyncDisposable
 
     private async Task RunAsync(string commands)
     {
-        commands = Regex.Replace(commands, @"https://api\.example|http://127\.0\.0\.1:8080", Target);
+        commands = Regex.Replace(commands, @"https://api\.example|http://127\.0\.0\.1:(8080|8399)", Target);
         await using var shell = CliProcess.StartBy(["bash", "-ec", $"{Start}\n{commands}"], Folder, Gate);
         (var code, _output, var errors) = await shell.EndAsync();
         var expected = commands.Split("# exit code ").ElementAtOrDefault(1) ?? "0";

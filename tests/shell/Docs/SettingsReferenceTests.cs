@@ -13,7 +13,9 @@ public sealed class SettingsReferenceTests
 
     /// <summary>By name: default, what is allowed, and meaning. Other tables have fewer columns.</summary>
     private static readonly SortedDictionary<string, ReferenceRow> Table = new(
-        Page.Rows.Where(row => row.Cells.Count == 3).ToDictionary(row => row.Name), StringComparer.Ordinal);
+        DecisionPageTests.Pages.SelectMany(page => new ReferencePage($"docs/{page}").Rows).Concat(Page.Rows)
+            .Where(row => row.Cells.Count == 3).ToDictionary(row => row.Name),
+        StringComparer.Ordinal);
 
     [Fact]
     public void Every_setting_is_in_a_table()

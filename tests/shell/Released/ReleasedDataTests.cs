@@ -127,7 +127,7 @@ public sealed class ReleasedDataTests : IDisposable
             await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
         Assert.Equal(
             [(null, false), ("ci", true), ("ci", false)], jobs.Select(job => (job.Owner, job.IsHeld)));
-        Assert.Equal(new JobEnding(JobConclusion.Cancelled, 664, 0), jobs[2].Ending);
+        Assert.Equal(new JobEnding(JobConclusion.Cancelled, 664, 0), jobs[2].Ending! with { P95 = null });
         var result = (await cluster.EndOf(jobs[0].Id)).Slots[0].Outcome!.Workflows[0];
         Assert.True(Assert.Single(result.Earlier).IsHandedOver);
     }
@@ -164,7 +164,7 @@ public sealed class ReleasedDataTests : IDisposable
         var rows = jobs.Single(job => job.Name == "fixture-rows");
         var saved = await cluster.EndOf(jobs.Single(job => job.Name == "fixture-saved").Id);
 
-        Assert.Equal(new JobEnding(JobConclusion.Inconclusive, 4, 0), rows.Ending);
+        Assert.Equal(new JobEnding(JobConclusion.Inconclusive, 4, 0), rows.Ending! with { P95 = null });
         var status = await cluster.EndOf(rows.Id);
         Assert.Equal((200_000, 2), (status.MaxMissingLoad, status.Spec.Workflows[0].FirstRun));
         Assert.Equal(61, JobReport.Of(saved).Totals.Requests);

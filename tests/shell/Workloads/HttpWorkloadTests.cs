@@ -31,7 +31,9 @@ public sealed class HttpWorkloadTests
         Assert.Equal(target.Errors, exited.Stats.Errors);
         Assert.Equal([new ErrorCount("status 503", target.Errors)], exited.Stats.ErrorKinds);
         Assert.Equal(exited.Stats.Requests - exited.Stats.Errors, exited.Stats.Succeeded.Count);
-        Assert.Equal(3 * exited.Stats.Requests, exited.Stats.BytesReceived);
+        Assert.Equal(
+            (3 * (600 - target.Errors)) + (TargetResponse.Unavailable.Body.Length * target.Errors),
+            exited.Stats.BytesReceived);
         // No request is measured shorter than the target made it wait.
         Assert.InRange(exited.Stats.Latency.Min.Nanoseconds, 5_000_000, 5_000_000_000);
         AssertProgress(attempts, exited.Stats);

@@ -12,6 +12,7 @@ internal sealed class EventText(JobNames names)
         TelemetryEvent.JobRouted routed =>
             $"{routed.Name} is {Words.Of(routed.Outcome)}: {Words.Of(routed.Reason)}"
             + (routed.Spilled.Count > 0 ? $", {string.Join(", ", routed.Spilled)} is full" : ""),
+        TelemetryEvent.SlotSpilled spilled => $"{names.Of(spilled.Slot)} spills from {spilled.Datacenter}",
         TelemetryEvent.RetryBudgetExhausted exhausted =>
             $"no retry for {names.Of(exhausted.Attempt)}: {exhausted.Reason}",
         TelemetryEvent.BestEffortCompleted done =>

@@ -91,6 +91,25 @@ internal sealed partial class ClusterGather(
     }
 }
 
+/// <summary>Collects where each gate would send a job.</summary>
+[Fingerprinted]
+internal sealed partial class RouteGather(Asked request, ClientResponse.Routed own, IEnumerable<NodeId> asked)
+    : Gather(request, asked)
+{
+    private readonly SortedMap<string, GateChoice> _others = [];
+
+    public override bool IsFinal => true;
+
+    public override ClientResponse Result => own with { Choices = [.. own.Choices, .. _others.Values] };
+
+    protected override bool TryAdd(ClientResponse response)
+    {
+        if (response is not ClientResponse.Routed { Choices: [var choice] }) return false;
+        _others[choice.Gate] = choice;
+        return true;
+    }
+}
+
 /// <summary>Collects the jobs of all gates.</summary>
 /// <param name="request">What the list answers.</param>
 /// <param name="own">What this gate knows.</param>

@@ -42,15 +42,19 @@ public sealed partial class DatacenterRouting
 
     /// <summary>What the router must know of a job.</summary>
     public static RoutingRequest RequestOf(JobSpec spec) =>
-        RequestOf(spec, JobShape.Of(spec.Workflows).CoresAtOnce);
+        RequestOf(spec, JobShape.Of(spec.Workflows).CoresAtOnce, isPlaced: false);
 
     /// <inheritdoc cref="RequestOf(JobSpec)"/>
     /// <param name="cores">Needed at once, in each of the job's datacenters.</param>
-    private static RoutingRequest RequestOf(JobSpec spec, int cores)
+    private static RoutingRequest RequestOf(JobSpec spec, int cores, bool isPlaced)
     {
         var (count, preferred, only) = spec.Datacenters.AtStart();
         var hosts = RequestsOf(spec.Workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal);
-        return new(count, cores, preferred, only, [.. hosts]) { HasSlo = spec.Slo is not null };
+        return new(count, cores, preferred, only, [.. hosts])
+        {
+            HasSlo = spec.Slo is not null,
+            IsPlaced = isPlaced,
+        };
     }
 
     /// <summary>The health signals of a datacenter now. Changes nothing.</summary>
@@ -92,7 +96,7 @@ public sealed partial class DatacenterRouting
         var signals = facts.Signals(
             _config.Slo, capacity.AvailableCores, _pressures[datacenter.Name].IsPressed,
             _slo.HealthOf(datacenter.Name, now));
-        var verdict = signals.Hard;
+        var (verdict, slo) = (signals.Hard, _slo.ViewOf(datacenter.Name, now));
         return new DatacenterCandidate(
             name,
             capacity with { Health = verdict.Health },
@@ -102,7 +106,8 @@ public sealed partial class DatacenterRouting
             datacenter.Managers.Count(manager => _routes.IsShut(manager, _board.HeardAt(manager), now)),
             RttMsOf(datacenter))
         {
-            SloLevel = _slo.ViewOf(datacenter.Name, now)?.Level,
+            SloLevel = slo?.Level,
+            SlowTargets = slo?.SlowTargets ?? [],
             Targets = _slo.StandingOf(datacenter.Name, request.Targets, now),
             Signals = signals,
         };

@@ -112,7 +112,7 @@ public sealed partial class DatacenterRouting
     /// <summary>The datacenters that a job can use, best first, as things are now.</summary>
     public IReadOnlyList<string> RankingFor(JobSpec spec, JobShape shape, Instant now)
     {
-        var request = RequestOf(spec, shape.CoresAtOnce);
+        var request = RequestOf(spec, shape.CoresAtOnce, isPlaced: true);
         return [.. Preview(request, now).Ranking.Select(score => score.Datacenter)];
     }
 

@@ -61,7 +61,7 @@ internal sealed class ClientRequests(
         ClientRequest.CancelJob cancel => ofJobs.OnAsked(asked, cancel.Job, turn),
         ClientRequest.ListJobs list => ofCluster.OnListJobs(asked, list, turn),
         ClientRequest.GetCluster cluster => ofCluster.OnGetCluster(asked, cluster, turn),
-        ClientRequest.PreviewRoute preview => ofCluster.OnPreviewRoute(asked.Caller, preview, turn),
+        ClientRequest.PreviewRoute preview => ofCluster.OnPreviewRoute(asked, preview, turn),
         ClientRequest.KeepFile keep => uploads.OnKeep(asked.Caller, keep, turn),
         ClientRequest.FindFile find => uploads.OnFind(asked.Caller, find, turn),
         _ => throw new UnreachableException($"unhandled {asked.Request}"),

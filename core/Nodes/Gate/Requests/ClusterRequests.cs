@@ -1,10 +1,11 @@
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
@@ -20,6 +21,7 @@ internal sealed class ClusterRequests(
     GateLoad load,
     RequestForwarding forwarding,
     DatacenterRouting routing,
+    JobPlacement placement,
     DatacenterBoard board,
     NodeDrain drain,
     GateReach reach,
@@ -93,16 +95,35 @@ internal sealed class ClusterRequests(
             turn.Send(manager, new Message.ClientCall(0, asked.Hops + 1, request));
     }
 
-    public NodeVerdict OnPreviewRoute(Caller caller, ClientRequest.PreviewRoute preview, Turn turn)
+    public NodeVerdict OnPreviewRoute(Asked asked, ClientRequest.PreviewRoute preview, Turn turn)
     {
+        if (preview.Spec is { } spec) return OnPreviewJob(asked, preview, spec, turn);
         var (count, preferred, only) = preview.Datacenters;
         var request = new RoutingRequest(count, preview.CoresRequired, preferred, only)
         {
             HasSlo = preview.HasSlo,
         };
         turn.Answer(
-            caller, new ClientResponse.Routed(RoutingReport.Of(routing.Preview(request, turn.Now))));
+            asked.Caller, new ClientResponse.Routed(RoutingReport.Of(routing.Preview(request, turn.Now))));
         return NodeVerdict.Accepted;
+    }
+
+    /// <summary>A submission's key decides which gate places it, so every gate is asked.</summary>
+    private NodeVerdict OnPreviewJob(Asked asked, ClientRequest.PreviewRoute preview, JobSpec spec, Turn turn)
+    {
+        var own = SubmissionCheck.Faults(spec, topology) is [_, ..] faults
+            ? new ClientResponse.Invalid(faults)
+            : placement.Preview(self, spec, turn.Now);
+        if (own is not ClientResponse.Routed routed || preview.LocalOnly)
+        {
+            turn.Answer(asked.Caller, own);
+            return NodeVerdict.Accepted;
+        }
+
+        var others = forwarding.OtherMembers;
+        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
+        return forwarding.Ask(
+            others, preview with { LocalOnly = true }, new RouteGather(asked, routed, others), turn);
     }
 
     private ReplicaState StateOf(VsrReplica replica, Instant now) => new(

@@ -26,23 +26,25 @@ internal sealed class JobExplanations(
             deadlines.At(job, now),
             [.. job.Slots.Select(slot => Explain(job, slot, work?.Slots[slot.Slot], now))])
         {
-            Routing = routing.DecisionOf(job.Id) is { } decision ? RoutingExplanation.Lines(decision) : [],
+            Routing = routing.DecisionOf(job.Id) is { } decision ? LinesOf(decision, job) : [],
         };
     }
 
+    private static IReadOnlyList<string> LinesOf(RoutingDecision decision, LedgerJob job) =>
+    [
+        .. RoutingExplanation.Lines(decision, job.Slots.Select(slot => slot.Datacenter)),
+        .. new RoutingNotes(decision, [.. decision.Primaries]).OfLearning(withUnused: true)
+            .Where(note => !job.Notes.Contains(note)).Select(note => note.ToLine()),
+    ];
+
     private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
     {
-        var (told, share) = (work?.Workflows ?? [], job.Retries.ShareOf(slot.Slot));
-        // A slot that was closed after its job's end keeps only the part of its share that it used.
-        var granted = slot.Outcome?.RetriesGranted
-            ?? (slot.Stage == SlotStage.Closed ? share : told.Sum(workflow => workflow.RetriesGranted));
-        // The move of its part took one.
-        if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
+        var told = work?.Workflows ?? [];
         return new SlotExplanation(
             slot.Slot,
             slot.Epoch,
-            share,
-            Math.Min(granted, share),
+            job.Retries.ShareOf(slot.Slot),
+            JobStatuses.RetriesOf(job, slot, work),
             slot.Stage != SlotStage.Starting || (told.Count > 0 && !work!.IsSilent(now)),
             slot.Outcome is { } outcome
                 ? [.. outcome.Workflows.SelectMany(GrantsOf)]

@@ -42,8 +42,21 @@ internal sealed class JobStatuses(
             IsAborted = job.Crossed is not null,
             Before = StatusOf(job, job.Once?.Before, now),
             After = after,
+            Decisions = DecisionsOf(job, work),
             Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
         };
+    }
+
+    /// <summary>The retries that a slot has used, as far as they are known.</summary>
+    public static int RetriesOf(LedgerJob job, LedgerSlot slot, SlotWork? work)
+    {
+        var share = job.Retries.ShareOf(slot.Slot);
+        // A slot that was closed after its job's end keeps only the part of its share that it used.
+        var granted = slot.Outcome?.RetriesGranted
+            ?? (slot.Stage == SlotStage.Closed ? share : work?.Workflows.Sum(one => one.RetriesGranted) ?? 0);
+        // The move of its part took one.
+        if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
+        return Math.Min(granted, share);
     }
 
     /// <summary>Changes whenever something visible changes. It has 52 bits, so that every JSON reader keeps
@@ -116,6 +129,14 @@ internal sealed class JobStatuses(
         }
 
         return reasons is null ? null : JobLimits.Clip(reasons);
+    }
+
+    private static IReadOnlyList<DecisionNote> DecisionsOf(LedgerJob job, JobWork? work)
+    {
+        var used = job.Slots.Sum(slot => RetriesOf(job, slot, work?.Slots[slot.Slot]));
+        var (all, each) = (job.Terms.RetryBudget, job.Terms.RetryBudgetPerWorkflow);
+        var text = $"retries: {used} of {all} used, {all - used} left; a workflow may use {each}";
+        return used == 0 ? job.Notes : [.. job.Notes, new(DecisionNote.Retries, text)];
     }
 
     private static IEnumerable<string> DatacentersOf(LedgerJob job) => job.Slots

@@ -6,6 +6,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -74,6 +75,7 @@ internal sealed partial class SlotMoves(
         var from = before!.Slots[moved.Slot.Slot].Datacenter;
         var next = moved.Slot with { Epoch = moved.Slot.Epoch + 1 };
         turn.Tell(new TelemetryEvent.SlotAssigned(next, moved.Datacenter));
+        if (moved.Note is not null) turn.Tell(new TelemetryEvent.SlotSpilled(moved.Slot, from));
         work.MovedAt = turn.Now;
         var why = work.Phase is Phase.Asking ? Departure.Unconfirmed : Departure.Spilled;
         routing.OnReleased(moved.Slot.Job, moved.Slot.Slot, from, why, turn.Now);
@@ -121,15 +123,18 @@ internal sealed partial class SlotMoves(
 
     private void Move(LedgerJob job, int slot, string to, Turn turn)
     {
-        if (!Propose(job, job.Slots[slot], to, turn)) return;
+        var coresAt = (works.Of(job, job.Slots[slot]).Phase as Phase.Queued)?.CoresAt;
+        var note = RoutingNotes.OfSpill(
+            job.Slots[slot].Datacenter, to, coresAt == Instant.Never ? null : coresAt - turn.Now);
+        if (!Propose(job, job.Slots[slot], to, turn, note)) return;
         var room = board.Rooms(turn.Now).First(room => room.Name == to);
         room.Take(room.BeginningOf(works.Of(job).Waiting!.Needs), job.Submitted, turn.Now);
     }
 
-    private bool Propose(LedgerJob job, LedgerSlot slot, string to, Turn turn)
+    private bool Propose(LedgerJob job, LedgerSlot slot, string to, Turn turn, DecisionNote? note = null)
     {
         if (slot.Epoch >= JobLimits.EpochMax) return false;
-        var command = new JobCommand.SlotMoved(slot.KeyIn(job.Id), to);
+        var command = new JobCommand.SlotMoved(slot.KeyIn(job.Id), to) { Note = note };
         if (!works.Propose(SlotProposal.Move, job, slot, command, turn)) return false;
         works.Of(job, slot).ProposedDatacenter = to;
         return true;

@@ -42,17 +42,36 @@ internal sealed class JobPlacement(
         foreach (var datacenter in decayed) turn.Tell(new TelemetryEvent.ObservationsDecayed(datacenter));
         if (decision.Outcome == RoutingOutcome.Failed)
         {
-            TellRouted(spec, decision, turn);
+            TellRouted(spec, decision, [], turn);
             refusal = turn.TurnAway(asked, JobLimits.Clip(
                 $"no datacenter can take the job: {RoutingExplanation.Failure(decision)}"));
             return null;
         }
 
         // The datacenters are part of the entry, so they can be asked as soon as it is committed.
-        var ranking = decision.Ranking.Select(score => score.Datacenter).ToList();
-        var places = spec.Before is null ? SlotPlacement.ChooseFirst(spec, views, ranking) : [];
-        return new PlacedJob(
-            SubmissionCheck.Encode(spec, key, terms, places, out var faults, submit.Owner), faults, decision);
+        var places = spec.Before is null ? Choose(spec, views, decision) : [];
+        var created = new JobCommand.JobCreated(spec, key, terms)
+        {
+            Datacenters = places,
+            Owner = submit.Owner,
+            Notes = new RoutingNotes(decision, places).All(withUnused: false),
+        };
+        return new PlacedJob(SubmissionCheck.Encode(created, out var faults), faults, decision);
+    }
+
+    /// <summary>What <see cref="Place"/> would do at this gate. Changes nothing.</summary>
+    public ClientResponse Preview(NodeId self, JobSpec spec, Instant now)
+    {
+        var views = board.Views(now);
+        if (SlotPlacement.TooLarge(spec, config.TermsOf(spec).MinDcs, views) is { } fault)
+            return new ClientResponse.Invalid([fault]);
+        var decision = routing.Preview(DatacenterRouting.RequestOf(spec), now);
+        var places = decision.Outcome == RoutingOutcome.Failed ? [] : Choose(spec, views, decision);
+        return new ClientResponse.Routed(RoutingReport.Of(decision))
+        {
+            Choices = [new GateChoice(self.Name, places)],
+            Notes = new RoutingNotes(decision, places).All(withUnused: true),
+        };
     }
 
     /// <summary>The entry that creates the job is proposed.</summary>
@@ -65,13 +84,19 @@ internal sealed class JobPlacement(
     public void TellCreated(JobId id, JobCommand.JobCreated created, Turn turn)
     {
         turn.Tell(new TelemetryEvent.JobAccepted(id, created.Spec.Name));
-        if (routing.DecisionOf(id) is { } decision) TellRouted(created.Spec, decision, turn);
+        if (routing.DecisionOf(id) is { } decision)
+            TellRouted(created.Spec, decision, created.Datacenters, turn);
         for (var slot = 0; slot < created.Datacenters.Count; slot++)
             turn.Tell(new TelemetryEvent.SlotAssigned(new SlotKey(id, slot, 1), created.Datacenters[slot]));
     }
 
-    private static void TellRouted(JobSpec spec, RoutingDecision decision, Turn turn) =>
+    private static IReadOnlyList<string> Choose(
+        JobSpec spec, IReadOnlyList<DatacenterView> views, RoutingDecision decision) =>
+        SlotPlacement.ChooseFirst(spec, views, [.. decision.Ranking.Select(score => score.Datacenter)]);
+
+    private static void TellRouted(
+        JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places, Turn turn) =>
         turn.Tell(new TelemetryEvent.JobRouted(
             spec.Name, decision.Outcome, decision.Reason, [.. decision.Primaries],
-            [.. decision.Spillovers.Where(spill => spill.ShouldSpill).Select(s => s.PrimaryDatacenter)]));
+            new RoutingNotes(decision, places).Spilled));
 }

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -37,23 +36,13 @@ public static class SubmissionCheck
 
     /// <summary>Encodes the entry that creates the job. Null, with the fault, if it does not fit a log
     /// entry.</summary>
-    /// <param name="reserved">The key that the job takes.</param>
-    /// <param name="terms">The limits that apply to the job.</param>
-    /// <param name="datacenters">Datacenters for the first slots.</param>
-    public static byte[]? Encode(
-        JobSpec spec,
-        IdempotencyReservedEvent? reserved,
-        JobTerms terms,
-        IReadOnlyList<string> datacenters,
-        out IReadOnlyList<JobFault> faults,
-        string? owner = null)
+    public static byte[]? Encode(JobCommand.JobCreated created, out IReadOnlyList<JobFault> faults)
     {
         faults = [];
-        var bytes = JobCommandCodec.Encode(
-            new JobCommand.JobCreated(spec, reserved, terms) { Datacenters = datacenters, Owner = owner });
+        var bytes = JobCommandCodec.Encode(created);
         if (bytes.Length > JobBytesMax)
             faults = [new JobFault("$", $"takes {bytes.Length} bytes; at most {JobBytesMax} are allowed")];
-        else if (spec.Datacenters.MovesOnLoss && terms.RetryBudget == 0)
+        else if (created.Spec.Datacenters.MovesOnLoss && created.Terms.RetryBudget == 0)
             faults = [new JobFault("$.retryBudget", "is 0 on this cluster; onLoss: move needs at least 1")];
         // An entry that cannot be read back would make the ledger unusable.
         else if (JobCommandCodec.Decode(bytes, out var unreadable) is null)

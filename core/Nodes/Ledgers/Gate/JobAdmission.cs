@@ -35,6 +35,7 @@ internal sealed class JobAdmission(
             id, spec, entry.Stamp, JobState.Accepted, reason, null, null, entry.Op,
             spec.Bytes.Length + LedgerJob.BytesOf(once), slots, created.Reserved?.Key, terms)
         { Since = entry.Stamp, Owner = created.Owner is { } owner ? texts.Of(owner) : null, Once = once };
+        if (created.Notes.Count > 0) job = job with { Notes = created.Notes };
         for (var slot = 0; slot < count && created.EvenShare > 0; slot++)
             job = job with { Retries = job.Retries.Take(slot, created.EvenShare) };
         entry.Group.Put(job);

@@ -30,6 +30,9 @@ public abstract partial record JobCommand
         /// <summary>The name of the token that submitted it; null without one.</summary>
         public string? Owner { get; init; }
 
+        /// <summary>Why the job goes to other datacenters than usual.</summary>
+        public IReadOnlyList<DecisionNote> Notes { get; init; } = [];
+
         /// <summary>The spec as the entry has it; null unless it was decoded with a cache.</summary>
         internal StoredSpec? Stored { get; init; }
 
@@ -84,7 +87,12 @@ public abstract partial record JobCommand
     /// started.</summary>
     public sealed record SlotMoved(
         [Field(1)] SlotKey Slot,
-        [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot;
+        [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot
+    {
+        /// <summary>Null unless it moves to get its cores sooner.</summary>
+        [Field(3)]
+        public DecisionNote? Note { get; init; }
+    }
 
     /// <summary>The datacenter holds the slot's cores and may now be told to start it.</summary>
     public sealed record SlotStarting([Field(1)] SlotKey Slot) : JobCommand, IAboutSlot;

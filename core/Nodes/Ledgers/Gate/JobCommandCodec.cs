@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 
@@ -49,6 +50,7 @@ public static partial class JobCommandCodec
         foreach (var datacenter in created.Datacenters) writer.Text(4, datacenter);
         MarkIfNew(writer, created);
         if (created.Owner is { } owner) writer.Text(6, owner);
+        foreach (var note in created.Notes) writer.Nested(7, note, DecisionNote.Write);
     }
 
     internal static JobCommand.JobCreated? ReadCreated(ref FieldReader reader, SpecCache? specs)
@@ -57,7 +59,7 @@ public static partial class JobCommandCodec
         StoredSpec? stored = null;
         IdempotencyReservedEvent? reserved = null;
         JobTerms? terms = null;
-        var datacenters = new List<string>();
+        var (datacenters, notes) = (new List<string>(), new List<DecisionNote>());
         var isNew = false;
         string? owner = null;
         while (reader.Next(out var field))
@@ -73,6 +75,7 @@ public static partial class JobCommandCodec
                     break;
                 case NewMark: isNew = reader.Flag("asksForRetries"); break;
                 case 6: owner = reader.Text("owner", JobLimits.NameLengthMax); break;
+                case 7: reader.Element("notes", notes, DecisionNote.StoredMax, DecisionNote.Read); break;
                 default: break;
             }
         }
@@ -80,7 +83,7 @@ public static partial class JobCommandCodec
         reader.Require(1, "spec");
         if (reader.Fault is not null) return null;
         var created = CreatedOf(spec ?? stored!.Spec, reserved, terms, isNew);
-        return created with { Stored = stored, Datacenters = datacenters, Owner = owner };
+        return created with { Stored = stored, Datacenters = datacenters, Owner = owner, Notes = notes };
     }
 }
 

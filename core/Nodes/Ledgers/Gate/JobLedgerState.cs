@@ -55,6 +55,9 @@ public sealed record LedgerJob(
     /// another way.</summary>
     public CompletionReason Completion { get; init; }
 
+    /// <summary>Why it went to other datacenters than usual. No rule reads them.</summary>
+    public IReadOnlyList<DecisionNote> Notes { get; init; } = [];
+
     /// <summary>The threshold that ended the job early, as text; null without one.</summary>
     public string? Crossed { get; init; }
 

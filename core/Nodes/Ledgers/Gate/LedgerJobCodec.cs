@@ -17,7 +17,7 @@ internal sealed class LedgerJobCodec(
     public static void Write(FieldWriter writer, LedgerJob job) => JobImage.Write(writer, new JobImage(
         job.Id, job.Stored.Bytes, job.Submitted, job.State, job.Reason, job.CancelledAt, job.Ended,
         job.ChangedOp, ImagesOf(job), job.Key, job.Terms, job.Completion, job.Since, job.Retries.Newest,
-        job.Crossed, job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent));
+        job.Crossed, job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent, job.Notes));
 
     public LedgerJob? Read(ref FieldReader reader)
     {
@@ -43,6 +43,7 @@ internal sealed class LedgerJobCodec(
             ResumedAt = job.Resumed,
             Once = job.Once,
             Parent = job.Parent,
+            Notes = job.Notes.Count == 0 ? [] : job.Notes.ToArray(),
         };
     }
 
@@ -107,7 +108,8 @@ internal sealed partial record JobImage(
     [Field(18, Presence.Optional)] bool IsHeld,
     [Field(19, Min = long.MinValue)] WallTime? Resumed,
     [Field(20)] LedgerBeforeAfter? Once,
-    [Field(21)] JobId? Parent)
+    [Field(21)] JobId? Parent,
+    [Field(22, CountMax = DecisionNote.StoredMax)] IReadOnlyList<DecisionNote> Notes)
 {
     private void AfterRead(ref FieldReader reader)
     {

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -24,11 +25,17 @@ internal static class LedgerJobEnding
         {
             List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
             var judgement = JobJudgement.Of(status, job.State == JobState.Completed ? runs : []);
+            var latencies =
+                runs.Aggregate(LatencyHistogram.Empty, (all, run) => all.Merge(run.Stats.Latency));
             return new JobEnding(
                 judgement.Conclusion!.Value,
                 runs.Sum(run => run.Stats.Requests),
                 runs.Sum(run => run.Stats.Errors))
             {
+                P95 = latencies.Count == 0 ? null : latencies.Quantile(perMillion: 950_000),
+                Crossed = job.State == JobState.Completed
+                    ? judgement.Thresholds.FirstOrDefault(one => one.IsCrossed)?.Threshold.Described
+                    : null,
                 IsUnknown = runs.All(run => run.Stats.Requests == 0)
                     && spec.Workflows.Any(workflow => workflow.MakesLoad)
                     && (job.IsRestored || job.Slots.Any(job.LacksNumbersOf)

@@ -50,6 +50,15 @@ public sealed record ReportJson(
     /// <summary>What a reader has to know to read the numbers right, in sentences.</summary>
     public IReadOnlyList<string> Notes { get => field ?? []; init; }
 
+    /// <summary>What the six decisions have done to the job; absent if none has acted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DecisionNote>? Decisions { get; init; }
+
+    /// <summary>Whether the load went to the test target of the command that ran the job; absent if not.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTestTarget { get; init; }
+
     /// <summary>Workflows that took more than one attempt.</summary>
     public IReadOnlyList<RepeatJson> Repeats { get => field ?? []; init; }
 
@@ -135,6 +144,7 @@ public sealed record ReportJson(
             .. report.Notes,
             .. status.IsMasked ? [MaskNote] : Array.Empty<string>(),
         ],
+        Decisions = DecisionNotes.Of(status, report.Runs) is [_, ..] notes ? notes : null,
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Shares = ShareJson.In(status),
         Killed = KilledIn(report),

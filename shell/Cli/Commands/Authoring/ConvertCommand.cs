@@ -45,7 +45,7 @@ internal static class ConvertCommand
         var target = new Option<string?>("--target-host")
         {
             HelpName = "HOST",
-            Description = "Requests to this host go to ${TARGET} [default: the first host of a HAR file]",
+            Description = "Requests to this host go to ${TARGET} [default: the first host]",
         };
         var hosts = new Option<string[]>("--host")
         {

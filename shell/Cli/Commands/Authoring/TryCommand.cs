@@ -63,7 +63,8 @@ internal static class TryCommand
         if (target is not null) context.Out.WriteLine($"target: {target.Url}, started for this try");
         var failed = await TryJobAsync(spec, chosen, order, context, interrupts.Asked);
         context.Out.WriteLine(
-            failed == 0 ? "passed: no step failed" : $"failed: {Figures.Counted(failed, "step")} failed");
+            (failed == 0 ? "passed: no step failed" : $"failed: {Figures.Counted(failed, "step")} failed")
+            + (isTargetOurs ? "; this was the built-in test target" : ""));
         return (int)(failed == 0 ? ExitCode.Ok : ExitCode.ThresholdCrossed);
     }
 

@@ -7,6 +7,7 @@ using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Node.Json;
@@ -93,6 +94,8 @@ internal sealed class LimitCommand
         {
             var bookmark = BookmarkOf(parsed, plan, context);
             var result = await new LimitRun(plan, bookmark, view, client, interrupts, context).SearchAsync();
+            string?[] notes = [ours is null ? file.NoteOn(target) : ConclusionText.TestTarget];
+            result = result with { Notes = [.. result.Notes, .. notes.OfType<string>()] };
             if (isJson) context.Out.Write(AsJson(result));
             foreach (var (path, format) in reports) ReportFile.Write(path, format(result));
             bookmark.Remove();

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -13,7 +12,7 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 internal static class RouteCommand
 {
-    public static Command Create(CliContext context)
+    public static Command Create(CliContext context, Option<bool> verbose)
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
@@ -25,13 +24,12 @@ internal static class RouteCommand
             Description = "Has no effect: this command never submits the job; use 'submit' for that",
         };
         var command = new DescribedCommand("route", "Show which datacenters would run a job, and why", """
-            Lists the datacenters in the order in which the job would try them. Health decides first, then the
-            score; a lower score is better. The list also shows how each score was calculated, which
-            datacenters cannot take the job, and what would change the order. It does not submit the job.
+            It gives the answer that 'submit' would give now, and submits nothing. --verbose lists all
+            datacenters in the order in which the job would try them, with the parts of each score.
 
             Examples:
-              hyperscale route job.yaml --dry-run
-              hyperscale route job.yaml --dry-run --json | jq '.datacenters[] | {datacenter, score}'
+              hyperscale route job.yaml --target http://127.0.0.1:8080
+              hyperscale route job.yaml --json | jq '.datacenters[] | {datacenter, score}'
             """)
         {
             file, target, variables, gates, json, dryRun,
@@ -41,39 +39,36 @@ internal static class RouteCommand
             var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             using var client = parsed.Client(gates, context);
-            await CheckSharesAsync(client, spec.Datacenters, cancellation);
-            var routing = await AskAsync(client, RoutingJson.RequestOf(spec), cancellation);
+            var routing = await AskAsync(client, job, spec, parsed.GetValue(target), context, cancellation);
+            var shown = context with { IsVerbose = parsed.GetValue(verbose) };
             if (parsed.GetValue(json))
                 context.Out.WriteLine(JsonSerializer.Serialize(routing, ApiJson.Indented.RoutingJson));
-            else RoutingDecisionView.Draw(routing, spec.Datacenters, context);
+            else RoutingDecisionView.Draw(routing, spec.Datacenters, shown);
             return (int)ExitCode.Ok;
         });
         return command;
     }
 
-    // The gate gets shares as 'only' or 'prefer', and would blame a field that the job file does not have.
-    private static async Task CheckSharesAsync(
-        GateClient client, DatacenterChoice places, CancellationToken cancellation)
-    {
-        if (places.Shares.Count == 0) return;
-        var known = (await client.ClusterAsync(cancellation)).Datacenters.Select(one => one.Name).ToList();
-        if (places.Named.Except(known).FirstOrDefault() is { } name)
-            throw new CliException(
-                ExitCode.Usage,
-                $"$.datacenters.shares: unknown datacenter '{name}'; use one of {string.Join(", ", known)}");
-    }
-
     private static async Task<RoutingJson> AskAsync(
-        GateClient client, ClientRequest.PreviewRoute job, CancellationToken cancellation)
+        GateClient client, LocalJob job, JobSpec spec, string? target, CliContext context,
+        CancellationToken cancellation)
     {
+        if (job.NoteOn(target) is { } note) context.WriteError(note);
+        if (job.NeedsTarget && target is null)
+        {
+            context.WriteError("without --target, the answer ignores where the target is slow");
+            target = LocalJob.StandIn;
+        }
         try
         {
-            return await client.RouteAsync(job, cancellation);
+            if (target != LocalJob.StandIn
+                || (await client.ClusterAsync(cancellation)).AllowedTargets is null)
+                return await client.RouteAsync(job.Bytes, target, cancellation);
         }
-        // A gate of protocol 4.2 refuses the parameter. It routes jobs with and without an slo alike.
-        catch (CliException e) when (job.HasSlo && e.Message.Contains("?slo:", StringComparison.Ordinal))
+        catch (CliException e) when (e.Message.Contains("does not support POST", StringComparison.Ordinal))
         {
-            return await client.RouteAsync(job with { HasSlo = false }, cancellation);
+            context.WriteError("the gate runs an older release, so its answer ignores the job's target");
         }
+        return await client.RouteAsync(RoutingJson.RequestOf(spec), cancellation);
     }
 }

@@ -12,44 +12,47 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 internal static class RunCommand
 {
+    private const string More = """
+        Without --gate it starts a cluster in this process for this job only. The options from --gates to
+        --http describe that cluster. If the job needs more datacenters, workers or cores than the
+        defaults, it gets up to 8 of each. If the job uses ${TARGET} and there is no --target, the command
+        also starts a small HTTP server as the target.
+
+        Ctrl-C cancels the job; a second Ctrl-C exits at once. The exit code says how the job ended.
+
+        The result fits on one screen. Its rate/s is the number of requests divided by the time in which
+        load was made. --verbose shows every change of the job, all tables, and the log of the cluster.
+
+        Examples:
+          hyperscale run job.yaml
+          hyperscale run http://127.0.0.1:8080/products --rate 50 --duration 30s
+          hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
+          hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
+          hyperscale run job.yaml --baseline good/report.json --tolerance 20%
+          hyperscale run job.yaml --report report.html --report summary.md
+          hyperscale run job.yaml --json | jq .totals.p95Ms
+        """;
+
     public static Command Create(CliContext context, Option<bool> verbose)
     {
-        var file = SharedOptions.JobFile();
+        var (file, url) = (SharedOptions.JobFile(), new UrlJobOptions());
+        file.Description += "; or one URL to send GET requests to";
         var target = SharedOptions.Target();
         var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var key = SharedOptions.Key();
-        var outDirectory = OutDirectory();
-        var reports = SharedOptions.Reports();
+        var (outDirectory, reports) = (OutDirectory(), SharedOptions.Reports());
         var json = SharedOptions.Json("Print only the report, as JSON");
-        var baseline = new BaselineOptions();
-        var cluster = new JobCluster();
-        var command = new DescribedCommand("run", "Run one job from start to end and show its result", """
-            Without --gate it starts a cluster in this process for this job only. The options from --gates to
-            --http describe that cluster. If the job needs more datacenters, workers or cores than the
-            defaults, it gets up to 8 of each. If the job uses ${TARGET} and there is no --target, the command
-            also starts a small HTTP server as the target.
-
-            Ctrl-C cancels the job; a second Ctrl-C exits at once. The exit code says how the job ended.
-
-            The result fits on one screen. Its rate/s is the number of requests divided by the time in which
-            load was made. --verbose shows every change of the job, all tables, and the log of the cluster.
-
-            Examples:
-              hyperscale run job.yaml
-              hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
-              hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
-              hyperscale run job.yaml --baseline good/report.json --tolerance 20%
-              hyperscale run job.yaml --report report.html --report summary.md
-              hyperscale run job.yaml --json | jq .totals.p95Ms
-            """)
+        var (baseline, cluster) = (new BaselineOptions(), new JobCluster());
+        var command = new DescribedCommand("run", "Run one job from start to end and show its result", More)
         {
             file, target, variables, scale, key, outDirectory, reports, json,
         };
+        url.AddTo(command);
         baseline.AddTo(command);
         cluster.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(
             new Order(
-                LocalJob.Open(
+                url.JobOf(parsed.GetRequiredValue(file), parsed, parsed.GetValue(scale)) ?? LocalJob.Open(
                     parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale)),
                 parsed.GetValue(target),
                 parsed.GetValue(key),
@@ -74,7 +77,7 @@ internal static class RunCommand
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         // The job is checked with its target's URL, so the target starts first.
         await using var target = await cluster.StartTargetAsync(parsed, order.File, order.Target);
-        order = order with { Target = order.Target ?? target?.Url };
+        order = order with { Target = order.Target ?? target?.Url, IsTestTarget = target is not null };
         var spec = order.File.Read(order.Target, context);
         if (!order.IsJson && TargetLoad.Of(spec) is { } load)
             context.Out.WriteLine(context.IsVerbose ? $"load: {load.Text}" : BriefResult.LoadLine(load.Text));
@@ -97,6 +100,8 @@ internal static class RunCommand
     {
         var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key);
         var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, order.IsJson, context));
+        var repeat = Submission.RepeatOf(accepted, order.Key);
+        ended = Submission.AddTo(ended, repeat, order.File.NoteOn(order.Target), order.IsTestTarget);
         ended = EarlierRun.Judge(baseline, ended);
         JobFollower.ShowResult(ended, plan, files, order.IsJson, context);
         await follower.SendLastSeriesAsync(accepted.Id);
@@ -109,5 +114,8 @@ internal static class RunCommand
         IdempotencyKey? Key,
         IReadOnlyList<string> Reports,
         BaselineOrder? Baseline,
-        bool IsJson);
+        bool IsJson)
+    {
+        public bool IsTestTarget { get; init; }
+    }
 }

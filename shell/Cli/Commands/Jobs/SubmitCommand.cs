@@ -82,6 +82,9 @@ internal static class SubmitCommand
         accepted = accepted with { Load = LoadJson.Of(spec) };
         foreach (var note in accepted.Notes.Where(note => note.Path is "$.datacenters" or JobSecrets.Path))
             context.WriteError(note.Message);
+        if (!order.IsJson && Submission.RepeatOf(accepted, order.Key) is { } repeat)
+            context.WriteError(repeat.ToLine());
+        if (!order.IsJson) context.WriteError($"page: {client.PageOf(accepted.Id)}");
         context.Out.WriteLine(order.IsJson
             ? JsonSerializer.Serialize(accepted, ApiJson.Compact.AcceptedJson)
             : accepted.Id.ToString());
@@ -94,8 +97,11 @@ internal static class SubmitCommand
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         var follower = new JobFollower(client, interrupts, context);
         var accepted = await follower.SubmitAsync(order.Job, order.Target, order.Key);
+        if (!order.IsJson) context.WriteError($"page: {client.PageOf(accepted.Id)}");
         var ended = await follower.FollowAsync(
             accepted.Id, ProgressViews.For(plan, order.IsJson, context));
+        var repeat = Submission.RepeatOf(accepted, order.Key);
+        ended = Submission.AddTo(ended, repeat, order.Job.NoteOn(order.Target), isTestTarget: false);
         ended = EarlierRun.Judge(baseline, ended);
         JobFollower.ShowResult(ended, plan, files, order.IsJson, context);
         return (int)JobFollower.CodeOf(ended);

@@ -4,11 +4,14 @@ using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Serving;
 using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Cli.TestTarget;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
 internal static class DevCommand
 {
+    private const int TargetPort = 8399;
+
     private static readonly IPEndPoint DefaultHttp = new(IPAddress.Loopback, 8400);
 
     public static Command Create(CliContext context, Option<bool> verbose)
@@ -16,7 +19,8 @@ internal static class DevCommand
         var options = new ClusterOptions(DefaultHttp);
         var command = new DescribedCommand("dev", "Run a whole cluster in one process", """
             Starts gates, managers and workers for trying things out. They use real sockets on 127.0.0.1 and
-            real files, and log to standard error. Ctrl-C stops them.
+            real files. It also starts a test target, and 'hyperscale trouble' makes parts of it fail.
+            Warnings go to standard error, and with --verbose the whole log. Ctrl-C stops it.
 
             Examples:
               hyperscale dev
@@ -31,13 +35,18 @@ internal static class DevCommand
     private static async Task<int> RunAsync(ClusterShape shape, bool isVerbose, CliContext context)
     {
         using var interrupts = Interrupts.Listen();
-        using var logs = NodeLogging.Create(isVerbose, LogLevel.Information);
+        await using var target = await StartTargetAsync(shape.Http.Equals(DefaultHttp) ? TargetPort : 0);
+        using var troubles = new DevTroubles(target);
+        using var logs = NodeLogging.Create(isVerbose, LogLevel.Warning);
         try
         {
             await using var cluster = await ServedCluster.StartAsync(
-                shape, logs.CreateLogger("hyperscale"), interrupts.Asked);
+                shape, logs.CreateLogger("hyperscale"), interrupts.Asked, troubles);
             foreach (var gate in cluster.Gates)
                 context.WriteNews($"dev: gate at {GateClient.Name(gate)}");
+            context.WriteNews($"dev: test target at {target.Url}");
+            context.WriteNews(
+                $"dev: open {GateClient.Name(cluster.Gates[0])} in a browser to see jobs and nodes");
             interrupts.AtOnce(cluster.DropData);
             context.WriteNews(
                 $"dev: {shape}, ready in {Figures.Rate(cluster.ReadyAfter.TotalSeconds)} s; "
@@ -48,6 +57,19 @@ internal static class DevCommand
         catch (OperationCanceledException)
         {
             return (int)ExitCode.Ok;
+        }
+    }
+
+    // A port that is taken must not keep the cluster from starting.
+    private static async Task<TargetServer> StartTargetAsync(int port)
+    {
+        try
+        {
+            return await TargetServer.StartAsync(TargetOptions.Default with { Port = port }, default);
+        }
+        catch (IOException) when (port != 0)
+        {
+            return await StartTargetAsync(0);
         }
     }
 }

@@ -14,6 +14,7 @@ internal sealed class ConvertedJob(JobFolder folder)
     private readonly List<string> _notes = [];
     private readonly SortedSet<string> _targets = new(StringComparer.Ordinal);
     private JsonObject? _connections;
+    private string? _ownTarget;
     private int _furtherSteps;
     private int _furtherNotes;
     private int _bodyBytes;
@@ -75,6 +76,8 @@ internal sealed class ConvertedJob(JobFolder folder)
     /// <summary>How a step's URL begins.</summary>
     public string StartOf(RecordedUrl url)
     {
+        // Without --target, the job sends what was recorded.
+        if (TargetHost is null && url.IsHttp) TargetHost = _ownTarget = url.Origin;
         if (!url.Has(TargetHost)) return url.Origin;
         _targets.Add(url.Origin);
         return "${TARGET}";
@@ -118,7 +121,9 @@ internal sealed class ConvertedJob(JobFolder folder)
         if (TakeSharedHeaders(steps) is { Count: > 0 } headers) shared["headers"] = headers;
         if (shared.Count > 0) workflow["http"] = shared;
         workflow["steps"] = steps;
-        return new JsonObject { ["name"] = name, ["workflows"] = new JsonArray(workflow) };
+        var job = new JsonObject { ["name"] = name, ["workflows"] = new JsonArray(workflow) };
+        if (_ownTarget is not null) job.Insert(1, "target", _ownTarget);
+        return job;
     }
 
     private IEnumerable<string> LastNotes()
@@ -127,6 +132,7 @@ internal sealed class ConvertedJob(JobFolder folder)
         if (_furtherSteps > 0)
             yield return $"left out the last {Figures.Counted(_furtherSteps, "request")}; "
                 + $"a workflow has at most {JobLimits.StepsMax} steps";
+        if (_ownTarget is not null) yield break;
         if (_targets.Count > 0)
             yield return $"requests to {string.Join(" and ", _targets)} go to ${{TARGET}}: run the job with "
                 + "--target URL";

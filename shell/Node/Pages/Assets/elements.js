@@ -90,6 +90,8 @@ function bareTable(label, columns, rows) {
 const table = (caption, columns, rows) =>
   el('div', {}, el('p', { class: 'faint' }, caption), bareTable(caption, columns, rows));
 
+const percentileColours = { p50: 'c2', p95: 'c3', p99: 'c1' };
+
 // The colour is a class of the style sheet.
 const swatch = (colour, shape = 'area') => el('span', { class: `swatch ${shape} ${colour}` });
 

@@ -186,10 +186,14 @@ function datacenterPanel(datacenter, wait, nodes) {
 
 async function showCluster(main, signal) {
   const view = new ClusterView(), jobs = el('div');
+  let list = null;
+  const showList = () => list && replaceKeepingFocus(jobs, jobsTable(list, filter.value));
+  const filter = el('input', { type: 'search', placeholder: 'Name, conclusion, owner or id', 'aria-label': 'Find jobs',
+    size: 28, oninput: showList });
   // A hundred jobs may stand before the nodes.
   const nodes = el('h2', {}, 'Nodes'), toNodes = el('button', { onclick: () => nodes.scrollIntoView() }, 'Go to the nodes');
   main.replaceChildren(el('div', { class: 'bar' }, el('h1', {}, 'Cluster'), toNodes), trouble, view.problems,
-    view.datacenters, el('h2', {}, 'Jobs'), jobs, nodes, view.nodes);
+    view.datacenters, el('h2', {}, 'Jobs'), el('p', { class: 'bar' }, filter), jobs, nodes, view.nodes);
   await repeat(signal, async () => {
     // A gate without a quorum lists no jobs, and that is when the nodes matter most.
     const showNodes = Promise.all(['/v1/cluster', '/v1/routing'].map(path => read(path, signal)))
@@ -197,7 +201,10 @@ async function showCluster(main, signal) {
         document.title = `${cluster.clusterId} – Hyperscale`;
         view.show(cluster, routing);
       });
-    const showJobs = read('/v1/jobs?limit=100', signal).then(list => replaceKeepingFocus(jobs, jobsTable(list)));
+    const showJobs = read('/v1/jobs?limit=100', signal).then(newest => {
+      list = newest;
+      showList();
+    });
     const error = (await Promise.allSettled([showNodes, showJobs])).find(each => each.reason)?.reason;
     if (error) throw error;
   });
@@ -210,14 +217,19 @@ function replaceKeepingFocus(parent, content) {
   if (href) [...parent.querySelectorAll('a')].find(link => link.getAttribute('href') === href)?.focus({ preventScroll: true });
 }
 
-function jobsTable({ jobs, missing }) {
+function jobsTable({ jobs, missing }, wanted) {
   if (jobs.length === 0) return el('p', {}, 'No jobs yet. Submit one with ', el('code', {}, 'hyperscale submit FILE'), '.');
-  const rows = jobs.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
-    badge(job.conclusion ?? job.state, job.errors), errorShareText(job),
-    job.reason === job.state ? '' : job.reason, job.owner ?? '–', timeText(job.submitted), job.id,
+  const found = jobs.filter(job => {
+    const text = [job.name, wordText(job.conclusion ?? job.state), job.owner, job.id].join(' ').toLowerCase();
+    return wanted.toLowerCase().split(/\s+/).every(word => text.includes(word));
+  });
+  const rows = found.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
+    badge(job.conclusion ?? job.state, job.errors), errorShareText(job), figureText(job.p95Ms),
+    job.crossed ?? (job.reason === job.state ? '' : job.reason), job.owner ?? '–', timeText(job.submitted), job.id,
     el('a', { href: runsLink(job.name), 'aria-label': `history of ${job.name}` }, 'history')]);
-  const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer` : 'Newest first';
-  return table(note, ['job', 'conclusion', '#errors', '~why', 'owner', 'submitted', 'id', 'history'], rows);
+  const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer`
+    : found.length < jobs.length ? `${found.length} of the newest ${counted(jobs.length, 'job')}` : 'Newest first';
+  return table(note, ['job', 'conclusion', '#errors', '#p95 ms', '~why', 'owner', 'submitted', 'id', 'history'], rows);
 }
 
 let leaving = new AbortController(), jobPage = null;

@@ -21,8 +21,8 @@ class ReportPlots {
       ? { name, values: grid.rates(timeline, field), shape: 'bars', colour } : null;
     const requests = [{ name: 'requests', values: grid.rates(timeline, 'requests') },
       bars('errors', 'errors', 'bad'), bars('never sent', 'dropped', 'c4')];
-    const latencies = ['p50', 'p95', 'p99'].map((name, i) =>
-      ({ name, values: grid.latencies(timeline, `${name}Ms`), colour: ['c2', 'c3', 'c1'][i] }));
+    const latencies = Object.entries(percentileColours).map(([name, colour]) =>
+      ({ name, values: grid.latencies(timeline, `${name}Ms`), colour }));
     return [this.#draw(`Requests${suffix}`, 'requests/s', { ...grid.time, series: present(requests) }, key),
       this.#draw(`Latency${suffix}`, 'ms', { ...grid.time, series: latencies }, key)];
   }
@@ -90,6 +90,7 @@ class ReportPlots {
   // A plot without any value is left out.
   #draw(title, unit, data, owner = '') {
     if (!data.series.some(line => line.values.some(Number.isFinite))) return null;
+    if (['requests/s', 'iterations/s', 'users'].includes(unit)) data = this.frame.withoutPartialEnd(data);
     const key = `${owner} ${title}`;
     if (!this.#drawn.has(key)) this.#drawn.set(key, new Plot(title, unit === 'ms' ? msText : figureText, { unit }));
     this.#drawn.get(key).show(data);

@@ -20,6 +20,11 @@ function thresholdsSection({ report, isTerminal }) {
     el('div', { class: 'tight' }, bareTable('Thresholds', ['verdict', 'threshold', '#measured', 'of'], rows)));
 }
 
+function decisionsSection({ decisions }) {
+  return decisions ? section('decisions', 'Decisions', 'What the cluster decided',
+    el('ul', {}, decisions.map(({ ad, text }) => el('li', {}, visibleText(text), el('span', { class: 'faint' }, ` (AD-${ad})`))))) : null;
+}
+
 // A long note shows its first sentence.
 function notesSection({ notes }) {
   const item = note => {

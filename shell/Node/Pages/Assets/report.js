@@ -52,7 +52,7 @@ class ReportView {
   // Only the steps before the load can have numbers.
   #whileWaiting(scheduling) {
     const status = this.#status;
-    return [scheduling, notesSection(status.report),
+    return [scheduling, decisionsSection(status.report), notesSection(status.report),
       status.before ? stepsSection(status, this.#plots, this.#steps) : null, errorsSection(status.report)];
   }
 
@@ -61,7 +61,8 @@ class ReportView {
     const status = this.#status, { report } = status, thresholds = thresholdsSection(status);
     const plots = section('plots', 'Plots', 'Plots', plotRow(this.#plots.ofJob(report))
       ?? (status.isTerminal ? null : el('p', { class: 'faint' }, 'No requests are reported yet.')));
-    return [status.isTerminal ? [thresholds, plots] : [plots, thresholds], notesSection(report), incompleteSection(status),
+    return [status.isTerminal ? [thresholds, plots] : [plots, thresholds], decisionsSection(report), notesSection(report),
+      incompleteSection(status),
       baselineSection(report), stepsSection(status, this.#plots, this.#steps), metricsSection(report), errorsSection(report),
       slowestSection(report), datacentersSection(status, this.#plots, this.#datacenters), scheduling];
   }

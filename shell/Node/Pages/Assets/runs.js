@@ -52,7 +52,7 @@ class RunsView {
       positions: [...runs.keys()], ticks, text: i => `${times[i]}, ${wordText(runs[i].conclusion ?? runs[i].state)}` };
     for (const { plot, fields } of this.#plots)
       plot.show({ axis, hasDots: true, series: Object.entries(fields).map(([name, field]) =>
-        ({ name, values: runs.map(run => run[field] ?? null) })) });
+        ({ name, values: runs.map(run => run[field] ?? null), colour: percentileColours[name] ?? 'c0' })) });
   }
 
   static #verdict(run) {

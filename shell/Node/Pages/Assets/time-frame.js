@@ -18,6 +18,14 @@ class TimeFrame {
     this.span = Math.min(Math.max(end, ...planned), this.#knownUntil) - start;
   }
 
+  // The load fills its last period only in part, so a rate would end in a cliff. Errors in it must still show.
+  withoutPartialEnd(data) {
+    const hasErrors = data.series.some(line => line.shape === 'bars' && line.values.at(-1) > 0);
+    if (this.#knownUntil !== Infinity || data.periods.length < 4 || hasErrors) return data;
+    return { ...data, periods: data.periods.slice(0, -1),
+      series: data.series.map(line => ({ ...line, values: line.values.slice(0, -1) })) };
+  }
+
   // The periods in which some timelines can be compared. They end where `within` ends: a step's long interval that
   // the load filled only in part must not show a low rate.
   grid(timelines, within = timelines[0]) {

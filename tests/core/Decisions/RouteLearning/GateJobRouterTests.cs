@@ -336,7 +336,9 @@ public sealed class GateJobRouterTests
         DatacenterCandidate[] all =
             [Dc("a", 10, targets: TargetStanding.Uncompared), Dc("b", 50), Dc("c", 90)];
         var judged = new RoutingRequest(1, 1, [], []) { HasSlo = true };
-        Assert.Equal(["a"], _router.Preview(judged, View(all), At(0)).Primaries);
+        Assert.Equal(["b"], _router.Preview(judged, View(all), At(0)).Primaries);
+        var placed = new RoutingRequest(1, 1, [], []) { HasSlo = true, IsPlaced = true };
+        Assert.Equal(["a"], _router.Preview(placed, View(all), At(0)).Primaries);
 
         var decision = Route(judged, all);
         Assert.Equal((RoutingReason.Probe, "b"), (decision.Reason, decision.Primaries.Single()));
@@ -351,7 +353,7 @@ public sealed class GateJobRouterTests
         RttMs = dc.RttMs * scale,
     };
 
-    private static GateJobRouter NewRouter(IBlendedLatencies latencies) =>
+    internal static GateJobRouter NewRouter(IBlendedLatencies latencies) =>
         new(CapacityConfig.Default, HysteresisConfig.Default, latencies);
 
     private static ulong FingerprintOf(GateJobRouter router)

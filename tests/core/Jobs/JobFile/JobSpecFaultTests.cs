@@ -13,7 +13,7 @@ public sealed class JobSpecFaultTests
         "use a duration such as 250ms, 90s, 1m30s, 2h, 1d or 1w, or a plain number of seconds, from 1ms to ";
 
     private const string OfJob = "name, datacenters, retryBudget, retryBudgetPerWorkflow, bestEffort, "
-        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, scale, variables, data, seed, "
+        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, target, scale, variables, data, seed, "
         + "failureSamples, files, before, workflows and after";
 
     private const string OfWorkflow = "name, kind, cores, workers, duration, timeout, vus, ramp, rate, "

@@ -18,6 +18,7 @@ public sealed class RequestAccessTests : IDisposable
         ["GET /metrics"] = AccessRole.Read,
         ["GET /v1/cluster"] = AccessRole.Read,
         ["GET /v1/routing"] = AccessRole.Read,
+        ["POST /v1/routing"] = AccessRole.Read,
         ["GET /v1/jobs"] = AccessRole.Read,
         ["GET /v1/jobs/{id}"] = AccessRole.Read,
         ["GET /v1/jobs/{id}/explain"] = AccessRole.Read,

@@ -42,7 +42,7 @@ public sealed class ClusterPageTests
         Assert.Matches(
             @"^dc-b/manager-1\s+manager\s+dc-b\s+silent\s+1\.2\.3\s.*1m15s ago",
             await browser.TextAsync("#nodes tbody tr"));
-        await browser.Page.TypeAsync("input[type=search]", "up worker-499");
+        await browser.Page.TypeAsync("[aria-label='Find nodes']", "up worker-499");
         await browser.WaitForTextAsync("1 of 1,003 nodes");
         Assert.Matches(@"^dc-a/worker-499\s.*1 of 4\s+12%\s+40%", await browser.TextAsync("#nodes tbody tr"));
     }

@@ -10,8 +10,8 @@ public sealed class JobWriterTests
 {
     private const int Seeds = 500;
 
-    // The command line replaces these before a gate sees the job.
-    private static readonly string[] OfCommandLine = ["variables.env", "variables.default"];
+    // The command line replaces these before a gate sees the job. Simulated jobs always get a target.
+    private static readonly string[] OfCommandLine = ["variables.env", "variables.default", "target"];
 
     // Only the script of a real load tool has metrics of its own.
     private static readonly string[] OfScripts = ["thresholds.metric"];
@@ -45,7 +45,8 @@ public sealed class JobWriterTests
     [Fact]
     public void The_seeds_of_CI_give_every_setting_of_the_manual()
     {
-        var documented = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "settings.md"))
+        var documented = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "manual"))
+            .SelectMany(File.ReadLines)
             .Select(line => line.Split('|')).Where(cells => cells is [_, [' ', '`', ..], _, _, _, _])
             .Select(cells => cells[1].Trim(' ', '`'));
 

@@ -269,7 +269,7 @@ public sealed class GateRoutingTests
         var lines = Assert.IsType<ClientResponse.Explained>(reply.Response).Job.Routing;
 
         Assert.Equal("Routed: first choice for such jobs", lines[0]);
-        Assert.StartsWith("primary east", lines[1], StringComparison.Ordinal);
+        Assert.StartsWith("chosen east", lines[1], StringComparison.Ordinal);
         Assert.StartsWith("fallback west", lines[2], StringComparison.Ordinal);
         Assert.Contains(lines, line => line.StartsWith("west would get the job ", StringComparison.Ordinal));
     }

@@ -52,13 +52,14 @@ public sealed class JobEndingTests
                 IsUnknown = report.Totals.IsUnknown,
             };
 
-            Assert.Equal(told, Listed(bench));
+            var listed = Listed(bench)!;
+            Assert.Equal(told, listed with { P95 = null, Crossed = null });
             bench.Restore();
-            Assert.Equal(told, Listed(bench));
+            Assert.Equal(listed, Listed(bench));
             var each = ArchiveConfig.Default with { JobsInMemory = 0, JobsPerFile = 1 };
             if (bench.Ledger.Archive.Seal(0, each, 1) is { } file) bench.When(file.Entry);
             bench.Restore();
-            Assert.Equal(told, Listed(bench));
+            Assert.Equal(listed, Listed(bench));
         },
         iter: 500);
 
@@ -67,7 +68,20 @@ public sealed class JobEndingTests
     {
         End(Outcome(Stats(0, 7, 100)));
 
-        Assert.Equal(new JobEnding(JobConclusion.ThresholdCrossed, 14, 14), Listed(_bench));
+        Assert.Equal(
+            new JobEnding(JobConclusion.ThresholdCrossed, 14, 14)
+            {
+                Crossed = "at least one request succeeds",
+            },
+            Listed(_bench));
+    }
+
+    [Fact]
+    public void A_list_names_the_crossed_threshold_and_has_the_p95()
+    {
+        End(Outcome(Stats(5, 0, 20_000)), "['errorRate < 0.1', 'p95Ms < 10']");
+
+        Assert.Equal(("p95Ms < 10", 20), (Listed(_bench)!.Crossed, Listed(_bench)!.P95?.Milliseconds));
     }
 
     [Fact]

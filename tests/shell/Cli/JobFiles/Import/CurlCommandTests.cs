@@ -207,7 +207,8 @@ public sealed class CurlCommandTests
 
         Assert.Equal(
             step.Replace("\\'", "\u0001").Replace('\'', '"').Replace('\u0001', '\''),
-            made.ToJsonString(YamlWriter.Readable));
+            made.ToJsonString(YamlWriter.Readable)
+                .Replace("${TARGET}", (string?)job.ToJson("job")["target"] ?? "${TARGET}"));
         ConvertedJobs.AssertValid(job);
     }
 

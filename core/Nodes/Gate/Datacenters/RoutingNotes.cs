@@ -1,0 +1,115 @@
+using System.Globalization;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Datacenters;
+
+/// <summary>Tells how latencies, free cores and earlier jobs have changed where a job goes.</summary>
+/// <param name="chosen">The datacenters that it gets.</param>
+public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string> chosen)
+{
+    private const int LearnedMax = 4;
+
+    /// <summary>The datacenters that the job would have got if they had the cores.</summary>
+    public IReadOnlyList<string> Spilled =>
+    [
+        .. from left in Others
+           where chosen.Count > 0 && IsHome(left) && !(WaitIn(left.Datacenter) <= LongestWait)
+           select left.Datacenter,
+    ];
+
+    private IEnumerable<DatacenterRoutingScore> Others =>
+        decision.Ranking.Where(score => !chosen.Contains(score.Datacenter));
+
+    private Duration LongestWait => chosen.Max(WaitIn) ?? Duration.Zero;
+
+    private string Chosen => string.Join(", ", chosen);
+
+    /// <summary>A job that waits in a datacenter moves to one that has the cores.</summary>
+    /// <param name="saved">Null if the wait had no known end.</param>
+    public static DecisionNote OfSpill(string from, string to, Duration? saved) => Note(
+        DecisionNote.Spillover,
+        $"spillover: {from} lacks free cores, so the job goes to {to}"
+        + (saved > Duration.Zero ? $". That saves a wait of about {RoutingExplanation.Wait(saved)}" : ""));
+
+    /// <param name="withUnused">Also tell what was learned if it has not changed the choice.</param>
+    public IReadOnlyList<DecisionNote> All(bool withUnused)
+    {
+        if (chosen.Count == 0) return [];
+        IEnumerable<DecisionNote> notes =
+        [
+            .. OfLatencies(),
+            .. Spilled.Select(left => OfSpill(left, Chosen, WaitIn(left) - LongestWait)),
+            .. OfLearning(withUnused),
+        ];
+        return notes.Take(DecisionNote.StoredMax).ToArray();
+    }
+
+    /// <inheritdoc cref="All"/>
+    public IEnumerable<DecisionNote> OfLearning(bool withUnused)
+    {
+        var learned = decision.Ranking.Where(score => score.ObservedConfidence > 0).ToList();
+        if (learned.Count == 0) yield break;
+        var beaten = Others.FirstOrDefault(WouldWinUnlearned).Datacenter;
+        if (beaten is null && !withUnused) yield break;
+
+        var times = learned.OrderByDescending(score => score.Datacenter == beaten).Take(LearnedMax)
+            .OrderBy(score => score.Datacenter, StringComparer.Ordinal)
+            .Select(score => string.Create(
+                CultureInfo.InvariantCulture,
+                $"{score.Datacenter} delays jobs by {score.ObservedLatencyMs:F0} ms "
+                + $"({score.ObservedJobs} seen)"));
+        yield return Note(
+            DecisionNote.Learning,
+            $"learning: {string.Join(", ", times)}. "
+            + (beaten is null ? "That does not change the choice" : $"So the job avoids {beaten}"));
+    }
+
+    private static DecisionNote Note(int ad, string text) =>
+        new(ad, ClippedText.Of(text, DecisionNote.LengthMax));
+
+    private IEnumerable<DecisionNote> OfLatencies()
+    {
+        foreach (var name in decision.Ranking.Select(score => score.Datacenter).Except(Spilled))
+        {
+            if (CandidateOf(name) is not { Targets: TargetStanding.Slow } slow) continue;
+            var what = decision.Request.Targets.FirstOrDefault(slow.SlowTargets.Contains) ?? "every target";
+            yield return Note(
+                DecisionNote.Slo,
+                $"slo: {what} responds slower in {name} than elsewhere"
+                + (chosen.Contains(name)
+                    ? ". The job runs there all the same"
+                    : $", so the job avoids {name}"));
+        }
+        foreach (var (left, to, why) in decision.Detours)
+            if (why is DetourReason.Uncompared or DetourReason.Predicted && chosen.Contains(to))
+                yield return Note(DecisionNote.Slo, $"slo: the job goes to {to} in place of {left}, "
+                    + (why == DetourReason.Uncompared ? "to compare latencies" : "whose workers are busier"));
+    }
+
+    // An incumbent comes first among the full ones. Without one, the better score would have won.
+    private bool IsHome(DatacenterRoutingScore score) =>
+        decision.Spillovers.Any(one => one.ShouldSpill && one.PrimaryDatacenter == score.Datacenter)
+        || (decision.Reason == RoutingReason.FullDetour && Others.FirstOrDefault(one => one.IsFull) == score)
+        || (score.IsFull
+            && decision.Ranking.Any(one => chosen.Contains(one.Datacenter) && one.Score > score.Score))
+        || (decision.Request.Preferred.Contains(score.Datacenter)
+            && !chosen.All(decision.Request.Preferred.Contains));
+
+    private bool WouldWinUnlearned(DatacenterRoutingScore other) =>
+        decision.Ranking.Take(decision.PrimaryCount).Any(primary =>
+            chosen.Contains(primary.Datacenter) && primary.Bucket == other.Bucket
+            && primary.Score < other.Score
+            && RoutingScorer.WinsUnlearned(other, primary, decision.View.IsBootstrap));
+
+    private DatacenterCandidate? CandidateOf(string name) =>
+        decision.View.Datacenters.FirstOrDefault(candidate => candidate.Name.Text == name);
+
+    /// <summary>Null if it has no known end.</summary>
+    private Duration? WaitIn(string name) => CandidateOf(name)?.Capacity is not { IsFresh: true } capacity
+        || capacity.AvailableCores >= decision.Request.CoresRequired
+            ? Duration.Zero
+            : capacity.EstimatedWait;
+}

@@ -1,0 +1,106 @@
+using System.Globalization;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>What the decisions have done to a job. The gates store how they placed it, and its numbers tell
+/// the rest.</summary>
+public static class DecisionNotes
+{
+    // Further datacenters and workflows are only counted.
+    private const int NamesMax = 3;
+
+    public static IReadOnlyList<DecisionNote> Of(JobStatus job) =>
+        Of(job, [.. job.Slots.SelectMany(slot => SlotWorkflows.Of(job, slot))]);
+
+    internal static IReadOnlyList<DecisionNote> Of(JobStatus job, IReadOnlyList<SlotWorkflow> runs)
+    {
+        var workflows = runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
+            .Select(same => (Spec: job.Spec.Workflows[same.Key], Runs: same.ToList())).ToList();
+        IEnumerable<DecisionNote> all =
+        [
+            .. job.Decisions,
+            .. workflows.SelectMany(one => OfGuards(one.Spec, one.Runs)),
+            .. workflows.SelectMany(one => OfSlo(job, one.Spec, one.Runs)).Take(NamesMax),
+            .. OfBestEffort(job),
+        ];
+        return [.. all.OrderBy(note => note.Ad)];
+    }
+
+    private static IEnumerable<DecisionNote> OfGuards(WorkflowSpec workflow, List<SlotWorkflow> runs)
+    {
+        foreach (var time in runs.Select(run => run.Stats.Guarded).Aggregate(GuardTime.Merge))
+        {
+            var places = Listed(runs.Where(run => run.Stats.Guarded.Any(one => one.Resource == time.Resource))
+                .Select(run => run.Datacenter));
+            var (field, isPaused) = time.Resource switch
+            {
+                GuardDimension.Cpu => ("cpuPercent", true),
+                GuardDimension.Memory => ("memoryBytes", false),
+                GuardDimension.FileDescriptors => ("fileDescriptors", false),
+            };
+            var isThrottled = time.Throttled > Duration.Zero;
+            var what = isThrottled && (isPaused || workflow.Kind != WorkflowKind.Tool)
+                ? $"throttled for {Seconds(time.Throttled)} at its budget.{field}, so " + workflow.Kind switch
+                {
+                    WorkflowKind.Exec => "it ran slower",
+                    WorkflowKind.Http when !isPaused => "it started no more users",
+                    WorkflowKind.Http or WorkflowKind.Tool => "its numbers include pauses of the generator",
+                }
+                : $"warned for {Seconds(time.Warned)} near its budget.{field}; a warning changes no numbers";
+            yield return new(
+                DecisionNote.Guards, $"guard: workflow '{workflow.Name}' in {places} was {what}");
+        }
+    }
+
+    private static IEnumerable<DecisionNote> OfSlo(
+        JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs)
+    {
+        if (job.Spec.Slo is not { } slo) yield break;
+        var latencies = runs.OrderBy(run => run.Datacenter, StringComparer.Ordinal)
+            .GroupBy(run => run.Datacenter, run => run.Stats.Latency, StringComparer.Ordinal)
+            .Select(same => (Name: same.Key, All: same.Aggregate((a, b) => a.Merge(b)))).ToList();
+        (int Percent, int? Milliseconds)[] targets = [(50, slo.P50Ms), (95, slo.P95Ms), (99, slo.P99Ms)];
+        foreach (var (percent, wanted) in targets)
+        {
+            var slow = latencies
+                .Select(one => (one.Name, Ms: one.All.Quantile(percent * 10_000).Milliseconds))
+                .Where(one => one.Ms > wanted).ToList();
+            if (slow.Count == 0) continue;
+
+            var target = JobTargets.Of(workflow, job.IsMasked).ToList() is [var only]
+                ? only
+                : $"workflow '{workflow.Name}'";
+            yield return new(DecisionNote.Slo,
+                $"slo: the job wants p{percent} within {wanted} ms, but {target} takes "
+                + $"{Listed(slow.Select(one => $"{one.Ms} ms in {one.Name}"))}. "
+                + "An slo only steers later jobs, and is not a threshold");
+            yield break;
+        }
+    }
+
+    private static IEnumerable<DecisionNote> OfBestEffort(JobStatus job)
+    {
+        if (job is not { State: JobState.Completed, Spec.BestEffort.Enabled: true }) yield break;
+        var left = job.Slots.Where(slot => slot.Outcome?.State != SlotState.Completed)
+            .Where(slot => job.HeirOf(slot) is null).ToList();
+        if (left.Count == 0) yield break;
+        var names = left.Select(slot => slot.Datacenter == "" ? "a datacenter that was never found"
+            : $"{slot.Datacenter} ({(slot.Outcome is null ? "no result" : "not completed")})");
+        yield return new(DecisionNote.Retries,
+            $"best effort: the job completed with {job.Spec.Datacenters.Count - left.Count} of "
+            + $"{job.Spec.Datacenters.Count} datacenters, and left out {Listed(names)}");
+    }
+
+    private static string Listed(IEnumerable<string> names)
+    {
+        var all = names.Distinct(StringComparer.Ordinal).ToList();
+        return string.Join(", ", all.Take(NamesMax))
+            + (all.Count > NamesMax ? $" and {all.Count - NamesMax} more" : "");
+    }
+
+    private static string Seconds(Duration time) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (time.Milliseconds + 500) / 1000)} s");
+}

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Cli.JobFiles;
+using Hyperscale.Det.Shell.Cli.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Options;
+
+/// <summary>The load of <c>run URL</c>, which tests one address without a job file.</summary>
+internal sealed class UrlJobOptions
+{
+    private const int RateMax = 1_000_000;
+
+    private readonly Option<int> _vus = OptionParsers.Whole(
+        "--vus", 1, JobLimits.VusMax, 1, "With a URL: users who each send one request after the other");
+
+    private readonly Option<int> _rate = OptionParsers.Whole(
+        "--rate", 1, RateMax, 1, "With a URL: requests a second, in place of --vus");
+
+    private readonly Option<Duration> _duration = OptionParsers.Time(
+        "--duration", TimeSpan.FromDays(1), "With a URL: how long the load lasts", Duration.FromSeconds(10));
+
+    public UrlJobOptions() => _rate.DefaultValueFactory = null;
+
+    private Option[] All => [_vus, _rate, _duration];
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in All) command.Add(option);
+    }
+
+    /// <summary>Null if the argument is not a URL.</summary>
+    /// <exception cref="CliException">The options do not fit the argument.</exception>
+    public LocalJob? JobOf(string argument, ParseResult parsed, string? scale)
+    {
+        var given = Array.FindAll(All, option => parsed.GetResult(option) is { Implicit: false });
+        if (!argument.Contains("://", StringComparison.Ordinal))
+            return given is [var first, ..]
+                ? throw new CliException(
+                    ExitCode.Usage,
+                    $"{first.Name} is only for a URL; a job file has its own load")
+                : null;
+        if (given.Contains(_vus) && given.Contains(_rate))
+            throw new CliException(ExitCode.Usage, "--vus and --rate exclude each other; use one of them");
+        var url = OptionParsers.UrlOf("run", argument, "http://127.0.0.1:8080/", out var fault)
+            ?? throw new CliException(ExitCode.Usage, fault);
+
+        var load = given.Contains(_rate) ? _rate : _vus;
+        var workflow = new JsonObject
+        {
+            ["name"] = "get",
+            ["kind"] = "http",
+            [load.Name.TrimStart('-')] = parsed.GetValue(load),
+            ["duration"] = $"{parsed.GetValue(_duration)}",
+            ["http"] = new JsonObject { ["url"] = url.AbsoluteUri },
+        };
+        // Without a threshold, one response would be enough to pass.
+        var job = new JsonObject
+        {
+            ["name"] = "url",
+            ["thresholds"] = new JsonArray("errorRate < 0.01"),
+            ["workflows"] = new JsonArray(workflow),
+        };
+        return LocalJob.Of("run", job, scale);
+    }
+}

@@ -1,0 +1,6 @@
+# Three seconds of light load.
+name: plain
+variables: { datacenters: 1 }
+datacenters: { count: "${datacenters}" }
+workflows:
+  - { name: browse, kind: http, rate: 10, duration: 3s, http: { url: "${TARGET}/products" } }

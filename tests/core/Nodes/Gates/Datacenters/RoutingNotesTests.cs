@@ -1,0 +1,78 @@
+using CsCheck;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Decisions.RouteLearning;
+using static Hyperscale.Det.Tests.Core.Decisions.RouteLearning.RoutingSamples;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
+
+public sealed class RoutingNotesTests
+{
+    private readonly PlainLatencies _latencies = new();
+
+    [Fact]
+    public void A_job_that_goes_to_the_nearest_datacenter_is_told_nothing() =>
+        Assert.Empty(Lines(Request(), Dc("near", 10), Full("far", 50)));
+
+    [Fact]
+    public void A_spill_names_the_wait_that_it_saves()
+    {
+        var full = Full("near", 10);
+        full = full with { Capacity = full.Capacity with { EstimatedWait = Duration.FromSeconds(40) } };
+
+        Assert.Equal(
+            [
+                "spillover: near lacks free cores, so the job goes to far. That saves a wait of about 40s "
+                + "(AD-43)",
+            ],
+            Lines(Request(), full, Dc("far", 50)));
+    }
+
+    [Fact]
+    public void A_datacenter_that_is_slow_for_the_target_is_named()
+    {
+        var slow = Dc("near", 10, targets: TargetStanding.Slow) with { SlowTargets = ["shop"] };
+
+        Assert.Equal(
+            ["slo: shop responds slower in near than elsewhere, so the job avoids near (AD-42)"],
+            Lines(new(1, 1, [], [], ["shop"]) { HasSlo = true }, slow, Dc("far", 50)));
+    }
+
+    [Theory]
+    [InlineData(900, "So the job avoids near (AD-45)")]
+    [InlineData(20, "That does not change the choice (AD-45)")]
+    public void Learning_says_whether_it_changed_the_choice(int delay, string end)
+    {
+        _latencies.Observed["near"] = delay;
+
+        var line = Assert.Single(Lines(Request(), Dc("near", 10), Dc("far", 50)));
+
+        Assert.StartsWith($"learning: near delays jobs by {delay} ms", line, StringComparison.Ordinal);
+        Assert.EndsWith(end, line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Learning_claims_a_change_only_if_a_gate_that_learned_nothing_chooses_otherwise() =>
+        Gen.Select(Gen.Int[1, 300], Gen.Int[1, 300], Gen.Int[1, 900], Gen.Int[1, 900]).Sample((a, b, x, y) =>
+        {
+            var latencies = new PlainLatencies { Observed = { ["a"] = x, ["b"] = y } };
+            DatacenterCandidate[] all = [Dc("a", a), Dc("b", b)];
+            var (learned, twin) = (Route(latencies, Request(), all), Route(new(), Request(), all));
+
+            Assert.Equal(
+                x != y && !learned.Primaries.SequenceEqual(twin.Primaries),
+                NotesOf(learned).All(withUnused: false).Any(note => note.Ad == DecisionNote.Learning));
+        });
+
+    private static RoutingNotes NotesOf(RoutingDecision decision) => new(decision, [.. decision.Primaries]);
+
+    private static RoutingDecision Route(
+        PlainLatencies latencies, RoutingRequest request, DatacenterCandidate[] all) =>
+        GateJobRouterTests.NewRouter(latencies).Preview(request, View(all), At(0));
+
+    private IEnumerable<string> Lines(RoutingRequest request, params DatacenterCandidate[] all) =>
+        NotesOf(Route(_latencies, request, all)).All(withUnused: true).Select(note => note.ToLine());
+}

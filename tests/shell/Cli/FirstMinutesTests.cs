@@ -1,0 +1,132 @@
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Tests.Shell.Node.Http;
+using Hyperscale.Det.Tests.Shell.Node.Json;
+
+namespace Hyperscale.Det.Tests.Shell.Cli;
+
+/// <summary>A new user always learns where the load went.</summary>
+public sealed class FirstMinutesTests : IDisposable
+{
+    private static readonly string[] SmallCluster =
+        ["--gates", "1", "--datacenters", "1", "--managers", "1", "--workers", "1"];
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task The_program_alone_prints_its_help_and_does_not_succeed()
+    {
+        var result = await CliCall.RunAsync();
+
+        Assert.Equal((2, (await CliCall.RunAsync("--help")).Out), (result.Code, result.Out));
+    }
+
+    [Fact]
+    public async Task A_url_is_tested_without_a_file()
+    {
+        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+
+        var result = await CliCall.RunAsync(
+            ["run", $"{target.Url}/a", "--rate", "5", "--duration", "2s", .. SmallCluster]);
+
+        Assert.Equal((0, 10), (result.Code, target.Served));
+    }
+
+    [Theory]
+    [InlineData("job.yaml --vus 2", "--vus is only for a URL")]
+    [InlineData("http://127.0.0.1:1/ --vus 2 --rate 3", "--vus and --rate exclude each other")]
+    public async Task Options_that_would_have_no_effect_are_refused(string arguments, string told)
+    {
+        var result = await CliCall.RunAsync(["run", .. arguments.Split(' ')]);
+
+        Assert.Equal(2, result.Code);
+        Assert.Contains(told, result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_target_without_effect_is_told_before_the_load_and_in_the_result()
+    {
+        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+
+        var result = await CliCall.RunAsync(
+            ["run", Job(target.Url), "--target", "http://127.0.0.1:1", .. SmallCluster]);
+
+        Assert.All(
+            [result.Error, result.Out],
+            text => Assert.Contains("--target has no effect", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Every_report_says_that_only_the_test_target_got_load()
+    {
+        string[] kinds = ["md", "xml", "csv", "html"];
+        var files = Array.ConvertAll(kinds, kind => Path.Combine(_folder, $"report.{kind}"));
+
+        var result = await CliCall.RunAsync(
+        [
+            "run", Job("${TARGET}"), .. files.SelectMany(file => new[] { "--report", file }), .. SmallCluster,
+        ]);
+
+        Assert.Matches("(?m)^conclusion: .*built-in test target", result.Out);
+        Assert.All(
+            files.SkipLast(1),
+            file => Assert.Contains("test target", File.ReadAllText(file), StringComparison.Ordinal));
+        Assert.Matches("isTestTarget\": ?true", await File.ReadAllTextAsync(files[^1], Cancellation));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_converted_job_goes_where_it_was_recorded_unless_a_target_is_given(bool isGiven)
+    {
+        await using var recorded = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        await using var other = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        var (command, job) = (Path.Combine(_folder, "a.sh"), Path.Combine(_folder, "job.yaml"));
+        await File.WriteAllTextAsync(command, $"curl {recorded.Url}/a", Cancellation);
+        var converted = await CliCall.RunAsync("convert", command);
+        await File.WriteAllTextAsync(job, converted.Out, Cancellation);
+
+        await CliCall.RunAsync(["try", job, .. isGiven ? ["--target", other.Url] : (string[])[]]);
+
+        Assert.Equal(isGiven ? (0, 1) : (1, 0), ((int)recorded.Served, (int)other.Served));
+    }
+
+    [Fact]
+    public async Task A_repeated_submission_is_told_so()
+    {
+        await using var api = await Api.StartAsync();
+        api.Gate.Answers(
+            new ClientResponse.Accepted(JobSamples.Id, WasDuplicate: true, IsDeduplicated: true));
+
+        var result = await CliCall.RunAsync(
+            "submit", Job("http://127.0.0.1:1"), "--gate", $"{api.Url}", "--idempotency-key", "k");
+
+        Assert.Contains("so no new load is sent (AD-40)", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_gate_that_is_not_of_dev_has_no_troubles()
+    {
+        await using var api = await Api.StartAsync();
+
+        var result = await CliCall.RunAsync("trouble", "stop", "dc-a", "--gate", $"{api.Url}");
+
+        Assert.Equal(
+            (2, "hyperscale: only a cluster of 'hyperscale dev' can have troubles\n"),
+            (result.Code, result.Error));
+    }
+
+    private string Job(string url)
+    {
+        var file = Path.Combine(_folder, "job.json");
+        File.WriteAllText(file, $$"""
+            { "name": "j", "workflows": [
+              { "name": "w", "kind": "http", "rate": 5, "duration": "1s", "http": { "url": "{{url}}/" } } ] }
+            """);
+        return file;
+    }
+}
