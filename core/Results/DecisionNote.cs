@@ -19,8 +19,11 @@ public sealed partial record DecisionNote(
 
     public const int LengthMax = 512;
 
-    /// <summary>A ledger keeps only the first ones of a job.</summary>
+    /// <summary>A ledger keeps only the newest ones of a job.</summary>
     public const int StoredMax = 8;
+
+    /// <summary>A status adds one on a refusal, and one on retries.</summary>
+    public const int ToldMax = StoredMax + 2;
 
     public string ToLine() => $"{Text} (AD-{Ad})";
 }

@@ -54,7 +54,7 @@ public static partial class JobFields
             else if (field == 9) since = ReadWallTime(ref reader, "since");
             // The note on retries comes beside the stored ones.
             else if (field == 24)
-                reader.Element("decisions", notes, DecisionNote.StoredMax + 1, DecisionNote.Read);
+                reader.Element("decisions", notes, DecisionNote.ToldMax, DecisionNote.Read);
             else if (field != 10) job = WithField(ref reader, field, job);
             else if (reader.HasRoom("slo", slo.Count, JobLimits.RoutingLinesMax))
                 slo.Add(reader.Text("slo", JobLimits.ReasonLengthMax));

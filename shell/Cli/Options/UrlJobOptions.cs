@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.JobFiles;
@@ -8,7 +9,7 @@ using Hyperscale.Det.Shell.Cli.Terminal;
 namespace Hyperscale.Det.Shell.Cli.Options;
 
 /// <summary>The load of <c>run URL</c>, which tests one address without a job file.</summary>
-internal sealed class UrlJobOptions
+internal sealed partial class UrlJobOptions
 {
     private const int RateMax = 1_000_000;
 
@@ -36,11 +37,18 @@ internal sealed class UrlJobOptions
     {
         var given = Array.FindAll(All, option => parsed.GetResult(option) is { Implicit: false });
         if (!argument.Contains("://", StringComparison.Ordinal))
+        {
+            if (LooksLikeAddress().IsMatch(argument) && !File.Exists(argument))
+                throw new CliException(
+                    ExitCode.Usage, $"'{argument}' is no file; for a URL, write http://{argument}");
             return given is [var first, ..]
                 ? throw new CliException(
                     ExitCode.Usage,
-                    $"{first.Name} is only for a URL; a job file has its own load")
+                    $"{first.Name} is only for a URL, which begins with http:// or https://; a job file has "
+                    + "its own load")
                 : null;
+        }
+
         if (given.Contains(_vus) && given.Contains(_rate))
             throw new CliException(ExitCode.Usage, "--vus and --rate exclude each other; use one of them");
         var url = OptionParsers.UrlOf("run", argument, "http://127.0.0.1:8080/", out var fault)
@@ -64,4 +72,7 @@ internal sealed class UrlJobOptions
         };
         return LocalJob.Of("run", job, scale);
     }
+
+    [GeneratedRegex(@"^([\w.-]+:\d+|localhost|www\.[\w.-]+|\d+(\.\d+){3})(/|$)")]
+    private static partial Regex LooksLikeAddress();
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -21,9 +22,11 @@ internal sealed class DevTroubles(TargetServer target) : IDisposable
 
     private readonly SemaphoreSlim _turn = new(1);
     private readonly SortedDictionary<(string Place, string Kind), string> _all = [];
-    private readonly HashSet<NodeId> _stopped = [];
+    private readonly ConcurrentDictionary<NodeId, bool> _stopped = [];
 
     public TroubledNetwork Network { get; } = new();
+
+    public bool IsStopped(NodeId node) => _stopped.ContainsKey(node);
 
     /// <summary>The address by which the test target knows the datacenter; null for another target.</summary>
     public string? SourceOf(string datacenter, WorkflowSpec workflow) =>
@@ -58,6 +61,8 @@ internal sealed class DevTroubles(TargetServer target) : IDisposable
             if (kind == SlowTarget) target.SlowDown(AddressOf(place), delay.ToTimeSpan());
             _all[(place, kind)] = kind switch
             {
+                Stop when cluster.Topology.Gates.Any(gate => gate.Name == place) =>
+                    $"{place} is stopped; other commands need --gate with another gate that dev has printed",
                 Stop => $"{place} is stopped",
                 CutOff => $"{place} is cut off",
                 SlowStart => $"{place} gets each new job {delay} late",
@@ -96,8 +101,8 @@ internal sealed class DevTroubles(TargetServer target) : IDisposable
             {
                 var isStopped =
                     _all.Keys.Any(one => one.Kind == Stop && TroubledNetwork.IsIn(node, one.Place));
-                if (isStopped && _stopped.Add(node)) await cluster.NodeOf(node).CrashAsync();
-                else if (!isStopped && _stopped.Remove(node)) cluster.StartAgain(node);
+                if (isStopped && _stopped.TryAdd(node, true)) await cluster.NodeOf(node).CrashAsync();
+                else if (!isStopped && _stopped.TryRemove(node, out _)) cluster.StartAgain(node);
             }
             return [.. _all.Values];
         }

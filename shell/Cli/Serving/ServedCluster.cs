@@ -50,7 +50,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             {
                 MoreRoutes = troubles is null ? [] : new TroubleEndpoints(troubles, cluster).Routes,
             };
-            await served.ServeAsync(api, logger, cancellation);
+            await served.ServeAsync(api, troubles, logger, cancellation);
             return served;
         }
         catch
@@ -72,12 +72,21 @@ internal sealed class ServedCluster : IAsyncDisposable
         await _cluster.DisposeAsync();
     }
 
-    private async Task ServeAsync(ApiOptions first, ILogger logger, CancellationToken cancellation)
+    private async Task ServeAsync(
+        ApiOptions first, DevTroubles? troubles, ILogger logger, CancellationToken cancellation)
     {
         foreach (var gate in _cluster.Topology.Gates)
         {
+            var own = first with
+            {
+                Endpoint = _apis.Count == 0 ? first.Endpoint : new(first.Endpoint.Address, 0),
+                // A stopped gate still takes the request that starts it again.
+                Drops = troubles is null
+                    ? null
+                    : request => request.Path != TroubleEndpoints.Path && troubles.IsStopped(gate),
+            };
             _apis.Add(await ApiServer.StartAsync(
-                _apis.Count == 0 ? first : first with { Endpoint = new(first.Endpoint.Address, 0) },
+                own,
                 new HostedGate(() => _cluster.NodeOf(gate), _cluster.Topology, _cluster.Metrics),
                 logger,
                 cancellation));

@@ -9,11 +9,12 @@ namespace Hyperscale.Det.Shell.Cli.Serving;
 /// <summary>The routes that only the gates of <c>dev</c> have.</summary>
 internal sealed class TroubleEndpoints(DevTroubles troubles, EmbeddedCluster cluster)
 {
+    public const string Path = "/v1/troubles";
+
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("PUT", "/v1/troubles", "begin a trouble; ?kind=stop&place=dc-a&by=1s", ["kind", "place", "by"],
-            BeginAsync),
-        new("DELETE", "/v1/troubles", "end all troubles, or those of ?place=dc-a", ["place"], EndAsync),
+        new("PUT", Path, "begin a trouble; ?kind=stop&place=dc-a&by=1s", ["kind", "place", "by"], BeginAsync),
+        new("DELETE", Path, "end all troubles, or those of ?place=dc-a", ["place"], EndAsync),
     ];
 
     private static Task WriteAsync(HttpContext context, IReadOnlyList<string> all) =>

@@ -20,6 +20,9 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
     /// <summary>Routes that only this gate has.</summary>
     internal IReadOnlyList<ApiRoute> MoreRoutes { get; init; } = [];
 
+    /// <summary>Chooses requests whose connection is closed without a response; null for none.</summary>
+    internal Func<HttpRequest, bool>? Drops { get; init; }
+
     /// <summary>Who may use the API; null for everybody.</summary>
     public AccessTokens? Tokens { get; init; }
 

@@ -37,6 +37,13 @@ public sealed class ApiServer : IAsyncDisposable
         var access = new RequestAccess(node, options.Tokens, logger);
         var probes = new ProbeEndpoints(node, _metrics);
         var ofGate = node is IGateApi gate ? RoutesOf(gate, logger) : [];
+        if (options.Drops is { } drops)
+            _app.Use((context, next) =>
+            {
+                if (!drops(context.Request)) return next(context);
+                context.Abort();
+                return Task.CompletedTask;
+            });
         new ApiPipeline(node, access, _metrics, [.. ofGate, .. probes.Routes], logger).Build(_app);
     }
 

@@ -38,8 +38,9 @@ public sealed class FirstMinutesTests : IDisposable
 
     [Theory]
     [InlineData("job.yaml --vus 2", "--vus is only for a URL")]
+    [InlineData("localhost:1/a", "for a URL, write http://localhost:1/a")]
     [InlineData("http://127.0.0.1:1/ --vus 2 --rate 3", "--vus and --rate exclude each other")]
-    public async Task Options_that_would_have_no_effect_are_refused(string arguments, string told)
+    public async Task What_is_no_test_of_a_url_is_refused(string arguments, string told)
     {
         var result = await CliCall.RunAsync(["run", .. arguments.Split(' ')]);
 

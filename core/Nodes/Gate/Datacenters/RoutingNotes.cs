@@ -34,6 +34,10 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         $"spillover: {from} lacks free cores, so the job goes to {to}"
         + (saved > Duration.Zero ? $". That saves a wait of about {RoutingExplanation.Wait(saved)}" : ""));
 
+    /// <summary>A job leaves a datacenter that is silent, has no workers or has refused it.</summary>
+    public static DecisionNote OfFallback(string from, string to) =>
+        Note(DecisionNote.Learning, $"fallback: {from} could not run the job, so it goes to {to}");
+
     /// <param name="withUnused">Also tell what was learned if it has not changed the choice.</param>
     public IReadOnlyList<DecisionNote> All(bool withUnused)
     {
@@ -64,7 +68,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         yield return Note(
             DecisionNote.Learning,
             $"learning: {string.Join(", ", times)}. "
-            + (beaten is null ? "That does not change the choice" : $"So the job avoids {beaten}"));
+            + (beaten is null ? "That does not change the choice" : $"So {beaten} is not chosen first"));
     }
 
     private static DecisionNote Note(int ad, string text) =>
@@ -81,7 +85,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
                 $"slo: {what} responds slower in {name} than elsewhere"
                 + (chosen.Contains(name)
                     ? ". The job runs there all the same"
-                    : $", so the job avoids {name}"));
+                    : $", so {name} is not chosen first"));
         }
         foreach (var (left, to, why) in decision.Detours)
             if (why is DetourReason.Uncompared or DetourReason.Predicted && chosen.Contains(to))

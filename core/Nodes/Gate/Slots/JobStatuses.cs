@@ -136,7 +136,13 @@ internal sealed class JobStatuses(
         var used = job.Slots.Sum(slot => RetriesOf(job, slot, work?.Slots[slot.Slot]));
         var (all, each) = (job.Terms.RetryBudget, job.Terms.RetryBudgetPerWorkflow);
         var text = $"retries: {used} of {all} used, {all - used} left; a workflow may use {each}";
-        return used == 0 ? job.Notes : [.. job.Notes, new(DecisionNote.Retries, text)];
+        var refused = job.Slots.FirstOrDefault(slot =>
+            slot is { Datacenter.Length: > 0, Refusals: [var first, ..] }
+            && first.Datacenter != slot.Datacenter);
+        var notes = refused is null
+            ? job.Notes
+            : [.. job.Notes, RoutingNotes.OfFallback(refused.Refusals[0].Datacenter, refused.Datacenter)];
+        return used == 0 ? notes : [.. notes, new(DecisionNote.Retries, text)];
     }
 
     private static IEnumerable<string> DatacentersOf(LedgerJob job) => job.Slots

@@ -66,7 +66,7 @@ internal sealed partial class SlotMoves(
         var choice = SlotPlacement.Choose(
             job.Spec, forgetsRefusals ? [] : slot.Refusals, others, board.Views(turn.Now), ranking);
         return choice is { IsDoubtful: false, Datacenter: { IsFresh: true, Workers: > 0 } there }
-            && Propose(job, slot, there.Name, turn);
+            && Propose(job, slot, there.Name, turn, RoutingNotes.OfFallback(slot.Datacenter, there.Name));
     }
 
     public void ConcludeMove(JobCommand.SlotMoved moved, JobVerdict verdict, LedgerJob? before, Turn turn)
@@ -75,7 +75,8 @@ internal sealed partial class SlotMoves(
         var from = before!.Slots[moved.Slot.Slot].Datacenter;
         var next = moved.Slot with { Epoch = moved.Slot.Epoch + 1 };
         turn.Tell(new TelemetryEvent.SlotAssigned(next, moved.Datacenter));
-        if (moved.Note is not null) turn.Tell(new TelemetryEvent.SlotSpilled(moved.Slot, from));
+        if (moved.Note?.Ad == DecisionNote.Spillover)
+            turn.Tell(new TelemetryEvent.SlotSpilled(moved.Slot, from));
         work.MovedAt = turn.Now;
         var why = work.Phase is Phase.Asking ? Departure.Unconfirmed : Departure.Spilled;
         routing.OnReleased(moved.Slot.Job, moved.Slot.Slot, from, why, turn.Now);
@@ -131,7 +132,7 @@ internal sealed partial class SlotMoves(
         room.Take(room.BeginningOf(works.Of(job).Waiting!.Needs), job.Submitted, turn.Now);
     }
 
-    private bool Propose(LedgerJob job, LedgerSlot slot, string to, Turn turn, DecisionNote? note = null)
+    private bool Propose(LedgerJob job, LedgerSlot slot, string to, Turn turn, DecisionNote note)
     {
         if (slot.Epoch >= JobLimits.EpochMax) return false;
         var command = new JobCommand.SlotMoved(slot.KeyIn(job.Id), to) { Note = note };

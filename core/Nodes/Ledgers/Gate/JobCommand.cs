@@ -89,7 +89,7 @@ public abstract partial record JobCommand
         [Field(1)] SlotKey Slot,
         [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot
     {
-        /// <summary>Null unless it moves to get its cores sooner.</summary>
+        /// <summary>Why it moves; null in entries of older releases.</summary>
         [Field(3)]
         public DecisionNote? Note { get; init; }
     }

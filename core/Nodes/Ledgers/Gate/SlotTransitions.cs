@@ -44,8 +44,8 @@ internal sealed class SlotTransitions(JobCompletion completion)
         if (slot.Epoch >= JobLimits.EpochMax || moved.Datacenter.Length == 0) return JobVerdict.Conflict;
         if (job.RivalsOf(slot).Any(one => one.Datacenter == moved.Datacenter)) return JobVerdict.Conflict;
 
-        if (moved.Note is { } note && job.Notes.Count < DecisionNote.StoredMax)
-            job = job with { Notes = [.. job.Notes, note] };
+        if (moved.Note is { } note)
+            job = job with { Notes = [.. job.Notes.TakeLast(DecisionNote.StoredMax - 1), note] };
         entry.Group.Put(job.With(slot.For(moved.Datacenter, slot.Epoch + 1, entry.Stamp), entry.Op));
         return JobVerdict.Applied;
     }

@@ -53,6 +53,9 @@ internal static class TroubleCommand
             if (kind != End && where is null)
                 throw new CliException(
                     ExitCode.Usage, $"name a place, as in: hyperscale trouble {kind} dc-a");
+            if (kind is not (DevTroubles.SlowTarget or DevTroubles.SlowStart)
+                && parsed.GetResult(by) is { Implicit: false })
+                throw new CliException(ExitCode.Usage, "--by is only for slow-target and slow-start");
             using var client = parsed.Client(gates, context);
             var query = where is null ? "" : $"place={Uri.EscapeDataString(where)}";
             var all = await (kind == End

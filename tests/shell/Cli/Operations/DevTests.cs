@@ -41,6 +41,24 @@ public sealed class DevTests
         }
     }
 
+    [Fact]
+    [NeedsLinux]
+    public async Task A_stopped_gate_is_silent_until_its_trouble_ends()
+    {
+        await using var dev = CliProcess.Start([.. Small, "--http", "127.0.0.1:0"]);
+        await dev.LineAsync("ready in");
+        string[] gate = ["--gate", GateOf(dev)];
+
+        Assert.Equal(0, (await CliCall.RunAsync(["trouble", "stop", "gate-1", .. gate])).Code);
+        using var http = new HttpClient();
+        await Assert.ThrowsAsync<HttpRequestException>(
+            () => http.GetAsync(new Uri($"{GateOf(dev)}/v1/cluster"), TestContext.Current.CancellationToken));
+        Assert.Equal("trouble: none\n", (await CliCall.RunAsync(["trouble", "end", .. gate])).Out);
+        Assert.Equal(0, (await CliCall.RunAsync(["jobs", .. gate])).Code);
+        dev.Signal(PosixSignal.SIGINT);
+        await dev.EndAsync();
+    }
+
     [Fact(Explicit = true)]
     [NeedsLinux]
     public async Task Jobs_are_still_there_when_the_data_is_kept()

@@ -37,12 +37,12 @@ public sealed class RoutingNotesTests
         var slow = Dc("near", 10, targets: TargetStanding.Slow) with { SlowTargets = ["shop"] };
 
         Assert.Equal(
-            ["slo: shop responds slower in near than elsewhere, so the job avoids near (AD-42)"],
+            ["slo: shop responds slower in near than elsewhere, so near is not chosen first (AD-42)"],
             Lines(new(1, 1, [], [], ["shop"]) { HasSlo = true }, slow, Dc("far", 50)));
     }
 
     [Theory]
-    [InlineData(900, "So the job avoids near (AD-45)")]
+    [InlineData(900, "So near is not chosen first (AD-45)")]
     [InlineData(20, "That does not change the choice (AD-45)")]
     public void Learning_says_whether_it_changed_the_choice(int delay, string end)
     {
