@@ -11,8 +11,8 @@ public sealed class UsualWait(Duration lengthOfLoad)
     /// <summary>A wait that is only so much longer than usual is chance.</summary>
     public static readonly Duration Slack = Duration.FromMilliseconds(250);
 
-    // Rare work counts also later, until it has so many waits. A later wait counts only if a shorter one
-    // follows it, which a growing queue does not have.
+    // Rare work counts also later, until it has so many waits. A later wait counts only if a clearly
+    // shorter one follows it, which a growing queue does not have.
     private const int CountMin = 10;
 
     // So many buckets become one. The wait is then at most 12% too high.
@@ -40,7 +40,7 @@ public sealed class UsualWait(Duration lengthOfLoad)
         if (_count == 0 || began <= lengthOfLoad / 10) Add(waited, count);
         else if (_seen < CountMin)
         {
-            if (waited < _lastLate) Add(_lastLate, 1);
+            if (waited + Slack < _lastLate) Add(_lastLate, 1);
             _lastLate = waited;
         }
         _seen += count;
