@@ -82,6 +82,9 @@ internal sealed class LoggedWork
     {
         var age = Spec.Duration - visit.Began;
         if (!visit.IsDone && age > _usual) return _isTime && visit.IsLast ? _usual.Milliseconds / 1000m : 0;
+        // Users with a pace begin together. Their last round is not a whole one if the end cuts it off.
+        if (!visit.IsDone && Spec is { Pace: { } pace, Iterations: null })
+            return Math.Clamp((decimal)age.Nanoseconds / pace.Nanoseconds, 0, 1);
         var length = visit.IsDone ? Duration.Shorter(visit.End - visit.Began, age) : age;
         return _isTime ? length.Milliseconds / 1000m : 1;
     }

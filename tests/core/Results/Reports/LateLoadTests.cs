@@ -62,6 +62,36 @@ public sealed class LateLoadTests
     public void Silence_counts_once_with_the_load_that_was_due_in_it(string load, int seconds, int missing) =>
         Assert.Equal(missing, ReportOf(load, Duration.FromSeconds(seconds)).Missing.Single().Millionths);
 
+    [Fact]
+    public void The_pause_before_a_retry_is_missing_although_the_load_is_made_later()
+    {
+        var job = TestJob.ReadValid("""
+            { "name": "j", "datacenters": { "count": 2 }, "thresholds": ["requests > 0"],
+              "workflows": [
+                { "name": "w", "kind": "http", "rate": 10, "duration": 100, "http": { "url": "http://h" } }] }
+            """);
+        var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
+        var (rest, first) = (Slot(1, 0, whole - place), Slot(1, 0, place).Outcome!.Workflows[0].Outcome);
+        var earlier = EarlierAttempt.Of(1, "worker", first with { State = AttemptState.Failed }) with
+        {
+            Next = ResumePoint.Start with { Place = place },
+            Gap = Duration.FromSeconds(20),
+        };
+        var retried = rest.Outcome!.Workflows[0] with { Attempts = 2, Earlier = [earlier] };
+        SlotStatus[] slots =
+            [Slot(0, 0, whole), rest with { Outcome = rest.Outcome with { Workflows = [retried] } }];
+
+        var report = JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
+        {
+            MaxMissingLoad = 50_000,
+            NeedsProof = true,
+        });
+
+        // Half of the load lacks for 18 s, because 2 s can be chance.
+        Assert.Equal(90_000, report.Missing.Single(one => one.Cause == MissingCause.Late).Millionths);
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+    }
+
     private static JobReport ReportOf(string load, Duration silence)
     {
         var job = TestJob.ReadValid($$"""
