@@ -13,8 +13,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>Jobs go only to datacenters that they allow, and never to a less healthy one if a healthier one
 /// is left. Spillover never goes to a less healthy one either. To avoid a slow datacenter, a job needs
 /// another one that is as healthy and has free cores. A job starts in a preferred datacenter that has free
-/// cores and is not degraded. Every decision mentions all datacenters, and excludes none without a
-/// reason.</summary>
+/// cores and is not degraded; without spillover, it waits there for cores. Every decision mentions all
+/// datacenters, and excludes none without a reason.</summary>
 public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | CheckerViews.Sent)
 {
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -121,7 +121,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         {
             if (places.Contains(score.Datacenter) || !IsLargeEnough(score.Datacenter, spec)) continue;
             Require(IsWanted(decision, place) || !IsWanted(decision, score.Datacenter),
-                $"{job} goes to {place}; it prefers {score.Datacenter}, which has free cores");
+                $"{job} goes to {place}; it prefers {score.Datacenter}, which can take it");
             Require(IsWanted(decision, place) || MayPrecede(decision, place, score.Datacenter),
                 $"{job} goes to {place}, which is {BucketOf(decision, place)}; {score.Datacenter}, which is "
                 + $"{BucketOf(decision, score.Datacenter)}, is not used");
@@ -161,8 +161,9 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         CandidateOf(decision, datacenter).Capacity is { IsFresh: true } capacity
         && capacity.AvailableCores >= decision.Request.CoresRequired;
 
-    private static bool IsWanted(RoutingDecision decision, string datacenter) =>
-        decision.Request.Preferred.Contains(datacenter) && HasCores(decision, datacenter)
+    private bool IsWanted(RoutingDecision decision, string datacenter) =>
+        decision.Request.Preferred.Contains(datacenter)
+        && (HasCores(decision, datacenter) || !World.Plan.Options.Gate.Capacity.IsSpilloverEnabled)
         && BucketOf(decision, datacenter) < DatacenterHealth.Degraded
         && CandidateOf(decision, datacenter).Signals.Latency < SloRule.P95Degraded;
 
