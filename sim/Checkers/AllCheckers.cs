@@ -62,7 +62,7 @@ public static class AllCheckers
     private static Checker[] OfSubmissions() =>
         [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals()];
 
-    private static Checker[] OfStatus() => [new ProgressRises(), new TrueStatus()];
+    private static Checker[] OfStatus() => [new ProgressRises(), new TrueStatus(), new TrueDecisions()];
 
     private static Checker[] OfResources() => [new ResourceGuards(), new LeaksContained(), new TrueReports()];
 

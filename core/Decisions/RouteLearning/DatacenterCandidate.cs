@@ -33,6 +33,9 @@ public sealed record DatacenterCandidate(
     public IReadOnlyList<string> SlowTargets { get; init; } = [];
 
     public HealthSignals Signals { get; init; } = HealthSignals.Healthy;
+
+    public bool HasCoresFor(RoutingRequest request) =>
+        Capacity.IsFresh && Capacity.AvailableCores >= request.CoresRequired;
 }
 
 /// <summary>All datacenters as a gate sees them.</summary>

@@ -7,12 +7,9 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 // a preference nor a latency ever makes a job wait.
 public sealed partial class GateJobRouter
 {
-    private static bool HasCores(DatacenterCandidate candidate, RoutingRequest request) =>
-        candidate.Capacity.IsFresh && candidate.Capacity.AvailableCores >= request.CoresRequired;
-
     /// <summary>Whether the job starts there, whatever the scores are.</summary>
     private bool IsWanted(DatacenterCandidate candidate, RoutingRequest request) =>
-        request.Prefers(candidate.Name) && (HasCores(candidate, request) || !capacity.IsSpilloverEnabled)
+        request.Prefers(candidate.Name) && (candidate.HasCoresFor(request) || !capacity.IsSpilloverEnabled)
         && HealthOf(candidate) < DatacenterHealth.Degraded;
 
     private static DatacenterHealth HealthOf(DatacenterCandidate candidate) =>
@@ -51,7 +48,7 @@ public sealed partial class GateJobRouter
             for (var j = primaries; j < eligible; j++)
             {
                 var other = view.Datacenters[_ranked[j].Index];
-                if (!HasCores(other, request)) continue;
+                if (!other.HasCoresFor(request)) continue;
                 if (IsWanted(home, request) && !IsWanted(other, request)) continue;
                 if (DetourOf(home, other, request, mayCompare) is not { } why) continue;
                 detours.Add(new(_ranked[i].Name, _ranked[j].Name, why));

@@ -25,6 +25,9 @@ public sealed record RoutingDecision(
     /// <summary>Datacenters that the job avoids because of their latencies.</summary>
     public IReadOnlyList<LatencyDetour> Detours { get; init; } = [];
 
+    /// <summary>The names of the ranking.</summary>
+    public IReadOnlyList<string> Order => [.. Ranking.Select(score => score.Datacenter)];
+
     public IEnumerable<string> Primaries => Ranking.Take(PrimaryCount).Select(score => score.Datacenter);
 
     public IEnumerable<string> Fallback => Ranking.Skip(PrimaryCount).Select(score => score.Datacenter);

@@ -90,8 +90,8 @@ public static class RoutingExplanation
     }
 
     /// <summary>The decision as text: reason, ranking, spillover, alternatives.</summary>
-    /// <param name="current">Where the job is now; null if it has not moved.</param>
-    public static IReadOnlyList<string> Lines(RoutingDecision decision, IEnumerable<string>? current = null)
+    /// <param name="current">Where the job is now.</param>
+    public static IReadOnlyList<string> Lines(RoutingDecision decision, IEnumerable<string> current)
     {
         var lines = new List<string> { $"{decision.Outcome}: {RoutingTexts.Of(decision.Reason)}" };
         for (var i = 0; i < decision.Ranking.Count; i++)
@@ -100,7 +100,6 @@ public static class RoutingExplanation
             lines.Add($"{place} {Describe(decision.Ranking[i])}");
         }
 
-        current ??= decision.Primaries;
         // A job that spillover lets stay can leave for another reason.
         foreach (var spillover in decision.Spillovers)
             if (spillover.ShouldSpill || current.Contains(spillover.PrimaryDatacenter))

@@ -31,7 +31,7 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
         var circuits = candidate.Managers == 0 ? 1 : (double)candidate.OpenCircuits / candidate.Managers;
         var load = 1 + (weights.Utilization * capacity.Utilization) + (weights.Circuits * circuits);
         var preference = request.Prefers(candidate.Name) ? weights.Preferred : 1;
-        var score = load * preference * Math.Max(LatencyMinMs, latency.BlendedMs);
+        var score = Product(load, preference, latency.BlendedMs);
         return new DatacenterRoutingScore(
             candidate.Name.Text,
             CandidateFilter.BucketOf(candidate),
@@ -58,10 +58,13 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
         var order = Unlearned(one).CompareTo(Unlearned(other));
         return (order == 0 ? string.CompareOrdinal(one.Datacenter, other.Datacenter) : order) < 0;
 
-        double Unlearned(DatacenterRoutingScore score) => score.LoadFactor * score.PreferenceFactor
-            * Math.Max(LatencyMinMs, isBootstrap ? 0 : score.PredictedRttMs);
+        double Unlearned(DatacenterRoutingScore score) =>
+            Product(score.LoadFactor, score.PreferenceFactor, isBootstrap ? 0 : score.PredictedRttMs);
     }
 
     public BlendedLatency GetBlendedLatency(DatacenterCandidate candidate, Instant now) =>
         latencies.GetBlendedLatency(candidate.Name, candidate.RttMs, now);
+
+    private static double Product(double load, double preference, double latencyMs) =>
+        load * preference * Math.Max(LatencyMinMs, latencyMs);
 }

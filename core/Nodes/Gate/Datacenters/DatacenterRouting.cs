@@ -110,11 +110,8 @@ public sealed partial class DatacenterRouting
         _routes.Preview(request, ViewOf(request, isPreview: true, now), now);
 
     /// <summary>The datacenters that a job can use, best first, as things are now.</summary>
-    public IReadOnlyList<string> RankingFor(JobSpec spec, JobShape shape, Instant now)
-    {
-        var request = RequestOf(spec, shape.CoresAtOnce, isPlaced: true);
-        return [.. Preview(request, now).Ranking.Select(score => score.Datacenter)];
-    }
+    public RoutingDecision DecisionFor(JobSpec spec, JobShape shape, Instant now) =>
+        Preview(RequestOf(spec, shape.CoresAtOnce, isPlaced: true), now);
 
     /// <summary>The datacenter is asked to reserve the slot. Repeats of that question do not count.</summary>
     public void OnDispatched(SlotDispatch dispatch, DatacenterTopology datacenter, Instant now)

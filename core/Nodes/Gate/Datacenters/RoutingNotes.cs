@@ -76,7 +76,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
     private IEnumerable<DecisionNote> OfLatencies()
     {
-        foreach (var name in decision.Ranking.Select(score => score.Datacenter).Except(Spilled))
+        foreach (var name in decision.Order.Except(Spilled))
         {
             if (CandidateOf(name) is not { Targets: TargetStanding.Slow } slow) continue;
             var what = decision.Request.Targets.FirstOrDefault(slow.SlowTargets.Contains) ?? "every target";
@@ -112,8 +112,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         decision.View.Datacenters.FirstOrDefault(candidate => candidate.Name.Text == name);
 
     /// <summary>Null if it has no known end.</summary>
-    private Duration? WaitIn(string name) => CandidateOf(name)?.Capacity is not { IsFresh: true } capacity
-        || capacity.AvailableCores >= decision.Request.CoresRequired
-            ? Duration.Zero
-            : capacity.EstimatedWait;
+    private Duration? WaitIn(string name) =>
+        CandidateOf(name) is { Capacity.IsFresh: true } there && !there.HasCoresFor(decision.Request)
+            ? there.Capacity.EstimatedWait
+            : Duration.Zero;
 }

@@ -231,7 +231,7 @@ internal sealed class SlotDriver(
 
         var jobWork = works.Of(job);
         var routed = SlotPlacement.Routed(job, slot);
-        var ranking = routing.RankingFor(routed, jobWork.ShapeOf(job.Spec), turn.Now);
+        var ranking = routing.DecisionFor(routed, jobWork.ShapeOf(job.Spec), turn.Now).Order;
         var choice = SlotPlacement.Choose(
             job.Spec, slot.Refusals, jobWork.UsedByOthers(job, slot.Slot), views, ranking);
         var isRefused = slot.Refusals.Count > 0 && choice is null or { IsDoubtful: true };
@@ -242,14 +242,30 @@ internal sealed class SlotDriver(
             Await(place, work, "no other datacenter can take it", NextLookAt(job, turn.Now), turn);
         else if (choice.IsDoubtful && turn.Now < unplaced.RetryAt)
             Await(place, work, Describe(slot.Refusals), unplaced.RetryAt, turn);
-        else if (works.Propose(
-            job.Id,
-            new JobCommand.SlotAssigned(
-                new SlotKey(job.Id, slot.Slot, slot.Epoch + 1), choice.Datacenter.Name),
-            turn))
-            (work.Proposed, work.ProposedDatacenter) = (SlotProposal.Assign, choice.Datacenter.Name);
-        else
+        else if (!TryAssign(job, slot, choice.Datacenter.Name, turn))
             Await(place, work, Refusals.SlowDisk, turn.Now + config.ResendInterval, turn);
+    }
+
+    private bool TryAssign(LedgerJob job, LedgerSlot slot, string datacenter, Turn turn)
+    {
+        var key = new SlotKey(job.Id, slot.Slot, slot.Epoch + 1);
+        var notes = key is { Slot: 0, Epoch: 1 } && job.Parent is null ? NotesOn(job, turn.Now) : null;
+        var assigned = new JobCommand.SlotAssigned(key, datacenter)
+        {
+            Notes = notes?.All(withUnused: false) ?? [],
+        };
+        if (!works.Propose(job.Id, assigned, turn)) return false;
+        foreach (var left in notes?.Spilled ?? []) turn.Tell(new TelemetryEvent.SlotSpilled(key, left));
+        var work = works.Of(job, slot);
+        (work.Proposed, work.ProposedDatacenter) = (SlotProposal.Assign, datacenter);
+        return true;
+    }
+
+    /// <summary>A job with <c>before</c> steps is routed only after them.</summary>
+    private RoutingNotes NotesOn(LedgerJob job, Instant now)
+    {
+        var decision = routing.DecisionFor(job.Spec, works.Of(job).ShapeOf(job.Spec), now);
+        return new(decision, SlotPlacement.ChooseFirst(job.Spec, board.Views(now), decision.Order));
     }
 
     /// <summary>Leaves a slot unassigned for a while.</summary>

@@ -62,7 +62,8 @@ internal sealed partial class SlotMoves(
         var work = works.Of(job);
         var others = work.UsedByOthers(job, slot.Slot);
         others.Add(slot.Datacenter);
-        var ranking = routing.RankingFor(SlotPlacement.Routed(job, slot), work.ShapeOf(job.Spec), turn.Now);
+        var ranking =
+            routing.DecisionFor(SlotPlacement.Routed(job, slot), work.ShapeOf(job.Spec), turn.Now).Order;
         var choice = SlotPlacement.Choose(
             job.Spec, forgetsRefusals ? [] : slot.Refusals, others, board.Views(turn.Now), ranking);
         return choice is { IsDoubtful: false, Datacenter: { IsFresh: true, Workers: > 0 } there }

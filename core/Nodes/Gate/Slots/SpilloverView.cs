@@ -33,8 +33,8 @@ internal sealed class SpilloverView(
     public IReadOnlyList<string> RankingFor(QueuedSlot slot, Instant now)
     {
         var job = jobs[slot.Job];
-        return routing.RankingFor(
-            SlotPlacement.Routed(job, job.Slots[slot.Slot]), works.Of(job).ShapeOf(job.Spec), now);
+        return routing.DecisionFor(
+            SlotPlacement.Routed(job, job.Slots[slot.Slot]), works.Of(job).ShapeOf(job.Spec), now).Order;
     }
 
     public bool MayUse(QueuedSlot slot, string datacenter, Instant now)

@@ -49,7 +49,7 @@ internal sealed class JobPlacement(
         }
 
         // The datacenters are part of the entry, so they can be asked as soon as it is committed.
-        var places = spec.Before is null ? Choose(spec, views, decision) : [];
+        var places = spec.Before is null ? SlotPlacement.ChooseFirst(spec, views, decision.Order) : [];
         var created = new JobCommand.JobCreated(spec, key, terms)
         {
             Datacenters = places,
@@ -66,7 +66,9 @@ internal sealed class JobPlacement(
         if (SlotPlacement.TooLarge(spec, config.TermsOf(spec).MinDcs, views) is { } fault)
             return new ClientResponse.Invalid([fault]);
         var decision = routing.Preview(DatacenterRouting.RequestOf(spec), now);
-        var places = decision.Outcome == RoutingOutcome.Failed ? [] : Choose(spec, views, decision);
+        var places = decision.Outcome == RoutingOutcome.Failed
+            ? []
+            : SlotPlacement.ChooseFirst(spec, views, decision.Order);
         return new ClientResponse.Routed(RoutingReport.Of(decision))
         {
             Choices = [new GateChoice(self.Name, places)],
@@ -89,10 +91,6 @@ internal sealed class JobPlacement(
         for (var slot = 0; slot < created.Datacenters.Count; slot++)
             turn.Tell(new TelemetryEvent.SlotAssigned(new SlotKey(id, slot, 1), created.Datacenters[slot]));
     }
-
-    private static IReadOnlyList<string> Choose(
-        JobSpec spec, IReadOnlyList<DatacenterView> views, RoutingDecision decision) =>
-        SlotPlacement.ChooseFirst(spec, views, [.. decision.Ranking.Select(score => score.Datacenter)]);
 
     private static void TellRouted(
         JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places, Turn turn) =>

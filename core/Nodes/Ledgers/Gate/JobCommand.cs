@@ -77,7 +77,12 @@ public abstract partial record JobCommand
     /// <summary>Assigns the slot to a datacenter, under the next epoch.</summary>
     public sealed record SlotAssigned(
         [Field(1)] SlotKey Slot,
-        [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot;
+        [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot
+    {
+        /// <summary>Why a job goes there that got no datacenters when it was created.</summary>
+        [Field(3, CountMax = DecisionNote.StoredMax)]
+        public IReadOnlyList<DecisionNote> Notes { get; init; } = [];
+    }
 
     /// <summary>The datacenter reserved the slot, which waits for cores. The client gets its answer now;
     /// nothing has started.</summary>

@@ -23,6 +23,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
         if (key.Epoch > JobLimits.EpochMax || assigned.Datacenter.Length == 0) return JobVerdict.Conflict;
         if (job.RivalsOf(slot).Any(one => one.Datacenter == assigned.Datacenter)) return JobVerdict.Conflict;
 
+        if (assigned.Notes.Count > 0) job = WithNotes(job, assigned.Notes);
         entry.Group.Put(job.With(slot.For(assigned.Datacenter, key.Epoch, entry.Stamp), entry.Op));
         return JobVerdict.Applied;
     }
@@ -44,8 +45,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
         if (slot.Epoch >= JobLimits.EpochMax || moved.Datacenter.Length == 0) return JobVerdict.Conflict;
         if (job.RivalsOf(slot).Any(one => one.Datacenter == moved.Datacenter)) return JobVerdict.Conflict;
 
-        if (moved.Note is { } note)
-            job = job with { Notes = [.. job.Notes.TakeLast(DecisionNote.StoredMax - 1), note] };
+        if (moved.Note is { } note) job = WithNotes(job, [note]);
         entry.Group.Put(job.With(slot.For(moved.Datacenter, slot.Epoch + 1, entry.Stamp), entry.Op));
         return JobVerdict.Applied;
     }
@@ -143,4 +143,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
     private static LedgerJob WithOutcome(
         LedgerJob job, LedgerSlot slot, SlotOutcome outcome, GroupEntry entry) =>
         job.With(slot.Ended(SlotStage.Reported, outcome, job, entry.Stamp), entry.Op);
+
+    private static LedgerJob WithNotes(LedgerJob job, IReadOnlyList<DecisionNote> notes) =>
+        job with { Notes = [.. job.Notes.Concat(notes).TakeLast(DecisionNote.StoredMax)] };
 }

@@ -68,7 +68,7 @@ public sealed class DetourTests
             "a: managers healthy; resources healthy; latency busy (all targets respond to it slower than "
             + "others, at p50); predicted score 1.20 (its workers use 50% of their CPU and 25% of their "
             + "memory)",
-            RoutingExplanation.Lines(decision)[^1]);
+            RoutingExplanation.Lines(decision, decision.Primaries)[^1]);
     }
 
     private static DatacenterCandidate Broken(DatacenterCandidate candidate, SloRule rule) =>

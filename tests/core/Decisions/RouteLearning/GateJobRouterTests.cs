@@ -237,7 +237,9 @@ public sealed class GateJobRouterTests
         DatacenterCandidate[] With(double score) => [Dc("a", 10), Dc("b", score / 1.25)];
         Assert.Equal(["a"], Route(Request(), At(32), With(free.Needed + 0.01)).Primaries);
         Assert.Equal(["b"], Route(Request(), At(33), With(free.Needed - 0.01)).Primaries);
-        Assert.All(RoutingExplanation.Lines(held), line => Assert.False(string.IsNullOrWhiteSpace(line)));
+        Assert.All(
+            RoutingExplanation.Lines(held, held.Primaries),
+            line => Assert.False(string.IsNullOrWhiteSpace(line)));
     }
 
     [Fact]

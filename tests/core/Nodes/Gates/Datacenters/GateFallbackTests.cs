@@ -1,5 +1,7 @@
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
@@ -30,9 +32,34 @@ public sealed class GateFallbackTests
             Assert.Single(_bench.Status(job).Decisions).Text);
     }
 
-    private void Heartbeat(NodeId manager, string datacenter) => _bench.Receive(
+    [Fact]
+    public void A_job_that_spills_after_its_before_steps_tells_so()
+    {
+        Heartbeat(GateBench.East, "east");
+        Heartbeat(GateBench.West, "west");
+        var job = _bench.Submit(JobSpecReader.Read("""
+            { "name": "j", "datacenters": { "preferred": ["east"] }, "before": [{ "url": "http://h/" }],
+              "workflows": [
+                { "name": "w", "kind": "http", "vus": 1, "duration": "1s", "http": { "url": "http://h/" } }] }
+            """u8.ToArray(), null, [], [])!);
+        var steps = _bench.Sent.Select(sent => sent.Message).OfType<Message.ReserveSlot>().Single().Slot;
+        _bench.Receive(GateBench.East, new Message.SlotReserved(steps, Duration.Zero));
+        Heartbeat(GateBench.East, "east", coresFree: 0);
+
+        _bench.Receive(GateBench.East, new Message.SlotFinished(steps, Specs.Outcome()));
+
+        Assert.StartsWith(
+            "spillover: east lacks free cores, so the job goes to west",
+            Assert.Single(_bench.Status(job).Decisions).Text, StringComparison.Ordinal);
+        Assert.Single(_bench.Told.OfType<TelemetryEvent.SlotSpilled>());
+    }
+
+    private void Heartbeat(NodeId manager, string datacenter, int coresFree = 4) => _bench.Receive(
         manager,
         new Message.ManagerHeartbeat(
-            datacenter, new BootId(1), ++_beat, IsPrimary: true, View: 1, Workers: 1, 4, 4,
-            LargestWorkerCores: 4, QueuedWorkflows: 0));
+            datacenter, new BootId(1), ++_beat, IsPrimary: true, View: 1, Workers: 1, 4, coresFree,
+            LargestWorkerCores: 4, QueuedWorkflows: 0)
+        {
+            Minor = ProtocolVersion.Current.Minor,
+        });
 }

@@ -1,0 +1,136 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A result tells when a decision has acted on its job, and only then.</summary>
+/// <remarks>It reads the sentences that users get, and compares them with the processes that ran and with
+/// the datacenters that were asked.</remarks>
+public sealed partial class TrueDecisions()
+    : Checker("true-decisions", CheckerViews.Steps | CheckerViews.Sent)
+{
+    private readonly SortedMap<JobId, List<(SlotKey Slot, string Datacenter)>> _asked = [];
+    private readonly SortedMap<AttemptKey, int> _heldSamples = [];
+    private readonly SortedKeys<AttemptKey> _handedOver = [];
+    private readonly SortedKeys<JobId> _judged = [];
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is Message.AttemptFinished { Outcome.IsHandedOver: true } finished)
+            _handedOver.Add(finished.Attempt);
+        if (message is not Message.ReserveSlot { Slot: var slot } || !World.TryPlace(to, out var at)) return;
+
+        _asked.TryAdd(slot.Job, []);
+        if (!_asked[slot.Job].Exists(one => one.Slot == slot))
+            _asked[slot.Job].Add((slot, World.Places[at].Datacenter));
+    }
+
+    public override void OnStep(
+        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+        if (input is not NodeInput.ResourcesSampled sampled) return;
+        foreach (var (attempt, _) in sampled.Workloads)
+            if (World.Processes.Of(attempt).Any(one => one.HeldSince != Instant.Never || one.IsRampHeld))
+                _heldSamples[attempt] = _heldSamples.GetValueOrDefault(attempt) + 1;
+    }
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
+        if (!_judged.Add(job.Id) || job.IsRestored || HasOlderBuild(FirstAsked(job.Spec.Name))) return;
+
+        var told = string.Join('\n', DecisionNotes.Of(job).Select(note => note.Text));
+        var processes = job.Slots.Select(slot => slot.Datacenter).Distinct()
+            .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter)).ToList();
+        var isCalm = !IsHit(Harm.Any, FirstAsked(job.Spec.Name));
+        var isWhole = job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed);
+        var completed = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
+        Require(
+            job.Slots[^1].Moved is not null || NumberIn(BestEffortLine(), told) == (isWhole ? 0 : completed),
+            $"{job.Id} completed in {completed} of {job.Slots.Count} datacenters, and tells: {told}");
+        if (isWhole) JudgeRetries(job, processes, told, isCalm);
+        if (isWhole && isCalm) JudgeThrottles(job, processes, told);
+        if (isCalm) JudgePlaces(job, told);
+    }
+
+    private static int NumberIn(Regex line, string told) => line.Matches(told)
+        .Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))
+        .DefaultIfEmpty().Max();
+
+    // A fault can cost a retry whose process never starts.
+    private void JudgeRetries(JobStatus job, List<SimProcess> processes, string told, bool isCalm)
+    {
+        var started = processes.Select(one => RetryTally.WithoutHandovers(one.Attempt, _handedOver))
+            .GroupBy(one => (one.Slot.Slot, one.Workflow)).Sum(same => same.Max(one => one.Attempt) - 1);
+        var used = NumberIn(RetriesLine(), told);
+        Require(isCalm ? used == started : used >= started,
+            $"{job.Id} has started {started} retries, and tells: {told}");
+    }
+
+    // The line has the time of one resource, and a workload can be held for several in turn.
+    private void JudgeThrottles(JobStatus job, List<SimProcess> processes, string told)
+    {
+        var interval = World.Plan.Options.Worker.Resources.SampleInterval;
+        var held = interval
+            * processes.Select(one => _heldSamples.GetValueOrDefault(one.Attempt)).DefaultIfEmpty().Max();
+        var time = Duration.FromSeconds(NumberIn(ThrottleLine(), told));
+        var slack = (interval * 2) + Duration.FromSeconds(1);
+        Require(
+            time <= (held == Duration.Zero ? held : held + slack)
+                && held <= (time * ThrottleLine().Count(told)) + slack,
+            $"a workload of {job.Id} was held back for {held}, and the job tells: {told}");
+    }
+
+    private void JudgePlaces(JobStatus job, string told)
+    {
+        var asked = _asked[job.Id];
+        var first = asked.Where(one => one.Slot.Epoch == 1).Select(one => one.Datacenter).ToList();
+        foreach (var left in AvoidedLine().Matches(told).Select(match => match.Groups[1].Value))
+            Require(!first.Contains(left), $"{job.Id} went to {left} at once, and tells: {told}");
+        foreach (var to in MoveLine().Matches(told).SelectMany(match => match.Groups[1].Captures))
+            Require(asked.Exists(one => one.Datacenter == to.Value),
+                $"{job.Id} never went to {to.Value}, and tells: {told}");
+        if (job.Slots is not [{ Datacenter: var last }]) return;
+
+        Require(first is [var only] && (only == last || MoveLine().IsMatch(told)),
+            $"{job.Id} went from {first[0]} to {last}, and tells: {told}");
+        if (job.Spec.Datacenters.Preferred is [var wanted] && wanted != last && IsFullAllAlong(job, wanted))
+            Require(told.Contains(wanted, StringComparison.Ordinal),
+                $"{job.Id} prefers {wanted}, which was full. It ran in {last}, and tells: {told}");
+    }
+
+    /// <summary>Whether the same workloads had all cores there, from well before the job until it
+    /// started.</summary>
+    private bool IsFullAllAlong(JobStatus job, string datacenter)
+    {
+        var from = FirstAsked(job.Spec.Name) - Duration.FromSeconds(3);
+        var until = World.Processes.Of(job.Id, job.Slots[0].Datacenter).Min(one => one.StartedAt);
+        return _asked.Keys.SelectMany(other => World.Processes.Of(other, datacenter))
+            .Where(one => one.StartedAt <= from && one.EndedAt >= until).Sum(one => one.Workflow.Cores)
+            >= World.Plan.Topology.Datacenters.First(one => one.Name == datacenter).WorkerCores.Sum();
+    }
+
+    [GeneratedRegex(@"completed with (\d+) of \d+ datacenters, and left out")]
+    private static partial Regex BestEffortLine();
+
+    [GeneratedRegex(@"retries: (\d+) of")]
+    private static partial Regex RetriesLine();
+
+    [GeneratedRegex(@"was throttled for (\d+) s")]
+    private static partial Regex ThrottleLine();
+
+    [GeneratedRegex(@"(\S+) is not chosen first")]
+    private static partial Regex AvoidedLine();
+
+    [GeneratedRegex(@"goes to (?:([\w-]+)(?:, )?)+")]
+    private static partial Regex MoveLine();
+}
