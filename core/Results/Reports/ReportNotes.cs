@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
@@ -189,8 +190,11 @@ internal static class ReportNotes
                 + $"on {worker}. They were";
         var count = late.Sum(one => one.Lag.CountAbove(GeneratorDelay.OnTime));
         var (all, longest) = (late.Sum(one => one.Lag.Count), Milliseconds(late.Max(one => one.Lag.Max)));
+        var isThrottled = late.TrueForAll(one => one.Run.Stats.Guarded
+            .Any(time => time.Resource == GuardDimension.Cpu && time.Throttled > Duration.Zero));
         return $"{who} late in {count} of {all} cases, by up to {longest}; "
-            + $"this can have changed {effect}. Use a lower rate or more workers";
+            + $"this can have changed {effect}. "
+            + (isThrottled ? "Raise its budget.cpuPercent" : "Use a lower rate or more workers");
     }
 
     private static string Place(SlotWorkflow run) => run.Part.Count == 1

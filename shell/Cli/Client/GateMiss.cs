@@ -73,9 +73,10 @@ internal sealed record GateMiss(TryFault Fault, CliException Error, Duration Ret
             >= 400 and < 500 => (TryFault.Refused, ExitCode.Usage),
             _ => (TryFault.Crashed, ExitCode.InternalError),
         };
-        var error = problem.Faults is { Count: > 0 } faults
-            ? new CliException(code, [.. faults.Select(found => $"{found.Path}: {found.Message}")])
-            : new CliException(code, $"{GateClient.Name(gate)}: {problem.Detail}");
+        string[] messages = problem.Faults is { Count: > 0 } faults
+            ? [.. faults.Select(found => $"{found.Path}: {found.Message}")]
+            : [$"{GateClient.Name(gate)}: {problem.Detail}"];
+        var error = new CliException(code, messages) { Problem = problem };
         if (LedgerAnswers.Any(type => problem.Type == Problems.TypePrefix + type)) throw error;
         return new GateMiss(fault, error);
     }

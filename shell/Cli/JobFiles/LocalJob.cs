@@ -129,6 +129,7 @@ internal sealed class LocalJob
     /// <summary>A message with the file, the JSON path and the line it is about.</summary>
     public string Told(string path, string message) => _isScaled && path == "$.scale"
         ? $"--scale {message}"
+        : path == "$" && message.StartsWith("--", StringComparison.Ordinal) ? $"{_file}: {message}"
         : $"{_file}: {path}: {message}"
             + (JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
 

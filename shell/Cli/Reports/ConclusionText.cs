@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Cli.Reports;
 /// <summary>How an ended job went, in words.</summary>
 internal static class ConclusionText
 {
-    public const string TestTarget = "only the built-in test target got load, so add --target URL";
+    public const string TestTarget = "this was the built-in test target, so set --target to yours";
 
     private const decimal ShareWorthWords = 0.01m;
     private const decimal ShareOfMany = 0.05m;
@@ -54,8 +54,7 @@ internal static class ConclusionText
         var unsent = dropped == 0 ? "" : $"; {Figures.Count(dropped)} more were due and not sent";
         var missing = !isInconclusive && Missing(report) is { } text ? $"; {text}" : "";
         var target = report.IsTestTarget ? $"; {TestTarget}" : "";
-        if (report.Decisions?.Any(note => note.Ad == DecisionNote.Idempotency) == true)
-            target += "; this is the earlier job's result";
+        if (report.IsRepeat) target += "; this is the earlier job's result";
         // Load that was not sent is no error of the target, but the result is not clean either.
         var tint = Words(conclusion, errors + checks + dropped + missing.Length);
         return new ShownLine($"conclusion: {words}{why}{share}{unsent}{missing}{target}", tint);

@@ -26,6 +26,8 @@ internal sealed class DevTroubles(TargetServer target) : IDisposable
 
     public TroubledNetwork Network { get; } = new();
 
+    public Uri Target => new(target.Url);
+
     public bool IsStopped(NodeId node) => _stopped.ContainsKey(node);
 
     /// <summary>The address by which the test target knows the datacenter; null for another target.</summary>

@@ -49,6 +49,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             var api = ServedNode.OptionsOf(shape.Http, options.Settings.Idempotency) with
             {
                 MoreRoutes = troubles is null ? [] : new TroubleEndpoints(troubles, cluster).Routes,
+                TestTarget = troubles?.Target,
             };
             await served.ServeAsync(api, troubles, logger, cancellation);
             return served;

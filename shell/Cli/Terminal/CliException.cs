@@ -1,3 +1,5 @@
+using Hyperscale.Det.Shell.Node.Json;
+
 namespace Hyperscale.Det.Shell.Cli.Terminal;
 
 /// <summary>Ends a command with an exit code and one line on standard error for each message.</summary>
@@ -7,4 +9,7 @@ public sealed class CliException(ExitCode code, params IReadOnlyList<string> mes
     public ExitCode Code { get; } = code;
 
     public IReadOnlyList<string> Messages { get; } = messages;
+
+    /// <summary>The gate's response, if that is the cause.</summary>
+    public ProblemJson? Problem { get; init; }
 }

@@ -84,7 +84,9 @@ internal static class ExplanationView
         slots.Select(slot => (IReadOnlyList<string>)
         [
             Place(slot),
-            slot.Share is { IsLost: true } ? "lost" : Figures.Word(slot.Phase),
+            slot.Share is { IsLost: true } ? "lost"
+                : slot is { Phase: SlotPhase.Reported, Workflows: [] } ? "no result"
+                : Figures.Word(slot.Phase),
             Figures.Count(slot.RetriesGranted),
             slot.Reason.Length > 0 ? slot.Reason : Figures.None,
         ]));
@@ -107,7 +109,9 @@ internal static class ExplanationView
             each.Workflow.Workflow,
             Figures.Count(each.Workflow.Attempts),
             Figures.Count(each.Workflow.RetriesGranted),
-            Figures.Count(each.Workflow.RetriesLeft),
+            each.Workflow.Phase == WorkflowPhase.Ended
+                ? Figures.None
+                : Figures.Count(each.Workflow.RetriesLeft),
             each.Workflow.State is { } state ? Figures.Word(state) : Figures.Word(each.Workflow.Phase),
             each.Workflow.Reason.Length > 0 ? each.Workflow.Reason : Figures.None,
         ]));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Protocol;
@@ -11,6 +12,14 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>Where a job would go, and why.</summary>
 internal static class RoutingDecisionView
 {
+    private static readonly (string Name, string Text)[] Reasons =
+    [
+        .. Enum.GetValues<RoutingReason>().Select(one => (RoutingNames.Of(one), RoutingTexts.Of(one))),
+        .. Enum.GetValues<SpilloverReason>()
+            .Select(one => (SpilloverDecision.NameOf(one), RoutingTexts.Of(one))),
+        ("not_in_only", "it is not in the job's list"),
+    ];
+
     public static void Draw(RoutingJson routing, DatacenterChoice places, CliContext context)
     {
         IReadOnlyList<string> chosen = routing.Choices is [var own, ..]
@@ -22,7 +31,7 @@ internal static class RoutingDecisionView
             .. DecisionLines.Of(routing.Decisions),
             Disagreement(routing.Choices ?? [], chosen),
             .. routing.Excluded.Where(one => context.IsVerbose || one.Reason != "not_in_only")
-                .Select(one => $"{one.Datacenter} is excluded: {one.Reason}"),
+                .Select(one => $"{one.Datacenter} is excluded: {Words(one.Reason)}"),
             places.IsTotal ? $"load: {places.Split}" : null,
             .. places.Named.Intersect(routing.Excluded.Select(one => one.Datacenter))
                 .Select(name => $"the job cannot start without {name}, which has a share"),
@@ -31,7 +40,7 @@ internal static class RoutingDecisionView
         if (!context.IsVerbose) return;
 
         var outcome = Figures.Word(routing.Outcome);
-        Screen.Line($"{outcome}: {routing.Reason}", outcome, context);
+        Screen.Line($"{outcome}: {Words(routing.Reason)}", outcome, context);
         if (routing.Datacenters.Count > 0) Screen.Draw(Candidates(routing.Datacenters, chosen), context);
         string[] details = [.. routing.Spillovers.Select(Of), .. routing.Instead, .. routing.Signals ?? []];
         foreach (var line in details) context.Out.WriteLine(Figures.Clean(line));
@@ -71,7 +80,8 @@ internal static class RoutingDecisionView
             candidates.Select(one => (IReadOnlyList<string>)
             [
                 one.Datacenter, chosen.Contains(one.Datacenter) ? "chosen" : "fallback",
-                RoutingExplanation.Wait(one.Wait), Figures.Word(one.Bucket), one.Why, One(one.Score),
+                RoutingExplanation.Wait(one.Wait), Figures.Word(one.Bucket),
+                one.Why == "none" ? Figures.None : Words(one.Why), One(one.Score),
                 One(one.LatencyMs), One(one.ObservedMs), Figures.Count(one.ObservedJobs),
                 Two(one.ObservedConfidence), One(one.PredictedRttMs), Two(one.Load), Two(one.Preference),
                 // The level's name in JSON reads like the opposite.
@@ -84,8 +94,12 @@ internal static class RoutingDecisionView
         var there = spillover.To is null
             ? ""
             : $"; {spillover.To} has them in {RoutingExplanation.Wait(spillover.WaitThere)}";
-        return $"{spillover.Datacenter}: {spillover.Reason}, cores in {wait}{there}";
+        return $"{spillover.Datacenter}: {Words(spillover.Reason)}, cores in {wait}{there}";
     }
+
+    /// <summary>A reason of a later release keeps its name.</summary>
+    private static string Words(string name) => Reasons.FirstOrDefault(one => one.Name == name).Text
+        ?? name.Replace('_', ' ');
 
     private static string One(double value) => value.ToString("0.0", CultureInfo.InvariantCulture);
 

@@ -42,17 +42,22 @@ internal sealed class TroubledNetwork
             _cut.Remove(place);
             _slowStarts.Remove(place);
             // A connection that comes back tells its node that messages were lost.
-            foreach (var (from, to) in _losses) from.Mailbox.Signal(new NodeInput.PeerLost(to));
-            _losses.Clear();
+            foreach (var loss in _losses.Where(one => !IsCut(one.From.Node, one.To)).ToList())
+            {
+                _losses.Remove(loss);
+                loss.From.Mailbox.Signal(new NodeInput.PeerLost(loss.To));
+            }
         }
     }
+
+    private bool IsCut(NodeId from, NodeId to) => _cut.Any(place => IsIn(from, place) != IsIn(to, place));
 
     /// <summary>Null if the message is lost.</summary>
     private TimeSpan? DelayOf(Link from, NodeId to, Message message)
     {
         lock (_lock)
         {
-            if (_cut.Any(place => IsIn(from.Node, place) != IsIn(to, place)))
+            if (IsCut(from.Node, to))
             {
                 _losses.Add((from, to));
                 return null;

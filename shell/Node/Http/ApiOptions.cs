@@ -20,6 +20,9 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
     /// <summary>Routes that only this gate has.</summary>
     internal IReadOnlyList<ApiRoute> MoreRoutes { get; init; } = [];
 
+    /// <summary>The built-in target of <c>dev</c>; null for other clusters.</summary>
+    internal Uri? TestTarget { get; init; }
+
     /// <summary>Chooses requests whose connection is closed without a response; null for none.</summary>
     internal Func<HttpRequest, bool>? Drops { get; init; }
 

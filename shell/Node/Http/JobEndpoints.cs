@@ -6,6 +6,7 @@ using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator.Queries;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
@@ -23,6 +24,7 @@ internal sealed class JobEndpoints(
 
     private readonly JsonResponse _json = new(options.ReadWithin);
     private readonly TokenQuotas _quotas = new(gate, options.Time);
+    private readonly GateRemarks _remarks = new(options.TestTarget);
     private readonly RequestBody _body = new(options.BodyBytesMax, options.BodyBytesTotalMax);
 
     public IReadOnlyList<ApiRoute> Routes =>
@@ -167,6 +169,7 @@ internal sealed class JobEndpoints(
         if (answer is ClientResponse.Accepted taken)
         {
             RequestAccess.Tell(context, taken.Job.ToString());
+            if (taken.WasDuplicate) _remarks.CountRepeat(taken.Job);
             var told = taken.Notes.Where(note => notes.All(known => known.Path != note.Path));
             var accepted = JobJson.Accepted(taken, spec, [.. notes, .. told]);
             context.Response.Headers.Location = accepted.Status;
@@ -216,7 +219,7 @@ internal sealed class JobEndpoints(
         if (await IdOf(context) is not { } id) return;
         var answer = await ReaderOf(context).AskAsync(new ClientRequest.GetJob(id));
         if (answer is ClientResponse.Status { Job: var job })
-            await _json.WriteAsync(context, JobJson.Full(job), ApiJson.Compact.StatusJson);
+            await WriteAsync(context, job);
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }
@@ -226,7 +229,8 @@ internal sealed class JobEndpoints(
         if (await IdOf(context) is not { } id) return;
         var answer = await ReaderOf(context).AskAsync(new ClientRequest.ExplainJob(id));
         if (answer is ClientResponse.Explained { Job: var job })
-            await _json.WriteAsync(context, ExplanationJson.Of(job), ApiJson.Compact.ExplanationJson);
+            await _json.WriteAsync(
+                context, _remarks.AddTo(ExplanationJson.Of(job)), ApiJson.Compact.ExplanationJson);
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }
@@ -256,7 +260,7 @@ internal sealed class JobEndpoints(
         var reader = ReaderOf(context);
         var answer = await reader.AskAsync(new ClientRequest.GetJob(id));
         if (answer is ClientResponse.Status { Job: var job })
-            await new JobEvents(reader, options, context, hasReport).RunAsync(job, stopping);
+            await new JobEvents(reader, _remarks, options, context, hasReport).RunAsync(job, stopping);
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }
@@ -269,7 +273,7 @@ internal sealed class JobEndpoints(
         {
             context.Response.StatusCode =
                 job.IsTerminal ? StatusCodes.Status200OK : StatusCodes.Status202Accepted;
-            await _json.WriteAsync(context, JobJson.Full(job), ApiJson.Compact.StatusJson);
+            await WriteAsync(context, job);
             return;
         }
 
@@ -281,12 +285,15 @@ internal sealed class JobEndpoints(
         if (await IdOf(context) is not { } id) return;
         var answer = await ReaderOf(context).AskAsync(new ClientRequest.GetJob(id) { Resumes = true });
         if (answer is ClientResponse.Status { Job: { IsHeld: false } job })
-            await _json.WriteAsync(context, JobJson.Full(job), ApiJson.Compact.StatusJson);
+            await WriteAsync(context, job);
         else if (answer is ClientResponse.Status)
             await Problems.WriteAsync(context, Problems.Unanswered("the gates have not stored it yet"));
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }
+
+    private Task WriteAsync(HttpContext context, JobStatus job) =>
+        _json.WriteAsync(context, _remarks.AddTo(JobJson.Full(job)), ApiJson.Compact.StatusJson);
 
     private JobReader ReaderOf(HttpContext context) => new(gate, context);
 

@@ -15,7 +15,8 @@ namespace Hyperscale.Det.Shell.Node.Http;
 /// <remarks>A reader that is slower than the job sees fewer states and never an older one: nothing is queued
 /// for it, the gate is asked for the newest state once the last event has left.</remarks>
 /// <param name="hasReport">Whether each event has the merged numbers so far, and the clock.</param>
-internal sealed class JobEvents(JobReader gate, ApiOptions options, HttpContext context, bool hasReport)
+internal sealed class JobEvents(
+    JobReader gate, GateRemarks remarks, ApiOptions options, HttpContext context, bool hasReport)
 {
     private long _lastWrite;
     private LatencyHistogram? _latencies;
@@ -119,7 +120,7 @@ internal sealed class JobEvents(JobReader gate, ApiOptions options, HttpContext 
         var changes = hasReport ? ChangesWithReport(status) : JobJson.Changes(status);
         return WriteAsync(
             $"id: {JobJson.RevisionText(status.Revision)}\nevent: status\ndata: ",
-            changes, ApiJson.Compact.StatusJson, ending);
+            remarks.AddTo(changes), ApiJson.Compact.StatusJson, ending);
     }
 
     private StatusJson ChangesWithReport(JobStatus status)

@@ -8,6 +8,10 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 /// Use <see cref="CliProcess"/> where the process is the subject: its signals, limits or death.</summary>
 internal static class CliCall
 {
+    /// <summary>The options for the smallest cluster.</summary>
+    public static readonly string[] Small =
+        ["--gates", "1", "--datacenters", "1", "--managers", "1", "--workers", "1"];
+
     public static async Task<CliResult> RunAsync(params string[] arguments)
     {
         using StringWriter output = new(), errors = new();

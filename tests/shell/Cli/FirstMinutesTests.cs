@@ -8,9 +8,6 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 /// <summary>A new user always learns where the load went.</summary>
 public sealed class FirstMinutesTests : IDisposable
 {
-    private static readonly string[] SmallCluster =
-        ["--gates", "1", "--datacenters", "1", "--managers", "1", "--workers", "1"];
-
     private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -31,7 +28,7 @@ public sealed class FirstMinutesTests : IDisposable
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
 
         var result = await CliCall.RunAsync(
-            ["run", $"{target.Url}/a", "--rate", "5", "--duration", "2s", .. SmallCluster]);
+            ["run", $"{target.Url}/a", "--rate", "5", "--duration", "2s", .. CliCall.Small]);
 
         Assert.Equal((0, 10), (result.Code, target.Served));
     }
@@ -54,7 +51,7 @@ public sealed class FirstMinutesTests : IDisposable
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
 
         var result = await CliCall.RunAsync(
-            ["run", Job(target.Url), "--target", "http://127.0.0.1:1", .. SmallCluster]);
+            ["run", Job(target.Url), "--target", "http://127.0.0.1:1", .. CliCall.Small]);
 
         Assert.All(
             [result.Error, result.Out],
@@ -69,7 +66,8 @@ public sealed class FirstMinutesTests : IDisposable
 
         var result = await CliCall.RunAsync(
         [
-            "run", Job("${TARGET}"), .. files.SelectMany(file => new[] { "--report", file }), .. SmallCluster,
+            "run", Job("${TARGET}"), .. files.SelectMany(file => new[] { "--report", file }),
+            .. CliCall.Small,
         ]);
 
         Assert.Matches("(?m)^conclusion: .*built-in test target", result.Out);

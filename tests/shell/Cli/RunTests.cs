@@ -12,9 +12,6 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 /// <summary>Whole jobs on clusters that the program starts itself.</summary>
 public sealed partial class RunTests : IDisposable
 {
-    private static readonly string[] SmallCluster =
-        ["--gates", "1", "--datacenters", "1", "--managers", "1", "--workers", "1"];
-
     private const string Latencies = @"( +\d+\.\d\d){4}";
 
     private readonly string _out = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
@@ -68,7 +65,7 @@ public sealed partial class RunTests : IDisposable
     public async Task A_command_decides_how_its_job_ends(string script, int code, string state)
     {
         var result = await CliCall.RunAsync(
-            ["run", Command("sh", "-c", script), "--out", _out, .. SmallCluster]);
+            ["run", Command("sh", "-c", script), "--out", _out, .. CliCall.Small]);
 
         Assert.Equal((code, ""), (result.Code, result.Error));
         Assert.Matches($@"(?m)^job \d+-\d+ 'command' {state}", result.Out);
@@ -83,7 +80,7 @@ public sealed partial class RunTests : IDisposable
                 "steps": [
                   { "name": "home", "url": "${TARGET}/" }, { "name": "cart", "url": "${TARGET}/c" }] }] }
             """);
-        var result = await CliCall.RunAsync(["run", file, "--out", _out, .. SmallCluster]);
+        var result = await CliCall.RunAsync(["run", file, "--out", _out, .. CliCall.Small]);
 
         Assert.Equal((6, ""), (result.Code, result.Error));
         Assert.Matches(
@@ -130,7 +127,7 @@ public sealed partial class RunTests : IDisposable
     {
         var mark = $"64.{Random.Shared.Next()}";
         await using var run = CliProcess.Start(
-            ["run", Command("sleep", mark), "--out", _out, .. SmallCluster]);
+            ["run", Command("sleep", mark), "--out", _out, .. CliCall.Small]);
         await run.LineAsync(" running");
         await Attempts.UntilAsync(() => Attempts.Living(mark) == 1, "the command");
         run.Signal(signal);
@@ -148,7 +145,7 @@ public sealed partial class RunTests : IDisposable
         var mark = $"65.{Random.Shared.Next()}";
         var temporary = Directory.CreateDirectory(Path.Combine(_out, "tmp")).FullName;
         await using var run = CliProcess.StartWith(
-            ("TMPDIR", temporary), ["run", Command("sleep", mark), "--out", _out, .. SmallCluster]);
+            ("TMPDIR", temporary), ["run", Command("sleep", mark), "--out", _out, .. CliCall.Small]);
         await run.LineAsync(" running");
         await Attempts.UntilAsync(() => Attempts.Living(mark) == 1, "the command");
         Assert.Single(Directory.GetDirectories(temporary, "hyperscale-*"));

@@ -12,9 +12,6 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 /// <summary>Whole runs whose result is compared with the log of the target.</summary>
 public sealed class TargetLogTests : IDisposable
 {
-    private static readonly string[] SmallCluster =
-        ["--gates", "1", "--datacenters", "1", "--managers", "1", "--workers", "1"];
-
     private readonly string _out = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
 
     public void Dispose() => Directory.Delete(_out, recursive: true);
@@ -75,7 +72,7 @@ public sealed class TargetLogTests : IDisposable
         using var target = new ClosedPort();
         var file = Write(""" "vus": 10, "iterations": 10 """);
         var (code, output, _) =
-            await CliCall.RunAsync(["run", file, "--target", target.Url, "--out", _out, .. SmallCluster]);
+            await CliCall.RunAsync(["run", file, "--target", target.Url, "--out", _out, .. CliCall.Small]);
 
         var report = await ReportAsync();
         Assert.Equal((6, 10, 10), (code, report.Totals.Requests, report.Totals.Errors));
@@ -94,7 +91,7 @@ public sealed class TargetLogTests : IDisposable
         var file = Write(""" "vus": 300, "duration": "1s" """);
         await using var run = CliProcess.StartBy(
             ["sh", "-c", "ulimit -n 256; exec \"$@\"", "sh"],
-            ["run", file, "--target", target.Url, "--out", _out, .. SmallCluster]);
+            ["run", file, "--target", target.Url, "--out", _out, .. CliCall.Small]);
         var result = await run.EndAsync();
 
         var limit = Os.IsNative ? " (limit 256)" : "";
@@ -103,7 +100,7 @@ public sealed class TargetLogTests : IDisposable
     }
 
     private CliProcess Start(string url, string load) =>
-        CliProcess.Start(["run", Write(load), "--target", url, "--out", _out, .. SmallCluster]);
+        CliProcess.Start(["run", Write(load), "--target", url, "--out", _out, .. CliCall.Small]);
 
     private string Write(string load)
     {

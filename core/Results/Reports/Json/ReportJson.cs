@@ -59,6 +59,10 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTestTarget { get; init; }
 
+    /// <summary>Whether the command that wrote this report has repeated an earlier submission.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRepeat { get; init; }
+
     /// <summary>Workflows that took more than one attempt.</summary>
     public IReadOnlyList<RepeatJson> Repeats { get => field ?? []; init; }
 

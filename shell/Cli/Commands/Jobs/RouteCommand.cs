@@ -65,7 +65,7 @@ internal static class RouteCommand
                 || (await client.ClusterAsync(cancellation)).AllowedTargets is null)
                 return await client.RouteAsync(job.Bytes, target, cancellation);
         }
-        catch (CliException e) when (e.Message.Contains("does not support POST", StringComparison.Ordinal))
+        catch (CliException e) when (e.Problem?.Status == StatusCodes.Status405MethodNotAllowed)
         {
             context.WriteError("the gate runs an older release, so its answer ignores the job's target");
         }

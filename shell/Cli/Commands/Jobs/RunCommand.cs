@@ -1,12 +1,9 @@
 using System.CommandLine;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
@@ -77,12 +74,15 @@ internal static class RunCommand
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         // The job is checked with its target's URL, so the target starts first.
         await using var target = await cluster.StartTargetAsync(parsed, order.File, order.Target);
-        order = order with { Target = order.Target ?? target?.Url, IsTestTarget = target is not null };
-        var spec = order.File.Read(order.Target, context);
-        if (!order.IsJson && TargetLoad.Of(spec) is { } load)
-            context.Out.WriteLine(context.IsVerbose ? $"load: {load.Text}" : BriefResult.LoadLine(load.Text));
+        var url = order.Target ?? target?.Url;
+        var spec = order.File.Read(url, context);
+        var job = new Submission(order.File, spec, url, order.Key, order.IsJson)
+        {
+            IsTestTarget = target is not null,
+        };
+        Announce(job.LoadAt(accepted: null), context);
         List<ReportFile> files = [.. order.Reports.Select(ReportFile.At)];
-        var use = new JobCluster.Use(spec, order.Target, order.IsJson, interrupts, context)
+        var use = new JobCluster.Use(spec, url, order.IsJson, interrupts, context)
         {
             IsBrief = !context.IsVerbose,
         };
@@ -90,22 +90,18 @@ internal static class RunCommand
         {
             var baseline = await EarlierRun.OpenBaselineAsync(order.Baseline, spec, files, client);
             var follower = new JobFollower(client, interrupts, context);
-            return await FollowAsync(order, JobPlan.Of(spec), files, baseline, follower, context);
+            var accepted = await follower.SubmitAsync(job.File, job.Target, job.Key);
+            Announce(job.LoadAt(accepted), context);
+            var code = await job.FinishAsync(accepted, follower, files, baseline, context);
+            await follower.SendLastSeriesAsync(accepted.Id);
+            return (int)code;
         });
     }
 
-    private static async Task<int> FollowAsync(
-        Order order, JobPlan plan, IReadOnlyList<ReportFile> files, Baseline? baseline, JobFollower follower,
-        CliContext context)
+    private static void Announce(string? load, CliContext context)
     {
-        var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key);
-        var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, order.IsJson, context));
-        var repeat = Submission.RepeatOf(accepted, order.Key);
-        ended = Submission.AddTo(ended, repeat, order.File.NoteOn(order.Target), order.IsTestTarget);
-        ended = EarlierRun.Judge(baseline, ended);
-        JobFollower.ShowResult(ended, plan, files, order.IsJson, context);
-        await follower.SendLastSeriesAsync(accepted.Id);
-        return (int)JobFollower.CodeOf(ended);
+        if (load is not null)
+            context.Out.WriteLine(context.IsVerbose ? $"load: {load}" : BriefResult.LoadLine(load));
     }
 
     private sealed record Order(
@@ -114,8 +110,5 @@ internal static class RunCommand
         IdempotencyKey? Key,
         IReadOnlyList<string> Reports,
         BaselineOrder? Baseline,
-        bool IsJson)
-    {
-        public bool IsTestTarget { get; init; }
-    }
+        bool IsJson);
 }

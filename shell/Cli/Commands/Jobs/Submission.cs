@@ -1,31 +1,63 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Shell.Cli.JobFiles;
+using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 /// <summary>What only the command that submits a job knows about it.</summary>
-internal static class Submission
+/// <param name="Key">The user's. Without one, only this command can have sent the job twice.</param>
+internal sealed record Submission(
+    LocalJob File, JobSpec Spec, string? Target, IdempotencyKey? Key, bool IsJson)
 {
+    /// <summary>Whether this command has started the target.</summary>
+    public bool IsTestTarget { get; init; }
+
     /// <summary>Null for the first submission with its key.</summary>
-    /// <param name="key">The user's. Without one, only this command has sent the job twice.</param>
-    public static DecisionNote? RepeatOf(AcceptedJson accepted, IdempotencyKey? key) =>
-        key is null || !accepted.WasDuplicate ? null : new(
+    public DecisionNote? RepeatOf(AcceptedJson accepted) => Key is null || !accepted.WasDuplicate
+        ? null
+        : new(
             DecisionNote.Idempotency,
             $"repeat: an earlier submission with this key made job {accepted.Id}, so no new load is sent");
 
-    /// <param name="note">On a <c>--target</c> without effect.</param>
-    public static StatusJson AddTo(StatusJson ended, DecisionNote? repeat, string? note, bool isTestTarget)
+    /// <summary>The load to announce; null for a repeat, which sends none.</summary>
+    /// <param name="accepted">Null before the submission. With a key, only the answer tells.</param>
+    public string? LoadAt(AcceptedJson? accepted) =>
+        !IsJson && (Key is null ? accepted is null : accepted is { WasDuplicate: false })
+            ? TargetLoad.Of(Spec)?.Text
+            : null;
+
+    /// <summary>Waits for the job, shows its result and writes its files.</summary>
+    public async Task<ExitCode> FinishAsync(
+        AcceptedJson accepted, JobFollower follower, IReadOnlyList<ReportFile> files, Baseline? baseline,
+        CliContext context)
+    {
+        var plan = JobPlan.Of(Spec);
+        var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, IsJson, context));
+        ended = EarlierRun.Judge(baseline, AddTo(ended, RepeatOf(accepted)));
+        JobFollower.ShowResult(ended, plan, files, IsJson, context);
+        return JobFollower.CodeOf(ended);
+    }
+
+    private StatusJson AddTo(StatusJson ended, DecisionNote? repeat)
     {
         var report = EndedReport.Of(ended);
         return ended with
         {
             Report = report with
             {
-                Decisions = repeat is null ? report.Decisions : [repeat, .. report.Decisions ?? []],
-                Notes = note is null ? report.Notes : [note, .. report.Notes],
-                IsTestTarget = isTestTarget,
+                Decisions = repeat is null
+                    ? report.Decisions
+                    : [repeat, .. report.Decisions?.Where(note => note.Ad != repeat.Ad) ?? []],
+                Notes = File.NoteOn(Target) is { } unused ? [unused, .. report.Notes] : report.Notes,
+                IsTestTarget = IsTestTarget || report.IsTestTarget,
+                IsRepeat = repeat is not null,
             },
         };
     }

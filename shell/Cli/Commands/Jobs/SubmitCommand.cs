@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Results.Reports.Json;
@@ -8,7 +7,6 @@ using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
-using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -44,23 +42,20 @@ internal static class SubmitCommand
         NeedWait(command, wait, reports, baseline.Run);
         command.SetAction(async (parsed, _) =>
         {
-            var order = new Order(
-                LocalJob.Open(
-                    parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale)),
-                parsed.GetValue(target),
-                parsed.GetValue(key),
-                parsed.GetValue(json));
-            var spec = order.Job.Read(order.Target, context);
-            // The output is the id alone, for scripts.
-            if (!order.IsJson && TargetLoad.Of(spec) is { } load) context.WriteError($"load: {load.Text}");
+            var job = LocalJob.Open(
+                parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale));
+            var spec = job.Read(parsed.GetValue(target), context);
+            var order = new Submission(
+                job, spec, parsed.GetValue(target), parsed.GetValue(key), parsed.GetValue(json));
+            Announce(order.LoadAt(accepted: null), context);
             using var client = parsed.Client(gates, context);
             if (!parsed.GetValue(wait))
                 return await Interrupts.RunChangeAsync(
-                    cancellation => SubmitAsync(order, spec, client, context, cancellation), context);
+                    cancellation => SubmitAsync(order, client, context, cancellation), context);
             List<ReportFile> files = [.. (parsed.GetValue(reports) ?? []).Select(ReportFile.At)];
             var before = await EarlierRun.OpenBaselineAsync(baseline.Read(parsed), spec, files, client);
             var shown = context with { IsVerbose = parsed.GetValue(verbose) };
-            return await WaitAsync(order, JobPlan.Of(spec), files, before, client, shown);
+            return await WaitAsync(order, files, before, client, shown);
         });
         return command;
     }
@@ -73,17 +68,17 @@ internal static class SubmitCommand
         });
 
     private static async Task SubmitAsync(
-        Order order, JobSpec spec, GateClient client, CliContext context, CancellationToken cancellation)
+        Submission order, GateClient client, CliContext context, CancellationToken cancellation)
     {
         var key = order.Key ?? ClientKeys.OfUser().Next(context.WriteError);
         client.OnWait = context.WriteError;
-        await client.SendFilesAsync(order.Job.Files, cancellation);
-        var accepted = await client.SubmitAsync(order.Job.Bytes, order.Target, key, cancellation);
-        accepted = accepted with { Load = LoadJson.Of(spec) };
+        await client.SendFilesAsync(order.File.Files, cancellation);
+        var accepted = await client.SubmitAsync(order.File.Bytes, order.Target, key, cancellation);
+        accepted = accepted with { Load = LoadJson.Of(order.Spec) };
+        Announce(order.LoadAt(accepted), context);
         foreach (var note in accepted.Notes.Where(note => note.Path is "$.datacenters" or JobSecrets.Path))
             context.WriteError(note.Message);
-        if (!order.IsJson && Submission.RepeatOf(accepted, order.Key) is { } repeat)
-            context.WriteError(repeat.ToLine());
+        if (!order.IsJson && order.RepeatOf(accepted) is { } repeat) context.WriteError(repeat.ToLine());
         if (!order.IsJson) context.WriteError($"page: {client.PageOf(accepted.Id)}");
         context.Out.WriteLine(order.IsJson
             ? JsonSerializer.Serialize(accepted, ApiJson.Compact.AcceptedJson)
@@ -91,21 +86,20 @@ internal static class SubmitCommand
     }
 
     private static async Task<int> WaitAsync(
-        Order order, JobPlan plan, IReadOnlyList<ReportFile> files, Baseline? baseline, GateClient client,
+        Submission order, IReadOnlyList<ReportFile> files, Baseline? baseline, GateClient client,
         CliContext context)
     {
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         var follower = new JobFollower(client, interrupts, context);
-        var accepted = await follower.SubmitAsync(order.Job, order.Target, order.Key);
+        var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key);
+        Announce(order.LoadAt(accepted), context);
         if (!order.IsJson) context.WriteError($"page: {client.PageOf(accepted.Id)}");
-        var ended = await follower.FollowAsync(
-            accepted.Id, ProgressViews.For(plan, order.IsJson, context));
-        var repeat = Submission.RepeatOf(accepted, order.Key);
-        ended = Submission.AddTo(ended, repeat, order.Job.NoteOn(order.Target), isTestTarget: false);
-        ended = EarlierRun.Judge(baseline, ended);
-        JobFollower.ShowResult(ended, plan, files, order.IsJson, context);
-        return (int)JobFollower.CodeOf(ended);
+        return (int)await order.FinishAsync(accepted, follower, files, baseline, context);
     }
 
-    private sealed record Order(LocalJob Job, string? Target, IdempotencyKey? Key, bool IsJson);
+    // The output is the id alone, for scripts.
+    private static void Announce(string? load, CliContext context)
+    {
+        if (load is not null) context.WriteError($"load: {load}");
+    }
 }

@@ -76,13 +76,13 @@ internal static class TroubleCommand
         {
             return await client.TroubleAsync(method, query, cancellation);
         }
-        catch (CliException e) when (e.Message.Contains("has no path", StringComparison.Ordinal))
+        catch (CliException e) when (e.Problem?.Status == StatusCodes.Status404NotFound)
         {
             throw new CliException(ExitCode.Usage, "only a cluster of 'hyperscale dev' can have troubles");
         }
-        catch (CliException e) when (e.Message.StartsWith("?place:", StringComparison.Ordinal))
+        catch (CliException e) when (e.Problem?.Faults is [{ Path: "?place" } fault])
         {
-            throw new CliException(ExitCode.Usage, $"the place{e.Message["?place:".Length..]}");
+            throw new CliException(ExitCode.Usage, $"the place {fault.Message}");
         }
     }
 }

@@ -7,7 +7,7 @@ function reportHead(status) {
     el('p', { class: 'faint' }, `job ${status.id} · submitted `, el('span', { class: 'time' }, timeText(status.submitted)),
       status.owner ? ` by ${status.owner}` : null),
     el('dl', { class: 'facts' }, targetFact(report), loadFact(report), durationFact(status), iterationFact(report)),
-    report.isTestTarget ? alert('Only the built-in test target got load. Add --target URL to test your own system.') : null,
+    report.isTestTarget ? alert('This was the built-in test target. Set --target to test your own system.') : null,
     (report.missingLoad ?? []).filter(missing => !missing.isTolerated).map(missing => alert(`Load is missing: ${missing.text}.`)),
     status.slots.filter(slot => slot.loadUntil).map(slot => alert(
       `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`

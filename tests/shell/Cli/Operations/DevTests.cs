@@ -59,6 +59,31 @@ public sealed class DevTests
         await dev.EndAsync();
     }
 
+    [Fact]
+    [NeedsLinux]
+    public async Task A_repeat_and_the_test_target_are_told_in_every_view()
+    {
+        await using var dev = CliProcess.Start([.. Small, "--http", "127.0.0.1:0"]);
+        await dev.LineAsync("ready in");
+        var target = dev.Lines.First(line => line.Contains("test target", StringComparison.Ordinal))
+            .Split(' ', ';', ',').First(word => word.StartsWith("http://", StringComparison.Ordinal));
+        string[] gate = ["--gate", GateOf(dev)];
+        string[] run = ["run", target, "--rate", "2", "--duration", "1s", "--idempotency-key", "k", .. gate];
+
+        var (first, second) = (await CliCall.RunAsync(run), await CliCall.RunAsync(run));
+        var id = (await CliCall.RunAsync(["jobs", .. gate])).Out.Split('\n')[1].Split(' ')[0];
+
+        Assert.Matches("(?s)^load: .*conclusion: .*built-in test target", first.Out);
+        Assert.DoesNotContain("load: ", second.Out, StringComparison.Ordinal);
+        Assert.Contains("this is the earlier job's result", second.Out, StringComparison.Ordinal);
+        foreach (var view in (string[])["explain", "status"])
+            Assert.Contains(
+                "repeat: this gate got 1 more submission", (await CliCall.RunAsync([view, id, .. gate])).Out,
+                StringComparison.Ordinal);
+        dev.Signal(PosixSignal.SIGINT);
+        await dev.EndAsync();
+    }
+
     [Fact(Explicit = true)]
     [NeedsLinux]
     public async Task Jobs_are_still_there_when_the_data_is_kept()
