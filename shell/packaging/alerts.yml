@@ -11,6 +11,12 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.node }} is not ready. 'hyperscale status --cluster' says why." }
+      # A pod that is gone has no series 'up' either. A gate that you removed stays here for a day.
+      - alert: HyperscaleGateDown
+        expr: max by (node) (max_over_time(hyperscale_gate_serving[1d])) unless max by (node) (hyperscale_gate_serving)
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.node }} gives no metrics. 'hyperscale status --cluster' says if it is down." }
       - alert: HyperscaleDatacenterSilent
         expr: min by (datacenter) (hyperscale_datacenter_heartbeat_age_seconds) > 30
         labels: { severity: critical }

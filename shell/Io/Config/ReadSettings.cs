@@ -38,6 +38,7 @@ public sealed record ReadSettings(
     /// <summary>Tells the operators what they should change.</summary>
     public void LogWarnings(ILogger logger)
     {
-        foreach (var warning in Warnings) ShellLog.SettingWarned(logger, warning);
+        foreach (var warning in Warnings.Concat(new OtlpSettings().Warnings))
+            ShellLog.SettingWarned(logger, warning);
     }
 }

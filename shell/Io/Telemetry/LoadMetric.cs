@@ -9,10 +9,12 @@ internal enum LoadMetricKind { Counter, Gauge, Histogram }
 /// <param name="Step">Null for a metric of whole workflows.</param>
 internal readonly record struct LoadPoint(LoadSeries Of, StepSeries? Step, long Value)
 {
-    /// <summary>Prometheus keeps the label <c>job</c> for itself.</summary>
+    /// <summary>Prometheus keeps the label <c>job</c> for itself. Each new cluster gives the same ids
+    /// again, so the time of the submission tells their jobs apart.</summary>
     public Tag[] Tags =>
     [
-        new("job.name", Of.JobName), new("job.id", Of.JobId.ToString()), new("workflow", Of.Workflow),
+        new("job.name", Of.JobName), new("job.id", Of.JobId.ToString()),
+        new("job.start", $"{Of.Since.UnixMilliseconds}"), new("workflow", Of.Workflow),
         new("datacenter", Of.Datacenter), .. Step is { Name: not "" } ? [new("step", Step.Name)] : (Tag[])[],
     ];
 }

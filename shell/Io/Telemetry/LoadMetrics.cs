@@ -22,7 +22,9 @@ internal sealed class LoadMetrics : IDisposable
         lock (_gate)
         {
             _sources.Add(gate);
-            _pushing ??= OtlpExport.IsWanted ? Task.Run(() => PushAsync(logger)) : Task.CompletedTask;
+            _pushing ??= new OtlpSettings() is { Endpoint: not null } settings
+                ? Task.Run(() => PushAsync(settings, logger))
+                : Task.CompletedTask;
         }
     }
 
@@ -74,10 +76,10 @@ internal sealed class LoadMetrics : IDisposable
         }
     }
 
-    private async Task PushAsync(ILogger logger)
+    private async Task PushAsync(OtlpSettings settings, ILogger logger)
     {
-        using var collector = new OtlpCollector();
-        using var timer = new PeriodicTimer(OtlpExport.LoadInterval);
+        using var collector = new OtlpCollector(settings);
+        using var timer = new PeriodicTimer(settings.LoadInterval);
         using var stopping = _stop.Token.Register(timer.Dispose);
         string? before = null;
         while (await timer.WaitForNextTickAsync())

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
-using System.Globalization;
 using OpenTelemetry;
+using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
@@ -8,27 +8,15 @@ namespace Hyperscale.Det.Shell.Io.Telemetry;
 
 /// <summary>Sends the metrics of this process to an OpenTelemetry collector, if the environment names one.
 /// </summary>
-/// <remarks>The exporter reads the standard variables itself, such as the protocol.</remarks>
 internal static class OtlpExport
 {
     public const string Service = "hyperscale";
 
-    private static readonly string[] Endpoints =
-        ["OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
-
-    public static bool IsWanted =>
-        Endpoints.Any(name => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name)));
-
-    /// <summary>For the series of jobs. The standard's minute would be too coarse for a load test.</summary>
-    public static TimeSpan LoadInterval => TimeSpan.FromMilliseconds(
-        int.TryParse(
-            Environment.GetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL"), CultureInfo.InvariantCulture,
-            out var milliseconds) && milliseconds > 0
-            ? Math.Max(1000, milliseconds)
-            : 10_000);
-
     /// <summary>Null if no collector is named.</summary>
-    public static IDisposable? Start(Meter meter) => !IsWanted ? null : Sdk.CreateMeterProviderBuilder()
+    public static IDisposable? Start(Meter meter) =>
+        new OtlpSettings() is { Endpoint: not null } settings ? Start(meter, settings) : null;
+
+    private static MeterProvider Start(Meter meter, OtlpSettings settings) => Sdk.CreateMeterProviderBuilder()
         .ConfigureResource(resource => resource.AddService(Service).AddEnvironmentVariableDetector())
         .AddMeter(MetricsRegistry.MeterName)
         // Other meters of this process have the same name, and their own exporters.
@@ -36,6 +24,12 @@ internal static class OtlpExport
         .AddView(one => one.Meter == meter && PrometheusText.NeedsPrefix(PrometheusText.Name(one.Name))
             ? new MetricStreamConfiguration { Name = $"hyperscale.{one.Name.Replace('_', '.')}" }
             : null)
-        .AddOtlpExporter()
+        .AddOtlpExporter(options =>
+        {
+            (options.Endpoint, options.Headers) = (settings.Endpoint!, null);
+            options.Protocol = settings.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
+            options.TimeoutMilliseconds = (int)settings.Timeout.TotalMilliseconds;
+            options.HttpClientFactory = settings.NewClient;
+        })
         .Build();
 }

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Reports;
 using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
+using Known = Google.Protobuf.WellKnownTypes;
 
 namespace Hyperscale.Det.Shell.Io.Telemetry;
 
@@ -40,6 +41,24 @@ internal static class OtlpMessage
         return inner.ReadTag() == TagOf(2, WireFormat.WireType.LengthDelimited)
             ? $"{refusal}: {inner.ReadString()}"
             : refusal;
+    }
+
+    /// <summary>The delay in the <c>RetryInfo</c> of a gRPC status; null without one.</summary>
+    public static TimeSpan? RetryDelayIn(byte[] status) =>
+        FieldsOf(ByteString.CopyFrom(status), 3).Select(Known.Any.Parser.ParseFrom)
+            .Where(detail => detail.TypeUrl.EndsWith("/google.rpc.RetryInfo", StringComparison.Ordinal))
+            .SelectMany(detail => FieldsOf(detail.Value, 1)).Select(Known.Duration.Parser.ParseFrom)
+            .Max(delay => (TimeSpan?)TimeSpan.FromSeconds(
+                Math.Clamp(delay.Seconds + (delay.Nanos / 1e9), 0, int.MaxValue)));
+
+    private static IEnumerable<ByteString> FieldsOf(ByteString message, int field)
+    {
+        using var input = message.CreateCodedInput();
+        while (input.ReadTag() is not 0 and var tag)
+        {
+            if (tag == TagOf(field, WireFormat.WireType.LengthDelimited)) yield return input.ReadBytes();
+            else input.SkipLastField();
+        }
     }
 
     private static void Write(

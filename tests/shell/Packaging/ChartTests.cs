@@ -101,6 +101,32 @@ public sealed class ChartTests : IDisposable
             _folder.TextOf(file), File.ReadAllText(Path.Combine(plain, "cluster", file)).Trim()));
     }
 
+    [Fact]
+    public async Task Pods_take_labels_and_keep_their_role()
+    {
+        var roles = (string[])["gate", "manager", "worker"];
+        var text = SetupFolder.Passed(await TryRenderAsync(Cluster,
+            [.. roles.Select(role => $"--set={role}s.podLabels.team=qa,{role}s.podLabels.hyperscale=x")]));
+
+        var pods = PodsIn(KubernetesYaml.LoadAllFromString(text, null, strict: true)).ToList();
+
+        Assert.Equal(roles, pods.Select(pod => pod.Role).Order());
+        Assert.All(pods, pod => Assert.Contains("\"team\":\"qa\"", pod.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Monitoring_scrapes_each_role_and_has_the_shipped_alerts()
+    {
+        var text = SetupFolder.Passed(await TryRenderAsync(Cluster, "--set=monitoring.enabled=true"));
+
+        Assert.Equal(3, text.AsSpan().Count("kind: PodMonitor"));
+        Assert.Contains("alert: HyperscaleGateDown", text, StringComparison.Ordinal);
+        // A chart cannot read a file outside of its folder.
+        Assert.Equal(
+            File.ReadAllText(Path.Combine(Chart, "../../alerts.yml")),
+            File.ReadAllText(Path.Combine(Chart, "alerts.yml")));
+    }
+
     private static IEnumerable<(string Role, string Text)> PodsIn(List<object> all) =>
         all.OfType<V1StatefulSet>().Select(set => set.Spec.Template)
             .Concat(all.OfType<V1Deployment>().Select(set => set.Spec.Template))

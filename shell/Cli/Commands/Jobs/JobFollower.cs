@@ -68,13 +68,15 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     /// <remarks>A fault is told but changes no exit code, because that is the job's conclusion.</remarks>
     public async Task SendLastSeriesAsync(JobId job)
     {
-        if (!OtlpExport.IsWanted) return;
+        var settings = new OtlpSettings();
+        foreach (var warning in settings.Warnings) context.WriteError(warning);
+        if (settings.Endpoint is null) return;
         string? fault;
         try
         {
             var series = (await gates.SeriesAsync(job, CancellationToken.None)).Series;
             var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
-            using var collector = new OtlpCollector();
+            using var collector = new OtlpCollector(settings);
             fault = await collector.SendAsync(series, now, CancellationToken.None);
         }
         catch (CliException e)

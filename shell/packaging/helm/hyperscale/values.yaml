@@ -24,6 +24,14 @@ api:
   type: ClusterIP
   annotations: {}
 
+# A PodMonitor for each role, and the alert rules. They need the Prometheus Operator.
+monitoring:
+  enabled: false
+  # A Secret of yours, with 'ca.crt', 'workers.crt', and a 'token' with the role read.
+  secret: prometheus
+  # The labels by which your Prometheus selects them.
+  labels: {}
+
 gates:
   # For the log, FILES_STORE_MAX_MB and ENDED_JOBS_MAX_MB.
   storage: 8Gi
@@ -35,9 +43,10 @@ gates:
   resources:
     requests: { cpu: 500m, memory: 512Mi }
     limits: { memory: 2Gi }
-  # Every role has these four. 'pod' takes more fields of the pod, such as nodeSelector and tolerations.
+  # Every role has these five. 'pod' takes more fields of the pod, such as nodeSelector and tolerations.
   env: []
   volumeMounts: []
+  podLabels: {}
   podAnnotations: {}
   pod: {}
 
@@ -49,6 +58,7 @@ managers:
     limits: { memory: 2Gi }
   env: []
   volumeMounts: []
+  podLabels: {}
   podAnnotations: {}
   pod: {}
 
@@ -66,6 +76,7 @@ workers:
     limits: { memory: 4Gi }
   env: []
   volumeMounts: []
+  podLabels: {}
   podAnnotations: {}
   pod: {}
 

@@ -29,7 +29,8 @@ public sealed class LoadMetricsTests
     {
         using var registry = new MetricsRegistry();
         registry.Loads.Add(() => LoadSamples.Shown("a\"}\n"), NullLogger.Instance);
-        var labels = $"datacenter=\"east\",job_id=\"{new JobId(1, 2)}\",job_name=\"a\\\"}}\\n\"";
+        var labels = $"datacenter=\"east\",job_id=\"{new JobId(1, 2)}\",job_name=\"a\\\"}}\\n\""
+            + $",job_start=\"{LoadSamples.Shown("a").Jobs[0].Submitted.UnixMilliseconds}\"";
 
         Assert.Contains(
             $"hyperscale_load_{line.Replace("#", labels, StringComparison.Ordinal)}",
@@ -67,13 +68,13 @@ public sealed class LoadMetricsTests
             else context.Response.StatusCode = int.Parse(status, provider: null);
             await context.Response.Body.WriteAsync(Convert.FromHexString(answer));
         });
-        using var collector = new OtlpCollector(name => name["OTEL_EXPORTER_OTLP_".Length..] switch
+        using var collector = new OtlpCollector(new(name => name.Split("OTLP_")[^1] switch
         {
             "ENDPOINT" => server.Urls.Single(),
             "PROTOCOL" => protocol,
             "METRICS_HEADERS" => "other=1, key=a%20b",
             _ => null,
-        });
+        }));
         var shown = LoadSamples.Shown("shop");
 
         var told = await collector.SendAsync(
@@ -114,6 +115,33 @@ public sealed class LoadMetricsTests
         string[] names = ["load.requests", "retry_budget_consumed", "hyperscale.retry.budget.consumed"];
         foreach (var name in names)
             Assert.Contains(got, message => message.Contains(name, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("http/protobuf", "503", "0", 2)]
+    [InlineData("http/protobuf", "429", "3600", 1)]
+    [InlineData("http/protobuf", "500", "0", 1)]
+    [InlineData("grpc", "14", "", 2)]
+    [InlineData("grpc", "8", "", 1)]
+    [InlineData("grpc", "8", "GhsKFS9nb29nbGUucnBjLlJldHJ5SW5mbxICCgA", 2)]
+    public async Task It_tries_again_where_the_specification_says_so(
+        string protocol, string status, string wait, int tries)
+    {
+        var (isGrpc, got) = (protocol == "grpc", 0);
+        await using var server = await StartAsync(isGrpc, context =>
+        {
+            var isBusy = Interlocked.Increment(ref got) == 1;
+            context.Response.Headers[isGrpc ? "grpc-status-details-bin" : "Retry-After"] = wait;
+            if (isGrpc) context.Response.AppendTrailer("grpc-status", isBusy ? status : "0");
+            else if (isBusy) context.Response.StatusCode = int.Parse(status, provider: null);
+            return context.Request.Body.CopyToAsync(Stream.Null);
+        });
+        using var collector =
+            new OtlpCollector(OtlpSettingsTests.Of($"ENDPOINT={server.Urls.Single()};PROTOCOL={protocol}"));
+
+        var told = await collector.SendAsync([], default, TestContext.Current.CancellationToken);
+
+        Assert.Equal((tries, tries == 2), (got, told is null));
     }
 
     private static async Task<WebApplication> StartAsync(bool isGrpc, RequestDelegate answer)

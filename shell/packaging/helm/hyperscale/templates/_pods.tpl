@@ -25,6 +25,12 @@ seccompProfile: { type: RuntimeDefault }
 {{- mergeOverwrite $spec (deepCopy .spec) (deepCopy .pod) (dict "volumes" $volumes) | toYaml }}
 {{- end }}
 
+{{/* Services and the hook find pods by our label, so none of the user's replaces it. */}}
+{{- define "hyperscale.podLabels" -}}
+{{- $own := omit ((get .Values (print .role "s")).podLabels | default dict) "hyperscale" -}}
+{ hyperscale: {{ .role }}{{ range $name, $value := $own }}, {{ quote $name }}: {{ quote $value }}{{ end }} }
+{{- end }}
+
 {{- define "hyperscale.env" -}}
 - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
 - { name: HYPERSCALE_LOG_FORMAT, value: {{ .Values.logFormat }} }

@@ -78,7 +78,7 @@ spec:
   podManagementPolicy: Parallel
   template:
     metadata:
-      labels: { hyperscale: {{ .role }} }
+      labels: {{ include "hyperscale.podLabels" . }}
       annotations: {{ merge (pick .bundle "configuration") $own.podAnnotations | toJson }}
     spec:
       {{- include "hyperscale.pod" (dict "Values" .Values "spec" $spec "pod" $own.pod) | nindent 6 }}

@@ -20,7 +20,7 @@ spec:
   minReadySeconds: 5
   template:
     metadata:
-      labels: { hyperscale: worker }
+      labels: {{ include "hyperscale.podLabels" $role }}
       annotations: {{ merge (pick . "configuration") $own.podAnnotations | toJson }}
     spec:
       {{- include "hyperscale.pod" (dict "Values" $.Values "spec" $spec "pod" $own.pod) | nindent 6 }}
