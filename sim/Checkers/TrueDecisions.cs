@@ -58,7 +58,8 @@ public sealed partial class TrueDecisions()
             job.Slots[^1].Moved is not null || NumberIn(BestEffortLine(), told) == (isWhole ? 0 : completed),
             $"{job.Id} completed in {completed} of {job.Slots.Count} datacenters, and tells: {told}");
         if (isWhole) JudgeRetries(job, processes, told, isCalm);
-        if (isWhole && isCalm) JudgeThrottles(job, processes, told);
+        if (isWhole && !IsHit(Harm.Any & ~Harm.Workloads, FirstAsked(job.Spec.Name)))
+            JudgeThrottles(job, processes, told);
         if (isCalm) JudgePlaces(job, told);
     }
 

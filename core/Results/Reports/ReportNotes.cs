@@ -27,6 +27,9 @@ internal static class ReportNotes
             if (makesLoad && run.Attempts > 1) notes.AddRange(Retries(run));
             if (makesLoad && run.State == AttemptState.Lost) notes.Add(Loss(run));
             else if (makesLoad && run.Attempts == 1) notes.AddRange(Unknown(run));
+            if (makesLoad && run is { State: AttemptState.Failed, Unknown.Nanoseconds: 0 }
+                && status.State == JobState.Completed)
+                notes.Add($"{Place(run)} failed: requests after its last report may be missing");
         }
 
         notes.AddRange(runs.Where(run => run.Counts).SelectMany(UsedUp).Distinct());

@@ -16,7 +16,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
     public IReadOnlyList<string> Spilled =>
     [
         .. from left in Others
-           where chosen.Count > 0 && IsHome(left) && !(WaitIn(left.Datacenter) <= LongestWait)
+           where chosen.Count > 0 && LacksCores(left.Datacenter)
+               && (IsPreferred(left) || (IsHome(left) && !(WaitIn(left.Datacenter) <= LongestWait)))
            select left.Datacenter,
     ];
 
@@ -98,9 +99,11 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         decision.Spillovers.Any(one => one.ShouldSpill && one.PrimaryDatacenter == score.Datacenter)
         || (decision.Reason == RoutingReason.FullDetour && Others.FirstOrDefault(one => one.IsFull) == score)
         || (score.IsFull
-            && decision.Ranking.Any(one => chosen.Contains(one.Datacenter) && one.Score > score.Score))
-        || (decision.Request.Preferred.Contains(score.Datacenter)
-            && !chosen.All(decision.Request.Preferred.Contains));
+            && decision.Ranking.Any(one => chosen.Contains(one.Datacenter) && one.Score > score.Score));
+
+    private bool IsPreferred(DatacenterRoutingScore score) =>
+        decision.Request.Preferred.Contains(score.Datacenter)
+        && !chosen.All(decision.Request.Preferred.Contains);
 
     private bool WouldWinUnlearned(DatacenterRoutingScore other) =>
         decision.Ranking.Take(decision.PrimaryCount).Any(primary =>
@@ -113,7 +116,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
     /// <summary>Null if it has no known end.</summary>
     private Duration? WaitIn(string name) =>
-        CandidateOf(name) is { Capacity.IsFresh: true } there && !there.HasCoresFor(decision.Request)
-            ? there.Capacity.EstimatedWait
-            : Duration.Zero;
+        LacksCores(name) ? CandidateOf(name)!.Capacity.EstimatedWait : Duration.Zero;
+
+    private bool LacksCores(string name) =>
+        CandidateOf(name) is { Capacity.IsFresh: true } there && !there.HasCoresFor(decision.Request);
 }
