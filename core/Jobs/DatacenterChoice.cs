@@ -38,6 +38,11 @@ public sealed partial record DatacenterChoice(
     [Field(6)]
     public bool MovesOnLoss { get; init; }
 
+    /// <summary>Whether each part gets the nearest whole number of users. Jobs of older releases round up
+    /// part by part, and so do those for which that is the same.</summary>
+    [Field(7)]
+    public bool RoundsUsers { get; init; }
+
     /// <summary>Whether slots need a <see cref="LoadPart"/>. Otherwise their numbers say all.</summary>
     public bool HasParts => IsTotal || MovesOnLoss;
 
@@ -72,6 +77,26 @@ public sealed partial record DatacenterChoice(
         {
             MayMove = MovesOnLoss,
         };
+
+    /// <summary>With numbers of users as its weights, it has exactly these at the highest stage.</summary>
+    public LoadPart? PartOf(int index, WorkflowSpec workflow) => RoundsUsers && UsersOf(workflow) is { } users
+        ? PartOf(index)! with { Weights = users }
+        : PartOf(index);
+
+    /// <summary>The users of each part, by the largest remainder. Null if that changes nothing, or leaves a
+    /// worker without a user.</summary>
+    public int[]? UsersOf(WorkflowSpec workflow)
+    {
+        if (!IsTotal || workflow.Vus is not { } all) return null;
+        var sum = Enumerable.Range(0, Count).Sum(part => (long)WeightOf(part));
+        var exact = Enumerable.Range(0, Count).Select(part => (long)all * WeightOf(part)).ToList();
+        int[] users = [.. exact.Select(one => (int)(one / sum))];
+        foreach (var (part, _) in exact.Index().OrderByDescending(one => one.Item % sum)
+            .ThenBy(one => one.Item < sum ? 0 : 1).Take(all - users.Sum()))
+            users[part]++;
+        var isSame = users.Index().All(one => one.Item == PartOf(one.Index)!.Of(all));
+        return isSame || users.Min() < workflow.Part.Count ? null : users;
+    }
 
     /// <summary>Of all load that the target gets.</summary>
     public int MillionthsOf(int part) =>

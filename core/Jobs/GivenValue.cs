@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Jobs;
@@ -7,7 +8,8 @@ namespace Hyperscale.Det.Jobs;
 [Encoded]
 public sealed partial record GivenValue(
     [Field(1, Max = JobLimits.NameLengthMax)] string Name,
-    [Field(2, Max = GivenValue.BytesMax)] string Value)
+    [Field(2, Max = GivenValue.BytesMax)] string Value,
+    [Field(4, Presence.Optional)] ValueKind Kind = ValueKind.Text)
 {
     /// <summary>Limit for all values of a job together, as <see cref="Encode"/> writes them.</summary>
     public const int BytesMax = 32 * 1024;
@@ -28,6 +30,7 @@ public sealed partial record GivenValue(
         writer.Text(1, value.Name);
         writer.Bytes(3, JobSecrets.Mark);
         writer.Text(2, value.Value);
+        if (value.Kind != ValueKind.Text) writer.Number(4, (int)value.Kind);
     }
 
     public static byte[] Encode(IReadOnlyList<GivenValue> values)
@@ -56,9 +59,11 @@ public sealed partial record GivenValue(
             Variables =
             [
                 .. scenario.Variables.Where(variable => values.All(given => given.Name != variable.Name)),
-                .. values.Select(one => new VariableSpec(one.Name, one.Value.Length < SecretLengthMin
-                    ? new VariableSource.Constant(one.Value)
-                    : new VariableSource.Secret(one.Value))),
+                .. values.Select(one => one.ToVariable()),
             ],
         };
+
+    public VariableSpec ToVariable() => new(Name, Value.Length < SecretLengthMin
+        ? new VariableSource.Constant(Value) { Kind = Kind }
+        : new VariableSource.Secret(Value) { Kind = Kind });
 }

@@ -34,11 +34,16 @@ public static class JobSecrets
 
     // Every job that ends is asked, so this allocates nothing for one without variables.
     private static bool HasSecrets(WorkflowSpec workflow) =>
-        workflow.Scenario is { Variables.Count: > 0 } scenario && In(scenario).Any();
+        (workflow.Scenario is { Variables.Count: > 0 } scenario && In(scenario).Any())
+        || (workflow.Tool is { Values.Count: > 0 } && ScriptValue.SecretsIn(workflow).Count > 0);
 
     private static WorkflowSpec Erased(WorkflowSpec workflow) => workflow.Scenario is { } scenario
         ? workflow with { Scenario = scenario with { Variables = [.. scenario.Variables.Select(Erased)] } }
+        : workflow.Tool is { } tool
+            ? workflow with { Tool = tool with { Values = [.. tool.Values.Select(Erased)] } }
         : workflow;
+
+    private static ScriptValue Erased(ScriptValue one) => one.IsSecret ? one with { Value = null } : one;
 
     private static VariableSpec Erased(VariableSpec variable) => variable.Source is VariableSource.Secret
         ? variable with { Source = new VariableSource.Secret(null) }

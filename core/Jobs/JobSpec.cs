@@ -69,7 +69,9 @@ public sealed partial record JobSpec(
 
     [JobField]
     private ScenarioValues Values =>
-        ScenarioValues.OfJob([.. AllWorkflows.Select(one => one.Scenario).OfType<ScenarioSpec>()]);
+        ScenarioValues.OfJob(
+            [.. AllWorkflows.Select(one => one.Scenario).OfType<ScenarioSpec>()],
+            Workflows.SelectMany(one => one.Tool?.Values ?? []).Select(value => value.ToVariable()));
 
     [JobField(0, Seen.ByAll,
         "Keeps [samples of failed requests](result.md#samples-of-failures)",
@@ -122,6 +124,9 @@ public sealed partial record JobSpec(
         : Thresholds.Any(one => one.Phase is not null) ? 5
         : 0;
 
+    private bool NeedsRoundedUsers =>
+        Datacenters.RoundsUsers && Workflows.Any(one => one.Vus < Datacenters.UsersMin(one.Part.Count));
+
     private int SinceOfBefore => Before?.ProtocolNeeded().Minor ?? 0;
 
     private int SinceOfAfter => After?.ProtocolNeeded().Minor ?? 0;
@@ -133,7 +138,9 @@ public sealed partial record JobSpec(
     // The others are parts of the same workflow.
     private IEnumerable<WorkflowSpec> WrittenWorkflows => Workflows.Where(one => one.Part.Index == 0);
 
-    public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(this);
+    public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(this)
+        .With(Workflows.Any(one => one.Tool is { NeedsValues: true }) ? 14 : 0, "variables for scripts")
+        .With(NeedsRoundedUsers ? 14 : 0, "shares of few users");
 
     private bool IsOnStepOfScript(Threshold threshold) => threshold.Step is { } step
         && Workflows.Where(one => (threshold.Workflow ?? one.Name) == one.Name).ToList() is var named

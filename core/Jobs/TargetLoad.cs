@@ -92,7 +92,8 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
         // Of each choice, the longest list counts.
         private static int StepsOf(ScenarioSpec? scenario) =>
             scenario?.Steps.Where(step => !step.IsSetup).GroupBy(step => step.Branch?.Choice).Sum(choice =>
-                choice.GroupBy(step => step.Branch?.List).Max(list => list.Sum(step => step.Repeat))) ?? 1;
+                choice.GroupBy(step => step.Branch?.List)
+                .Max(list => list.Sum(step => Math.Min(step.Times, 1_000_000)))) ?? 1;
 
         public long SumOf(IEnumerable<WorkflowSpec> workflows)
         {

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;

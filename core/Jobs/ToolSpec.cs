@@ -21,6 +21,16 @@ public sealed partial record ToolSpec(
     [Field(4, CountMax = JobLimits.CommandPartsMax, Max = JobLimits.CommandPartLengthMax)]
     IReadOnlyList<string> Arguments)
 {
+    [Field(5, CountMax = JobLimits.VariablesMax)]
+    public IReadOnlyList<ScriptValue> Values { get; init; } = [];
+
+    /// <summary>Whether only the script can use one of its <see cref="Values"/>. Otherwise the job may be
+    /// written for a release that gives it none, and such nodes still run it.</summary>
+    [Field(6)]
+    public bool NeedsValues { get; init; }
+
+    public bool TakesValues => Tool is LoadTool.K6 or LoadTool.Locust or LoadTool.JMeter;
+
     /// <summary>The value that the user's arguments give an option; null if they do not have it. The last one
     /// counts, as in the tools.</summary>
     public string? Option(params ReadOnlySpan<string> names)

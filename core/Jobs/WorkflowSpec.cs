@@ -240,6 +240,7 @@ public sealed partial record WorkflowSpec(
     /// <summary>With the values of its scenario, which a job file has elsewhere.</summary>
     public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(IsOnce ? 5 : 0, Name).With(this)
         .With(LoadPart is null ? 0 : 11, "datacenters")
+        .With(Tool is { NeedsValues: true } ? 14 : 0, "variables")
         .With(Scenario is { } scenario ? ScenarioValues.Of(scenario) : null);
 
     private IEnumerable<string> WrittenDependsOn(JobSpec job) =>

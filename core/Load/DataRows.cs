@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 
 namespace Hyperscale.Det.Load;
@@ -8,10 +9,10 @@ public sealed class DataRows
 {
     private readonly ProgramTable _table;
     private readonly ulong _seed;
-    private readonly string[][] _rows;
+    private readonly TypedValue[][] _rows;
 
     /// <param name="rows">Each has the columns of the table, in their order.</param>
-    public DataRows(ProgramTable table, ulong seed, string[][] rows) =>
+    public DataRows(ProgramTable table, ulong seed, TypedValue[][] rows) =>
         (_table, _seed, _rows) = (table, seed, rows);
 
     /// <summary>Where the workflow's rows are, for messages.</summary>
@@ -25,7 +26,7 @@ public sealed class DataRows
         : _rows.Length;
 
     /// <summary>The row of an iteration; null if every row has been used.</summary>
-    public IReadOnlyList<string>? RowOf(IterationNumber iteration) =>
+    public IReadOnlyList<TypedValue>? RowOf(IterationNumber iteration) =>
         RowDraw.RowOf(_table.Data, _seed, iteration.OfAll, _rows.Length, _table.Lane) is { } index
             ? _rows[index]
             : null;

@@ -8,8 +8,9 @@ namespace Hyperscale.Det.Load;
 
 /// <summary>Follows the iterations of one user, and tells exactly once how each has ended. It also times a
 /// step with its redirects.</summary>
-/// <remarks>An iteration waits for the target during its requests and between its polls. One that the end
-/// cuts off is unfinished if it would have ended by then with the usual wait.</remarks>
+/// <remarks>An iteration waits for the target during its requests, between its polls, and for a think time
+/// that a response gives. One that the end cuts off is unfinished if it would have ended by then with
+/// the usual wait.</remarks>
 internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
 {
     // Takes the iteration under way; null if there is none.
@@ -30,6 +31,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
 
     // Whether it has a step after the duration.
     private bool _goesOn;
+    private bool _isSentAway;
 
     /// <summary>When the user's iteration or setup began.</summary>
     public Instant Began { get; private set; }
@@ -63,18 +65,23 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
         (_step, _lastEnd) = (0, at);
         if (_meter is null) return;
 
-        var (first, waited) = (step.Loops is [var loop, ..] ? loop.Start : iteration.Index, at - _waitsFrom);
+        var first = step.Loops.FirstOrDefault(loop => loop.Spec.HasRounds)?.Start ?? iteration.Index;
+        var waited = at - _waitsFrom;
         _current = (first, first == _current.Step ? _current.Waited + waited : waited);
         if (_current.Waited > _slowest.Waited) _slowest = _current;
         _waited += waited;
-        var isLast = iteration.IsAtEnd;
-        _waitsFrom = isLast || (step.Loops is not [] && iteration.IsPolling) ? at : at + think;
+        // A user whom the last response sends away is missing until that pause is over.
+        _isSentAway = iteration.IsAtEnd && step.ThinksAsTold && think > Duration.Zero
+            && load.Load.Config.Vus is not null;
+        var isLast = iteration.IsAtEnd && !_isSentAway;
+        var waitsOn = step.ThinksAsTold || (step.Loops is not [] && iteration.IsPolling);
+        _waitsFrom = isLast || waitsOn ? at : at + think;
         if ((isLast ? at : at + think) >= load.EndsAt)
         {
-            _goesOn |= !isLast;
+            _goesOn |= !iteration.IsAtEnd;
             // A rate has sent its last request in time, however late the response is.
             if (_goesOn || load.Load.Config.Vus is not null)
-                _overdue ??= Iterations.KnowsUsual ? DelayAt(load.EndsAt) : Duration.Zero;
+                _overdue ??= Iterations.KnowsUsual || _isSentAway ? DelayAt(load.EndsAt) : Duration.Zero;
         }
         if (isLast) End();
     }
@@ -87,6 +94,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
         if (_lastEnd is { } end)
         {
             Time(end, isWhole: true);
+            if (_isSentAway) (_waited, end) = (_waited + (load.Now - end), load.Now);
             if (HasFailed) Stall(Iterations.Excess(_slowest.Step, _waited), end);
             else Stall(overdue, Instant.Sooner(end, load.EndsAt), isLate: overdue > Duration.Zero);
             if (!HasFailed && overdue == Duration.Zero) Iterations.Learn(_slowest.Step, _waited, Began);

@@ -35,6 +35,7 @@ public sealed class LoadMachine
     private int _users;
     private long _runs;
     private long _lastRun = -1;
+    private Instant _sentAt;
     private bool _isCutOff;
 
     /// <param name="loop">Its number among the <paramref name="loops"/> machines of the load.</param>
@@ -178,7 +179,15 @@ public sealed class LoadMachine
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;
 
-    private Instant LoadEndsAt => Load.Budget?.IsUsedUp == true ? Instant.Sooner(NextDue, EndsAt) : EndsAt;
+    internal void Emit(LoadAction action, LoadUser user)
+    {
+        if (action != LoadAction.CloseWebSocket) _sentAt = Now;
+        Outbox.Emit(new LoadEffect(action, user));
+    }
+
+    // The later steps of the last iterations are load too, or the rate would be one that no target got.
+    private Instant LoadEndsAt =>
+        Load.Budget?.IsUsedUp == true ? Instant.Sooner(Instant.Later(NextDue, _sentAt), EndsAt) : EndsAt;
 
     private LoopShare PlannedShare => _share with { Within = Load.Config.Place.OfTotal };
 

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
@@ -38,7 +37,7 @@ public sealed partial class LoadUser
     internal void SetUp()
     {
         // A login page can answer differently to the cookies of an old session.
-        (_meter, _isNewVisitor, _iteration.Now) = (_load.Meter, true, _load.Wall);
+        (_meter, _isNewVisitor) = (_load.Meter, true);
         _timer.Begin(null);
         Session!.OnSetupBegan(_load.Now);
         var number = IterationNumber.OfSetup(_numberInJob, _runs);

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
@@ -18,10 +17,10 @@ public sealed partial class LoadUser
 
     private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error, Trace is not null) == true;
 
-    /// <param name="rules">Empty for a redirect and a handshake.</param>
-    private void ShowResponse(string? error, Response response, IReadOnlyList<RuleOutcome> rules)
+    /// <summary>A redirect or a handshake, which no rule judges.</summary>
+    private void ShowResponse(string? error, Response response)
     {
-        if (IsWatched(error)) Show(Seen.WithResponse(error, response, rules), response.At);
+        if (IsWatched(error)) Show(Seen.WithResponse(error, response), response.At);
     }
 
     private void Show(

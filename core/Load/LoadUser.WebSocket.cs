@@ -44,7 +44,7 @@ public sealed partial class LoadUser
         Count(
             new StepVerdict(error, FailedChecks: ulong.MaxValue), response.Latency, response.Bytes,
             response.At);
-        ShowResponse(error, response, []);
+        ShowResponse(error, response);
         _iteration.Fail();
         Think(response.At);
     }
@@ -127,7 +127,8 @@ public sealed partial class LoadUser
         // An extract can replace a value that the messages were made of.
         IReadOnlyList<string>? sent = _meter.Watch?.WantsAll == true ? [.. Values] : null;
         var verdict = _iteration.Take(message);
-        if (IsWatched(verdict.Error)) Show(Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
+        if (IsWatched(verdict.Failure))
+            Show(Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
         return verdict;
     }
 }

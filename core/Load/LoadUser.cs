@@ -33,7 +33,7 @@ public sealed partial class LoadUser
     {
         (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
         var program = load.Load.Program;
-        _iteration = new Iteration(program, load.Parts, () => _meter);
+        _iteration = new Iteration(program, load.Parts, () => _meter) { Clock = () => load.Wall };
         _timer = new IterationTimer(load, _iteration);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
@@ -86,7 +86,7 @@ public sealed partial class LoadUser
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
-        ShowResponse(null, response, []);
+        ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
         if (_timer.MayGoOn(response.At))
         {
@@ -108,9 +108,9 @@ public sealed partial class LoadUser
         if (_iteration.Current.Step.Stream is not null && !timing.HasEvents)
             OnEvent(timing, timing.From + response.Latency.Nanoseconds);
         var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
-        var error = faults.ErrorWith(verdict.Error);
-        if (IsWatched(error)) ShowResponse(error, response, _iteration.Explain(view, verdict));
-        Count(verdict with { Error = error }, response.Latency, response.Bytes, response.At);
+        verdict = verdict with { Error = faults.ErrorWith(verdict.Error) };
+        if (IsWatched(verdict.Failure)) Show(Seen.Judged(verdict, response, view), response.At);
+        Count(verdict, response.Latency, response.Bytes, response.At);
         Think(response.At);
     }
 
@@ -186,7 +186,6 @@ public sealed partial class LoadUser
         _isNewVisitor |= Session is null;
         var number = new IterationNumber(_numberInJob, _runs++, _load.NextRun());
         _emptyRuns++;
-        _iteration.Now = _load.Wall;
         // The plan has just allowed the iteration, so its first step does not ask again.
         if (!_iteration.Begin(number, _load.Load.RowOf))
         {
@@ -282,5 +281,5 @@ public sealed partial class LoadUser
         else _load.Sleep(this, from + think);
     }
 
-    private void Emit(LoadAction action) => _load.Outbox.Emit(new LoadEffect(action, this));
+    private void Emit(LoadAction action) => _load.Emit(action, this);
 }

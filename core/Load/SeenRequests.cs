@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Load.Meters;
@@ -16,17 +17,25 @@ internal readonly struct SeenRequests(ScenarioProgram program, Iteration iterati
         {
             Values = [.. program.Constants, .. program.Named(values)],
             Extracted = [.. program.Extracted(values)],
+            Taken = [.. iteration.Current.Extracts.Select(one =>
+                new GivenValue(one.Extract.Variable, values[one.Slot], values.Typed[one.Slot].Kind))],
             FromSecrets = [.. program.FromSecrets.Select(slot => values[slot])],
         };
     }
 
-    public SeenRequest WithResponse(string? error, Response response, IReadOnlyList<RuleOutcome> rules) =>
+    public SeenRequest WithResponse(string? error, Response response) =>
         Unanswered(error) with
         {
             Status = response.Status,
             BodyBytes = response.Bytes,
             Latency = response.Latency,
-            Rules = rules,
+        };
+
+    public SeenRequest Judged(StepVerdict verdict, Response response, in ResponseView view) =>
+        WithResponse(verdict.Error, response) with
+        {
+            SoftError = verdict.SoftError,
+            Rules = iteration.Explain(view, verdict),
         };
 
     public SeenRequest WithMessage(StepVerdict verdict, in ResponseView message, RequestWatch watch)
@@ -36,6 +45,7 @@ internal readonly struct SeenRequests(ScenarioProgram program, Iteration iterati
         {
             Body = Encoding.UTF8.GetString(message.Body[..length]),
             BodyBytes = message.Body.Length,
+            SoftError = verdict.SoftError,
             Latency = message.Latency,
             Rules = iteration.Explain(message, verdict),
         };

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
@@ -18,7 +19,7 @@ public sealed class SharedLoad
     /// <param name="rowsOf">The rows of a data file, each with the columns of the table.</param>
     /// <param name="newCount">Null if one thread runs all machines.</param>
     public SharedLoad(
-        LoadConfig config, Func<ProgramTable, string[][]> rowsOf, Func<SharedCount>? newCount = null)
+        LoadConfig config, Func<ProgramTable, TypedValue[][]> rowsOf, Func<SharedCount>? newCount = null)
     {
         Invariant.Holds(config.Vus is null != config.RateMillis is null);
         Config = config;
@@ -42,7 +43,7 @@ public sealed class SharedLoad
     internal IterationBudget? Budget { get; }
 
     /// <summary>The row that an iteration draws from a table; null if the file has none left.</summary>
-    internal Func<int, IterationNumber, IReadOnlyList<string>?> RowOf { get; }
+    internal RowSource RowOf { get; }
 
     /// <summary>How many accounts the load has. Datacenters draw their users' rows in turn.</summary>
     internal long AccountsHere => Config.Place.OfTotal is not null

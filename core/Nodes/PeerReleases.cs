@@ -87,6 +87,11 @@ internal sealed partial class PeerReleases
             : null;
     }
 
+    /// <summary>The job with shares that every gate divides alike.</summary>
+    public JobSpec ForAll(JobSpec spec) => spec.Datacenters.RoundsUsers && OlderThan(14) is not null
+        ? spec with { Datacenters = spec.Datacenters with { RoundsUsers = false } }
+        : spec;
+
     /// <summary>A node that told of a release that starts every retry again; null if none did.</summary>
     public NodeId? OneThatRestarts => OlderThan(Resuming);
 

@@ -105,7 +105,7 @@ public sealed partial record AttemptStats(
     [Field(26, Max = JobLimits.CountMax)]
     public long? Users { get; init; }
 
-    /// <summary>When its <see cref="Timeline"/> began to count; null if it does not say. A sum has the
+    /// <summary>When its load and its <see cref="Timeline"/> began; null if it does not say. A sum has the
     /// earliest part.</summary>
     [Field(27, Max = JobLimits.WallTimeMax)]
     public WallTime? Began { get; init; }

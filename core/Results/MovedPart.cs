@@ -18,8 +18,10 @@ public sealed partial record MovedPart(
     public static IReadOnlyList<WorkflowSpec> WorkflowsOf(JobSpec job, int slot, MovedPart? moved)
     {
         if (job.Datacenters.PartOf(moved?.Part ?? slot) is not { } part) return job.Workflows;
-        part = part with { HasMoved = moved is not null };
-        var whole = job.Workflows.Select(workflow => workflow with { LoadPart = part });
+        var whole = job.Workflows.Select(workflow => workflow with
+        {
+            LoadPart = job.Datacenters.PartOf(part.Index, workflow)! with { HasMoved = moved is not null },
+        });
         return [.. whole.Select((workflow, index) => moved?.RestOf(workflow, index) ?? workflow)];
     }
 

@@ -49,6 +49,15 @@ public sealed record SeenRequest(int Step, string? Error)
 
     public IReadOnlyList<RuleOutcome> Rules { get; init; } = [];
 
+    /// <inheritdoc cref="Jobs.Scenarios.Iterations.StepVerdict.SoftError"/>
+    public string? SoftError { get; init; }
+
+    /// <summary>The kind of its sample; null if nothing failed.</summary>
+    public string? Failure => Error ?? SoftError;
+
+    /// <summary>The values that its own step extracts, as the step has left them.</summary>
+    public IReadOnlyList<GivenValue> Taken { get; init; } = [];
+
     /// <summary>The values of its run, by name.</summary>
     public IReadOnlyList<(string Name, string Value)> Values { get; init; } = [];
 
@@ -70,8 +79,8 @@ public sealed record SeenRequest(int Step, string? Error)
         foreach (var text in (string[])[Url, Encoding.UTF8.GetString(body), .. Messages])
             secrets.LearnFrom(ClippedText.Of(text, SearchedBytesMax));
         var (asked, answered) = (Lines(RequestHeaders, secrets), Lines(Headers, secrets));
-        var failed = Rules.FirstOrDefault(rule => !rule.Holds);
-        return new FailureSample(step, Error ?? "", after, Masked($"{Method} {Url}".Trim(), secrets))
+        var failed = Rules.Where(rule => !rule.Holds).MinBy(rule => rule.IsSoft);
+        return new FailureSample(step, Failure ?? "", after, Masked($"{Method} {Url}".Trim(), secrets))
         {
             RequestHeaders = Masked(asked, secrets),
             Status = Status,

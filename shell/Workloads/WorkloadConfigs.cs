@@ -73,10 +73,11 @@ internal static class WorkloadConfigs
                 var tool = ToolAdapter.Of(run.Spec.Tool);
                 return Supervised(new CommandConfig(
                     [ToolRules.Of(run.Spec.Tool).Name, .. tool.Arguments(run)],
-                    [.. environment, .. tool.Environment(run)])
+                    [.. WithValues(environment, workflow), .. tool.Environment(run)])
                 {
                     Directory = directory,
                     User = rules.User,
+                    Secrets = ScriptValue.SecretsIn(workflow),
                     Results = new ResultsConfig(run, null, workflow.Duration.Nanoseconds),
                 });
             default:
@@ -109,6 +110,15 @@ internal static class WorkloadConfigs
         return rules.GivesDirectories
             ? kept.Where(variable => NameOf(variable) != "TMPDIR").Append($"TMPDIR={directory}")
             : kept;
+    }
+
+    private static IEnumerable<string> WithValues(IEnumerable<string> environment, WorkflowSpec workflow)
+    {
+        // On Windows, the case of a name does not count.
+        Func<string, string> keyOf = OperatingSystem.IsWindows() ? name => name.ToUpperInvariant() : n => n;
+        return ScriptValue.In(workflow).Where(one => !ScriptValue.IsSetting(keyOf(one.Name)))
+            .Select(one => $"{one.Name}={one.Value}").Concat(environment)
+            .DistinctBy(variable => keyOf(NameOf(variable)));
     }
 
     private static string NameOf(string variable) => variable.Split('=')[0];

@@ -33,7 +33,7 @@ internal sealed class WorkloadProcess
     private readonly IResourceEnforcer _enforcer;
     private readonly bool _holdsRoot;
     private readonly long? _memoryLimit;
-    private readonly OutputTail _output = new(JobLimits.OutputBytesMax);
+    private readonly OutputTail _output;
     private readonly TaskCompletionSource _gone = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
 
@@ -77,6 +77,7 @@ internal sealed class WorkloadProcess
         JobFileDirectory? files,
         WorkloadRules rules)
     {
+        _output = new OutputTail(JobLimits.OutputBytesMax, ScriptValue.SecretsIn(workflow));
         _rules = rules;
         (_enforcer, _memoryLimit) = (enforcer, memoryLimit);
         // A command's supervisor has to hear us while the command is held back.

@@ -65,7 +65,7 @@ public abstract class Checker(string name, CheckerViews views)
 
     /// <summary>The values of secrets do not make another job.</summary>
     private protected static PayloadFingerprint PayloadOf(JobSpec job) =>
-        PayloadFingerprint.Of(JobSecrets.Erased(job), JobFields.Write);
+        PayloadFingerprint.Of(ComparedJob.Of(job), JobFields.Write);
 
     /// <summary>Counts that a rule was not demanded. Returns true.</summary>
     protected bool Excuse(Probe why)

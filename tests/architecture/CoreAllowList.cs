@@ -83,6 +83,12 @@ internal static class CoreAllowList
         // A digest is a function of its bytes.
         "System.Security.Cryptography.SHA256", "System.Security.Cryptography.SHA256.HashData",
         "System.Security.Cryptography.HMACSHA256", "System.Security.Cryptography.HMACSHA256.HashData",
+        "System.Security.Cryptography.HMACSHA512", "System.Security.Cryptography.HMACSHA512.HashData",
+        "System.Security.Cryptography.CryptographicOperations",
+        "System.Security.Cryptography.CryptographicOperations.HashData",
+        "System.Security.Cryptography.HashAlgorithmName",
+        "System.Security.Cryptography.HashAlgorithmName.get_MD5",
+        "System.Security.Cryptography.HashAlgorithmName.get_SHA1",
         // The compiler's iterators ask which thread made them, to hand out themselves as first enumerator.
         "System.Environment", "System.Environment.get_CurrentManagedThreadId",
     ];

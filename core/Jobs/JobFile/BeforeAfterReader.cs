@@ -82,8 +82,11 @@ internal static class BeforeAfterReader
     {
         // A WebSocket waits for its handshake, and then for a message.
         var waits = 1 + step.Request.Redirects + (step.WebSocket is null ? 0 : 1);
-        var once = (step.Request.Timeout * waits) + (step.Think?.To ?? Duration.Zero);
-        var times = step.Loops.Take(2).Aggregate((Int128)step.Repeat, (all, loop) => all * loop.MaxRounds);
+        var once = (step.Request.Timeout * waits) + (step.Think is { Value: not null }
+            ? Duration.FromMinutes(1)
+            : step.Think?.To ?? Duration.Zero);
+        var times = step.Loops.Where(loop => loop.HasRounds).Take(2)
+            .Aggregate((Int128)step.Repeat, (all, loop) => all * loop.RoundsMax);
         return new Duration((long)Int128.Min(once.Nanoseconds * times, Longest.Nanoseconds));
     }
 }

@@ -46,7 +46,11 @@ internal static class DatacentersReader
     public static JobSpec Check(JobSpec job, JsonValue block)
     {
         job = WithLargestShareFirst(job);
-        var choice = job.Datacenters;
+        var choice = job.Datacenters with
+        {
+            RoundsUsers = job.Workflows.Any(one => job.Datacenters.UsersOf(one) is not null),
+        };
+        job = job with { Datacenters = choice };
         foreach (var workflow in job.Workflows.Where(one => one is { Part.Index: 0, MakesLoad: true }))
         {
             if (choice.IsTotal && WhyNotShared(workflow, choice) is { } fault)
@@ -87,6 +91,7 @@ internal static class DatacentersReader
         if (workflow.Tool is not null && workflow.Rate?.Thousandths < least)
             return $"a worker would have no load; use a rate of at least {new RequestRate(least)}";
         return (workflow.Vus ?? workflow.MaxVus) < least
+            && !(choice.RoundsUsers && choice.UsersOf(workflow) is not null)
             ? $"a worker would have no user; use at least {least} {(workflow.Vus is null ? "maxVus" : "vus")}"
             : null;
     }

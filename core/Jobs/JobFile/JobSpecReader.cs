@@ -54,6 +54,7 @@ public static class JobSpecReader
         // Steps that could not be read would seem to be unknown.
         if (!findings.HasFaults) thresholds.CheckNames(spec.Workflows);
         if (findings.HasFaults) return null;
+        spec = ScriptValueReader.Give(spec, values, findings);
         findings.Unfilled.Report(findings, values);
         // A value of before may only be there for a later step of before.
         var written = values.Variables.Where(variable => variable.Source is not VariableSource.Given);

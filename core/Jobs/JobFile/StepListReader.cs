@@ -8,11 +8,15 @@ namespace Hyperscale.Det.Jobs.JobFile;
 /// each with its <see cref="StepBranch"/> or <see cref="StepLoop"/>.</summary>
 internal sealed class StepListReader(StepReader reader, TemplateReader texts)
 {
-    private const int DepthMax = 2;
+    private const int LoopsMax = 2;
+    private const int GroupsMax = 4;
 
     private int _choices;
     private int _loops;
     private int _count;
+
+    // How many of the groups around the current step have rounds.
+    private int _loopDepth;
 
     /// <summary>The steps of each user's setup. They are read before the others.</summary>
     public List<StepSpec> ReadSetup(JsonValue list)
@@ -27,6 +31,9 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
     public List<StepSpec> ReadAll(JsonValue list)
     {
         var steps = Read(list, depth: 0, isChosen: false);
+        foreach (var step in steps.Where(one => one.Repeat == 1 && !one.Loops.Any(loop => loop.HasRounds)))
+            if (texts.Uses(step.Placeholders, Formula.Round))
+                list.Note($"has step '{step.Name}' outside of a loop, where {Formula.Round} is always 1");
         _count += steps.Count;
         if (_count > JobLimits.StepsMax)
             list.Unreadable($"makes {_count} steps with those in setup and choose; at most "
@@ -42,7 +49,7 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
             if (item.Fields() is not { } fields) continue;
             if (fields.Find("choose") is not { } choose) steps.AddRange(Repeated(fields, depth));
             else if (isChosen) choose.Unreadable("is inside another choose; use one choose with more lists");
-            else if (depth > 0) choose.Unreadable("is inside a loop; move the loop into its lists");
+            else if (depth > 0) choose.Unreadable("is inside a loop or a group; move that into its lists");
             else steps.AddRange(Choice(fields, choose));
         }
 
@@ -53,17 +60,20 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
     {
         var (each, until, inner) = (fields.Find("forEach"), fields.Find("until"), fields.Find("steps"));
         if (each is null) fields.Find("as")?.Fault("needs forEach; add it, or remove as");
-        if ((each ?? until) is not { } at)
+        if ((each ?? until) is null)
+            fields.Find("maxRounds")?.Unreadable("needs forEach or until; add one of them");
+        var (repeat, condition) = inner is null ? default : (fields.Find("repeat"), fields.Find("if"));
+        if ((each ?? until ?? repeat ?? condition) is not { } at)
         {
-            (inner ?? fields.Find("maxRounds"))?.Unreadable("needs forEach or until; add one of them");
+            inner?.Unreadable("needs if, repeat, forEach or until; add one of them");
             return inner is null ? [reader.Read(fields)] : [];
         }
 
-        if (each is not null) until?.Fault("does not go with forEach; put one loop into the other's steps");
-        if (depth == DepthMax) at.Unreadable($"is inside {DepthMax} other loops; at most one is allowed");
-        foreach (var (name, value) in inner is null ? [] : fields.InOrder)
-            if (!LoopedSteps.Declared.Has(name)) value.Fault("belongs to a single step; move it there");
-        var loop = fields.Plain(new StepLoop(_loops++) { ForEach = each is null ? null : List(at) });
+        var rounds = (each ?? until ?? repeat) is null ? 0 : 1;
+        _loopDepth += rounds;
+        Check(fields, at, depth);
+        var loop = fields.Plain(
+            new StepLoop(_loops++) { ForEach = each is null ? null : List(at), Repeat = repeat?.Integer() });
         if (loop.Item is { } item)
         {
             if (texts.Has(item) || !JobValues.IsName(item))
@@ -71,10 +81,26 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
             texts.Know(item);
         }
 
+        if (condition is { } asked) loop = loop with { Condition = reader.Condition(asked) };
         var steps = inner is null ? [reader.Read(fields)] : Read(inner, depth + 1, isChosen: false);
         if (loop.Item is { } over) texts.Forget(over);
-        else loop = loop with { Until = reader.Condition(at) };
+        else if (until is not null) loop = loop with { Until = reader.Condition(at) };
+        if (_loopDepth > LoopsMax) loop = loop with { Repeat = null };
+        _loopDepth -= rounds;
         return [.. steps.Select(step => step with { Loops = [loop, .. step.Loops] })];
+    }
+
+    private void Check(JsonFields group, JsonValue at, int depth)
+    {
+        if (group.Find("forEach") is not null)
+            group.Find("until")?.Fault("does not go with forEach; put one loop into the other's steps");
+        if (_loopDepth > LoopsMax) at.Unreadable($"is inside {LoopsMax} other loops; at most one is allowed");
+        else if (depth == GroupsMax) at.Unreadable($"is inside {GroupsMax} other groups; join some with and");
+        if (group.Find("steps") is null) return;
+        if ((group.Find("forEach") ?? group.Find("until")) is not null)
+            group.Find("repeat")?.Fault("does not go with another loop; put one loop into the other's steps");
+        foreach (var (name, value) in group.InOrder)
+            if (!StepGroup.Declared.Has(name)) value.Fault("belongs to a single step; move it there");
     }
 
     private TextTemplate List(JsonValue at)

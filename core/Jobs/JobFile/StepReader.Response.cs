@@ -36,10 +36,18 @@ internal sealed partial class StepReader
     {
         if (!at.IsObject) return Path(at) is { } path ? new ExtractSpec(name, path) : null;
         if (at.Fields() is not { } fields) return null;
+        if (fields.Find("status") is { } status)
+        {
+            if (status.Flag() == false) status.Refuse("true");
+            foreach (var (_, other) in fields.InOrder.Where(field => field.Name != "status"))
+                other.Fault("does not belong to status; remove it");
+            return new ExtractSpec(name, new ResponseSource.Status());
+        }
+
         var kinds = KindsIn(fields, Sources);
         if (kinds is not [var (kind, value)])
         {
-            at.Unreadable($"has {kinds.Count} sources; use one of {FoundText.Listed(Sources)}");
+            at.Unreadable($"has {kinds.Count} sources; use one of {FoundText.Listed(Sources.Add("status"))}");
             return null;
         }
 
@@ -131,6 +139,7 @@ internal sealed partial class StepReader
             fields.Find("match")?.Fault("does not go with count, which looks at all matches; remove one");
         var test = new ResponseTest.Value(source, Wanted(fields, "is"), Wanted(fields, "contains"))
         {
+            IsNumber = fields.Find("is") is { IsNumber: true },
             Bounds = Bounds(fields),
             Count = fields.Find("count") is { } count ? Count(count) : [],
             Match = fields.Find("match") is { } match && match.Choice() is { } word
@@ -138,6 +147,7 @@ internal sealed partial class StepReader
                 : null,
         };
         NoteOneMatch(source, fields);
+        texts.Compare(test.Is);
         fields.NoteNull("contains", "to find a null in a list, end the path with [*] and use is: null");
         fields.NoteNull("count", "for no match, use count: 0");
         if (fields.FindNull("is") is null) return test;

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile;
@@ -22,6 +23,8 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             Think = fields.Find("think") is { } think ? Think(think) : null,
         };
         foreach (var note in WeakRules.NotesOn(step)) fields.Find("check")?.Note(note);
+        if (texts.Uses(step.RuleTexts.SelectMany(text => text.Names), Formula.Status))
+            fields.Fault($"uses {Formula.Status} in a check or an extract; use their field status");
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
         return step.WebSocket is null ? step : Awaiting(step);
     }
@@ -73,8 +76,15 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         condition.Names.All(name => name == "run") && condition.Holds(_ => "1") == true
         && Enumerable.Range(2, 100).All(run => condition.Holds(_ => $"{run}") != true);
 
-    private static ThinkTime? Think(JsonValue at)
+    private ThinkTime? Think(JsonValue at)
     {
+        if (at.IsText(out var written) && texts.Varies(written))
+        {
+            var value = texts.Of(at, written, JobLimits.VariableLengthMax);
+            texts.RefuseBody(at, value?.Names ?? []);
+            return new(default, default) { Value = value };
+        }
+
         if (at.IsText(out var text) && text.Contains('-', StringComparison.Ordinal) && text[0] != '$')
         {
             at.Refuse("""a duration, or a list of the shortest and the longest one, such as ["1s", "3s"]""");
@@ -83,9 +93,9 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
 
         if (!at.IsList) return at.DurationOrZero() is { Nanoseconds: > 0 } time ? new(time, time) : null;
         var ends = at.Items("two durations, the shorter one first")
-            .Select(end => end.Duration()).ToList();
+            .Select(end => end.DurationOrZero()).ToList();
         if (ends is not [{ } from, { } to]) return null;
-        if (from <= to) return new ThinkTime(from, to);
+        if (from <= to) return to == Duration.Zero ? null : new ThinkTime(from, to);
         at.Fault($"begins with {from}, which is longer than {to}; write the shorter time first");
         return null;
     }

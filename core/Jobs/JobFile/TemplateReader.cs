@@ -17,6 +17,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     private readonly ValueScope _scope = values.Scope();
     private readonly SortedKeys<string> _used = [];
     private readonly SortedKeys<string> _changing = [];
+    private readonly List<string> _compared = [];
 
     // Shared texts can name what a step extracts later.
     private readonly List<(JsonValue At, TextTemplate Text)> _postponed = [];
@@ -26,7 +27,10 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>The variables that any text used, and all secrets: the target can repeat what another
     /// workflow has sent, and a load masks only what it knows.</summary>
     public IReadOnlyList<VariableSpec> UsedVariables =>
-        [.. values.Variables.Where(one => _used.Contains(one.Name) || one.Source is VariableSource.Secret)];
+    [
+        .. values.Variables.Where(one => _used.Contains(one.Name) || one.Source is VariableSource.Secret)
+            .Select(one => _compared.Contains(one.Name) ? one : one.Untyped()),
+    ];
 
     /// <summary>The files with rows that any text used.</summary>
     public IReadOnlyList<DataSpec> UsedData => [.. values.Data.Where(data => _used.Contains(data.Name))];
@@ -48,7 +52,19 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
 
     /// <summary>Whether all its values are known at this step.</summary>
     public bool Knows(TextTemplate text) =>
-        _scope.Behind(text.Names).TrueForAll(name => Has(name) || IsComputed(name) || name == Formula.Body);
+        _scope.Behind(text.Names)
+            .TrueForAll(name => Has(name) || IsComputed(name) || Formula.IsBuiltIn(name));
+
+    public bool Uses(IEnumerable<string> placeholders, string name) =>
+        _scope.Behind(placeholders).Contains(name);
+
+    /// <summary>Whether the text has a value that is not known before the load.</summary>
+    public bool Varies(string written) => TextTemplate.TryParse(written, out _) is { } text
+        && _scope.Behind(text.Names)
+            .Exists(name => _changing.Contains(name) || !(IsComputed(name) || ConstantOf(name) is not null));
+
+    /// <summary>A check compares with this text, so the type of its value matters.</summary>
+    public void Compare(TextTemplate? text) => _compared.AddRange(_scope.Behind(text?.Names ?? []));
 
     /// <summary>While it is set, unknown names wait for <see cref="CheckPostponed"/>.</summary>
     public bool Postpones { get; set; }
@@ -66,7 +82,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>For what is needed before the request has a body.</summary>
     public void RefuseBody(JsonValue? at, IEnumerable<string> placeholders)
     {
-        if (_scope.Behind(placeholders).Contains(Formula.Body))
+        if (Uses(placeholders, Formula.Body))
             at?.Fault($"uses {Formula.Body}, which only the URL, headers, auth and rules of a request have");
     }
 
@@ -122,7 +138,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
                 at.Fault($"cannot compute ${{{FoundText.Shown(name)}}}: {fault}");
             else if (name == "TARGET" && !Has(name))
                 at.Fault($"cannot compute with TARGET; put {TargetPlaceholder.Written} into a variable");
-            else if (Has(name) || !(IsComputed(name) || name == Formula.Body)) Use(at, name);
+            else if (Has(name) || !(IsComputed(name) || Formula.IsBuiltIn(name))) Use(at, name);
         }
     }
 
@@ -151,6 +167,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
                 + $"use one of {FoundText.Listed(known)}"
                 + (name.Split('-') is [var first, _, ..] && Has(first)
                     ? "; a minus needs spaces around it"
+                    : Formula.IsBuiltIn($"{name}()") ? $"; did you mean ${{{name}()}}?"
                     : NearestName.Hint(name, known)));
         }
         else if (dot < 0)

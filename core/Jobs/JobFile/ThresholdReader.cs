@@ -116,11 +116,13 @@ internal sealed class ThresholdReader
 
     private static Threshold? Condition(JsonValue at, bool isOwn = false)
     {
-        if (at.Text() is not { } text) return null;
+        if (at.Filled() is not { } text) return null;
         var isRead = isOwn
             ? ThresholdGrammar.TryReadOwn(text, out var threshold, out var allowed)
             : ThresholdGrammar.TryRead(text, out threshold, out allowed);
-        if (!isRead) at.Refuse(allowed);
+        var filled =
+            at.IsText(out var written) && written != text ? $"; it gives {FoundText.Quoted(text)}" : "";
+        if (!isRead) at.Refuse(allowed, filled);
         return threshold;
     }
 

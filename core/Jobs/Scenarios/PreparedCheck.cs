@@ -24,11 +24,14 @@ internal sealed class PreparedCheck
 
     public bool IsSoft => _test.IsSoft;
 
+    /// <summary>The kind of its samples.</summary>
+    public string SoftError => field ??= $"soft check failed: {Name}";
+
     /// <summary>Whether it names the status as a good one.</summary>
     public bool Wants(int status) =>
         _test is ResponseTest.Status { IsNegated: false } good && good.Allowed.Contains(status);
 
-    public bool Holds(in ResponseView response, ResponseParts parts, IReadOnlyList<string> values) =>
+    public bool Holds(in ResponseView response, ResponseParts parts, SlotValues values) =>
         _test.IsNegated != _test switch
         {
             ResponseTest.Status status => status.Allowed.Contains(response.Status),
@@ -40,7 +43,7 @@ internal sealed class PreparedCheck
 
     /// <summary>What the check wants and what the response has, as two short texts for people.</summary>
     public (string Expected, string Actual) Explain(
-        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values) => _test switch
+        in ResponseView response, ResponseParts parts, SlotValues values) => _test switch
         {
             ResponseTest.Status status => (
                 (_test.IsNegated ? "a status other than " : "status ")
@@ -55,7 +58,7 @@ internal sealed class PreparedCheck
         };
 
     private (string Expected, string Actual) ExplainText(
-        in ResponseView response, IReadOnlyList<string> values)
+        in ResponseView response, SlotValues values)
     {
         var text = Quoted(_text.Fill(values));
         if (_test.IsNegated && TryFindText(response, values, out var found))
@@ -68,7 +71,7 @@ internal sealed class PreparedCheck
 
     /// <param name="found">The body or the event's data, from the text on.</param>
     private bool TryFindText(
-        in ResponseView response, IReadOnlyList<string> values, out ReadOnlySpan<byte> found)
+        in ResponseView response, SlotValues values, out ReadOnlySpan<byte> found)
     {
         var text = Encoding.UTF8.GetBytes(_text.Fill(values));
         for (var i = 0; i < (response.Events?.Count ?? 1); i++)

@@ -23,20 +23,21 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
 
     /// <summary>Null if nothing is found and it has no default.</summary>
     /// <param name="rng">Needed if it <see cref="IsRandom"/>.</param>
-    public FormulaValue? Find(
-        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values, Rng? rng)
+    public TypedValue? Find(
+        in ResponseView response, ResponseParts parts, SlotValues values, Rng? rng)
     {
         var found = extract.Match == MatchChoice.First
             ? _source.First(response, parts, values)
             : Pick(Matches(response, parts, values), rng);
-        if (found is { } one) return new FormulaValue(one.Text) { IsString = IsOfJson && !one.IsJson };
-        if (_default is null) return null;
-        return _default.Value.Fill(values);
+        if (found is { } one)
+            return new(one.Text, one.IsJson ? ValueKind.Json : IsOfJson ? ValueKind.Quoted : ValueKind.Text);
+        if (_default is not { } fallback) return null;
+        return values.Of(fallback);
     }
 
     /// <summary>What it made of the response, after its value was put into <paramref name="values"/>.
     /// </summary>
-    public RuleOutcome Explain(in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
+    public RuleOutcome Explain(in ResponseView response, ResponseParts parts, SlotValues values)
     {
         var name = $"extract {extract.Variable}";
         return _default is null && Matches(response, parts, values).Count == 0
@@ -51,7 +52,7 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
         : found[^1];
 
     private List<FoundValue> Matches(
-        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values) =>
+        in ResponseView response, ResponseParts parts, SlotValues values) =>
         _source.All(
             response, parts, values,
             keepsNulls: extract is { Match: MatchChoice.All, Source: ResponseSource.JsonQuery });

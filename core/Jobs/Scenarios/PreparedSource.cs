@@ -23,7 +23,7 @@ internal sealed class PreparedSource
     /// <summary>Null if there is none. A null of JSON is no match.</summary>
     public FoundValue? First(in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
     {
-        parts.Fault = null;
+        parts.Begin();
         // A login that sets no cookie must fail its check, even if an earlier page has set one of that name.
         if (_source is ResponseSource.Cookie cookie)
             return FoundValue.Of(response.Cookie(cookie.Name, isOfStep: _isOfCheck));
@@ -41,10 +41,10 @@ internal sealed class PreparedSource
     public List<FoundValue> All(
         in ResponseView response, ResponseParts parts, IReadOnlyList<string> values, bool keepsNulls = false)
     {
-        parts.Fault = null;
+        parts.Begin();
         if (_source is ResponseSource.Header header)
             return parts.MatchesIn(response.Headers(header.Name), header.Pattern);
-        if (_source is ResponseSource.Cookie)
+        if (_source is ResponseSource.Cookie or ResponseSource.Status)
             return First(response, parts, values) is { } value ? [value] : [];
         return LacksEvents(response)
             ? []
@@ -86,8 +86,8 @@ internal sealed class PreparedSource
         var query = _query is { } text ? _fixedQuery ?? QueryText.Fill(text, Language, values) : null;
         if (_query is not null && query is null)
         {
-            parts.Fault = "a placeholder outside of quotes has a value that is neither a word nor a number"
-                + (_source is ResponseSource.XPath ? ", or one within quotes has such a quote" : "");
+            parts.Begin("a placeholder outside of quotes has a value that is neither a word nor a number"
+                + (_source is ResponseSource.XPath ? ", or one within quotes has such a quote" : ""));
             return found;
         }
 

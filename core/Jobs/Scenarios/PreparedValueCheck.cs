@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using static Hyperscale.Det.Jobs.Scenarios.Bodies.ResponseWords;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
@@ -19,7 +20,7 @@ internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgra
     private bool SeesNulls => test.IsNull || test.Match == MatchChoice.All;
 
     /// <summary>Whether its condition holds, also if the check is negated.</summary>
-    public bool Holds(in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
+    public bool Holds(in ResponseView response, ResponseParts parts, SlotValues values)
     {
         var choice = ChoiceFor(response);
         if (_count is null && !SeesNulls && (choice == MatchChoice.First || !Compares))
@@ -33,7 +34,7 @@ internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgra
     }
 
     public (string Expected, string Actual) Explain(
-        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
+        in ResponseView response, ResponseParts parts, SlotValues values)
     {
         var choice = ChoiceFor(response);
         var found = Judged(choice, response, parts, values);
@@ -61,7 +62,7 @@ internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgra
             : MatchChoice.Any);
 
     private List<FoundValue> Judged(
-        MatchChoice choice, in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
+        MatchChoice choice, in ResponseView response, ResponseParts parts, SlotValues values)
     {
         var found = _source.All(response, parts, values, keepsNulls: SeesNulls);
         // A simple path has one match, so who counts a list means its elements.
@@ -73,7 +74,7 @@ internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgra
             : found;
     }
 
-    private int Fitting(List<FoundValue> found, IReadOnlyList<string> values)
+    private int Fitting(List<FoundValue> found, SlotValues values)
     {
         var count = 0;
         foreach (var one in found)
@@ -81,10 +82,10 @@ internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgra
         return count;
     }
 
-    private bool Fits(FoundValue found, IReadOnlyList<string> values) =>
+    private bool Fits(FoundValue found, SlotValues values) =>
         ((!Compares && !SeesNulls) || found.IsNull == test.IsNull)
         && (Compares || !IsFalseOfXPath(found))
-        && (_is is null || Is(found, _is.Value.Fill(values)))
+        && (_is is null || Is(found, values.Of(_is.Value)))
         && (_contains is null || found.Text.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
         && (_bounds is null
             || (ConditionSide.NumberOf(found.Text) is { } number && _bounds.Allow(number, values)));
@@ -93,10 +94,15 @@ internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgra
     private bool IsFalseOfXPath(FoundValue found) =>
         test.Source is ResponseSource.XPath && found is { IsJson: true, Text: "0" or "false" };
 
-    private static bool Is(FoundValue found, string wanted) =>
-        found.IsJson ? JsonValues.AreEqual(found.Text, wanted) : found.Text == wanted;
+    // If one side is a number, 59.70 is 59.7. Two texts, such as versions, must be the same. A version in
+    // YAML looks like a number, so a written number proves nothing against a string of JSON.
+    private bool Is(FoundValue found, TypedValue wanted) =>
+        found.IsJson || wanted.Kind == ValueKind.Json
+        || test is { IsNumber: true, Source: not (ResponseSource.Json or ResponseSource.JsonQuery) }
+            ? JsonValues.AreEqual(found.Text, wanted.Text)
+            : found.Text == wanted.Text;
 
-    private string Wanted(IReadOnlyList<string> values)
+    private string Wanted(SlotValues values)
     {
         var text = (_is, _contains) switch
         {
@@ -117,7 +123,7 @@ internal sealed class PreparedBounds(IReadOnlyList<NumberBound> bounds, Scenario
         [.. bounds.Select(bound => (bound.Relation, program.Prepare(bound.Number)))];
 
     /// <summary>False also if a bound's value is no number.</summary>
-    public bool Allow(decimal number, IReadOnlyList<string> values)
+    public bool Allow(decimal number, SlotValues values)
     {
         foreach (var (relation, text) in _bounds)
         {
@@ -137,7 +143,7 @@ internal sealed class PreparedBounds(IReadOnlyList<NumberBound> bounds, Scenario
     }
 
     /// <summary>Such as <c>at least 1 and below 5</c>.</summary>
-    public string Wanted(IReadOnlyList<string> values) => string.Join(" and ", _bounds.Select(bound =>
+    public string Wanted(SlotValues values) => string.Join(" and ", _bounds.Select(bound =>
         WordsOf(bound.Relation) + Shown(bound.Number.Fill(values))));
 
     private static string Shown(string bound) =>

@@ -21,8 +21,20 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
     private readonly List<(IParsedBody? Body, string? Fault)> _xml = [];
     private string? _text;
 
+    // The shortest body on which each query took too long. All users of a thread wait for a query.
+    private readonly SortedMap<string, int> _overdueFrom = [];
+    private bool _wasOverdue;
+
     /// <summary>Why the last search could not look everywhere; null if it could.</summary>
-    internal string? Fault { get; set; }
+    internal string? Fault { get; private set; }
+
+    /// <summary>A rule begins its search.</summary>
+    /// <param name="fault">Why it cannot search.</param>
+    internal void Begin(string? fault = null)
+    {
+        Fault = fault;
+        queries?.Begin();
+    }
 
     /// <summary>Builds the regular expressions of the steps now. Each takes milliseconds.</summary>
     public ResponseParts ReadyFor(IEnumerable<StepSpec> steps)
@@ -33,13 +45,21 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
         return this;
     }
 
+    /// <summary>Null unless a query took too long since the last call. Its rule then proves nothing.
+    /// </summary>
+    internal string? TakeOverdue()
+    {
+        (var was, _wasOverdue) = (_wasOverdue, false);
+        return was ? IResponseQueries.Overdue : null;
+    }
+
     /// <summary>The next search is in another response.</summary>
     public void Forget()
     {
         _json.Clear();
         _html.Clear();
         _xml.Clear();
-        _text = null;
+        (_text, _wasOverdue) = (null, false);
     }
 
     /// <summary>The first match of a source without a query in a whole body; null if there is none.
@@ -49,6 +69,7 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
         ResponseSource.Json json =>
             JsonSearch.FindValue(response.Body, json.Path) is { IsNull: false } value ? value : null,
         ResponseSource.Header header => FoundValue.Of(response.Header(header.Name)),
+        ResponseSource.Status => new(ResponseWords.Text(response.Status), IsJson: true),
         ResponseSource.Regex regex => FoundValue.Of(FirstMatch(regex.Pattern, response.Body)),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {source}"),
     };
@@ -59,6 +80,23 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
     /// <param name="type">The Content-Type of the body, if a selector looks at it.</param>
     /// <param name="number">Of the event.</param>
     internal void AddMatches(
+        ResponseSource source, string? query, ReadOnlySpan<byte> body, string? type, int number,
+        List<FoundValue> found, int countMax)
+    {
+        if (_wasOverdue || (_overdueFrom.TryGetValue(source.Written, out var from) && body.Length >= from))
+        {
+            (Fault, _wasOverdue) = (IResponseQueries.Overdue, true);
+            return;
+        }
+
+        Search(source, query, body, type, number, found, countMax);
+        if (Fault != IResponseQueries.Overdue) return;
+        _wasOverdue = true;
+        // Bodies of one kind differ a little. The events of a stream share their time.
+        if (number == 0) _overdueFrom[source.Written] = body.Length - (body.Length / 16);
+    }
+
+    private void Search(
         ResponseSource source, string? query, ReadOnlySpan<byte> body, string? type, int number,
         List<FoundValue> found, int countMax)
     {
@@ -98,12 +136,16 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
         return found;
     }
 
-    private static void AddMatches(Regex regex, string text, List<FoundValue> found, int countMax)
+    // Each match takes linear time, but all of them together need not.
+    private void AddMatches(Regex regex, string text, List<FoundValue> found, int countMax)
     {
         for (var match = regex.Match(text); match.Success; match = match.NextMatch())
         {
             found.Add(new FoundValue(TextOf(match, text)));
             if (found.Count >= countMax) return;
+            if (queries?.IsOverdue() != true) continue;
+            (Fault, _wasOverdue) = (IResponseQueries.Overdue, true);
+            return;
         }
     }
 

@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 [JobBlock("extract")]
 public sealed partial record ExtractSpec(string Variable, [JobField] ResponseSource Source)
 {
+    [JobField(14, Seen.ByOwner, "Takes the response's status, as a number", Example = "true")]
+    private bool WrittenStatus => Source is ResponseSource.Status;
+
     [JobField(5, Seen.ByOwner, "Which match it takes; `all` gives a JSON list",
         Choices = "first last random all", Default = "first", Example = "'random'")]
     public MatchChoice Match { get; init; }
@@ -79,7 +82,7 @@ public abstract partial record ResponseSource
 
     private int SinceOfJson => this is JsonQuery ? 5 : 0;
 
-    public bool IsInBody => this is not (Header or Cookie);
+    public bool IsInBody => this is not (Header or Cookie or Status);
 
     /// <summary>Its path, selector, pattern or name.</summary>
     public string Written => this switch
@@ -91,6 +94,7 @@ public abstract partial record ResponseSource
         Header header => header.Name,
         Regex regex => regex.Pattern,
         Cookie cookie => cookie.Name,
+        Status => "status",
         EventData => Event ?? EventData.AnyType,
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {GetType().Name}"),
     };
@@ -124,6 +128,8 @@ public abstract partial record ResponseSource
     }
 
     public sealed record Cookie(string Name) : ResponseSource;
+
+    public sealed record Status : ResponseSource;
 
     /// <summary>The whole data of an event.</summary>
     public sealed record EventData : ResponseSource
@@ -162,7 +168,9 @@ public abstract partial record ResponseTest
         "The part equals this string, number, boolean or [null](responses.md#null-lists-and-numbers)",
         Is = Forms.Scalar, Example = "'paid'")]
     private object? WrittenIs =>
-        this is Value { IsNull: true } ? new RawJson("null") : (this as Value)?.Is?.Written;
+        this is Value { IsNull: true } ? new RawJson("null")
+        : this is Value { IsNumber: true, Is: { } number } ? new RawJson(number.Written)
+        : (this as Value)?.Is?.Written;
 
     [JobField(0, Seen.ByOwner, "The part contains this", Is = Forms.Scalar, Example = "'pai'")]
     private TextTemplate? WrittenContains => (this as Value)?.Contains;
@@ -219,6 +227,9 @@ public abstract partial record ResponseTest
     {
         /// <summary>Whether the part must be a null of JSON. Then it has no other condition.</summary>
         public bool IsNull { get; init; }
+
+        /// <summary>Whether <see cref="Is"/> is a number without quotes.</summary>
+        public bool IsNumber { get; init; }
 
         /// <summary>If there are any, the part is a number within them.</summary>
         public IReadOnlyList<NumberBound> Bounds { get; init; } = [];

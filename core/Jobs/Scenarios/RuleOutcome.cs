@@ -6,6 +6,8 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 /// <param name="Actual">What was extracted, or what the response has in place of the expected.</param>
 public sealed record RuleOutcome(string Name, bool Holds, string Expected = "", string Actual = "")
 {
+    public bool IsSoft { get; init; }
+
     /// <summary>Where it looked; null for the status, the latency and the whole body.</summary>
     public ResponseSource? Source { get; init; }
 

@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 public sealed class ScenarioProgram
 {
     private readonly SortedMap<string, int> _slots = [];
-    private readonly SortedMap<string, string> _constants = [];
+    private readonly SortedMap<string, TypedValue> _constants = [];
     private readonly List<(string Name, Formula? Formula)> _bySlot = [];
     private readonly IReadOnlyList<ValueLane> _lanes;
 
@@ -23,13 +23,13 @@ public sealed class ScenarioProgram
             .Select(extract => extract.Variable).ToList();
         foreach (var variable in scenario.Variables)
             if (variable.Source.Fixed is { } value && !extracted.Contains(variable.Name))
-                _constants.Add(variable.Name, value);
+                _constants.Add(variable.Name, new(value, variable.Source.Kind));
         Drawn = [.. scenario.Variables
             .Where(one => !_constants.ContainsKey(one.Name) && one.Source is not VariableSource.Computed)
             .Select(one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
-        User = _slots.TryGetValue("vu", out var user) ? user : null;
-        Run = _slots.TryGetValue("run", out var run) ? run : null;
+        (User, Run) = (Find("vu"), Find("run"));
+        (Status, Round) = (Find(Formula.Status), Find(Formula.Round));
         Tables = [.. scenario.Data.Select(TableOf)];
         SetupCount = scenario.Steps.Count(step => step.IsSetup);
         OfRun = [.. _slots.Where(slot => Scope.FormulaOf(slot.Key) is null
@@ -79,6 +79,12 @@ public sealed class ScenarioProgram
     /// <summary>The same for <c>${run}</c>.</summary>
     internal int? Run { get; }
 
+    /// <summary>The same for <see cref="Formula.Status"/>.</summary>
+    internal int? Status { get; }
+
+    /// <summary>The same for <see cref="Formula.Round"/>.</summary>
+    internal int? Round { get; }
+
     /// <summary>The variables that each run draws, or each user.</summary>
     internal ImmutableArray<(int Slot, VariableSpec Variable, ValueLane? Lane, bool IsPerUser)> Drawn { get; }
 
@@ -98,13 +104,15 @@ public sealed class ScenarioProgram
 
     /// <summary>The variables that are the same in every run.</summary>
     public IEnumerable<(string Name, string Value)> Constants =>
-        _constants.Select(constant => (constant.Key, constant.Value));
+        _constants.Select(constant => (constant.Key, constant.Value.Text));
 
     /// <summary>What a value is called, and how it is computed, if it is.</summary>
     internal (string Name, Formula? Formula) At(int slot) => _bySlot[slot];
 
     internal bool IsExtracted(string name) =>
         Scenario.Steps.Any(step => step.Extracts.Any(extract => extract.Variable == name));
+
+    internal bool IsFromResponse(string name) => name == Formula.Status || IsExtracted(name);
 
     /// <summary>Whether a run has the value only after a step has extracted it.</summary>
     internal bool IsOnlyExtracted(string name) =>
@@ -141,7 +149,7 @@ public sealed class ScenarioProgram
     }
 
     internal SlotPart Prepare(string name) => _constants.TryGetValue(name, out var value)
-        ? new SlotPart(value, -1, IsValue: true)
+        ? new SlotPart(value.Text, -1, IsValue: true) { Kind = value.Kind }
         : new SlotPart(null, SlotOf(name), IsValue: true);
 
     internal int SlotOf(string name)
@@ -164,6 +172,8 @@ public sealed class ScenarioProgram
                 : step.Loops.Where(loop => loop.Item == value).Select(loop => loop.ForEach))
             .SelectMany(text => text?.Names ?? []);
     }
+
+    private int? Find(string name) => _slots.TryGetValue(name, out var slot) ? slot : null;
 
     private ValueLane? LaneOf(string name) => _lanes.FirstOrDefault(lane => lane.Name == name);
 
@@ -191,11 +201,12 @@ public sealed class ProgramStep
         foreach (var name in scope.Behind(step.Placeholders)) program.Prepare(name);
         Loops = [.. step.Loops.Select(loop => new ProgramLoop(loop, program))];
         DependsOnResponses =
-            Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsExtracted);
+            Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsFromResponse);
         Sent = ComputedSlots.Of(step.SentTexts, program);
         Judging = ComputedSlots.Of(step.RuleTexts, program);
-        ComputesFromResponses = scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name))
-            .Exists(name => program.IsExtracted(name) || step.Loops.Any(loop => loop.Item == name));
+        ComputesFromResponses = IsTold(Sent.AtOnce.Select(slot => program.At(slot).Name));
+        ThinksAsTold = IsTold(step.Think?.Value?.Names ?? []);
+        Renewed = step.Repeat > 1 ? ProgramLoop.RenewedBy([step], step.Loops.Count, program) : [];
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
         Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
         Request = PreparedRequest.Of(step.Request, program);
@@ -206,10 +217,15 @@ public sealed class ProgramStep
         var sent = scope.Behind(step.SentTexts.SelectMany(text => text.Names));
         Needs = [.. scope.Behind(step.Texts.SelectMany(text => text.Names)).Where(program.IsOnlyExtracted)
             .Select(name => (program.SlotOf(name), sent.Contains(name),
-                $"step '{step.Name}' used ${{{name}}} empty, because that iteration had skipped the step "
-                    + "that extracts it"))];
+                $"step '{step.Name}' used ${{{name}}} empty, because that "
+                    + (Loops.IsEmpty ? "iteration" : "iteration or round")
+                    + " had skipped the step that extracts it"))];
         NeedsBody = ResponseSyntax.NeedsBody(step);
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
+        Unquoted = [.. UnquotedIn(Request.Body?.Parts ?? [])];
+
+        bool IsTold(IEnumerable<string> names) => scope.Behind(names)
+            .Exists(name => program.IsFromResponse(name) || step.Loops.Any(loop => loop.Item == name));
     }
 
     public StepSpec Step { get; }
@@ -224,7 +240,8 @@ public sealed class ProgramStep
 
     /// <summary>Whether its own rules can refuse a response with a status of 200 to 299.</summary>
     internal bool HasRules =>
-        Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null;
+        Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null
+        || Step.Think?.Value is not null;
 
     /// <summary>Whether a value needs the body of its request, as the host has written it.</summary>
     public bool SignsBody => Sent.FromBody.Length + Judging.FromBody.Length > 0;
@@ -238,7 +255,16 @@ public sealed class ProgramStep
     /// <summary>Whether a response or the item of a list can make its request impossible.</summary>
     internal bool ComputesFromResponses { get; }
 
+    /// <summary>Whether the target says how long the user waits after it.</summary>
+    internal bool ThinksAsTold { get; }
+
     internal ImmutableArray<ProgramLoop> Loops { get; }
+
+    /// <summary>The UUIDs that it draws anew for each of its repeats.</summary>
+    internal ImmutableArray<int> Renewed { get; }
+
+    /// <summary>The values that stand for a member's value in the JSON of its body.</summary>
+    internal ImmutableArray<int> Unquoted { get; }
 
     /// <summary>Whether its condition looks at a value that a step extracts.</summary>
     internal bool DependsOnResponses { get; }
@@ -255,6 +281,10 @@ public sealed class ProgramStep
     internal ImmutableArray<PreparedCheck> Checks { get; }
 
     internal ImmutableArray<PreparedExtract> Extracts { get; }
+
+    private static IEnumerable<int> UnquotedIn(ImmutableArray<SlotPart> body) => body.Zip(body.Skip(1))
+        .Where(pair => pair.Second.Slot >= 0 && pair.First.Text?.TrimEnd() is [.., not ':', '"', ':'])
+        .Select(pair => pair.Second.Slot);
 
     private static IEnumerable<int> SegmentsIn(ImmutableArray<SlotPart> url) => url.Index()
         .TakeWhile(part => part.Item.IsValue || !part.Item.Text!.Contains('?', StringComparison.Ordinal))
@@ -273,41 +303,6 @@ internal sealed record ComputedSlots(ImmutableArray<int> AtOnce, ImmutableArray<
             .ToLookup(slot => program.Scope.Behind([program.At(slot).Name]).Contains(Formula.Body));
         return new([.. slots[false]], [.. slots[true]]);
     }
-}
-
-/// <summary>A loop over the steps from <see cref="Start"/> to the one before <see cref="End"/>.</summary>
-internal sealed class ProgramLoop
-{
-    public ProgramLoop(StepLoop loop, ScenarioProgram program)
-    {
-        var all = program.Scenario.Steps.Index()
-            .ToLookup(step => step.Item.Loops.Any(one => one.Number == loop.Number));
-        var steps = all[true].ToList();
-        (Spec, Start, End) = (loop, steps[0].Index, steps[^1].Index + 1);
-        OnlyCleansUp = steps.TrueForAll(step => step.Item.Always);
-        IsOutermostPoll = steps[0].Item.Poll?.Number == loop.Number;
-        Own = [.. ExtractedBy(steps).Except(ExtractedBy(all[false])).Select(program.SlotOf)];
-        Item = loop.Item is { } name ? program.SlotOf(name) : -1;
-    }
-
-    public StepLoop Spec { get; }
-
-    public bool OnlyCleansUp { get; }
-
-    public bool IsOutermostPoll { get; }
-
-    /// <summary>The values that only its steps extract.</summary>
-    public ImmutableArray<int> Own { get; }
-
-    public int Start { get; }
-
-    public int End { get; }
-
-    /// <summary>The number of the value that holds its item.</summary>
-    public int Item { get; }
-
-    private static IEnumerable<string> ExtractedBy(IEnumerable<(int Index, StepSpec Step)> steps) =>
-        steps.SelectMany(one => one.Step.Extracts).Select(extract => extract.Variable);
 }
 
 /// <summary>A data file, and which of its columns has which number.</summary>

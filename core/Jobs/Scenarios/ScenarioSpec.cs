@@ -60,7 +60,8 @@ public sealed partial record ScenarioSpec(
     public int Trace { get; init; }
 
     /// <summary>Whether its runs need the time of day.</summary>
-    public bool NeedsTime => Trace > 0 || Variables.Any(variable => variable.Source is VariableSource.Time);
+    public bool NeedsTime => Trace > 0 || Variables.Any(variable => variable.Source is VariableSource.Time)
+        || Steps.Any(step => step.Think?.Value is not null);
 
     /// <summary>Takes the place of a value that cannot be computed, for steps that get made-up responses.
     /// With null, the step fails.</summary>
@@ -107,9 +108,16 @@ public sealed partial record ScenarioSpec(
     private int SinceOfVersion => Version == HttpVersion.Auto ? 5 : 0;
 
     /// <summary>The minor version of the protocol that knows its placeholders.</summary>
-    internal int SinceOfTexts() => new ValueScope(this) is var scope
-        && Steps.SelectMany(step => step.Placeholders)
-            .Any(text => text == Formula.Body || scope.FormulaOf(text) is not null) ? 8 : 0;
+    internal int SinceOfTexts()
+    {
+        var scope = new ValueScope(this);
+        return scope.Behind(Steps.SelectMany(step => step.Placeholders)).Select(text => text switch
+        {
+            Formula.Status or Formula.Round => 14,
+            Formula.Body => 8,
+            _ => scope.FormulaOf(text)?.Since ?? 0,
+        }).DefaultIfEmpty().Max();
+    }
 }
 
 /// <summary>When a user repeats its setup steps: after a time, or after a response with a status.</summary>

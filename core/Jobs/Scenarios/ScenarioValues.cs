@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
@@ -6,7 +7,8 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 [JobBlock]
 public sealed partial record ScenarioValues(
     [JobField(0, Seen.ByOwner, "Names and values for `${name}`", Is = Forms.Map,
-        Each = Forms.Scalar | Forms.Block, Of = typeof(VariableSource), Example = "{ 'tenant': 'acme' }")]
+        Each = Forms.Scalar | Forms.Block | Forms.List, Of = typeof(VariableSource),
+        Example = "{ 'tenant': 'acme' }")]
     IEnumerable<VariableSpec> Variables,
     [JobField(0, Seen.ByAll, "Files with rows for `${name.column}`", Is = Forms.Map,
         Each = Forms.File | Forms.Block, Example = "{ 'accounts': 'accounts.csv' }")]
@@ -19,6 +21,7 @@ public sealed partial record ScenarioValues(
     private IEnumerable<MapEntry> WrittenVariables => Variables.DistinctBy(one => one.Name).Select(one =>
         new MapEntry(one.Name, one.Source switch
         {
+            VariableSource.Constant(var text) { Kind: ValueKind.Json } => new RawJson(text),
             VariableSource.Constant(var text) => text,
             VariableSource.Computed(var text) => text.Written,
             var other => (object)other,
@@ -30,9 +33,11 @@ public sealed partial record ScenarioValues(
     public static ScenarioValues Of(ScenarioSpec scenario) =>
         new(scenario.Variables, scenario.Data, scenario.Seed);
 
-    public static ScenarioValues OfJob(IReadOnlyList<ScenarioSpec> all) => new(
+    /// <param name="own">Those of its scripts.</param>
+    public static ScenarioValues OfJob(IReadOnlyList<ScenarioSpec> all, IEnumerable<VariableSpec> own) => new(
         // The extracts of before define the others.
-        all.SelectMany(one => one.Variables).Where(one => one.Source is not VariableSource.Given),
+        all.SelectMany(one => one.Variables).Concat(own)
+            .Where(one => one.Source is not VariableSource.Given),
         all.SelectMany(one => one.Data),
         // With the default seed written out, the job would repeat its UUIDs.
         all.Count > 0 && all.All(one => one.RepeatsUuids == one.HasUuids) ? all[0].Seed : null);

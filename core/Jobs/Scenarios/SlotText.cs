@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
@@ -25,5 +26,8 @@ public readonly record struct SlotText(ImmutableArray<SlotPart> Parts)
 /// escaped for its place.</param>
 public readonly record struct SlotPart(string? Text, int Slot, bool IsValue)
 {
+    /// <summary>Of a value that is known before.</summary>
+    public ValueKind Kind { get; init; }
+
     public string In(IReadOnlyList<string> values) => Text ?? values[Slot];
 }

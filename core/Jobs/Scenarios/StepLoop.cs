@@ -2,7 +2,8 @@ using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
-/// <summary>Repeats the steps that are in it: for each item of a list, or until a condition holds.</summary>
+/// <summary>Sends the steps that are in it for each item of a list, until a condition holds, or a number of
+/// times. A group with only an <c>if</c> has one round.</summary>
 /// <param name="Number">Unique in its scenario.</param>
 [JobBlock]
 public sealed partial record StepLoop(int Number)
@@ -23,17 +24,36 @@ public sealed partial record StepLoop(int Number)
         Default = "100", Example = "30")]
     public int MaxRounds { get; init; } = 100;
 
+    /// <summary>The <c>if</c> of a group. It is asked before each round.</summary>
+    public StepCondition? Condition { get; init; }
+
+    /// <summary>The <c>repeat</c> of a group.</summary>
+    public int? Repeat { get; init; }
+
+    /// <summary>False for a group with only an <c>if</c>.</summary>
+    public bool HasRounds => Repeat is not null || ForEach is not null || Until is not null;
+
+    public int RoundsMax => Repeat ?? (HasRounds ? MaxRounds : 1);
+
     /// <summary>The name of its item; null without a list.</summary>
     public string? Item => ForEach is null ? null : As ?? "item";
 
-    public IEnumerable<string> Placeholders => ForEach?.Names ?? Until?.Names ?? [];
+    public IEnumerable<string> Placeholders =>
+        (ForEach?.Names ?? Until?.Names ?? []).Concat(Condition?.Names ?? []);
 }
 
 /// <summary>A loop as the job file has it.</summary>
 [JobBlock]
 internal sealed partial record LoopedSteps(
     [JobField] StepLoop Loop,
-    [JobField(8, Seen.ByAll, "Several steps for `forEach` or `until`, in place of a request",
+    [JobField(8, Seen.ByAll, "A [group](flow.md#groups) for `if`, `repeat`, `forEach` or `until`",
         Of = typeof(StepSpec), CountMin = 1, Rule = "at most two loops deep",
         Example = "[{ 'url': '${TARGET}/' }]")]
     IEnumerable<IJobBlock> Steps);
+
+/// <summary>Writes a loop with the fields that a step declares too.</summary>
+[JobBlock]
+internal sealed partial record StepGroup(
+    [JobField(14, Seen.ByOwner, "Skips the group unless this holds", Name = "if")] StepCondition? Condition,
+    [JobField(14, Seen.ByAll, "How often the group is sent")] int? Repeat,
+    [JobField] LoopedSteps Steps);

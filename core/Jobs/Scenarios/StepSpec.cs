@@ -36,7 +36,7 @@ public sealed partial record StepSpec(
         Example = "{ 'token': '$.token' }")]
     public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
 
-    [JobField(0, Seen.ByAll, "Think time after the step, or its range",
+    [JobField(0, Seen.ByAll, "Think time after the step, its range, or [a value](flow.md#polling)",
         Is = Forms.Duration | Forms.List, Each = Forms.Duration, CountMin = 2, CountMax = 2,
         Example = "['1s', '3s']")]
     public ThinkTime? Think { get; init; }
@@ -68,7 +68,14 @@ public sealed partial record StepSpec(
     public StepLoop? Poll => Loops.FirstOrDefault(loop => loop.Until is not null);
 
     /// <summary>Whether a run that comes to it may send nothing for it.</summary>
-    public bool IsOptional => Condition is not null || Loops.Any(loop => loop.ForEach is not null);
+    public bool IsOptional => Conditions.Any() || Loops.Any(loop => loop.ForEach is not null);
+
+    /// <summary>The <c>if</c> of its groups, and its own.</summary>
+    public IEnumerable<StepCondition> Conditions =>
+        Loops.Select(loop => loop.Condition).Append(Condition).OfType<StepCondition>();
+
+    /// <summary>Its own <c>repeat</c> times those of its groups.</summary>
+    public int Times => Loops.Aggregate(Repeat, (all, loop) => all * (loop.Repeat ?? 1));
 
     /// <summary>Whether every run that comes to it sends exactly one request for it.</summary>
     public bool IsOneRequest =>
@@ -76,7 +83,8 @@ public sealed partial record StepSpec(
 
     /// <summary>Those of its texts, its condition and its loops.</summary>
     public IEnumerable<string> Placeholders => Texts.SelectMany(text => text.Names)
-        .Concat(Condition?.Names ?? []).Concat(Loops.SelectMany(loop => loop.Placeholders));
+        .Concat(Condition?.Names ?? []).Concat(Think?.Value?.Names ?? [])
+        .Concat(Loops.SelectMany(loop => loop.Placeholders));
 
     /// <summary>The texts that it sends, and those that it compares a response with.</summary>
     public IEnumerable<TextTemplate> Texts => SentTexts.Concat(RuleTexts);
@@ -98,7 +106,10 @@ public sealed partial record StepSpec(
 
     private IEnumerable<MapEntry> WrittenExtracts => Extracts.Select(one => new MapEntry(one.Variable, one));
 
-    private Duration[]? WrittenThink => Think is var (from, to) ? [from, to] : null;
+    private int SinceOfThink => Think?.From == Duration.Zero ? 14 : 0;
+
+    private object? WrittenThink =>
+        Think is var (from, to) ? (object?)Think.Value?.Written ?? new[] { from, to } : null;
 
     /// <summary>The step without these objects among its headers. An equal header of its own stays.</summary>
     public StepSpec Without(IEnumerable<TemplateField> headers) => !headers.Any() ? this : this with
@@ -113,9 +124,3 @@ public sealed partial record StepSpec(
 /// <summary>Which list of which <c>choose</c> a step is in, both from 0.</summary>
 /// <param name="Weights">Of all lists of that choice.</param>
 public sealed record StepBranch(int Choice, int List, IReadOnlyList<int> Weights);
-
-/// <summary>A pause after a step, evenly random between the two.</summary>
-public sealed record ThinkTime(Duration From, Duration To)
-{
-    internal Duration Mean => (From + To) / 2;
-}

@@ -36,13 +36,14 @@ internal sealed class ValueScope(IReadOnlyList<VariableSpec> variables, IReadOnl
     }
 
     /// <summary>The value of a placeholder that follows from constants alone; null for any other.</summary>
-    public FormulaValue? ConstantOf(string placeholder)
+    public FormulaValue? ConstantOf(string placeholder, bool withSecrets = false)
     {
         if (Behind([placeholder]).Exists(IsOpen)) return null;
         var known = new SortedMap<string, FormulaValue>();
         return ValueOf(placeholder);
 
-        bool IsOpen(string name) => FormulaOf(name) is null && SourceOf(name) is not VariableSource.Constant;
+        bool IsOpen(string name) => FormulaOf(name) is null && SourceOf(name) is not VariableSource.Constant
+            && !(withSecrets && SourceOf(name)?.Fixed is not null);
 
         FormulaValue ValueOf(string name) => !known.TryAdd(name, "") ? known[name]
             : known[name] = FormulaOf(name)?.ValueOf(ValueOf) ?? SourceOf(name)!.Fixed!;

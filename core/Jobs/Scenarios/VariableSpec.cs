@@ -1,16 +1,24 @@
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
 /// <summary>A variable of a job: <c>${Name}</c> in its steps.</summary>
-public sealed record VariableSpec(string Name, VariableSource Source);
+public sealed record VariableSpec(string Name, VariableSource Source)
+{
+    /// <summary>As every release stores and shows it.</summary>
+    public VariableSpec Untyped() => this with { Source = Source with { Kind = ValueKind.Text } };
+}
 
 /// <summary>Where a variable has its value from.</summary>
 [JobBlock("variables")]
 public abstract partial record VariableSource
 {
     private VariableSource() { }
+
+    /// <summary>Of its <see cref="Fixed"/> value.</summary>
+    public ValueKind Kind { get; init; }
 
     /// <summary>Whether chance or the number of a run decides its value.</summary>
     public bool IsDrawn => this is Uuid or Counter or Random or OneOf;
@@ -38,6 +46,10 @@ public abstract partial record VariableSource
     [JobField(0, Seen.ByOwner, "Draws a random UUID", Example = "true")]
     private bool WrittenUuid => this is Uuid;
 
+    [JobField(14, Seen.ByOwner, "Draws the UUID anew [in each round](flow.md#values-in-loops) of a loop",
+        Rule = "only with `uuid`", Example = "true")]
+    private bool WrittenPerRound => this is Uuid { IsPerRound: true };
+
     [JobField(5, Seen.ByOwner, "The iteration's start as `unix`, `unixMs`, `iso`, `date`, "
         + "`http` or a [pattern](variables.md#time-and-date)", Max = FieldLimits.NameLengthMax,
         Example = "'iso'")]
@@ -55,14 +67,14 @@ public abstract partial record VariableSource
         Example = "true")]
     private bool WrittenSecret => this is Secret;
 
-    [JobField(5, Seen.ByOwner, "The value itself", Is = Forms.Scalar, Example = "'s3cret'")]
+    [JobField(5, Seen.ByOwner, "The value itself", Is = Forms.Scalar | Forms.Json, Example = "'s3cret'")]
     private string? WrittenValue => (this as Secret)?.Value;
 
     [JobField(0, Seen.ByOwner, "Takes the value from this environment variable",
         Is = Forms.Name, Rule = "the API refuses it")]
     private static string? Env => null;
 
-    [JobField(0, Seen.ByOwner, "The value if `env` is empty or unset", Is = Forms.Scalar)]
+    [JobField(0, Seen.ByOwner, "The value if `env` is empty or unset", Is = Forms.Scalar | Forms.Json)]
     private static string? Default => null;
 
     [JobField(5, Seen.ByOwner, "Whether the job's `before` extracts it", IsInternal = true)]
@@ -99,7 +111,7 @@ public abstract partial record VariableSource
     /// <summary>Counts up; no two runs of a job have the same number.</summary>
     public sealed record Counter(long First) : VariableSource;
 
-    public sealed record Uuid : VariableSource;
+    public sealed record Uuid(bool IsPerRound = false) : VariableSource;
 }
 
 /// <summary>A file with a row for each run: <c>${Name.column}</c>.</summary>

@@ -30,7 +30,7 @@ public sealed class RequestWatch(bool wantsAll)
 
     public void Count(SeenRequest seen, bool isTraced)
     {
-        if (seen.Error is not { } error) return;
+        if (seen.Failure is not { } error) return;
         var key = KeyOf(seen.Step, isTraced);
         if (!_shown.TryGetValue(key, out var ofStep)) _shown.Add(key, ofStep = []);
         if (ofStep.TryAdd(error, 0)) _kinds[key % 2]++;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Load.Previews;
 
@@ -12,8 +13,12 @@ public static class AssumedResponses
         StandInValue = "1",
         Steps = [.. scenario.Steps.Select(step => step with
         {
-            Condition = DependsOnResponses(scenario, step) ? null : step.Condition,
-            Loops = [.. step.Loops.Where(loop => !IsAssumed(scenario, loop))],
+            Condition = IsUnknown(scenario, step, step.Condition) ? null : step.Condition,
+            Loops = [.. step.Loops.Select(loop =>
+                (IsAssumed(scenario, loop) ? new StepLoop(loop.Number) { Repeat = 1 } : loop) with
+                {
+                    Condition = IsUnknown(scenario, step, loop.Condition) ? null : loop.Condition,
+                })],
             Checks = [],
             Extracts = [],
             Stream = null,
@@ -33,14 +38,18 @@ public static class AssumedResponses
     };
 
     /// <summary>Whether its condition names a value of a step, of <c>before</c>, or of the clock.</summary>
-    public static bool DependsOnResponses(ScenarioSpec scenario, StepSpec step) => IsUnknown(
-        scenario, step.Condition?.Names ?? [],
-        step.Loops.Where(loop => IsAssumed(scenario, loop)).Select(loop => loop.Item));
+    public static bool DependsOnResponses(ScenarioSpec scenario, StepSpec step) =>
+        step.Conditions.Any(condition => IsUnknown(scenario, step, condition));
 
     /// <summary>Whether only the target can tell how many rounds the loop has.</summary>
     public static bool IsAssumed(ScenarioSpec scenario, StepLoop loop) => loop.Until is not null
         || IsUnknown(
-            scenario, loop.Placeholders, scenario.Steps.SelectMany(s => s.Loops).Select(l => l.Item));
+            scenario, loop.ForEach?.Names ?? [], scenario.Steps.SelectMany(s => s.Loops).Select(l => l.Item));
+
+    private static bool IsUnknown(ScenarioSpec scenario, StepSpec step, StepCondition? condition) =>
+        IsUnknown(
+            scenario, condition?.Names ?? [],
+            step.Loops.Where(loop => IsAssumed(scenario, loop)).Select(loop => loop.Item));
 
     private static bool IsUnknown(ScenarioSpec scenario, IEnumerable<string> used, IEnumerable<string?> items)
     {
@@ -48,6 +57,7 @@ public static class AssumedResponses
         var given =
             scenario.Variables.Where(one => one.Source is VariableSource.Given or VariableSource.Time);
         return new ValueScope(scenario).Behind(used)
-            .Exists(extracted.Concat(given.Select(one => one.Name)).Concat(items).Contains);
+            .Exists(extracted.Concat(given.Select(one => one.Name)).Concat(items)
+                .Append(Formula.Status).Contains);
     }
 }

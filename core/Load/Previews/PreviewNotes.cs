@@ -40,7 +40,7 @@ internal static class PreviewNotes
         if (scenario.Steps.Where(IsTooSlow).Select(step => step.Name).ToList() is [_, ..] slow)
             yield return $"{UnusedSteps.Named(slow)} would fail a latency check and end the iteration; "
                 + "it is assumed to pass";
-        var ofUser = scenario.Steps.Where(step => step.Condition?.Names.Contains("vu") == true);
+        var ofUser = scenario.Steps.Where(step => step.Conditions.Any(one => one.Names.Contains("vu")));
         if (run.Stride > 1 && ofUser.Select(step => step.Name).ToList() is [_, ..] chosen)
             yield return $"the 'if' of {UnusedSteps.Named(chosen)} names ${{vu}}, so a sample can be far off";
 

@@ -103,7 +103,7 @@ internal sealed class PreviewRun
             .. from datacenter in Enumerable.Range(0, total?.Count ?? datacenters)
                from part in Enumerable.Range(0, parts)
                let place = new LoadPlace(datacenter, datacenters, part, parts)
-               select place with { OfTotal = total?.PartOf(datacenter) },
+               select place with { OfTotal = total?.PartOf(datacenter, Workflow) },
         ];
     }
 

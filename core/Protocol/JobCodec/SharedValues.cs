@@ -14,8 +14,9 @@ public static class SharedValues
     public static WorkflowSpec WorkflowOf(JobSpec job, int index)
     {
         var workflow = job.Workflows[index];
+        if (job.Given.Count > 0 && workflow is { Scenario: not null } or { Tool.TakesValues: true })
+            workflow = workflow with { Given = job.Given };
         if (workflow.Scenario is not { } scenario) return workflow;
-        if (job.Given.Count > 0) workflow = workflow with { Given = job.Given };
         var lanes = new List<ValueLane>();
         foreach (var (name, source) in scenario.UniqueValues)
         {

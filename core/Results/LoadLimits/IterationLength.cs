@@ -17,7 +17,7 @@ internal static class IterationLength
         var last = workflow.Rate is not null && steps[^1].Branch is null ? steps[^1] : null;
         var lists = steps.GroupBy(
             step => step.Branch is { } branch ? (branch.Choice, branch.List) : (Choice: -1, List: 0),
-            step => Each(step) * (Times(step) - (ReferenceEquals(step, last) ? 1 : 0)),
+            step => ThinkTime.Repeated(Each(step), Times(step) - (ReferenceEquals(step, last) ? 1 : 0)),
             (list, lengths) => (list.Choice, Length: Sum(lengths)));
         return Sum(lists.GroupBy(list => list.Choice, list => list.Length).Select(choice => choice.Max()));
 
@@ -25,7 +25,7 @@ internal static class IterationLength
     }
 
     // Nobody knows how often an 'if' holds.
-    private static int Times(StepSpec step) => step.Condition is null ? step.Repeat : 1;
+    private static int Times(StepSpec step) => step.Conditions.Any() ? 1 : step.Times;
 
     private static Duration Sum(IEnumerable<Duration> lengths) => lengths.Aggregate(
         Duration.Zero, (sum, one) => Duration.Shorter(sum + one, new Duration(JobLimits.NanosecondsMax)));

@@ -37,13 +37,13 @@ internal sealed class StepCounts
     public List<string> NeverRan(bool needsItems) =>
     [
         .. All.Where(step => step.Requests == 0
-                && (needsItems ? step.Spec.Condition is null : !step.Spec.IsOptional)
+                && (needsItems ? HadItsTurn(step.Spec) : !step.Spec.IsOptional)
                 && (step.Spec.Branch is not { } branch || WasChosen(branch) || WasNeverReached(branch)))
             .Select(step => step.Spec.Name),
     ];
 
     /// <summary>Whether an iteration that fails at this step can miss a request.</summary>
-    public bool HasRest(StepSpec step) => step is not { Loops: [], Repeat: 1 }
+    public bool HasRest(StepSpec step) => step.Repeat > 1 || step.Loops.Any(loop => loop.HasRounds)
         || All.SkipWhile(one => !ReferenceEquals(one.Spec, step)).Skip(1).Any(later => !later.Spec.Always
             && (later.Spec.Branch is not { } list || list.Choice != step.Branch?.Choice
                 || IsSame(list, step.Branch)));
@@ -67,6 +67,10 @@ internal sealed class StepCounts
     private static bool Follows(StepSpec later, StepSpec step) =>
         later is { IsOptional: false, Always: false }
         && (later.Branch is not { } branch || IsSame(branch, step.Branch));
+
+    // A request in a group proves that its if has held.
+    private bool HadItsTurn(StepSpec step) => step.Condition is null && step.Loops.All(group =>
+        group.Condition is null || All.Exists(one => one.Requests > 0 && one.Spec.Loops.Contains(group)));
 
     private bool WasNeverReached(StepBranch branch)
     {

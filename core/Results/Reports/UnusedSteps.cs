@@ -31,8 +31,9 @@ internal static class UnusedSteps
         var afterWarmUp = workflow.WarmUp is null ? "" : " after the warm-up";
         var isUnsent =
             runs.Any(run => run.Stats.Dropped > 0 || run.Stats.ErrorKinds.Any(kind => kind.IsAboutRows));
-        if (step is { Condition: not null, Branch: null, Loops: [] } && !isUnsent
-            && steps.Skip(index).Any(one => one.Requests > 0))
+        if (step.Branch is null && step.Conditions.Any() && !step.Loops.Any(loop => loop.HasRounds)
+            && !before.Exists(one => one.Errors > 0 && one.Spec.Loops.Intersect(step.Loops).Any())
+            && !isUnsent && steps.Skip(index).Any(one => one.Requests > 0))
             return $"{afterWarmUp}, because its 'if' never held";
         var wall = before.Find(one =>
             one.Spec is { IsOptional: false, Branch: null } && one.Requests > 0
@@ -40,7 +41,7 @@ internal static class UnusedSteps
         if (wall is not null) return $"{afterWarmUp}, because step '{wall.Spec.Name}' always failed";
 
         var causes = new List<string>();
-        if (step.Condition is not null) causes.Add("its 'if' never held");
+        if (step.Conditions.Any()) causes.Add("its 'if' never held");
         if (step.Loops.Any(loop => loop.ForEach is not null)) causes.Add("its forEach never had an item");
         if (step.Branch is { } list && !counts.WasChosen(list)) causes.Add("its list was never chosen");
         if (workflow.Scenario!.Steps[0].IsSetup && steps.TrueForAll(one => one.Requests == 0))

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
 
@@ -8,7 +9,7 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
 {
     private readonly Dictionary<string, DataTable> _tables = [];
-    private readonly Dictionary<(string File, string Columns), string[][]> _rows = [];
+    private readonly Dictionary<(string File, string Columns), TypedValue[][]> _rows = [];
 
     /// <summary>Null if only the gates have the file.</summary>
     /// <exception cref="InvalidDataException">It is no table.</exception>
@@ -22,7 +23,7 @@ internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
     }
 
     /// <exception cref="CliException">The file is not on this machine.</exception>
-    public string[][] RowsOf(ProgramTable used)
+    public TypedValue[][] RowsOf(ProgramTable used)
     {
         var key = (used.Data.File, string.Join('\n', used.Columns.Select(column => column.Column)));
         if (_rows.TryGetValue(key, out var rows)) return rows;

@@ -34,7 +34,7 @@ internal static class PreviewView
                 ?? (part == 0 ? "each datacenter" : "each other datacenter");
             // Users are whole, so equal shares can get different numbers of them.
             var each = Enumerable.Range(part, part < places.Shares.Count ? 1 : places.Count - part)
-                .Select(same => load.Sum(workflow => RequestsOf(places.PartOf(same)!, workflow, job)))
+                .Select(same => load.Sum(workflow => RequestsOf(same, workflow, job)))
                 .ToList();
             yield return $"{DatacenterShare.Percent(places.MillionthsOf(part))} of the load in {where}: "
                 + (each.Max() - each.Min() > 1 ? $"about {Figures.Count(each.Min())} to " : "about ")
@@ -49,10 +49,14 @@ internal static class PreviewView
     }
 
     // A datacenter gets whole users, so with few of them its share can be far from the planned one.
-    private static long RequestsOf(LoadPart part, WorkflowPreview workflow, JobSpec job) =>
-        job.Workflows.First(one => one.Name == workflow.Name) is { Vus: { } users, Iterations: null }
+    private static long RequestsOf(int index, WorkflowPreview workflow, JobSpec job)
+    {
+        var spec = job.Workflows.First(one => one.Name == workflow.Name);
+        var part = job.Datacenters.PartOf(index, spec)!;
+        return spec is { Vus: { } users, Iterations: null }
             ? (long)((decimal)workflow.Requests * part.Of(users) / users)
             : part.Of(workflow.Requests);
+    }
 
     private static void Show(WorkflowPreview workflow, CliContext context)
     {

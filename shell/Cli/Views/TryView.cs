@@ -104,7 +104,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         foreach (var rule in seen.Rules) Line($"  {rule.Name}: {Words(rule)}");
         if (seen.Error is not null) ShowError(seen);
         else if (_steps.Count > 0 && _steps[seen.Step].Think is { } think && !IsRedirect(seen))
-            Line(think.From == think.To ? $"  think: {think.From}" : $"  think: {think.From} to {think.To}");
+            Line("  think: " + (think.Value?.Written
+                ?? (think.From == think.To ? $"{think.From}" : $"{think.From} to {think.To}")));
     }
 
     private static bool IsUnsent(string kind) =>
@@ -145,12 +146,14 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     private string NameOf(int step) =>
         _steps.Count == 0 ? "request" : $"{(_steps[step].IsSetup ? "setup " : "")}step '{_steps[step].Name}'";
 
-    private static string WhySkipped(StepSpec step) =>
-        step.Loops.Any(loop => loop.ForEach is not null)
-            ? "forEach had no item" + (step.Condition is null ? "" : $" with: if {step.Condition.Written}")
-        : step.Branch is null ? $"if {step.Condition?.Written}"
-        : step.Condition is null ? "this iteration chose another list"
-        : $"this iteration chose another list, or because of: if {step.Condition.Written}";
+    private static string WhySkipped(StepSpec step)
+    {
+        var ifs = string.Join(", ", step.Conditions.Select(condition => $"if {condition.Written}"));
+        return step.Loops.Any(loop => loop.ForEach is not null)
+                ? "forEach had no item" + (ifs == "" ? "" : $" with: {ifs}")
+            : step.Branch is null ? ifs
+            : "this iteration chose another list" + (ifs == "" ? "" : $", or because of: {ifs}");
+    }
 
     private void ShowRequest(SeenRequest seen)
     {

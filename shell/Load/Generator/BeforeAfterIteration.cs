@@ -28,9 +28,8 @@ public sealed class BeforeAfterIteration(ScenarioSpec scenario)
     public void Take(SeenRequest seen)
     {
         if (seen.Error is { } error) _failure ??= $"step '{scenario.Steps[seen.Step].Name}': {error}";
-        if (seen.Values.Count == 0) return;
-        var all = seen.Values.ToLookup(value => value.Name, value => value.Value, StringComparer.Ordinal);
-        Values = [.. _names.Select(name => new GivenValue(name, all[name].First()))];
+        Values =
+            [.. Values.Select(known => seen.Taken.LastOrDefault(one => one.Name == known.Name) ?? known)];
     }
 
     /// <summary>The request and its response without the values that were extracted so far.</summary>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Results;

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Shell.Load.Generator.Loop;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;

@@ -123,6 +123,9 @@ internal sealed record CommandConfig(IReadOnlyList<string> Command, IReadOnlyLis
     /// <summary>Who runs it; null for the worker's user.</summary>
     public ProcessUser? User { get; init; }
 
+    /// <summary>The values in its environment that no result may have.</summary>
+    public IReadOnlyList<string>? Secrets { get; init; }
+
     /// <summary>Null if it measures nothing.</summary>
     public ResultsConfig? Results { get; init; }
 }

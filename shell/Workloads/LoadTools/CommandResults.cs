@@ -16,7 +16,7 @@ internal abstract class CommandResults : IDisposable
         config.Results switch
         {
             null => new None(),
-            { Tool: { } tool } => new OfTool(tool, report),
+            { Tool: { } tool } => new OfTool(tool, config.Secrets ?? [], report),
             { File: { } file } results =>
                 new OfFile(file, results.DurationNanoseconds, config.Directory is not null),
             _ => throw new UnreachableException("results of nothing"),
@@ -46,9 +46,10 @@ internal abstract class CommandResults : IDisposable
         public override WorkloadReport End(int exitCode) => new(null, exitCode, null);
     }
 
-    private sealed class OfTool(ToolConfig config, Action<WorkloadReport> report) : CommandResults
+    private sealed class OfTool(
+        ToolConfig config, IReadOnlyList<string> secrets, Action<WorkloadReport> report) : CommandResults
     {
-        private readonly ResultPipe _pipe = new(config, report);
+        private readonly ResultPipe _pipe = new(config, secrets, report);
         private volatile bool _isInterrupted;
 
         public override ToolOutput Tool => new(config.Paths, ToolAdapter.Of(config.Spec.Tool).UsesOutput);

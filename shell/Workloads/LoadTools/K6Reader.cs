@@ -92,7 +92,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     // A check of k6 belongs to no request, so its group stands for the step.
     private void AddCheck(bool isPassed, ToolResults results)
     {
-        results.AddCheck(Group(), _points["check"], isPassed);
+        results.AddCheck(Group(results), _points["check"], isPassed);
         if (IsLoad) results.Facts.Script.SeeCheck(isPassed);
     }
 
@@ -104,7 +104,8 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         if (!double.TryParse(_points["metric_value"], CultureInfo.InvariantCulture, out var value)
             || double.IsNaN(value))
             value = double.PositiveInfinity;
-        details.AddValue(metric == "group_duration" ? $"{metric}{GroupMark}{Group()}" : metric, value);
+        details.AddValue(
+            metric == "group_duration" ? $"{metric}{GroupMark}{Group(results)}" : metric, value);
         if (!IsLoad) return;
         if (metric == "iteration_duration")
         {
@@ -120,7 +121,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     private void AddRequest(double milliseconds, ToolResults results)
     {
         Decide(null, results);
-        var request = Timed(RowName.Of(_points["method"], NameOrUrl()), milliseconds, results);
+        var request = Timed(results.RowOf(_points["method"], NameOrUrl()), milliseconds, results);
         _undecided = new Request(request, _points["status"], _points["error"]);
         // A script can choose the columns.
         if (_points["expected_response"] is not "" and var expected) Decide(expected == "true", results);
@@ -150,7 +151,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         var (name, method) = (NameOrUrl(), $"/{_points["service"]}/{_points["method"]}");
         // The version in a name such as /shop.v1.Stock/Get is no id.
         var isUnnamed = method != "//" && (name == "" || name.EndsWith(method, StringComparison.Ordinal));
-        var call = Timed(isUnnamed ? method : RowName.Of(name), milliseconds, results);
+        var call = Timed(isUnnamed ? method : results.RowOf(name), milliseconds, results);
         results.Add(_points["status"] is not ("" or "0") and var status
             ? call with { Error = $"grpc status {status}" }
             : call);
@@ -159,7 +160,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     // A WebSocket begins with a request whose answer has the status 101.
     private void AddConnection(double milliseconds, ToolResults results)
     {
-        var request = Timed(RowName.Of("WS", NameOrUrl()), milliseconds, results);
+        var request = Timed(results.RowOf("WS", NameOrUrl()), milliseconds, results);
         results.Add(_points["status"] switch
         {
             "101" => request,
@@ -171,7 +172,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     /// <summary>The current row as a request that succeeded.</summary>
     private ToolRequest Timed(string name, double milliseconds, ToolResults results)
     {
-        var (at, group) = (At, Group());
+        var (at, group) = (At, Group(results));
         if (IsLoad && at > 0)
         {
             results.Facts.SeeTime(at / 1000);
@@ -185,11 +186,11 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     private string NameOrUrl() => _points["name"] is not "" and var name ? name : _points["url"];
 
     // Recorders call a group by the URL of its page. Half of a name stays for the request.
-    private string Group()
+    private string Group(ToolResults results)
     {
         var path = _points["group"];
         if (path == "") return "";
-        var names = path.Split(GroupMark, StringSplitOptions.RemoveEmptyEntries).Select(RowName.Of);
+        var names = path.Split(GroupMark, StringSplitOptions.RemoveEmptyEntries).Select(results.RowOf);
         return NamedCounts.Fitted(string.Join(GroupMark, names), JobLimits.NameLengthMax / 2);
     }
 

@@ -47,7 +47,7 @@ internal sealed class LocustReader(bool isShared) : ResultReader
             results.SeeUsers(line.At, users, line.Wanted);
         }
 
-        var (name, bytes) = (RowName.Of(line.Name ?? ""), line.Bytes);
+        var (name, bytes) = (results.RowOf(line.Name ?? ""), line.Bytes);
         if (results.Details is { } details) AddTask(line, name, details.WallOf(line.At), results.Facts.Users);
         foreach (var milliseconds in line.Ms ?? [])
         {

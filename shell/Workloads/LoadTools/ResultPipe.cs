@@ -31,11 +31,13 @@ internal sealed class ResultPipe
     private readonly ToolResults _results;
     private Thread[] _threads = [];
     private long _started;
+    private WallTime _began;
 
-    public ResultPipe(ToolConfig config, Action<WorkloadReport> report)
+    public ResultPipe(ToolConfig config, IReadOnlyList<string> secrets, Action<WorkloadReport> report)
     {
         (_config, _report, _reader) = (config, report, ToolAdapter.Of(config.Spec.Tool).NewReader(config));
         _results = ToolAdapter.Of(config.Spec.Tool).NewResults(config, TimeProvider.System);
+        _results.Mask = new ScriptMask(secrets);
     }
 
     private Duration Elapsed => new((long)Stopwatch.GetElapsedTime(_started).TotalNanoseconds);
@@ -43,6 +45,7 @@ internal sealed class ResultPipe
     public void Begin(StartedCommand tool)
     {
         _started = Stopwatch.GetTimestamp();
+        _began = new WallTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
         _threads =
         [
             .. tool.Results.Select(input => Follow("results", input, ReadResults)),
@@ -62,6 +65,7 @@ internal sealed class ResultPipe
         var fault = exitCode == 0 ? _results.Fault is { } found ? $"{_config.Name}: {found}" : review.Fault
             : _results.ExitCause is { } cause ? $"exit code {exitCode}: {cause}"
             : null;
+        fault = fault is null ? null : _results.Mask.Of(fault);
         return new(Numbers(review.AtEnd(isWhole: exitCode == 0 && !isInterrupted)), exitCode, fault);
     }
 
@@ -119,6 +123,8 @@ internal sealed class ResultPipe
         }
     }
 
-    private static WorkloadNumbers Numbers(AttemptStats stats) =>
-        WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.Empty));
+    // Without a beginning, parts that ran one after the other would look like one whole load.
+    private WorkloadNumbers Numbers(AttemptStats stats) =>
+        WorkloadNumbers.Of(new MeasuredLoad(
+            stats with { Began = stats.Began ?? _began }, LatencyDigest.Empty));
 }

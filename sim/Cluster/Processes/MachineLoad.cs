@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
@@ -105,7 +106,7 @@ internal sealed class MachineLoad
         .Concat(scenario.Data.Where(one => one.Pick == RowPick.Unique).Select(one => $"{one.Name}.id"))
         .Where(name => !scenario.IsPerUser(name));
 
-    private string[][] RowsOf(ProgramTable table)
+    private TypedValue[][] RowsOf(ProgramTable table)
     {
         var file = _process.Workflow.Files.Single(one => one.Name == table.Data.File);
         return DataTable.Read(file.Name, _process.Host.Files.ContentOf(file.Id)!).RowsFor(table);

@@ -291,7 +291,10 @@ public sealed class ProcessTable(World world)
         process.RequestsTold = process.Load.Requests;
         var stats = process.Target is null || process.Behaviour.Fate == WorkloadFate.DoesNotStart
             ? AttemptStats.None
-            : made?.Stats ?? process.Load.StatsAfter(world.Now - process.StartedAt);
+            : made?.Stats ?? process.Load.StatsAfter(world.Now - process.StartedAt) with
+            {
+                Began = process.Host.Clock.WallAt(world.Now) + (process.StartedAt - world.Now),
+            };
         return (stats, recent);
     }
 

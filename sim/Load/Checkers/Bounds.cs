@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
@@ -90,8 +91,9 @@ internal sealed class Bounds : ILoadChecker
         || connection is { EndedByServer: not null } or { IsRetired: true } or { Says408: true }
         || connection.KeepAlive is not null
         || generator.Workflow.Scenario?.ConnectionPerRun == true
-        || connection.Closed!.At - connection.Began.At >= generator.Workflow.Scenario?.MaxConnectionAge
-            - generator.LongestStall - GeneratorTraffic.Slack
+        // Its age includes the tries at other addresses of its host.
+        || connection.Closed!.At - Instant.Sooner(connection.Began.At, connection.Requests[0].Earliest)
+            >= generator.Workflow.Scenario?.MaxConnectionAge - generator.LongestStall - GeneratorTraffic.Slack
         || last.Logged!.Request.Header("Upgrade") is not null
         || !generator.AddressesOf(connection.Host)[^1].Addresses.Contains(connection.Address);
 

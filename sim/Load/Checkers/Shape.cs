@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Log;
@@ -142,7 +143,7 @@ internal sealed class Shape : ILoadChecker
             .. generator.Steps.SelectMany(step => step.Requests.Select(request => (
                 generator.Since(request.Earliest),
                 generator.Resumed(
-                    generator.Resumed(request.Done.Turn.Ended) + (step.Spec?.Think?.To ?? Duration.Zero))))),
+                    generator.Resumed(request.Done.Turn.Ended) + LongestThink(step.Spec))))),
         ];
         var end = began + generator.Workflow.Duration;
         for (var at = began + SampleInterval; generator.Resumed(at) < end; at += SampleInterval)
@@ -179,6 +180,10 @@ internal sealed class Shape : ILoadChecker
             }
         }
     }
+
+    // The site asks for a second at most.
+    private static Duration LongestThink(StepSpec? step) =>
+        step?.Think is { Value: not null } ? Duration.FromSeconds(1) : step?.Think?.To ?? Duration.Zero;
 
     private static string? WhyNotThere(
         WireConnection connection, List<string> addresses, List<WireConnection> earlier)

@@ -33,8 +33,16 @@ internal sealed class ValuesChecker : ILoadChecker
             ?? Independence.Broken(found.Draws, found.Picks)
             ?? Turns.Skipped(outcome, found)
             ?? Turns.OfAccounts(found)
-            ?? Leak(outcome, found);
+            ?? Leak(outcome, found)
+            ?? WrongLimit(outcome, found);
     }
+
+    private static string? WrongLimit(LoadOutcome outcome, Interpretation found) =>
+        found.Job.Json["thresholds"] is JsonArray and [JsonValue first, ..]
+        && outcome.Status.Spec.Thresholds[0] is var read
+        && Texts.Number($"{first}".Split(' ')[^1]) * 1_000_000 != read.LimitMillionths
+            ? $"the threshold {first} was read as {read.Described}"
+            : null;
 
     private static string? Repeated(List<Draw> draws) => draws
         .Where(draw => draw.Source.Has("uuid")

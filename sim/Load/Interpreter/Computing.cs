@@ -26,10 +26,14 @@ internal sealed partial class Computing(UserValues values)
             "base64" => Convert.ToBase64String(Bytes(a[0])),
             "base64url" => Base64Url.EncodeToString(Bytes(a[0])),
             "hex" => Convert.ToHexStringLower(Bytes(a[0])),
-            "sha256" or "hmacSha256" => Convert.ToHexStringLower(Bytes(formula)),
+            "replace" => string.Join(Text(a[2]), Text(a[0]).Split(Text(a[1]))),
+            "sha256" or "hmacSha256" or "hmacSha512" or "sha1" or "md5" =>
+                Convert.ToHexStringLower(Bytes(formula)),
             "fromBase64" or "fromHex" => Encoding.UTF8.GetString(Bytes(formula)),
             "urlDecode" => WebUtility.UrlDecode(Text(a[0])),
-            "json" => values.IsString(a[0]) ? JsonValue.Create(Text(a[0])).ToJsonString() : Text(a[0]),
+            "json" => values.IsString(Name().Match(a[0]).Value)
+                ? JsonValue.Create(Text(a[0])).ToJsonString()
+                : Text(a[0]),
             "urlEncode" => Uri.EscapeDataString(Text(a[0])),
             "upper" => Text(a[0]).ToUpperInvariant(),
             "concat" => string.Concat(a.Select(Text)),
@@ -57,6 +61,9 @@ internal sealed partial class Computing(UserValues values)
         ("concat", var a) => [.. a.SelectMany(Bytes)],
         ("sha256", var a) => SHA256.HashData(Bytes(a[0])),
         ("hmacSha256", var a) => HMACSHA256.HashData(Bytes(a[0]), Bytes(a[1])),
+        ("hmacSha512", var a) => HMACSHA512.HashData(Bytes(a[0]), Bytes(a[1])),
+        ("sha1", var a) => CryptographicOperations.HashData(HashAlgorithmName.SHA1, Bytes(a[0])),
+        ("md5", var a) => CryptographicOperations.HashData(HashAlgorithmName.MD5, Bytes(a[0])),
         _ => Encoding.UTF8.GetBytes(Text(formula)),
     };
 

@@ -23,6 +23,12 @@ internal sealed partial class Condition
     public static bool IsBroken(string? text, UserValues values) =>
         text is not null && values.Knows(text) && new Condition(text, values).Either() is null;
 
+    /// <summary>Whether a value that the log does not show can decide that.</summary>
+    public static bool MayBeBroken(string? text, UserValues values) => text is not null
+        && Ordered().Matches(text).Any(one => values.Find(one.Groups[1].Value) is { } known
+            && Texts.Number(known) is null)
+        && (!values.Knows(text) || IsBroken(text, values));
+
     private bool? Either()
     {
         var holds = Both();
@@ -75,6 +81,9 @@ internal sealed partial class Condition
 
     private string? Take(params string[] words) =>
         _words.TryPeek(out var next) && words.Contains(next) ? _words.Dequeue() : null;
+
+    [GeneratedRegex(@"\$\{([^}]*)\} [<>]")]
+    private static partial Regex Ordered();
 
     [GeneratedRegex(@"\$\{[^}]*\}|[()]|!(?!=)|[^\s()]+")]
     private static partial Regex Word();

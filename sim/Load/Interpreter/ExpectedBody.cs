@@ -29,7 +29,8 @@ internal sealed class ExpectedBody(JsonObject request, JobScript job, UserValues
             var template = request["body"]!.ToString();
             var wanted = (string?)request["headers"]?["Content-Type"]
                 ?? (request["body"] is JsonValue ? Meaning.TypeOf(template) : Meaning.Json);
-            Demand(type == wanted, "the Content-Type", wanted, type);
+            var told = wanted ?? (template is ['$', '{', ..] ? Meaning.TypeOf(values.Fill(template)) : null);
+            Demand(type == told, "the Content-Type", told, type);
             Demand(_meaning.IsSame(template, text, wanted), "the body", template, text);
         }
     }

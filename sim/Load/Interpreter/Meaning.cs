@@ -138,10 +138,10 @@ internal sealed partial class Meaning(UserValues values)
     [GeneratedRegex("""^"(?:[^"\\]|\\.)*["]""")]
     private static partial Regex Quoted();
 
-    [GeneratedRegex("""["](?:[^"\\]|\\.)*"|\$\{[\w.()\[\]]+\}""")]
+    [GeneratedRegex("""["](?:[^"\\]|\\.)*"|\$\{[\w.()\[\], -]+\}""")]
     private static partial Regex QuotedOrBare();
 
-    [GeneratedRegex("""["](\$\{json\([\w.()\[\]]+\)\})["]""")]
+    [GeneratedRegex("""["](\$\{json\([\w.()\[\], -]+\)\})["]""")]
     private static partial Regex TypedText();
 
     [GeneratedRegex(@"\\(.)")]

@@ -71,6 +71,10 @@ internal sealed class Rules(UserValues values)
     private static JsonObject RuleOf(JsonNode extract) =>
         extract as JsonObject ?? new JsonObject { ["json"] = (string)extract! };
 
+    private static bool IsNumber(JsonObject check) =>
+        (check["json"] is null && check["is"]!.GetValueKind() == JsonValueKind.Number)
+        || $"{check["is"]}".Contains(" * ", StringComparison.Ordinal);
+
     private static bool WantsNull(JsonObject check) => check.ContainsKey("is") && check["is"] is null;
 
     private bool Holds(JsonObject check, Received received)
@@ -104,7 +108,9 @@ internal sealed class Rules(UserValues values)
     {
         if (WantsNull(check)) return match.IsNull;
         if (match.IsNull) return false;
-        if (check["is"]?.ToString() is { } wanted && !match.Is(values.Fill(wanted))) return false;
+        if (check["is"]?.ToString() is { } wanted && !match.Is(values.Fill(wanted))
+            && !(IsNumber(check) && Texts.Number(match.Text) == Texts.Number(values.Fill(wanted))))
+            return false;
         if (check["contains"]?.ToString() is { } part
             && !match.Text.Contains(values.Fill(part), StringComparison.Ordinal))
             return false;
@@ -122,6 +128,7 @@ internal sealed class Rules(UserValues values)
 
     private IEnumerable<Found> Matches(JsonObject rule, Received received)
     {
+        if (rule["status"] is not null) return [new Found($"{received.Head!.Status}")];
         if (rule["header"] is { } header)
             return Texts.Headers(received.Head!, (string)header!)
                 .SelectMany(value => Matches(rule, value, false));

@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Jobs;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
@@ -8,6 +10,9 @@ internal sealed class StepWalk(
     UserLog user, UserValues values, Verdicts verdicts, RequestWalk requests, SocketWalk sockets,
     Interpretation found)
 {
+    private readonly Dictionary<JsonObject, List<string>> _own = [];
+    private readonly HashSet<string> _fresh = [];
+    private int _round = 1;
     private bool _hasFailed;
 
     // Whether the last step of this run was a request, whose error a broken condition is.
@@ -69,9 +74,25 @@ internal sealed class StepWalk(
 
     private Flow Loop(JsonObject step)
     {
-        if ((step["forEach"] ?? step["until"]) is null) return Step(step);
+        if ((step["forEach"] ?? step["until"]) is null)
+            return step["steps"] is null ? Step(step) : Group(step);
         var most = (int?)step["maxRounds"] ?? 100;
         return step["forEach"] is { } list ? EachItem(step, $"{list}", most) : Poll(step, most);
+    }
+
+    private Flow Group(JsonObject group)
+    {
+        for (var round = 1; round <= ((int?)group["repeat"] ?? 1); round++)
+        {
+            if (Condition.IsBroken((string?)group["if"], values)) return FailLast(hasSkipped: true);
+            if (Condition.Holds((string?)group["if"], values) != true) break;
+            var flow = group["repeat"] is null
+                ? Walk(WorkflowScript.Listed(group["steps"]))
+                : Round(group, round);
+            if (flow != Flow.Passed) return flow;
+        }
+
+        return Flow.Passed;
     }
 
     private Flow EachItem(JsonObject loop, string list, int most)
@@ -81,10 +102,12 @@ internal sealed class StepWalk(
         if (items.Count > most) return FailLast(hasSkipped: false);
         // It goes on after a lost request, and the log does not tell which item that had.
         if (cleansUp && !found.IsLossless && items.Count > 0) return verdicts.Doubt(loop);
-        foreach (var item in items)
+        foreach (var (index, item) in items.Index())
         {
             values.Extracted[(string?)loop["as"] ?? "item"] = [$"{item}"];
-            var flow = Round(loop);
+            if (item.ValueKind == JsonValueKind.String) values.Strings.Add("item");
+            else values.Strings.Remove("item");
+            var flow = Round(loop, index + 1);
             if (flow == Flow.Failed && cleansUp) (result, _hasFailed) = (flow, true);
             else if (flow != Flow.Passed) return flow;
         }
@@ -98,7 +121,7 @@ internal sealed class StepWalk(
         for (var round = 0; round < most; round++)
         {
             var next = user.Next;
-            if (Round(loop) is not Flow.Passed and var flow) return flow;
+            if (Round(loop, round + 1) is not Flow.Passed and var flow) return flow;
             if (ReferenceEquals(next, user.Next))
                 return round == 0 ? Flow.Passed : FailLast(hasSkipped: false);
             if (values.LacksPart(until) || Condition.Holds(until, values) != true) continue;
@@ -109,15 +132,29 @@ internal sealed class StepWalk(
         return FailLast(hasSkipped: false);
     }
 
-    private Flow Round(JsonObject loop)
+    private Flow Round(JsonObject loop, int number)
     {
-        if (loop["steps"] is not { } inner) return Step(loop);
-        var steps = WorkflowScript.Listed(inner);
-        var own = steps.SelectMany(step => step["extract"]?.AsObject() ?? []).Select(one => one.Key).ToList();
-        values.OfEarlierRound.UnionWith(own);
-        var flow = Walk(steps);
-        values.OfEarlierRound.ExceptWith(own);
+        // What the run did not have before the loop belongs to its rounds.
+        if (number == 1)
+            _own[loop] = [.. WorkflowScript.Flat([loop]).SelectMany(step => step["extract"]?.AsObject() ?? [])
+                .Select(one => one.Key).Except(values.Extracted.Keys)];
+        var earlier = values.Extracted.Where(one => _own[loop].Contains(one.Key)).ToList();
+        foreach (var (name, _) in earlier) values.Extracted.Remove(name);
+        LearnFresh();
+        (var outer, _round) = (_round, number);
+        var flow = loop["steps"] is { } inner ? Walk(WorkflowScript.Listed(inner)) : Step(loop);
+        foreach (var (name, value) in earlier) values.Extracted.TryAdd(name, value);
+        (values.Extracted["round()"], _round) = ([$"{number}"], outer);
         return flow;
+
+        void LearnFresh()
+        {
+            const string header = JobHeaders.Value + BranchWriter.Fresh;
+            if (loop["steps"]?[0] is not JsonObject first || user.NextStep != WorkflowScript.NameOf(first)
+                || user.Next?.Request.Header(header) is not { } id) return;
+            if (!_fresh.Add(id)) throw new DisagreementException($"two rounds have the UUID {id}", true);
+            values.Drawn[BranchWriter.Fresh] = id;
+        }
     }
 
     private Flow FailLast(bool hasSkipped)
@@ -130,9 +167,11 @@ internal sealed class StepWalk(
     {
         var name = Stopper = WorkflowScript.NameOf(step);
         var isNext = user.NextStep == name;
+        values.Extracted["round()"] = [$"{_round}"];
         if (isNext) values.Settle(user.Next!.Request);
         if (!_hasFailed && Condition.IsBroken((string?)step["if"], values))
             return _hasResponse ? FailLast(hasSkipped: true) : verdicts.Doubt(step);
+        if (!isNext && MayFailLast(step)) return verdicts.DoubtLast();
         if (!(Condition.Holds((string?)step["if"], values) ?? isNext)) return Flow.Passed;
         if (_hasFailed && values.HasEmpty($"{step["url"]}")) return Flow.Passed;
         if (values.LacksPart($"{step["url"]}")) return FailLast(hasSkipped: true);
@@ -142,10 +181,11 @@ internal sealed class StepWalk(
         for (var round = 0; round < rounds; round++)
         {
             if (round > 0 && user.NextStep == name && requests.MayBeNewSetup()) return Flow.Doubtful;
+            if (rounds > 1) values.Extracted["round()"] = [$"{round + 1}"];
             var flow = step["webSocket"] is null ? requests.Walk(step) : sockets.Walk(step);
             (Ended, _hasResponse) = (user.Ready, step["webSocket"] is null);
             if (flow is Flow.Missing or Flow.Doubtful) return flow;
-            var (least, most) = WorkflowScript.ThinkOf(step);
+            var (least, most) = WorkflowScript.ThinkOf(step, flow == Flow.Passed ? values : null);
             // A setup that has failed waits by its own rule.
             if (flow == Flow.Passed || !user.IsInSetup)
                 user.Ready = new Window(user.Ready.From + least, user.Timing.Noticed(user.Ready.To + most));
@@ -167,6 +207,7 @@ internal sealed class StepWalk(
         var name = $"the choice with {lists.SelectMany(list => list.Steps).FirstOrDefault()?["name"]}";
         if (taken < 0)
         {
+            if (lists.Exists(list => list.Steps.Exists(MayFailLast))) return verdicts.DoubtLast();
             // A message has no header that names its step, so the log does not tell which list it is of.
             var talk = lists.SelectMany(list => list.Steps)
                 .FirstOrDefault(step => step["webSocket"] is { } socket && socket["url"] is null);
@@ -187,6 +228,9 @@ internal sealed class StepWalk(
 
         return Walk(lists[taken].Steps);
     }
+
+    private bool MayFailLast(JsonObject step) =>
+        _hasResponse && !_hasFailed && Condition.MayBeBroken((string?)step["if"], values);
 
     private bool MayBeLeftOut(JsonObject step) => Condition.Holds((string?)step["if"], values) != true;
 }

@@ -18,9 +18,6 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
     /// <summary>The extracted values that were strings of JSON.</summary>
     public HashSet<string> Strings { get; } = [];
 
-    /// <summary>The extracted values that an earlier round of the loop under way has left.</summary>
-    public HashSet<string> OfEarlierRound { get; } = [];
-
     /// <summary>Of the request that is being compared.</summary>
     public byte[] Body { get; set; } = [];
 
@@ -50,7 +47,8 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
     }
 
     public bool IsString(string name) =>
-        Strings.Contains(name) || PartsAt(name) is [{ ValueKind: JsonValueKind.String }];
+        Strings.Contains(name) || PartsAt(name) is [{ ValueKind: JsonValueKind.String }]
+        || name == BranchWriter.Code || (name == "rows.note" && job.Files.ContainsKey("rows.jsonl"));
 
     /// <summary>Whether the template names a part that its list or object does not have.</summary>
     public bool LacksPart(string template) => NamesIn(template).Any(name => PartsAt(name) is []);
@@ -70,8 +68,7 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
     /// <summary>Whether the template names a value of a step that the run or the round does not have.
     /// </summary>
     public bool LacksExtracted(string template) => NamesIn(template).Any(name =>
-        name.StartsWith(FlowWriter.Made, default)
-        && (!Extracted.ContainsKey(name) || OfEarlierRound.Contains(name)));
+        name.StartsWith(FlowWriter.Made, default) && !Extracted.ContainsKey(name));
 
     public bool HasEmpty(string template) => NamesIn(template).Any(name => Find(name) == "");
 

@@ -56,12 +56,12 @@ internal sealed class Verdicts(UserLog user, UserValues values, Interpretation f
         (passes ? tally.Successes : tally.Errors).Add(counts);
         foreach (var (name, hasPassed) in checks) tally.Of(name, hasPassed == true).Add(counts);
         user.Ready = end with { To = user.Timing.Noticed(end.To) };
+        values.Extracted["status()"] = [$"{received?.Head?.Status ?? 0}"];
         // A step that cleans up gets what the failed step has found.
         foreach (var (name, matches) in extracts.Where(one => one.Values.Count > 0))
         {
             if (!passes && (user.IsInSetup || !name.StartsWith(FlowWriter.Made, default))) continue;
             values.Extracted[name] = matches;
-            values.OfEarlierRound.Remove(name);
             if (_rules.ExtractsString(step["extract"]![name]!, received!)) values.Strings.Add(name);
             else values.Strings.Remove(name);
         }
@@ -83,6 +83,14 @@ internal sealed class Verdicts(UserLog user, UserValues values, Interpretation f
         _last.Tally.Successes.Add(_last.Counts, -1);
         _last.Tally.Errors.Add(_last.Counts);
         return Flow.Failed;
+    }
+
+    /// <summary>The log does not tell whether a condition has failed the request before.</summary>
+    public Flow DoubtLast()
+    {
+        _last.Tally.Successes.Add(_last.Counts, -1);
+        _last.Tally.Unjudged++;
+        return Flow.Doubtful;
     }
 
     private Tally TallyOf(JsonObject step) => found.TallyOf(user.Workflow, WorkflowScript.NameOf(step));

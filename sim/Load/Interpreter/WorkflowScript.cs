@@ -98,9 +98,14 @@ internal sealed class WorkflowScript
         : step["steps"] is { } looped ? Flat(Listed(looped))
         : [step]);
 
-    public static (Duration Least, Duration Most) ThinkOf(JsonObject step) => step["think"] is JsonArray range
-        ? (JobScript.DurationOf(range[0])!.Value, JobScript.DurationOf(range[1])!.Value)
-        : (JobScript.DurationOf(step["think"]) ?? default, JobScript.DurationOf(step["think"]) ?? default);
+    public static (Duration Least, Duration Most) ThinkOf(JsonObject step, UserValues? values = null)
+    {
+        if (step["think"] is JsonArray range)
+            return (JobScript.DurationOf(range[0])!.Value, JobScript.DurationOf(range[1])!.Value);
+        var written = $"{step["think"]}";
+        var pause = JobScript.DurationOf(written is ['$', ..] ? values?.Fill(written) : written) ?? default;
+        return (pause, pause);
+    }
 
     /// <summary>A field of a request, or else the shared one.</summary>
     public JsonNode? Field(JsonObject request, string name) => request[name] ?? Shared[name];

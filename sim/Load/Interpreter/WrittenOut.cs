@@ -8,6 +8,9 @@ internal static class WrittenOut
 {
     public static void Apply(JsonNode job, IReadOnlyDictionary<string, string> files)
     {
+        if (job["thresholds"] is JsonArray and [JsonValue first, ..] all)
+            all[0] = UserValues.Placeholder()
+                .Replace($"{first}", name => $"{job["variables"]![name.Groups[1].Value]}");
         var share = Texts.Number(((string?)job["scale"] ?? "100%")[..^1])!.Value / 100;
         foreach (var workflow in WorkflowScript.Listed(job["workflows"]))
         {
@@ -16,7 +19,8 @@ internal static class WrittenOut
             foreach (var block in loads.Concat(steps).Append(workflow["http"]?.AsObject() ?? []).ToList())
             {
                 foreach (var name in (string[])["vus", "rate", "duration", "think", "pace"])
-                    if (block[name]?.ToString() is ['$', '{', .. var variable, '}'])
+                    if (block[name]?.ToString() is ['$', '{', .. var variable, '}']
+                        && job["variables"]?[variable] is not null)
                         block[name] = job["variables"]![variable]!.DeepClone();
                 if (block.Remove("bodyTemplate", out var file)) block["body"] = files[(string)file!];
             }

@@ -10,6 +10,9 @@ internal static class Indirections
     public static void AddTo(JsonObject job, Dice dice, IDictionary<string, string> files)
     {
         if (dice.Has("scale", 8)) job["scale"] = "25%";
+        if (job["thresholds"] is JsonArray and [JsonValue first, ..] all && job["variables"] is { } known
+            && dice.Has("limit by a variable", 2) && $"{first}".Split(' ') is [var what, var sign, var limit])
+            (all[0], known["limit"]) = ($"{what} {sign} ${{limit}}", limit);
         var blocks = job["workflows"]!.AsArray().SelectMany(workflow => (JsonNode?[])
             [workflow, workflow!["http"], .. ListOf(workflow["stages"]), .. ListOf(workflow["steps"])]);
         foreach (var block in blocks.OfType<JsonObject>().ToList())
@@ -29,7 +32,8 @@ internal static class Indirections
     {
         foreach (var name in (string[])["vus", "rate", "duration", "think", "pace"])
         {
-            if (block[name] is not JsonValue value || !dice.Uses("load by variables", 5)) continue;
+            if (block[name] is not JsonValue value || $"{value}" is ['$', ..]
+                || !dice.Uses("load by variables", 5)) continue;
             block[name] = $"${{load{variables.Count}}}";
             variables[$"load{variables.Count}"] = value;
         }

@@ -74,6 +74,13 @@ internal static class JobWriter
         own.Values.Add(new NamedValue("vu", ValueShape.Number));
         var steps = writer.List(own, dice.Between(0, 1), canChoose: false);
         steps.Add(name == "before" ? writer.Login(own) : writer.Visit("/logout"));
+        if (name == "before" && dice.Has("types", 4))
+        {
+            steps.Add(writer.Visit("/echo"));
+            steps[^1]!["body"] = "10115";
+            steps[^1]!["extract"] = new JsonObject { [BranchWriter.Code] = "$.got" };
+        }
+
         job[name] = steps;
         scope.Values.AddRange([.. own.Values.Except(scope.Values).Where(value => value.Name != "vu")]);
     }

@@ -16,6 +16,8 @@ internal sealed class Scope(Dice dice, IEnumerable<NamedValue> values)
         var formula = dice.Pick(
             "base64(#)", "base64url(sha256(#))", "hex(#)", "urlEncode(#)", "upper(#)",
             "fromBase64(base64url(#))", "fromHex(hex(#))", "urlDecode(urlEncode(#))");
+        if (dice.Uses("more formulas", 2))
+            formula = dice.Pick("sha1(#)", "base64(md5(#))", "hmacSha512(7, #)", "replace(1020, 0, #)");
         return $"${{{formula.Replace("#", name, StringComparison.Ordinal)}}}";
     }
 

@@ -34,7 +34,8 @@ internal static class Witnesses
         foreach (var (request, user) in uses)
         {
             // A function has its argument in brackets.
-            var text = user.ToJsonString().Replace("(", "${", StringComparison.Ordinal).Replace(')', '}');
+            var text = user.ToJsonString().Replace("(", "${", StringComparison.Ordinal).Replace(')', '}')
+                .Replace(", ", "${", StringComparison.Ordinal);
             foreach (var (name, beginning, placeholder) in drawn)
                 if (text.Contains(beginning, StringComparison.Ordinal))
                     RequestWriter.HeadersOf(request)[JobHeaders.Value + name] = placeholder;

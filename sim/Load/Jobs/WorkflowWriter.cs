@@ -66,6 +66,7 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         foreach (var step in more) steps.Add(step!.DeepClone());
         var flow = new FlowWriter(dice, _steps);
         flow.AddLoops(steps, scope);
+        new BranchWriter(dice, _steps, job).AddTo(steps, scope);
         if (NeedsPause && dice.Has("dead end", 6)) steps.Add(_steps.DeadEnd());
         workflow["steps"] = steps;
         if (NeedsPause) AddPause(steps);
@@ -75,7 +76,8 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
     private void AddPause(JsonArray steps)
     {
         var sure = steps.LastOrDefault(step =>
-            (step!["if"] ?? step["choose"] ?? step["forEach"] ?? step["until"]) is null)?.AsObject();
+            (step!["if"] ?? step["choose"] ?? step["forEach"] ?? step["until"] ?? step["steps"]) is null)
+            ?.AsObject();
         if (sure is null) steps.Add(sure = _steps.Visit("/cached/home"));
         _steps.AddThink(sure);
     }

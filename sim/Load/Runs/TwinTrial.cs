@@ -22,7 +22,8 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
     public static TwinTrial Draw(ulong seed, Rng rng)
     {
         var kind = rng.Pick(Enum.GetValues<TroubleKind>());
-        var mayBeShort = kind is TroubleKind.Hangs or TroubleKind.Fails or TroubleKind.NeverDone;
+        var mayBeShort = kind is TroubleKind.Hangs or TroubleKind.Fails or TroubleKind.NeverDone
+            or TroubleKind.SendsAway;
         var hasSpike = mayBeShort && rng.Chance(1, 4);
         var from = hasSpike ? TwinJobs.SpikeFrom : Duration.FromSeconds(mayBeShort ? rng.Pick([0, 2, 6]) : 0);
         var trouble = new Trouble(

@@ -132,6 +132,9 @@ internal sealed class Site(SitePlan plan) : ISite
             "cookies" => With(
                 Whole(200, "text/plain", "enjoy"),
                 [.. Cookies.Where(_ => _rng.Chance(1, 3)).Select(cookie => ("Set-Cookie", cookie))]),
+            "export" => With(
+                Whole(_rng.Pick([200, 202, 429]), Json, "{}"),
+                _rng.Chance(1, 3) ? [] : [("Retry-After", $"{_rng.Below(2)}")]),
             "cached" => Cached(request.Target),
             "redirect" => Redirect(query),
             "echo" => Echo(200, request),

@@ -5,6 +5,7 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 internal enum TroubleKind : byte
 {
     Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins, DoneAfterEnd, Pauses,
+    SendsAway,
 }
 
 /// <summary>Makes the target of the second run do less work.</summary>
@@ -19,6 +20,7 @@ internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Durat
         TroubleKind.Fails => $"{Percent}% of the answers of page {Page} have status 500",
         TroubleKind.NeverDone => $"{Percent}% of the exports are never done",
         TroubleKind.Pauses => "all answers wait until this time is over",
+        TroubleKind.SendsAway => $"{Percent}% of the answers of page {Page} say: retry after an hour",
         TroubleKind.EmptyLists => "all lists are empty",
         TroubleKind.DoneAfterEnd => "exports are done only when this time is over",
         TroubleKind.Queues => $"exports wait in a queue that lacks {Percent}% of the capacity",

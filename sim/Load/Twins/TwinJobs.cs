@@ -24,6 +24,9 @@ internal static class TwinJobs
         var job = NewJob(workflow, ThresholdsOf(rng));
         if (!hasSpike && rng.Chance(1, 6)) job["datacenters"] = new JsonObject { ["count"] = 2 };
         if (rng.Chance(1, 8)) job["maxMissingLoad"] = "25%";
+        var steps = workflow["steps"]!.AsArray();
+        if (trouble == TroubleKind.SendsAway || rng.Chance(1, 3)) FollowStatuses(steps);
+        if (rng.Chance(1, 3)) AddGroups(job, steps, rng);
         return new LoadJob(JobWriter.Text(job), new Dictionary<string, string>());
     }
 
@@ -35,6 +38,34 @@ internal static class TwinJobs
         if (rng.Chance(1, 2)) workflow["gracefulStop"] = "30s";
         var job = NewJob(workflow, ["p95Ms < 1000", "errorRate < 0.01"]);
         return new LoadJob(JobWriter.Text(job), new Dictionary<string, string>());
+    }
+
+    private static void FollowStatuses(JsonArray steps)
+    {
+        foreach (var step in steps.Cast<JsonObject>())
+        {
+            if ((string?)step["name"] is not (TwinSite.Home or TwinSite.Poll or TwinSite.Pay)) continue;
+            var wait = new JsonObject { ["header"] = "Retry-After", ["default"] = "100ms" };
+            (step["extract"], step["think"]) = (new JsonObject { ["wait"] = wait }, "${wait}");
+            if (step["until"] is null) continue;
+            (step["url"], step["until"]) = ($"{step["url"]}/status", "${status()} == 200");
+            step["check"]!["is ok"]!["status"] = new JsonArray(200, 202, 429);
+        }
+    }
+
+    // The site refuses a key that it has seen.
+    private static void AddGroups(JsonObject job, JsonArray steps, Rng rng)
+    {
+        job["variables"] = JsonNode.Parse(
+            """{ "limit": 1000, "sizes": [1, 2], "key": { "uuid": true, "perRound": true } }""");
+        job["thresholds"]![0] = "p50Ms < ${limit}";
+        var cart = NewStep(TwinSite.Cart, ("url", "${TARGET}/cart/${md5(key)}/${round()}"));
+        var loop = new JsonObject { ["steps"] = new JsonArray(cart) };
+        if (rng.Chance(1, 2)) loop["repeat"] = 2;
+        else loop["forEach"] = "${sizes}";
+        JsonArray rest = [loop, .. steps.Skip(1).Select(step => step!.DeepClone())];
+        steps.RemoveRange(1, steps.Count - 1);
+        steps.Add(new JsonObject { ["if"] = "${vu} > 0", ["steps"] = rest });
     }
 
     private static JsonObject NewJob(JsonObject workflow, JsonArray thresholds) =>

@@ -17,6 +17,7 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
     public const string Poll = "poll";
     public const string List = "list";
     public const string Item = "item";
+    public const string Cart = "cart";
     public const string Pay = "pay";
     public const string Logout = "logout";
 
@@ -24,6 +25,7 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
 
     private readonly Rng _rng = Rng.Stream(seed, "latencies");
     private readonly List<Instant> _doneAt = [];
+    private readonly HashSet<string> _keys = [];
     private Instant _freeAt;
     private int _owed = 50;
 
@@ -37,10 +39,16 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
         if (kind is TroubleKind.Hangs or TroubleKind.Fails && path[1] == trouble!.Page && IsHit())
             return kind == TroubleKind.Fails ? Json(500, "{}") : Json(200, "{}", Duration.FromMinutes(60));
 
+        if (kind == TroubleKind.SendsAway && path[1] == trouble!.Page && IsHit())
+            return Json(200, "{}", latency) with { Headers = [("Retry-After", "3600")] };
+
         return path[1] switch
         {
             Login when kind == TroubleKind.RefusesLogins && IsRefused(request) => Json(401, "{}"),
             Export => Json(200, $$"""{"id": {{NewExport(kind, now)}}}""", latency),
+            Poll when path is [.., "status"] && _doneAt[Number(path[2])] > now =>
+                Json(_rng.Pick([202, 429]), "{}", latency) with { Headers = [("Retry-After", "0.2")] },
+            Cart when !_keys.Add(path[2]) => Json(409, "{}"),
             Poll => Json(200, $$"""{"done": {{(_doneAt[Number(path[2])] <= now ? 1 : 0)}} }""", latency),
             List => Json(200, kind == TroubleKind.EmptyLists ? """{"all": []}""" : """{"all": [1, 2]}"""),
             _ => Json(200, "{}", latency),

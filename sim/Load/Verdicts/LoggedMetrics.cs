@@ -69,9 +69,11 @@ internal static class LoggedMetrics
         return failed.Count == 0 ? null : (decimal)failed.Count(one => !one) / failed.Count;
     }
 
-    // Each generator has run at least until its last request, or the end of its duration.
+    // Each generator has run at least until its last request began, or the end of its duration.
     private static decimal? RateOf(List<LoggedStep> lines, WorkflowSpec workflow) =>
-        lines.GroupBy(line => line.Line.Generator, line => Duration.Shorter(line.At, workflow.Duration))
+        lines.GroupBy(
+                line => line.Line.Generator,
+                line => Duration.Shorter(line.At - (line.Line.Sent - line.Line.Began), workflow.Duration))
             .Min(times => times.Max()).Milliseconds is > 0 and var milliseconds
             ? lines.Count * 1000m / milliseconds
             : null;

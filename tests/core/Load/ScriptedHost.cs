@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
@@ -63,7 +64,8 @@ internal sealed class ScriptedHost
         return spec;
     }
 
-    public static string[][] Rows(int count) => [.. Enumerable.Range(0, count).Select(i => new[] { $"{i}" })];
+    public static TypedValue[][] Rows(int count) =>
+        [.. Enumerable.Range(0, count).Select(i => new TypedValue[] { $"{i}" })];
 
     /// <summary>The host gives no tick for so long.</summary>
     public ScriptedHost Stall(int milliseconds)

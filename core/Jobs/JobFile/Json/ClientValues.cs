@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile.Json;
@@ -33,7 +35,7 @@ public sealed class ClientValues(
         var values = new SortedMap<string, Value>();
         foreach (var (name, at) in variables)
             if (ValueOf(name, at.IsObject ? at.AnyFields("") : null, findings) is { } value)
-                values[name] = value;
+                values[name] = Typed(name, value, at, findings);
         if (values.Count == 0) return job;
         try
         {
@@ -89,8 +91,8 @@ public sealed class ClientValues(
         if (source is not null && fields.FindNull("default") is not null) return new Value("", isSecret);
         if (fields.Find("default") is { } fallback)
         {
-            if (fallback.Scalar(int.MaxValue) is { } text) return new Value(text, isSecret);
-            findings.Fault($"{path}.default", "is not a string; use a string, a number, true or false");
+            if (fallback.ScalarOrList(int.MaxValue) is { } text) return new Value(text, isSecret);
+            findings.Fault($"{path}.default", "is an object; use a string, a number, a boolean or a list");
         }
         else if (source is not null)
             findings.Fault(path, $"needs the environment variable {source}, which is empty or not set; "
@@ -98,6 +100,19 @@ public sealed class ClientValues(
         else if (sources is [])
             findings.Fault(path, $"has no value; use --var {name}=VALUE, or add env: NAME");
         return Value.Missing;
+    }
+
+    /// <summary>A value from outside has the type of the one that it replaces.</summary>
+    private static Value Typed(string name, Value value, JsonValue at, JobFileFindings findings)
+    {
+        if (at.IsObject && at.AnyFields("") is { } fields)
+            at = fields.Find("default") ?? fields.Find("value") ?? at;
+        if (!at.IsList) return value with { IsNumber = at.IsNumber && JsonValues.IsNumber(value.Text) };
+        if (ValueParts.ItemsOf(value.Text.Trim()) is null)
+            findings.Fault(
+                JsonFields.PathOf("$.variables", name),
+                """is a list, but its new value is none; write it in JSON, such as '["a", "b"]'""");
+        return value with { Text = value.Text.Trim() };
     }
 
     private static string? SourceOf(JsonValue env, string path, JobFileFindings findings)
@@ -150,7 +165,9 @@ public sealed class ClientValues(
         if (!value.IsSecret && kept.Count == 0)
         {
             // Gates of every release read this form.
-            writer.WriteString(variable.Name, value.Text);
+            writer.WritePropertyName(variable.Name);
+            if (value.IsNumber) writer.WriteRawValue(value.Text);
+            else writer.WriteStringValue(value.Text);
             return;
         }
 
@@ -165,5 +182,7 @@ public sealed class ClientValues(
     {
         /// <summary>Stands in after a fault. The reader judges no text by the value of a secret.</summary>
         public static readonly Value Missing = new("", IsSecret: true);
+
+        public bool IsNumber { get; init; }
     }
 }

@@ -69,7 +69,10 @@ internal sealed record JobValues(
         foreach (var variable in Variables.Where(variable => !Used.Contains(variable.Name)))
             findings.Note(
                 JsonFields.PathOf("$.variables", variable.Name),
-                $"has no effect: no request of kind http uses ${{{variable.Name}}}");
+                $"has no effect: no request of kind http uses ${{{variable.Name}}}"
+                + (workflows.Any(one => one.Tool is { TakesValues: true })
+                    ? ", and scripts get only constants and secrets"
+                    : ""));
         var extracted = scenarios.SelectMany(scenario => scenario.Steps).SelectMany(step => step.Extracts);
         foreach (var name in extracted.Select(one => one.Variable).Distinct().Where(_filled.Contains))
             findings.Note(

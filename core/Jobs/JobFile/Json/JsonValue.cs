@@ -28,6 +28,8 @@ internal readonly struct JsonValue(
 
     public bool IsFlag => element.ValueKind is JsonValueKind.True or JsonValueKind.False;
 
+    public bool IsNumber => element.ValueKind == JsonValueKind.Number;
+
     public bool IsObject => element.ValueKind == JsonValueKind.Object;
 
     public bool IsEmptyList => element.ValueKind == JsonValueKind.Array && element.GetArrayLength() == 0;
@@ -160,8 +162,10 @@ internal readonly struct JsonValue(
         _ => Text(most),
     };
 
+    public string? ScalarOrList(int? most = null) => IsList ? Json(most) : Scalar(most);
+
     /// <summary>An object or a list as JSON text without comments and blanks.</summary>
-    public string? Json()
+    public string? Json(int? most = null)
     {
         var buffer = new ArrayBufferWriter<byte>();
         try
@@ -177,8 +181,18 @@ internal readonly struct JsonValue(
         }
 
         var json = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        if (json.Length <= Max) return json;
+        if (json.Length <= (most ?? Max)) return json;
         Unreadable($"has {json.Length} characters; at most {Max} are allowed");
+        return null;
+    }
+
+    /// <summary>A text with the job's constants in place of its placeholders.</summary>
+    public string? Filled()
+    {
+        if (Text() is null || !IsFilled(out var text)) return null;
+        UseText("", TextUse.Filled);
+        if (!text.Contains("${", StringComparison.Ordinal) && text.Length <= Max) return text;
+        Unreadable($"is {Found}, which cannot be computed from the job's constant variables");
         return null;
     }
 
@@ -278,7 +292,7 @@ internal readonly struct JsonValue(
     {
         number = 0;
         if (element.ValueKind == JsonValueKind.Number) return element.TryGetDecimal(out number);
-        return IsFilled(out var text) && IsNumber(text, out number);
+        return IsFilled(out var text) && TryParse(text, out number);
     }
 
     // Numbers and durations take variables.
@@ -295,15 +309,15 @@ internal readonly struct JsonValue(
                 ? ", which cannot be computed from the job's constant variables"
             : $", which gives {FoundText.Quoted(filled)}{(HasFraction(filled) ? " (see round())" : "")}");
 
-    private static bool HasFraction(string text) => IsNumber(text, out var number) && number % 1 != 0;
+    private static bool HasFraction(string text) => TryParse(text, out var number) && number % 1 != 0;
 
     private string PointHint() =>
         IsText(out var text)
-        && text.Replace(',', '.') is var pointed && pointed != text && IsNumber(pointed, out _)
+        && text.Replace(',', '.') is var pointed && pointed != text && TryParse(pointed, out _)
             ? $"; write the decimal point: {pointed.Trim()}"
             : "";
 
-    private static bool IsNumber(string text, out decimal number) => decimal.TryParse(
+    private static bool TryParse(string text, out decimal number) => decimal.TryParse(
         text.Trim(), NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint,
         CultureInfo.InvariantCulture, out number);
 

@@ -46,7 +46,8 @@ public sealed class UnfilledTexts
         {
             var names = NamesIn(text).Where(name => use == TextUse.Fixed || name != "TARGET");
             if (use == TextUse.Command)
-                Tell(path, names.Where(values.Has), "", "only requests of kind http get the job's values");
+                Tell(path, names.Where(values.Has), "", "only requests of kind http get the job's values; "
+                    + "scripts of k6, Locust and JMeter find them in their environment");
             else if (use == TextUse.PlainRequest)
                 Tell(path, names, "", "placeholders need steps, variables or data in the job");
             else Tell(path, names, "", "this field has no placeholders");

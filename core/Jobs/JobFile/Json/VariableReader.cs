@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile.Json;
@@ -22,6 +23,7 @@ internal static class VariableReader
         var isSecret = fields.Find("secret")?.Flag() ?? false;
         if (fields.Find("env") is null) fields.Find("default")?.Fault("needs env; add it, or use value");
         if (fields.Find("time") is null) fields.Find("shift")?.Fault("needs time; add it, or remove shift");
+        if (fields.Find("uuid") is null) fields.Find("perRound")?.Fault("needs uuid; add it, or remove it");
         var sources = Sources.Where(name => fields.Find(name) is not null).ToList();
         if (sources is [var name]) return Read(name, fields, isSecret, target);
         if (sources.Count > 1) at.Fault($"has {FoundText.Listed(sources)}; use one of them");
@@ -37,7 +39,10 @@ internal static class VariableReader
         if (isSecret && name is not ("value" or "env"))
             fields.Fault($"has {name}, which cannot be a secret; use secret with env, value or --var");
         // Without a UUID there is no such variable.
-        if (name == "uuid") return value.Flag() == true ? new VariableSource.Uuid() : null;
+        if (name == "uuid")
+            return value.Flag() == true
+                ? new VariableSource.Uuid(fields.Find("perRound")?.Flag() ?? false)
+                : null;
         VariableSource? source = name switch
         {
             "random" => Range(value),
@@ -54,9 +59,11 @@ internal static class VariableReader
 
     private static VariableSource? Constant(JsonValue at, TargetPlaceholder target)
     {
-        if (at.Scalar() is not { } written) return null;
+        if (at.ScalarOrList() is not { } written) return null;
         if (target.Fill(at, written, at.Max, TextUse.Filled) is not { } text) return null;
-        if (!text.Contains("${", StringComparison.Ordinal)) return new VariableSource.Constant(text);
+        if (!text.Contains("${", StringComparison.Ordinal))
+            return new VariableSource.Constant(text) { Kind = at.IsNumber ? ValueKind.Json : default };
+        if (at.IsList) at.Fault($"has a placeholder; a list can only have {TargetPlaceholder.Written}");
         if (TextTemplate.TryParse(text, out var fault) is { } parts)
             return new VariableSource.Computed(parts);
         at.Unreadable(fault);
@@ -65,7 +72,7 @@ internal static class VariableReader
 
     private static VariableSource.Secret Secret(JsonValue at)
     {
-        var value = at.Scalar();
+        var value = at.ScalarOrList();
         // A password may have ${ in it, and no note may quote it.
         at.UseText("", TextUse.Filled);
         return new VariableSource.Secret(value);

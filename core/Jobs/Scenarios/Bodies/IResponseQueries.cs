@@ -1,9 +1,16 @@
 namespace Hyperscale.Det.Jobs.Scenarios.Bodies;
 
 /// <summary>JSON paths by RFC 9535, CSS selectors and XPath. Libraries outside core do the work.</summary>
-/// <remarks>Each result depends on the arguments only.</remarks>
+/// <remarks>Each result depends on the arguments only, unless its time is over.</remarks>
 public interface IResponseQueries
 {
+    const string Overdue = "its query takes more than 1 s; make it simpler";
+
+    /// <summary>The time of one rule begins.</summary>
+    void Begin();
+
+    bool IsOverdue();
+
     /// <summary>What is wrong with a query; null if nothing is.</summary>
     string? FaultOf(QueryLanguage language, string query);
 

@@ -31,6 +31,8 @@ public static class JsonValues
     public static string ListOf(IEnumerable<FoundValue> items) =>
         $"[{string.Join(',', items.Select(one => one.IsJson ? one.Text : $"\"{Escaped(one.Text)}\""))}]";
 
+    public static bool IsNumber(string text) => NumberOf(text) is not null && IsJson(text);
+
     public static bool IsJson(string value)
     {
         // An exception for each word would be slow.

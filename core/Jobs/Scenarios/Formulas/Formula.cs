@@ -8,7 +8,17 @@ internal abstract record Formula
     /// <summary>Stands among the names for the body of the request as it is sent.</summary>
     public const string Body = "body()";
 
+    /// <summary>The status of the iteration's last response; 0 without one.</summary>
+    public const string Status = "status()";
+
+    /// <summary>The number of the innermost loop's round, from 1.</summary>
+    public const string Round = "round()";
+
     private Formula() { }
+
+    /// <inheritdoc cref="Function.Since"/>
+    public int Since =>
+        this is Call call ? call.Arguments.Select(one => one.Since).Append(call.Function.Since).Max() : 8;
 
     /// <summary>The values that it uses itself.</summary>
     public IEnumerable<string> Names => this switch
@@ -17,6 +27,9 @@ internal abstract record Formula
         Call call => call.Arguments.SelectMany(argument => argument.Names),
         _ => [],
     };
+
+    /// <summary>These have brackets, so that jobs can use the same words for their own values.</summary>
+    public static bool IsBuiltIn(string name) => name is Body or Status or Round;
 
     /// <summary>Whether the text can be the name of a variable.</summary>
     public static bool IsName(string text) => text != "" && text.All(IsOfName);

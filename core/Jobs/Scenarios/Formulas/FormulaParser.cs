@@ -20,7 +20,7 @@ internal sealed class FormulaParser(string text, Func<string, bool> isData)
     {
         fault = null;
         // A column may have any name, so all that follows the name of a data file is one.
-        if (Formula.IsName(text) || text == Formula.Body || isData(text.Split('.')[0])) return null;
+        if (Formula.IsName(text) || Formula.IsBuiltIn(text) || isData(text.Split('.')[0])) return null;
         var parser = new FormulaParser(text, isData);
         var formula = parser.Sum();
         if (parser.Peek() is '<' or '>' or '=' or '!')
@@ -64,12 +64,15 @@ internal sealed class FormulaParser(string text, Func<string, bool> isData)
         if (char.IsAsciiDigit(Peek())) return new Formula.Literal(While(c => char.IsDigit(c) || c == '.'));
         var name = Name();
         if (!Take('(')) return new Formula.Named(name);
-        if (name == "body") return Closed(new Formula.Named(Formula.Body), ')');
+        if (name is "body" or "status" || (name == "round" && Peek() == ')'))
+            return Closed(new Formula.Named($"{name}()"), ')');
+        if (name == "uuid") return Refuse("use a variable with uuid: true, and in loops with perRound: true");
         List<Formula> arguments = Peek() == ')' ? [] : [Sum()];
         while (Take(',')) arguments.Add(Sum());
         Closed(Nothing, ')');
         if (Function.Find(name) is not { } function)
-            return Refuse($"'{name}' is not a function; use body, {string.Join(", ", Function.Names)}");
+            return Refuse(
+                $"'{name}' is not a function; use body, status, {string.Join(", ", Function.Names)}");
         return function.Takes(arguments.Count)
             ? new Formula.Call(function, [.. arguments])
             : Refuse($"write {function.Name}({function.Parameters})");

@@ -8,8 +8,9 @@ namespace Hyperscale.Det.Jobs.Scenarios.Formulas;
 /// <param name="Fault">Why there is no value. It quotes none, because a value can be a secret.</param>
 internal readonly record struct FormulaValue(string Text, byte[]? Raw = null, string? Fault = null)
 {
-    /// <summary>Whether it was a string of JSON, and so is none of its numbers or lists.</summary>
-    public bool IsString { get; init; }
+    public ValueKind Kind { get; init; }
+
+    public TypedValue Typed => new(Text, Kind);
 
     /// <summary>Whether its fault is that a list or an object lacks a part.</summary>
     public bool IsMissing { get; init; }
@@ -35,7 +36,13 @@ internal readonly record struct FormulaValue(string Text, byte[]? Raw = null, st
     public static implicit operator FormulaValue(string text) => new(text);
 
     public static FormulaValue Of(decimal number) =>
-        number.ToString("0.############################", CultureInfo.InvariantCulture);
+        OfJson(number.ToString("0.############################", CultureInfo.InvariantCulture));
+
+    public static FormulaValue Of(TypedValue value) => new(value.Text) { Kind = value.Kind };
+
+    public static FormulaValue OfJson(string json) => new(json) { Kind = ValueKind.Json };
+
+    public static FormulaValue OfString(string text) => new(text) { Kind = ValueKind.Quoted };
 
     public static FormulaValue Of(byte[] bytes) => new(Encoding.UTF8.GetString(bytes), bytes);
 

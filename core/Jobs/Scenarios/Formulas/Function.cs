@@ -21,17 +21,26 @@ internal sealed record Function(
 
     public static readonly Function Json = new(
         "json", "value",
-        a => a[0].IsString ? $"\"{JsonValues.Escaped(a[0].Text)}\"" : JsonValues.AsJson(a[0].Text));
+        a => FormulaValue.OfJson(a[0].Kind == ValueKind.Quoted
+            ? $"\"{JsonValues.Escaped(a[0].Text)}\""
+            : JsonValues.AsJson(a[0].Text)));
 
     private static readonly ImmutableArray<Function> All =
     [
-        new("base64", "text", a => Convert.ToBase64String(a[0].Bytes)),
-        new("base64url", "text", a => Encodings.Base64Url(a[0].Bytes)),
+        new("base64", "text", a => FormulaValue.OfString(Convert.ToBase64String(a[0].Bytes))),
+        new("base64url", "text", a => FormulaValue.OfString(Encodings.Base64Url(a[0].Bytes))),
         new("fromBase64", "text", a => Encodings.FromBase64(a[0].Text), "Base64"),
-        new("hex", "text", a => Convert.ToHexStringLower(a[0].Bytes)),
+        new("hex", "text", a => FormulaValue.OfString(Convert.ToHexStringLower(a[0].Bytes))),
         new("fromHex", "text", a => Encodings.FromHex(a[0].Text), "pairs of hexadecimal digits"),
         new("sha256", "text", a => Digest(SHA256.HashData(a[0].Bytes))),
         new("hmacSha256", "key, text", a => Digest(HMACSHA256.HashData(a[0].Bytes, a[1].Bytes))),
+        new("hmacSha512", "key, text", a => Digest(HMACSHA512.HashData(a[0].Bytes, a[1].Bytes)))
+        {
+            Since = 14,
+        },
+        new("sha1", "text", a => Digest(HashAlgorithmName.SHA1, a[0])) { Since = 14 },
+        new("md5", "text", a => Digest(HashAlgorithmName.MD5, a[0])) { Since = 14 },
+        new("replace", "text, old, new", Replace, "an old text that is not empty") { Since = 14 },
         new("urlEncode", "text", a => Encodings.UrlEncode(a[0].Text)),
         new("urlDecode", "text", a => Encodings.UrlDecode(a[0].Text.Replace('+', ' '))),
         new("upper", "text", a => a[0].Text.ToUpperInvariant()),
@@ -47,9 +56,15 @@ internal sealed record Function(
 
     public static IEnumerable<string> Names => All.Select(one => one.Name);
 
+    /// <summary>The first minor version of the protocol that knows it.</summary>
+    public int Since { get; private init; } = 8;
+
     private bool TakesBytes =>
         Name is "base64" or "base64url" or "hex" or "sha256" or "hmacSha256" or "concat" or "length"
-            or "slice";
+            or "slice" or "hmacSha512" or "sha1" or "md5";
+
+    private bool EditsText =>
+        Name is "concat" or "slice" or "upper" or "lower" or "replace" or "urlEncode" or "urlDecode";
 
     /// <param name="written">Null for a key that is computed.</param>
     public static Function PartAt(string? written)
@@ -78,15 +93,34 @@ internal sealed record Function(
         _ when !TakesBytes && arguments.Any(one => one.IsBinary) => FormulaValue.NoText,
         null => FormulaValue.Failed($"{Name} needs {Needs}"),
         { Text.Length: > LengthMax } => FormulaValue.Failed($"{Name} gives more than 1 MiB"),
+        { } value when EditsText && IsStillString(value, arguments) => value with { Kind = ValueKind.Quoted },
         { } value => value,
     };
+
+    // People also build lists and objects from strings.
+    private bool IsStillString(FormulaValue value, FormulaValue[] arguments) =>
+        arguments.Take(Name == "concat" ? arguments.Length : 1).Any(one => one.Kind == ValueKind.Quoted)
+        && !(value.Text.AsSpan().TrimStart() is ['[' or '{' or '"', ..] && JsonValues.IsJson(value.Text));
+
+    private static FormulaValue? Replace(FormulaValue[] a)
+    {
+        var (text, old, now) = (a[0].Text, a[1].Text, a[2].Text);
+        if (old == "") return null;
+        return (long)text.AsSpan().Count(old) * now.Length > LengthMax
+            ? FormulaValue.Failed("replace gives more than 1 MiB")
+            : text.Replace(old, now, StringComparison.Ordinal);
+    }
 
     // Canonical requests have digests in hexadecimal digits. A body that is no text keeps its bytes.
     private static FormulaValue? Joined(FormulaValue[] all) => all.Any(one => one.IsBytes)
         ? FormulaValue.Of([.. all.SelectMany(one => (one.IsBytes ? one : one.Text).Bytes)])
         : string.Concat(all.Select(one => one.Text));
 
-    private static FormulaValue Digest(byte[] bytes) => new(Convert.ToHexStringLower(bytes), bytes);
+    private static FormulaValue Digest(byte[] bytes) =>
+        new(Convert.ToHexStringLower(bytes), bytes) { Kind = ValueKind.Quoted };
+
+    private static FormulaValue Digest(HashAlgorithmName algorithm, FormulaValue text) =>
+        Digest(CryptographicOperations.HashData(algorithm, text.Bytes));
 
     private static FormulaValue? Number(decimal number) => FormulaValue.Of(number);
 
@@ -94,7 +128,7 @@ internal sealed record Function(
     {
         var decimals = a.Length > 1 ? a[1].Whole : 0;
         if (a[0].Number is not { } number || decimals is not (>= 0 and <= 20)) return null;
-        return number.ToString($"F{decimals}", CultureInfo.InvariantCulture);
+        return FormulaValue.OfJson(number.ToString($"F{decimals}", CultureInfo.InvariantCulture));
     }
 
     private static FormulaValue? Calculate(decimal? left, char sign, decimal? right)

@@ -13,7 +13,8 @@ internal static class ValueParts
 
     /// <summary>A null is an empty value, as in a data file.</summary>
     public static FormulaValue Of(FoundValue found) =>
-        new(found.IsNull ? "" : found.Text) { IsString = !found.IsJson };
+        found.IsNull ? ""
+        : new FormulaValue(found.Text) { Kind = found.IsJson ? ValueKind.Json : ValueKind.Quoted };
 
     public static FormulaValue? Find(string text, FormulaValue key)
     {

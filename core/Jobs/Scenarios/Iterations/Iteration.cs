@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
@@ -20,14 +22,15 @@ public sealed class Iteration
     private readonly Func<IIterationMeter>? _meter;
     private readonly IterationValues _known;
     private readonly StepCursor _cursor;
-    private readonly string[] _values;
-    private Rng? _rng;
-    private IterationNumber _number;
-    private ulong _setups;
+    private readonly IterationDraws _draws;
+    private readonly SlotValues _values;
+
+    // What a value has said about the think time of the current step.
+    private Duration _pause;
 
     // Whether a step follows; null unless the cursor has looked for it already.
     private bool? _hasNext;
-    private string[]? _judged;
+    private SlotValues? _judged;
 
     // Why the step that the cursor has found cannot be sent.
     private string? _nextFault;
@@ -36,7 +39,8 @@ public sealed class Iteration
     public Iteration(ScenarioProgram program, ResponseParts parts, Func<IIterationMeter>? meter = null)
     {
         (_program, _parts, _meter, _known) = (program, parts, meter, new IterationValues(program));
-        (_cursor, _values) = (new StepCursor(program, _known, meter), _known.Texts);
+        _draws = new IterationDraws(program, _known);
+        (_cursor, _values) = (new StepCursor(program, _known, _draws, meter), _known.All);
     }
 
     /// <summary>Why the current step cannot be sent; null if it can.</summary>
@@ -46,11 +50,10 @@ public sealed class Iteration
     public IReadOnlyList<string> Values => _values;
 
     /// <summary>As the current step left them. The search for the next one may have changed them.</summary>
-    internal IReadOnlyList<string> Judged => _judged ?? _values;
+    internal SlotValues Judged => _judged ?? _values;
 
-    /// <summary>For variables with a time. Set it before an iteration begins, if the program needs
-    /// it.</summary>
-    public WallTime Now { get; set; }
+    /// <summary>For variables and think times with a date.</summary>
+    public Func<WallTime> Clock { get; set; } = () => default;
 
     /// <summary>Null unless the iteration is traced. A setup never is.</summary>
     public IterationTrace? Trace { get; private set; }
@@ -80,18 +83,14 @@ public sealed class Iteration
     /// <inheritdoc cref="StepCursor.IsPolling"/>
     public bool IsPolling => _cursor.IsPolling;
 
-    /// <summary>Begins an iteration. Rows of data files are drawn by <paramref name="rows"/>: table and
-    /// iteration to the row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
+    /// <summary>Begins an iteration.</summary>
     /// <returns>False if a file has no row left for it: then there is no iteration.</returns>
-    public bool Begin(IterationNumber number, Func<int, IterationNumber, IReadOnlyList<string>?> rows) =>
-        Enter(number, rows, isSetup: false);
+    public bool Begin(IterationNumber number, RowSource rows) => Enter(number, rows, isSetup: false);
 
     /// <summary>Begins the user's setup, which forgets all that was extracted. Its variables and rows follow
     /// from the number of the user, so they are the same each time.</summary>
     /// <returns>False if a file has no row for the user.</returns>
-    public bool BeginSetup(
-        IterationNumber ofSetup, Func<int, IterationNumber, IReadOnlyList<string>?> rows) =>
-        Enter(ofSetup, rows, isSetup: true);
+    public bool BeginSetup(IterationNumber ofSetup, RowSource rows) => Enter(ofSetup, rows, isSetup: true);
 
     /// <summary>Goes to the next step that is to be sent; false at the end of the iteration.</summary>
     public bool MoveNext()
@@ -99,7 +98,7 @@ public sealed class Iteration
         if (!Advance() && _cursor.Fault is null) return false;
         (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
         _known.ComputeEach(Current.Judging.AtOnce);
-        if (Fault is null) NoteEmptyValues();
+        if (Fault is null) NoteOddValues();
         return true;
     }
 
@@ -119,68 +118,14 @@ public sealed class Iteration
         return hadStep;
     }
 
-    private bool Enter(
-        IterationNumber number, Func<int, IterationNumber, IReadOnlyList<string>?> rows, bool isSetup)
+    private bool Enter(IterationNumber number, RowSource rows, bool isSetup)
     {
-        (_number, _rng, _hasNext) = (number, null, null);
+        _hasNext = null;
         if (isSetup) _cursor.Begin(0, _program.SetupCount);
         else _cursor.Begin(_program.SetupCount, _program.Steps.Length);
         (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
-        Trace = isSetup ? null : IterationTrace.Of(_program, number.OfAll, Now);
-        Forget();
-        if (_program.User is { } user) _values[user] = Text(number.User + 1);
-        if (_program.Run is { } run) _values[run] = Text(number.OfUser + 1);
-        if (isSetup) _setups++;
-        var ofUser = isSetup ? Rng.Stream(_program.Seed, "setup", n: (ulong)number.OfAll) : null;
-        // Shared headers need values in the setup too, and those last for the setup only.
-        var drawsAll = isSetup && _program.Scenario.SharedHeaders.Count > 0;
-        // A time is that of the iteration, also if the setup names it.
-        foreach (var (slot, variable, lane, isPerUser) in _program.Drawn)
-            if (isPerUser == isSetup || drawsAll || variable.Source is VariableSource.Time)
-                _values[slot] = Draw(variable, lane, isPerUser ? ofUser : null);
-        for (var i = 0; i < _cursor.Chosen.Length; i++) _cursor.Chosen[i] = Choose(_program.Choices[i]);
-        for (var i = 0; i < _program.Tables.Length; i++)
-        {
-            var table = _program.Tables[i];
-            if (table.IsPerUser == isSetup)
-            {
-                if (rows(i, number) is not { } row) return false;
-                Put(table, row);
-            }
-            else if (drawsAll)
-            {
-                // Only the iterations use these rows up, so a setup always has one.
-                var own = table.Data.Pick == RowPick.Random ? Random.Below(long.MaxValue) : number.OfAll;
-                if ((rows(i, number with { OfAll = own }) ?? rows(i, default)) is { } row) Put(table, row);
-            }
-        }
-
-        return true;
-    }
-
-    private void Put(ProgramTable table, IReadOnlyList<string> row)
-    {
-        for (var c = 0; c < table.Columns.Length; c++) _values[table.Columns[c].Slot] = row[c];
-    }
-
-    private void Forget()
-    {
-        if (_program.SetupCount > 0 && !IsInSetup)
-        {
-            foreach (var slot in _program.OfRun) _known.Put(slot, "");
-            return;
-        }
-
-        // What was computed from a secret is still masked if a later run gets it back.
-        for (var slot = 0; slot < _values.Length; slot++)
-            if (_program.At(slot).Formula is null) _known.Put(slot, "");
-    }
-
-    private int Choose(IReadOnlyList<int> weights)
-    {
-        var (left, list) = (Random.Below(weights.Sum()), 0);
-        while (left >= weights[list]) left -= weights[list++];
-        return list;
+        Trace = isSetup ? null : IterationTrace.Of(_program, number.OfAll, Clock());
+        return _draws.Begin(number, rows, isSetup, Clock());
     }
 
     private bool Advance()
@@ -192,13 +137,13 @@ public sealed class Iteration
         return true;
     }
 
-    private void NoteEmptyValues()
+    private void NoteOddValues()
     {
         // A preview extracts nothing.
         var isNoted = _program.Scenario.StandInValue is not null;
         foreach (var (slot, _, missing) in Current.Needs)
         {
-            if (_known.ExtractedAt[slot] > 0) continue;
+            if (_known.IsExtracted[slot]) continue;
             _meter?.Invoke().Tell(missing);
             isNoted = true;
         }
@@ -206,12 +151,16 @@ public sealed class Iteration
         foreach (var slot in Current.Segments)
             if (!isNoted && _values[slot] == "")
                 _meter?.Invoke().Tell($"step '{Current.Step.Name}' had an empty value in its URL's path");
+        foreach (var slot in Current.Unquoted)
+            if (_values.Typed[slot] is (var text, ValueKind.Quoted) && JsonValues.AsJson(text)[0] != '"')
+                _meter?.Invoke().Tell($"step '{Current.Step.Name}' sent a string without quotes in its body; "
+                    + $"to keep its type, write ${{json({_program.At(slot).Name})}}");
     }
 
     // What a response makes impossible is an error of its request, so that thresholds see it.
     private string? LookAhead()
     {
-        _judged = [.. _values];
+        _judged = _values.Copy();
         _hasNext = Advance();
         var next = _program.Steps[_cursor.Index];
         if (_hasNext == false || _nextFault is null || !next.ComputesFromResponses) return _cursor.Fault;
@@ -223,7 +172,7 @@ public sealed class Iteration
     public bool IsAwaited(in ResponseView message)
     {
         _parts.Forget();
-        return Current.Awaited?.Holds(message, _parts, _values) == true;
+        return Current.Awaited?.Holds(message, _parts, _values) == true && _parts.TakeOverdue() is null;
     }
 
     /// <summary>Judges the response to the current step, and takes values out of it.</summary>
@@ -232,16 +181,20 @@ public sealed class Iteration
     {
         _parts.Forget();
         var step = Current;
-        var (failed, error) = (0UL, (string?)null);
+        _known.PutNumber(_program.Status, response.Status);
+        var (failed, error, soft) = (0UL, (string?)null, (string?)null);
         for (var i = 0; i < step.Checks.Length; i++)
         {
             var check = step.Checks[i];
             var fault = _known.FaultIn(check.Computed);
-            if (fault is null && check.Holds(response, _parts, _values)) continue;
+            var holds = fault is null && check.Holds(response, _parts, _values);
+            fault ??= _parts.TakeOverdue();
+            if (holds && fault is null) continue;
             failed |= 1UL << i;
             if (!check.IsSoft) error ??= $"check failed: {check.Name}{Because(fault)}";
             else _meter?.Invoke().Tell(
                 $"soft check '{check.Name}' of step '{step.Step.Name}' failed{Because(fault)}");
+            if (check.IsSoft) soft ??= check.SoftError;
         }
 
         error = ErrorOf(response.Status) ?? error;
@@ -250,15 +203,18 @@ public sealed class Iteration
             // A step that fails may have made something, and a later step needs its id to clean up.
             if (error is not null && !(_program.CleansUp && _program.OfRun.Contains(extract.Slot))) continue;
             var fault = _known.FaultIn(extract.Computed);
-            if (fault is null
-                && extract.Find(response, _parts, _values, extract.IsRandom ? Random : null) is { } value)
-                _known.Put(extract.Slot, value, isExtracted: true);
+            var found = fault is null
+                ? extract.Find(response, _parts, _values, extract.IsRandom ? _draws.Random : null)
+                : null;
+            fault ??= _parts.TakeOverdue();
+            if (fault is null && found is { } value) _known.Put(extract.Slot, value, isExtracted: true);
             else error ??= $"nothing found for {extract.Extract.Variable}{Because(fault)}";
         }
 
+        if (ReadPause() is { } unread) error ??= unread;
         if (error is null && isSound && _program.LooksAhead) error = LookAhead();
-        if (error is not null || !isSound) Fail();
-        return new StepVerdict(error, failed);
+        if (error is not null || !isSound) SkipToCleanUp();
+        return new StepVerdict(error, failed, soft);
     }
 
     /// <summary>The error of a response to the current step with this status; null if it is expected.
@@ -285,8 +241,10 @@ public sealed class Iteration
             var (expected, actual) = holds ? ("", "")
                 : _known.FaultIn(check.Computed) is { } fault ? (Computable, fault)
                 : check.Explain(response, _parts, Judged);
+            actual = _parts.TakeOverdue() ?? actual;
             rules.Add(new RuleOutcome($"check {check.Name}", holds, expected, actual)
             {
+                IsSoft = check.IsSoft,
                 Source = (step.Step.Checks[i].Test as ResponseTest.Value)?.Source,
             });
         }
@@ -299,8 +257,25 @@ public sealed class Iteration
         return rules;
     }
 
-    /// <summary>The current step has failed: only steps that clean up are left.</summary>
+    /// <summary>The current step has failed without a response.</summary>
     public void Fail()
+    {
+        _known.PutNumber(_program.Status, 0);
+        _ = ReadPause();
+        SkipToCleanUp();
+    }
+
+    /// <returns>Why the step's think time is not known; null if it is.</returns>
+    private string? ReadPause()
+    {
+        if (Current.Step.Think?.Value is not { } value) return null;
+        var pause = ThinkTime.Read(_known.Fill(value, out var fault), Clock());
+        _pause = pause ?? Duration.Zero;
+        if (_program.Scenario.StandInValue is not null || (fault is null && pause is not null)) return null;
+        return $"think: {fault ?? "its value is not seconds, a duration or an HTTP date"}";
+    }
+
+    private void SkipToCleanUp()
     {
         (var missed, _hasNext) = (_cursor.Fail(), null);
         if (MissedThinking is null) (MissedThinking, HasMissedSteps) = missed;
@@ -310,7 +285,8 @@ public sealed class Iteration
     public Duration Think()
     {
         if (Current.Step.Think is not { } think) return Duration.Zero;
-        return think.From == think.To ? think.From : Random.Between(think.From, think.To);
+        if (think.Value is not null) return _pause;
+        return think.From == think.To ? think.From : _draws.Random.Between(think.From, think.To);
     }
 
     /// <summary>The think times between its later steps, as far as they are sure.</summary>
@@ -319,23 +295,6 @@ public sealed class Iteration
     private static string Because(string? fault) => fault is null ? "" : $": {fault}";
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
-
-    // A user that repeats its setup keeps its values, but chooses and thinks anew.
-    private Rng Random => _rng ??= IsInSetup
-        ? Rng.Stream(Rng.Draw(_program.Seed, "user", n: (ulong)_number.User), "setup", n: _setups)
-        : Rng.Stream(_program.Seed, "scenario", n: (ulong)_number.OfAll);
-
-    /// <param name="ofUser">Null for a value of this iteration or setup only.</param>
-    private string Draw(VariableSpec variable, ValueLane? lane, Rng? ofUser) => variable.Source switch
-    {
-        { Fixed: { } value } => value,
-        VariableSource.Secret or VariableSource.Given => "",
-        VariableSource.Time time => time.At(Now),
-        VariableSource.Random(var from, var to) => Text((ofUser ?? Random).Between(from, to)),
-        VariableSource.OneOf(var values) => (ofUser ?? Random).Pick(values),
-        VariableSource.Counter(var first) => Text(first + (lane?.NumberOf(_number.OfAll) ?? _number.OfAll)),
-        _ => new Uuid((ofUser ?? Random).Next(), (ofUser ?? Random).Next()).ToString(),
-    };
 }
 
 /// <summary>Which iteration it is. No two iterations of a job have the same
@@ -350,4 +309,8 @@ public readonly record struct IterationNumber(long User, long OfUser, long OfAll
 
 /// <param name="Error">Null if the step succeeded.</param>
 /// <param name="FailedChecks">One bit for each check, the first one lowest.</param>
-public readonly record struct StepVerdict(string? Error, ulong FailedChecks);
+/// <param name="SoftError">Names the first soft check that failed.</param>
+public readonly record struct StepVerdict(string? Error, ulong FailedChecks, string? SoftError = null)
+{
+    public string? Failure => Error ?? SoftError;
+}

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
@@ -15,29 +16,30 @@ internal sealed class IterationValues(ScenarioProgram program)
     // Why the values of the current step's rules cannot be computed; null until one has failed.
     private string?[]? _faults;
 
-    public string[] Texts { get; } = [.. Enumerable.Repeat("", program.ValueCount)];
+    public SlotValues All { get; } = new([.. Enumerable.Repeat<TypedValue>("", program.ValueCount)]);
 
-    /// <summary>How many values steps have extracted for this user.</summary>
-    public long Extractions { get; private set; }
+    /// <summary>Whether a step has given each value.</summary>
+    public bool[] IsExtracted { get; } = new bool[program.ValueCount];
 
-    /// <summary>The <see cref="Extractions"/> that each value has made; 0 if no step has extracted it.
-    /// </summary>
-    public long[] ExtractedAt { get; } = new long[program.ValueCount];
+    public static TypedValue Number(long number) =>
+        new(number.ToString(CultureInfo.InvariantCulture), ValueKind.Json);
 
-    /// <inheritdoc cref="FormulaValue.IsString"/>
-    public bool[] IsString { get; } = new bool[program.ValueCount];
+    public void Put(int slot, TypedValue value, bool isExtracted = false) =>
+        (All.Typed[slot], IsExtracted[slot]) = (value, isExtracted);
 
-    public void Put(int slot, FormulaValue value, bool isExtracted = false) =>
-        (Texts[slot], IsString[slot], ExtractedAt[slot]) =
-            (value.Text, value.IsString, isExtracted ? ++Extractions : 0);
+    /// <param name="slot">Null for a built-in value that no text names.</param>
+    public void PutNumber(int? slot, long number)
+    {
+        if (slot is { } at) Put(at, Number(number));
+    }
 
-    /// <summary>Puts these values into <see cref="Texts"/>.</summary>
+    /// <summary>Puts these values into <see cref="All"/>.</summary>
     /// <returns>Why one of them cannot be computed; null if all can.</returns>
     public string? Compute(ImmutableArray<int> slots, byte[]? body = null)
     {
         if (slots.IsEmpty) return null;
         if (body is not null) Computed()[program.SlotOf(Formula.Body)] = FormulaValue.Of(body);
-        foreach (var slot in slots) Texts[slot] = TextOf(program.At(slot).Name);
+        foreach (var slot in slots) All.Typed[slot] = Sendable(program.At(slot).Name);
         return TakeFault();
     }
 
@@ -46,7 +48,7 @@ internal sealed class IterationValues(ScenarioProgram program)
     {
         foreach (var slot in slots)
             if (Compute([slot], body) is var fault && (fault is not null || _faults is not null))
-                (_faults ??= new string?[Texts.Length])[slot] = fault;
+                (_faults ??= new string?[All.Count])[slot] = fault;
     }
 
     /// <summary>Why a rule with these computed values cannot be used; null if it can.</summary>
@@ -74,7 +76,7 @@ internal sealed class IterationValues(ScenarioProgram program)
     private static string? FirstOf(string?[] faults, ImmutableArray<int> slots) =>
         slots.Select(slot => faults[slot]).FirstOrDefault(fault => fault is not null);
 
-    private FormulaValue?[] Computed() => _computed ??= new FormulaValue?[Texts.Length];
+    private FormulaValue?[] Computed() => _computed ??= new FormulaValue?[All.Count];
 
     private string? TakeFault()
     {
@@ -83,25 +85,27 @@ internal sealed class IterationValues(ScenarioProgram program)
         return fault;
     }
 
-    private string TextOf(string name)
+    private string TextOf(string name) => Sendable(name).Text;
+
+    private TypedValue Sendable(string name)
     {
         var value = ValueOf(name);
         if (value.IsBinary) value = FormulaValue.NoText;
-        if (value.Fault is null) return value.Text;
+        if (value.Fault is null) return value.Typed;
         if (program.Scenario.StandInValue is null) _fault ??= value.Fault;
         return program.Scenario.StandInValue ?? "";
     }
 
     private FormulaValue ValueOf(string name)
     {
-        var (constant, slot, _) = program.Prepare(name);
-        if (constant is not null) return constant;
+        var part = program.Prepare(name);
+        if (part.Text is { } constant) return new(constant) { Kind = part.Kind };
+        var slot = part.Slot;
         if (_computed?[slot] is { } known) return known;
-        if (program.At(slot).Formula is not { } formula)
-            return new(Texts[slot]) { IsString = IsString[slot] };
+        if (program.At(slot).Formula is not { } formula) return FormulaValue.Of(All.Typed[slot]);
         Computed()[slot] = FormulaValue.Failed("a variable uses itself");
         var value = formula.ValueOf(ValueOf);
-        (Computed()[slot], Texts[slot]) = (value, value.Text);
+        (Computed()[slot], All.Typed[slot]) = (value, value.Typed);
         return value;
     }
 }

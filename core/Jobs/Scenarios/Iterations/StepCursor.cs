@@ -8,10 +8,8 @@ namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 /// <remarks>After a failure only steps with <c>always</c> are left, and no loop that was under way has
 /// another round, unless it only cleans up the items of a list.</remarks>
 internal sealed class StepCursor(
-    ScenarioProgram program, IterationValues values, Func<IIterationMeter>? meter)
+    ScenarioProgram program, IterationValues values, IterationDraws draws, Func<IIterationMeter>? meter)
 {
-    private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
-
     // The innermost loop under way.
     private Round? _round;
     private int _next;
@@ -25,9 +23,6 @@ internal sealed class StepCursor(
     // Repetitions of the current step that are still to come.
     private int _left;
 
-    /// <summary>The list that the iteration takes at each choice.</summary>
-    public int[] Chosen { get; } = new int[program.Choices.Length];
-
     public int Index { get; private set; }
 
     /// <summary>Why a loop or an <c>if</c> has failed the last <see cref="Advance"/>, if one has.</summary>
@@ -38,6 +33,8 @@ internal sealed class StepCursor(
 
     /// <summary>Whether an <c>until</c> still waits for a response of this round.</summary>
     public bool IsPolling => _round?.Polls == true;
+
+    private int RoundNumber => _round?.Number ?? 1;
 
     public void Begin(int first, int end) =>
         (_next, _end, _left, _round, _hasFailed) = (first, end, 0, null, false);
@@ -53,6 +50,8 @@ internal sealed class StepCursor(
             if (_left == 0) _left = program.Steps[Index = _next++].Step.Repeat;
             _left--;
             var step = program.Steps[Index];
+            values.PutNumber(program.Round, step.Step.Repeat > 1 ? step.Step.Repeat - _left : RoundNumber);
+            draws.Renew(step.Renewed);
             var holds = _hasFailed && !CleansUp(step) ? false : Holds(step);
             if (holds == true && _hasFailed && HasGapInUrl(step))
             {
@@ -65,7 +64,12 @@ internal sealed class StepCursor(
                 return true;
             }
 
-            if (holds is null && IsFailedBy(step)) return false;
+            if (holds is null && IsFailedBy($"'{step.Step.Name}'", "step "))
+            {
+                TakeBack();
+                return false;
+            }
+
             _left = 0;
         }
 
@@ -82,7 +86,7 @@ internal sealed class StepCursor(
         foreach (var step in program.Steps.AsSpan()[_next.._end])
         {
             if (!IsChosen(step) || CleansUp(step)) continue;
-            missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
+            missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), ThinkTime.Longest);
             hasSteps = true;
         }
 
@@ -101,44 +105,34 @@ internal sealed class StepCursor(
         {
             if (!IsChosen(step) || step.Step.IsOptional) continue;
             last = step.Step.Think?.Mean ?? Duration.Zero;
-            sum = Duration.Shorter(sum + (last * step.Step.Repeat), PauseMax);
+            sum = Duration.Shorter(sum + ThinkTime.Repeated(last, step.Step.Repeat), ThinkTime.Longest);
         }
         return sum - last;
     }
 
-    /// <summary>The step's <c>if</c> is neither true nor false. An iteration fails only once.
+    /// <summary>An <c>if</c> is neither true nor false. An iteration fails only once.
     /// </summary>
-    private bool IsFailedBy(ProgramStep step)
+    private bool IsFailedBy(string name, string kind = "")
     {
         var why =
             _unknown is null ? "needs a number and got another value" : $"cannot be computed: {_unknown}";
         if (_hasFailed)
         {
-            meter?.Invoke().Tell($"step '{step.Step.Name}' was skipped, because its 'if' {why}");
+            meter?.Invoke().Tell($"{kind}{name} was skipped, because its 'if' {why}");
             return false;
         }
 
-        Fault = $"the 'if' of '{step.Step.Name}' {why}";
-        TakeBack();
+        Fault = $"the 'if' of {name} {why}";
         return true;
     }
 
     private bool CleansUp(ProgramStep step) =>
-        step.Step.Always && step.Needs.All(need => !need.IsSent || IsFresh(need.Slot, step));
-
-    // What an earlier round has made is cleaned up already.
-    private bool IsFresh(int slot, ProgramStep step)
-    {
-        for (var round = _round; round is not null; round = round.Outer)
-            if (round.Loop.Own.Contains(slot) && step.Step.Loops.Contains(round.Loop.Spec))
-                return values.ExtractedAt[slot] > round.ExtractedBefore;
-        return values.ExtractedAt[slot] > 0;
-    }
+        step.Step.Always && step.Needs.All(need => !need.IsSent || values.IsExtracted[need.Slot]);
 
     // With an empty id, a DELETE could hit a whole collection.
     private bool HasGapInUrl(ProgramStep step) =>
         values.Compute(step.Sent.AtOnce) is null && step.Request.Url.Parts.Any(part =>
-            part.Slot >= 0 && values.Texts[part.Slot] == "" && !step.Sent.FromBody.Contains(part.Slot));
+            part.Slot >= 0 && values.All[part.Slot] == "" && !step.Sent.FromBody.Contains(part.Slot));
 
     private bool PassLoops()
     {
@@ -158,6 +152,7 @@ internal sealed class StepCursor(
     {
         (Index, _next) = (loop.Start, loop.End);
         if (!IsChosen(program.Steps[Index])) return;
+        values.PutNumber(program.Round, RoundNumber);
         var items = loop.Spec.ForEach is { } list ? ItemsOf(list, loop.Spec.MaxRounds) : null;
         // The failure that kept the list from being made is counted already.
         if (_hasFailed && !program.Steps[loop.Start..loop.End].Any(CleansUp)) (Fault, items) = (null, []);
@@ -177,15 +172,38 @@ internal sealed class StepCursor(
 
     private void BeginRound(Round round)
     {
-        if (round.Items is { } items) values.Put(round.Loop.Item, ValueParts.Of(items[round.Count]));
-        (_next, round.SentBefore, round.ExtractedBefore) = (round.Loop.Start, _sent, values.Extractions);
+        var loop = round.Loop;
+        if (round.Items is { } items) values.Put(loop.Item, ValueParts.Of(items[round.Count]).Typed);
+        (_next, round.SentBefore) = (loop.Start, _sent);
         round.Count++;
+        values.PutNumber(program.Round, round.Number);
+        draws.Renew(loop.Renewed);
+        for (var i = 0; i < loop.Own.Length; i++)
+        {
+            if (values.IsExtracted[loop.Own[i]]) round.Earlier[i] = values.All.Typed[loop.Own[i]];
+            values.Put(loop.Own[i], "");
+        }
+
+        var holds = loop.Spec.Condition is { } condition ? Holds(condition) : true;
+        if (holds == true) return;
+        // As for a single step, an if that does not hold ends the repeats.
+        (Index, _next) = (loop.Start, loop.End);
+        round.IsLast |= loop.Spec.Repeat is not null;
+        if (holds is null) IsFailedBy($"the group of '{program.Steps[Index].Step.Name}'");
     }
 
     private void EndRound(Round round)
     {
-        if (!round.IsLast && (round.Items is { } items ? round.Count < items.Count : PollsAgain(round)))
-            BeginRound(round);
+        var loop = round.Loop;
+        // Its until, and the steps after the loop, get the newest value of any round.
+        for (var i = 0; i < loop.Own.Length; i++)
+            if (!values.IsExtracted[loop.Own[i]] && round.Earlier[i] is { } value)
+                values.Put(loop.Own[i], value, isExtracted: true);
+        values.PutNumber(program.Round, round.Number);
+        var goesOn = !round.IsLast && (loop.Spec.Until is null
+            ? round.Count < (round.Items?.Count ?? loop.Spec.RoundsMax)
+            : PollsAgain(round));
+        if (goesOn) BeginRound(round);
         else _round = round.Outer;
     }
 
@@ -211,7 +229,7 @@ internal sealed class StepCursor(
     }
 
     private bool IsChosen(ProgramStep step) =>
-        step.Step.Branch is not { } branch || Chosen[branch.Choice] == branch.List;
+        step.Step.Branch is not { } branch || draws.Chosen[branch.Choice] == branch.List;
 
     private bool? Holds(ProgramStep step) =>
         step.Step.Condition is { } condition && IsChosen(step) ? Holds(condition) : IsChosen(step);
@@ -227,18 +245,21 @@ internal sealed class StepCursor(
         return think.Mean * times;
     }
 
-    /// <param name="Items">Null for a loop with a condition.</param>
+    /// <param name="Items">Null without <c>forEach</c>.</param>
     private sealed record Round(ProgramLoop Loop, List<FoundValue>? Items, Round? Outer)
     {
         public int Depth => 1 + (Outer?.Depth ?? 0);
 
-        public bool Polls => (Items is null && !IsLast) || Outer?.Polls == true;
+        public bool Polls => (Loop.Spec.Until is not null && !IsLast) || Outer?.Polls == true;
 
         public int Count { get; set; }
 
         public long SentBefore { get; set; }
 
-        public long ExtractedBefore { get; set; }
+        public int Number => Loop.Spec.HasRounds ? Count : Outer?.Number ?? 1;
+
+        /// <summary>What earlier rounds have extracted of the loop's own values.</summary>
+        public TypedValue?[] Earlier { get; } = new TypedValue?[Loop.Own.Length];
 
         public bool IsLast { get; set; }
     }

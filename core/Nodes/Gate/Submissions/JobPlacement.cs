@@ -28,7 +28,7 @@ internal sealed class JobPlacement(
         Asked asked, ClientRequest.SubmitJob submit, IdempotencyReservedEvent? key, Turn turn,
         out NodeVerdict refusal)
     {
-        var spec = submit.Spec;
+        var spec = releases.ForAll(submit.Spec);
         var terms = releases.ForAll(config.TermsOf(spec));
         var views = board.Views(turn.Now);
         refusal = NodeVerdict.Accepted;

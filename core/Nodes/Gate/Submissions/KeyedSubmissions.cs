@@ -136,7 +136,7 @@ internal sealed partial class KeyedSubmissions(
     /// <summary>The hash of a job without the values of its secrets. It outlives the job, and a refusal shows
     /// it. With a password in it, anybody could test guesses against it.</summary>
     private static PayloadFingerprint PayloadOf(JobSpec job) =>
-        PayloadFingerprint.Of(JobSecrets.Erased(job), JobFields.Write);
+        PayloadFingerprint.Of(ComparedJob.Of(job), JobFields.Write);
 
     /// <summary>Makes the entry that takes a free key, for a job or for the refusal of an invalid
     /// one.</summary>

@@ -24,7 +24,7 @@ internal sealed class ShownRequests(ScenarioSpec scenario, Action<SeenRequest>? 
     public void Take(SeenRequest seen, Duration after)
     {
         onEach?.Invoke(MaskOf(seen).Of(seen, int.MaxValue));
-        if (seen.Error is not null) _unmasked.Enqueue((seen, after));
+        if (seen.Failure is not null) _unmasked.Enqueue((seen, after));
     }
 
     /// <summary>The samples so far; from one thread at a time.</summary>

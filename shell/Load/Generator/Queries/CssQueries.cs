@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using AngleSharp.Css.Dom;
-using AngleSharp.Css.Parser;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using AngleSharp.Html.Parser;
@@ -51,7 +50,7 @@ internal sealed partial class CssQueries : IQueryLanguage
     private static partial Regex FirstTag();
 
     private static (ISelector?, string?) SelectorOf(string query) =>
-        new CssSelectorParser().ParseSelector(query) is { } selector
+        TimedSelectors.Parse(query) is { } selector
             ? (selector, null)
             : (null, "its syntax is wrong, or it has an unknown pseudo-class; a prefix of XML ends with |");
 
@@ -79,19 +78,10 @@ internal sealed partial class CssQueries : IQueryLanguage
 
     private sealed class Page(List<IElement> elements, ParsedQueries<ISelector> selectors) : IParsedBody
     {
-        public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
-        {
-            if (selectors[query].Parsed is not { } selector)
-                return "the selector with its values is not valid";
-            foreach (var element in elements)
-            {
-                if (found.Count >= countMax) break;
-                if (!selector.Match(element, elements[0])) continue;
-                if ((attribute is null ? TextOf(element) : element.GetAttribute(attribute)) is { } value)
-                    found.Add(new FoundValue(value));
-            }
-
-            return null;
-        }
+        public string? Find(string query, string? attribute, List<FoundValue> found, int countMax) =>
+            TimedSelectors.Find(
+                selectors[query].Parsed, elements,
+                element => attribute is null ? TextOf(element) : element.GetAttribute(attribute), found,
+                countMax);
     }
 }

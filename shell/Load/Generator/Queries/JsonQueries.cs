@@ -1,7 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Json.Path;
 using JsonPath = Json.Path.JsonPath;
@@ -9,10 +11,13 @@ using JsonPath = Json.Path.JsonPath;
 namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 
 /// <summary>JSON paths by RFC 9535.</summary>
-internal sealed class JsonQueries : IQueryLanguage
+internal sealed partial class JsonQueries : IQueryLanguage
 {
     // The library calls itself for each level of a document.
     private const int DepthMax = 256;
+
+    // What the library visits in about a second.
+    private const double VisitsMax = 2_000_000;
 
     private static readonly JsonSerializerOptions AsWritten = new()
     {
@@ -27,6 +32,7 @@ internal sealed class JsonQueries : IQueryLanguage
     {
         FunctionRepository.Register(new PatternFunction("match", isWhole: true), typeof(PatternFunction));
         FunctionRepository.Register(new PatternFunction("search", isWhole: false), typeof(PatternFunction));
+        FunctionRepository.Register(new InTime(), typeof(InTime));
     }
 
     public string? FaultOf(string query) => _paths[query].Fault;
@@ -50,7 +56,10 @@ internal sealed class JsonQueries : IQueryLanguage
     {
         try
         {
-            return (JsonPath.Parse(query), null);
+            // Faults name places in the path as it was written.
+            var written = JsonPath.Parse(query);
+            var timed = Token().Replace(query, found => found.Value == "?" ? "?in_time(1) && " : found.Value);
+            return (timed == query ? written : JsonPath.Parse(timed), null);
         }
         catch (PathParseException e)
         {
@@ -67,6 +76,25 @@ internal sealed class JsonQueries : IQueryLanguage
         ? new FoundValue(node.GetValue<string>())
         : new FoundValue(node?.ToJsonString(AsWritten) ?? "null", IsJson: true);
 
+    // Each further descent visits a node once for each node above it.
+    private static double VisitsOf(JsonNode? node, int depth, int descents) =>
+        Enumerable.Range(0, descents - 1).Aggregate(1.0, (ways, i) => ways * (depth - i) / (i + 1))
+        + (node as JsonArray ?? (node as JsonObject)?.Select(member => member.Value) ?? [])
+            .Sum(child => VisitsOf(child, depth + 1, descents));
+
+    [GeneratedRegex("""'(\\.|[^'\\])*'|"(\\.|[^"\\])*"|\?|\.\.""", RegexOptions.ExplicitCapture)]
+    private static partial Regex Token();
+
+    /// <summary>Each filter calls it first. The library has no other place to look at the time.</summary>
+    private sealed class InTime : LogicalFunctionDefinition
+    {
+        public override string Name => "in_time";
+
+        /// <summary>The library finds it by its name.</summary>
+        [SuppressMessage("Performance", "CA1822", Justification = "The library finds no static method.")]
+        public bool Evaluate(JsonNode? _) => QueryClock.Check();
+    }
+
     private sealed class Document(JsonNode? root, ParsedQueries<JsonPath> paths) : IParsedBody
     {
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
@@ -75,9 +103,16 @@ internal sealed class JsonQueries : IQueryLanguage
             if (path is null) return $"the path with its values is not valid ({fault})";
             try
             {
+                if (query.AsSpan().Count("..") > 1
+                    && Token().Matches(query).Count(token => token.Value == "..") is > 1 and var descents
+                    && VisitsOf(root, descents - 1, descents) > VisitsMax) return IResponseQueries.Overdue;
                 foreach (var match in path.Evaluate(root).Matches.Take(countMax - found.Count))
                     found.Add(ValueOf(match.Value));
                 return null;
+            }
+            catch (TargetInvocationException e) when (e.InnerException is TimeoutException)
+            {
+                return IResponseQueries.Overdue;
             }
             // Objects and texts are read when the path comes to them.
             catch (Exception e)

@@ -42,6 +42,10 @@ public sealed class ResponseQueries : IResponseQueries
         return queries;
     }
 
+    public void Begin() => QueryClock.Begin();
+
+    public bool IsOverdue() => QueryClock.IsOverdue();
+
     public string? FaultOf(QueryLanguage language, string query) => Of(language).FaultOf(query);
 
     public IParsedBody? Parse(
@@ -50,6 +54,7 @@ public sealed class ResponseQueries : IResponseQueries
 
     private void Rehearse(QueryLanguage language, ReadOnlySpan<byte> body, string matching, TextTemplate own)
     {
+        Begin();
         var parsed = Parse(language, body, null, out _)!;
         foreach (var query in (string[])[matching, own.Fill(_ => "1")]) _ = parsed.Find(query, null, [], 1);
     }

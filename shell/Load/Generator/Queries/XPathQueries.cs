@@ -96,8 +96,13 @@ internal sealed partial class XPathQueries : IQueryLanguage
             if (paths[query].Parsed is not { } path) return "the XPath with its values is not valid";
             try
             {
-                found.AddRange(MatchesOf(root.Evaluate(path)).Take(countMax - found.Count));
+                found.AddRange(MatchesOf(new TimedNavigator(root).Evaluate(path))
+                    .Take(countMax - found.Count));
                 return null;
+            }
+            catch (TimeoutException)
+            {
+                return IResponseQueries.Overdue;
             }
             catch (XPathException)
             {

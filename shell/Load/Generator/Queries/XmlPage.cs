@@ -48,18 +48,10 @@ internal sealed partial class XmlPage(IDocument document, ParsedQueries<ISelecto
 
     public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
     {
-        if (selectors[Token().Replace(query, WithKeys)].Parsed is not { } selector)
-            return "the selector with its values is not valid";
         var key = attribute is null ? null : _ofAttributes.Find(attribute);
-        foreach (var element in _elements)
-        {
-            if (found.Count >= countMax) break;
-            if (!selector.Match(element, _elements[0])) continue;
-            if ((key is null ? TextOf(element) : element.GetAttribute(key)) is { } value)
-                found.Add(new FoundValue(value));
-        }
-
-        return null;
+        return TimedSelectors.Find(
+            selectors[Token().Replace(query, WithKeys)].Parsed, _elements,
+            element => key is null ? TextOf(element) : element.GetAttribute(key), found, countMax);
     }
 
     // Blanks between elements are only layout, and those within a text are data.

@@ -128,7 +128,8 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
             },
             Think = step.Think is null ? null : new ThinkTime(new Duration(1), new Duration(2)),
             Repeat = Math.Min(step.Repeat, 2),
-            Loops = [.. step.Loops.Select(loop => loop with { ForEach = OneItem, Until = null })],
+            Loops = [.. step.Loops.Select(loop =>
+                loop with { ForEach = OneItem, Until = null, Repeat = null, Condition = null })],
         });
     }
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Targets;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Sockets;

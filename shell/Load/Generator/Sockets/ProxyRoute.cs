@@ -1,5 +1,5 @@
 using System.Text;
-using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Sockets;
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using CsvHelper;
 using CsvHelper.Configuration;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 
@@ -18,7 +19,7 @@ public sealed class DataTable
     private readonly string _file;
     private readonly List<string> _columns;
 
-    private DataTable(string file, List<string> columns, List<string[]> rows)
+    private DataTable(string file, List<string> columns, List<TypedValue[]> rows)
     {
         (_file, _columns, Rows) = (file, columns, rows);
         if (rows.Count == 0) throw new InvalidDataException($"{file} has no rows");
@@ -27,7 +28,7 @@ public sealed class DataTable
     public IReadOnlyList<string> Columns => _columns;
 
     /// <summary>Each has a value for every column.</summary>
-    public IReadOnlyList<string[]> Rows { get; }
+    public IReadOnlyList<TypedValue[]> Rows { get; }
 
     /// <exception cref="InvalidDataException">The bytes are no such file; the message says what is wrong
     /// where.</exception>
@@ -55,7 +56,7 @@ public sealed class DataTable
 
     /// <summary>Its rows with only the columns that a scenario uses.</summary>
     /// <exception cref="InvalidDataException">There is no such column.</exception>
-    public string[][] RowsFor(ProgramTable table)
+    public TypedValue[][] RowsFor(ProgramTable table)
     {
         var columns = table.Columns.Select(column => IndexOf(column.Column)).ToList();
         return [.. Rows.Select(row => columns.Select(i => row[i]).ToArray())];
@@ -94,7 +95,7 @@ public sealed class DataTable
         using var reader = new CsvReader(new StringReader(text), settings);
         if (!reader.Read() || !reader.ReadHeader()) throw new InvalidDataException($"{file} is empty");
         List<string> columns = [.. reader.HeaderRecord!.Select(column => column.Trim())];
-        var rows = new List<string[]>();
+        var rows = new List<TypedValue[]>();
         while (reader.Read())
         {
             var row = reader.Parser.Record!;
@@ -111,7 +112,7 @@ public sealed class DataTable
 
     private static DataTable ReadJson(string file, string text)
     {
-        var objects = new List<Dictionary<string, string>>();
+        var objects = new List<Dictionary<string, TypedValue>>();
         var columns = new List<string>();
         try
         {
@@ -144,12 +145,15 @@ public sealed class DataTable
         {
             if (element.ValueKind != JsonValueKind.Object)
                 throw new InvalidDataException($"{file}: row {number} is not a JSON object");
-            var row = new Dictionary<string, string>();
+            var row = new Dictionary<string, TypedValue>();
             foreach (var member in element.EnumerateObject())
             {
-                row[member.Name] = member.Value.ValueKind is JsonValueKind.Null or JsonValueKind.String
-                    ? member.Value.GetString() ?? ""
-                    : member.Value.GetRawText();
+                row[member.Name] = member.Value.ValueKind switch
+                {
+                    JsonValueKind.Null => "",
+                    JsonValueKind.String => new TypedValue(member.Value.GetString()!, ValueKind.Quoted),
+                    _ => new TypedValue(member.Value.GetRawText(), ValueKind.Json),
+                };
                 if (!columns.Contains(member.Name)) columns.Add(member.Name);
             }
 

@@ -22,6 +22,9 @@ internal sealed class StepBody
                 ContentType = text.IsObject
                     ? BodyType.Json
                     : BodyType.Of(text.Value.Fill(_ => "1")) ?? BodyType.Of(sample);
+                if (text.Value.Parts is [{ IsName: true, Text: ['j', 's', 'o', 'n', '(', .., ')'] }])
+                    ContentType = BodyType.Json;
+                IsTypedByValue = ContentType is null && texts.Body.Value.Fixed is null;
                 _pieces.Add(new PlacedText(texts.Body.Value, PlaceOf(text, texts)));
                 break;
             case RequestBody.File file:
@@ -50,6 +53,9 @@ internal sealed class StepBody
 
     /// <summary>What the body is, unless the step has the header; null if that is up to the step.</summary>
     public string? ContentType { get; }
+
+    /// <summary>Whether only its values can tell its type, as for an object that a step sends back.</summary>
+    public bool IsTypedByValue { get; }
 
     /// <summary>One after another, they are the body.</summary>
     public IReadOnlyList<PlacedText> Pieces => _pieces;

@@ -19,6 +19,7 @@ internal sealed class StepRequest
     private readonly PlacedText? _cookie;
     private readonly bool _hasHost;
     private readonly bool _hasLength;
+    private readonly bool _isTypedByValue;
     private readonly PlacedText[] _body;
 
     // Bodies are written here first, as the head tells their length; so are the step's own cookies.
@@ -41,6 +42,8 @@ internal sealed class StepRequest
         // RFC 9110, 8.6: these say that they have no body.
         _hasLength = body is not null || Spec.Method is "POST" or "PUT" or "PATCH" or "QUERY";
         var headers = HeadersOf(texts, body, hasPauses);
+        _isTypedByValue =
+            body is { IsTypedByValue: true } && !headers.Exists(h => Is(h.Name, "Content-Type"));
         // A request has one line of cookies, so the visitor's follow the step's own.
         if (!isPlain && headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
         {
@@ -56,7 +59,7 @@ internal sealed class StepRequest
         _hasHost = !host.Parts.IsDefault;
         WebSocket = step.Step.WebSocket;
         Messages = [.. step.Messages.Select(message => new PlacedText(message, TextPlace.Untyped))];
-        Url = new StepUrl(texts.Url, _hasHost ? host.Fixed : null, WebSocket is not null);
+        Url = new StepUrl(texts.Url, _hasHost ? host : null, WebSocket is not null);
         ClosesConnection = headers.Exists(header => Is(header.Name, "Connection")
             && header.Value.Fixed?.Split(',').Any(option => Is(option.Trim(), "close")) == true);
         Fixed = WriteFixed(texts);
@@ -248,6 +251,8 @@ internal sealed class StepRequest
             else piece.WriteTo(_content.Own, values);
         }
 
+        if (_isTypedByValue && BodyType.Of(Encoding.UTF8.GetString(_content.Own.Written.Span)) is { } type)
+            request.Own.Add($"Content-Type: {type}\r\n");
         if (_hasLength)
         {
             request.Own.Add("Content-Length: "u8);

@@ -12,7 +12,9 @@ internal sealed class StepUrl
 {
     private readonly SlotText _url;
     private readonly Func<string, string>?[] _escapes;
-    private readonly string? _hostHeader;
+    private readonly SlotText? _host;
+    private readonly bool _hostVaries;
+    private readonly Uri? _server;
     private readonly bool _isWebSocket;
     private readonly Destination _known;
 
@@ -20,9 +22,9 @@ internal sealed class StepUrl
     private readonly PlacedText? _target;
 
     /// <param name="hostHeader">Names the server, if the step has this header.</param>
-    public StepUrl(SlotText url, string? hostHeader, bool isWebSocket)
+    public StepUrl(SlotText url, SlotText? hostHeader, bool isWebSocket)
     {
-        (_hostHeader, _isWebSocket) = (hostHeader, isWebSocket);
+        (_host, _hostVaries, _isWebSocket) = (hostHeader, hostHeader is { Fixed: null }, isWebSocket);
         // Constants before the path are as good as written.
         var (start, count) = ("", 0);
         while (count < url.Parts.Length && UrlPath.StartIn(start) < 0 && url.Parts[count].Text is { } text)
@@ -37,7 +39,7 @@ internal sealed class StepUrl
         // A step that uses an open WebSocket has no URL.
         if (end < 0 && (count < url.Parts.Length || start == "")) return;
         if (end < 0) end = start.Length;
-        _known = DestinationOf(new Uri(start[..end]));
+        _known = DestinationOf(_server = new Uri(start[..end]), _host?.Fixed);
         var path = start[end..];
         var target = new SlotPart(path.StartsWith('/') ? path : $"/{path}", -1, IsValue: false);
         _target = new PlacedText(new SlotText([target, .. url.Parts[count..]]), TextPlace.Url);
@@ -50,7 +52,7 @@ internal sealed class StepUrl
         if (_target is not null)
         {
             _target.WriteTo(buffer, values);
-            return _known;
+            return _hostVaries ? DestinationOf(_server!, _host?.Fill(values)) : _known;
         }
 
         var url = "";
@@ -70,19 +72,21 @@ internal sealed class StepUrl
         }
 
         buffer.Add(RequestTarget.Of(url));
-        return DestinationOf(uri);
+        return DestinationOf(uri, _host?.Fill(values));
     }
 
     private bool IsKnown(string scheme) =>
         scheme is "http" or "https" || (_isWebSocket && scheme is "ws" or "wss");
 
     // Cookies and redirects belong to the server that the header names.
-    private Destination DestinationOf(Uri uri)
+    private Destination DestinationOf(Uri uri, string? header)
     {
-        var named = _hostHeader is not null
-            && Uri.TryCreate($"{uri.Scheme}://{_hostHeader}", UriKind.Absolute, out var host)
+        var named = header is not null
+            && Uri.TryCreate($"{uri.Scheme}://{header}", UriKind.Absolute, out var host)
             && RequestTarget.HasValidHost(host) ? host : uri;
-        return new(Origin.Of(uri, _hostHeader), Encoding.ASCII.GetBytes(Origin.HostHeader(named)));
+        // Without TLS, one connection serves all names.
+        var origin = Origin.Of(uri, _hostVaries && uri.Scheme is "http" or "ws" ? null : header?.Trim());
+        return new(origin, Encoding.ASCII.GetBytes(Origin.HostHeader(named)));
     }
 }
 

@@ -42,6 +42,8 @@ internal sealed class ToolResults(ToolPlan? plan = null)
     /// <summary>Why the tool gave up, if its messages say more than its exit code.</summary>
     public string? ExitCause { get; set; }
 
+    public ScriptMask Mask { get; set; } = new([]);
+
     public long Requests { get; private set; }
 
     public bool IsEmpty => Requests == 0;
@@ -64,6 +66,12 @@ internal sealed class ToolResults(ToolPlan? plan = null)
         AddErrors(kind, 1);
         if (milliseconds is { } latency) AddFailedLatency(latency, 1);
     }
+
+    /// <summary>The name of a step. It is masked first, because a shortened URL can keep half a secret.
+    /// </summary>
+    public string RowOf(string text) => RowName.Of(Mask.Of(text));
+
+    public string RowOf(string method, string name) => RowName.Of(method, Mask.Of(name));
 
     /// <summary>Counts a request in the totals, in its step and in the timeline.</summary>
     public void Add(ToolRequest request)
@@ -107,6 +115,7 @@ internal sealed class ToolResults(ToolPlan? plan = null)
     /// <param name="step">Empty if it belongs to none.</param>
     public void AddCheck(string step, string name, bool isPassed, long count = 1)
     {
+        (step, name) = (Mask.Of(step), Mask.Of(name));
         var check = _checks[(step == "" ? "" : NamedCounts.Own(step), NamedCounts.Own(name))];
         // The counts of all checks together have a limit.
         const long most = JobLimits.CountMax / (ChecksMax + 1);
@@ -126,13 +135,13 @@ internal sealed class ToolResults(ToolPlan? plan = null)
     /// <param name="detail">Any text of the tool or the script.</param>
     public void Note(string text, string detail, long count)
     {
-        if (count > 0) _notes.Add(text, ErrorText.OneLine(detail, DetailLengthMax), count);
+        if (count > 0) _notes.Add(text, ErrorText.OneLine(Mask.Of(detail), DetailLengthMax), count);
     }
 
     public void AddScriptErrors(string message, long count, string scenario = "")
     {
         if (count <= 0) return;
-        Facts.Script.Add(ErrorText.OneLine(message, DetailLengthMax), count, scenario);
+        Facts.Script.Add(ErrorText.OneLine(Mask.Of(message), DetailLengthMax), count, scenario);
         Note("the script threw an exception", message, count);
     }
 
@@ -225,7 +234,7 @@ internal sealed class ToolResults(ToolPlan? plan = null)
 
     private string KindOf(string error)
     {
-        var name = ErrorText.OneLine(error, JobLimits.NameLengthMax / 2);
+        var name = ErrorText.OneLine(Mask.Of(error), JobLimits.NameLengthMax / 2);
         // Some kinds are kept for the others and for dropped requests.
         var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 - DropKinds.Length;
         return (isFull && !_errors.ContainsKey(name)) || name == "" || DropKinds.Contains(name)

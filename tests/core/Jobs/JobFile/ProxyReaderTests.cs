@@ -1,5 +1,5 @@
 using Hyperscale.Det.Jobs.JobFile;
-using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.JobFile;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
@@ -111,7 +112,7 @@ public sealed class RandomValuesTests
             return $"{run.Index} {string.Join(' ', run.Values)} {run.Think()};";
         }));
 
-        IReadOnlyList<string> RowOf(int table, IterationNumber number) =>
+        IReadOnlyList<TypedValue> RowOf(int table, IterationNumber number) =>
             [$"{RowDraw.RowOf(program.Tables[table].Data, program.Seed, number.OfAll, 9)}"];
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 
@@ -58,7 +59,7 @@ public sealed class SetupValuesTests
             return run.Current.Request.Headers.Single(header => header.Name[0] == 'A').Value.Fill(run.Values);
         }
 
-        static string[] Row(int table, IterationNumber number) => [$"{number.OfAll}", "y"];
+        static TypedValue[] Row(int table, IterationNumber number) => [$"{number.OfAll}", "y"];
     }
 
     [Fact]

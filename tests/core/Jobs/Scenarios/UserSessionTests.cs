@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.Scenarios;

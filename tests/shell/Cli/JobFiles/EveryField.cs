@@ -87,6 +87,7 @@ internal static class EveryField
                   "name": "all", "method": "POST", "url": "${TARGET}/", "headers": { "A": "b" }, "body": "{}",
                   "expect": [200], "timeout": "1s", "auth": { "bearer": "a" }, "redirects": 1,
                   "extract": {
+                    "code": { "status": true },
                     "a": "$.a", "b": { "json": "$.b" }, "c": { "header": "ETag" },
                     "d": { "regex": "id=(.*)" }, "e": { "cookie": "session" },
                     "f": { "css": "input", "attribute": "value", "match": "random", "default": "none" }

@@ -27,7 +27,8 @@ public sealed class DataTableTests
             var table = DataTable.Read("f", [.. encoding.GetPreamble(), .. encoding.GetBytes(text)]);
 
             Assert.Equal(["id", "name"], table.Columns);
-            Assert.Equal([["1", "Ann"], ["2", "Bob"]], table.Rows);
+            Assert.Equal(
+                [["1", "Ann"], ["2", "Bob"]], table.Rows.Select(row => row.Select(one => one.Text)));
         }
     }
 
@@ -36,7 +37,7 @@ public sealed class DataTableTests
     {
         var table = DataTable.Read("f", [.. "name\nJos"u8, 0xE9, (byte)'\n', 0x80]);
 
-        Assert.Equal([["José"], ["€"]], table.Rows);
+        Assert.Equal([["José"], ["€"]], table.Rows.Select(row => row.Select(one => one.Text)));
     }
 
     [Theory]

@@ -150,6 +150,10 @@ public sealed class ResponseRuleTests
 
         public int Parsed { get; private set; }
 
+        public void Begin() => QueryClock.Begin();
+
+        public bool IsOverdue() => QueryClock.IsOverdue();
+
         public string? FaultOf(QueryLanguage language, string query) => _queries.FaultOf(language, query);
 
         public IParsedBody? Parse(

@@ -49,7 +49,7 @@ public sealed class FormulaTests
     }
 
     [Theory]
-    [InlineData("md5(n)", "'md5' is not a function; use body, base64,")]
+    [InlineData("md4(n)", "'md4' is not a function; use body, status,")]
     [InlineData("slice(n)", "write slice(value, from, to?)")]
     [InlineData("(n + 1", "character 7 must be a closing )")]
     [InlineData("n > 1", "compare outside of the placeholder")]

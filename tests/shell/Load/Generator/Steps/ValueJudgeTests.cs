@@ -58,7 +58,7 @@ public sealed class ValueJudgeTests
         ("XML in CDATA", Untyped($"<a><![CDATA[<b>{Value}</b>]]></a>"), (_, b) => Xml(Xml(b)!.Value)?.Value),
         ("HTML", Typed("text/html", $"<p>{Value}</p>"), (_, body) => Xml(body)?.Value),
         ("CSV", Typed("text/csv", $"w,v\n1,{Value}\n"),
-            (_, body) => DataTable.Read("body", Encoding.UTF8.GetBytes(body)).Rows[0][1]),
+            (_, body) => DataTable.Read("body", Encoding.UTF8.GetBytes(body)).Rows[0][1].Text),
     ];
 
     [Fact]

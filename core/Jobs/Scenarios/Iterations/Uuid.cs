@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hyperscale.Det.Jobs.Scenarios;
+namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 
 /// <summary>A random UUID, version 4 (RFC 9562), of 128 given bits.</summary>
 internal readonly record struct Uuid(ulong High, ulong Low)

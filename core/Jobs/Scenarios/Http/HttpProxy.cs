@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Jobs.Scenarios;
+namespace Hyperscale.Det.Jobs.Scenarios.Http;
 
 /// <summary>The HTTP proxy of a scenario, with all values filled in.</summary>
 /// <param name="Host">A name or an address; an IPv6 address has no brackets.</param>

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Jobs.Scenarios;
+namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 
 /// <summary>Decides when one user goes through its setup steps.</summary>
 /// <remarks>A user waits longer after each setup that fails, and after each one whose session the target

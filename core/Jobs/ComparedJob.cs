@@ -1,0 +1,45 @@
+using Hyperscale.Det.Jobs.Scenarios;
+
+namespace Hyperscale.Det.Jobs;
+
+/// <summary>The job as it is compared with an earlier one of the same idempotency key.</summary>
+/// <remarks>A client may repeat a submission at a gate of another release. So this leaves out what releases
+/// before protocol 4.14 do not read from the same job file.</remarks>
+public static class ComparedJob
+{
+    public static JobSpec Of(JobSpec job)
+    {
+        job = JobSecrets.Erased(job);
+        return job with
+        {
+            Datacenters = job.Datacenters with { RoundsUsers = false },
+            Workflows = [.. job.Workflows.Select(Of)],
+            Before = job.Before is null ? null : Of(job.Before),
+            After = job.After is null ? null : Of(job.After),
+        };
+    }
+
+    private static WorkflowSpec Of(WorkflowSpec workflow) => workflow switch
+    {
+        { Tool: { NeedsValues: false } tool } => workflow with { Tool = tool with { Values = [] } },
+        { Scenario: { } scenario } => workflow with
+        {
+            Scenario = scenario with
+            {
+                Variables = [.. scenario.Variables.Select(variable => variable.Untyped())],
+                Steps = [.. scenario.Steps.Select(Of)],
+            },
+        },
+        _ => workflow,
+    };
+
+    private static StepSpec Of(StepSpec step) => step with
+    {
+        Checks = [.. step.Checks.Select(check => check with { Test = Of(check.Test)! })],
+        WebSocket = step.WebSocket is { } socket ? socket with { Awaits = Of(socket.Awaits) } : null,
+        Stream = step.Stream is { } stream ? stream with { Until = Of(stream.Until) } : null,
+    };
+
+    private static ResponseTest? Of(ResponseTest? test) =>
+        test is ResponseTest.Value value ? value with { IsNumber = false } : test;
+}
