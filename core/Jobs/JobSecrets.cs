@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -19,7 +20,14 @@ public static class JobSecrets
 
     /// <summary>The values that are not erased.</summary>
     public static IEnumerable<string> In(ScenarioSpec? scenario) => (scenario?.Variables ?? [])
-        .Select(variable => (variable.Source as VariableSource.Secret)?.Value).OfType<string>();
+        .Select(variable => variable.Source).OfType<VariableSource.Secret>()
+        .SelectMany(secret => secret.Value is not { } value ? []
+            // A list that before has extracted can be long, and mostly has ids.
+            : secret.Kind == ValueKind.Json ? [value] : WithItems(value));
+
+    /// <summary>Each item of a secret list is a secret.</summary>
+    internal static IEnumerable<string> WithItems(string value) =>
+        (ValueParts.ItemsOf(value) ?? []).Select(item => item.Text).Prepend(value);
 
     public static bool AreIn(JobSpec job) => job.Given.Count > 0 || job.AllWorkflows.Any(HasSecrets);
 

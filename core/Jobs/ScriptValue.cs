@@ -30,7 +30,10 @@ public sealed partial record ScriptValue(
             .Where(one => !IsSetting(one.Name));
 
     public static IReadOnlyList<string> SecretsIn(WorkflowSpec workflow) =>
-        [.. In(workflow).Where(one => one.IsSecret).Select(one => one.Value).OfType<string>()];
+    [
+        .. In(workflow).Where(one => one is { IsSecret: true, Value: not null }).SelectMany(one =>
+            workflow.Tool!.Values.Contains(one) ? JobSecrets.WithItems(one.Value!) : [one.Value!]),
+    ];
 
     // Readers skip the mark. It tells a journal that the bytes have a secret.
     public static void Write(FieldWriter writer, ScriptValue value)

@@ -71,10 +71,10 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration)
         if (_current.Waited > _slowest.Waited) _slowest = _current;
         _waited += waited;
         // A user whom the last response sends away is missing until that pause is over.
-        _isSentAway = iteration.IsAtEnd && step.ThinksAsTold && think > Duration.Zero
+        _isSentAway = iteration.IsAtEnd && iteration.ThinksAsTold && think > Duration.Zero
             && load.Load.Config.Vus is not null;
         var isLast = iteration.IsAtEnd && !_isSentAway;
-        var waitsOn = step.ThinksAsTold || (step.Loops is not [] && iteration.IsPolling);
+        var waitsOn = iteration.ThinksAsTold || (step.Loops is not [] && iteration.IsPolling);
         _waitsFrom = isLast || waitsOn ? at : at + think;
         if ((isLast ? at : at + think) >= load.EndsAt)
         {

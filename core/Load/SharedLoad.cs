@@ -63,15 +63,18 @@ public sealed class SharedLoad
     public AttemptStats Sum(IReadOnlyList<LoadNumbers> machines)
     {
         var sum = AttemptStats.Sum(machines.Select(one => one.Meter.ToStats()));
-        // The iterations are counted after that time, so none that began before it is missing.
+        var hasEnded = machines.All(one => one.IsTimeUp is not null);
+        // The iterations are counted after that time, so none that began before it is missing. Once all are
+        // done, the machine with the last request says how long they took.
         sum = sum with
         {
-            Ran = machines.Min(one => one.Ran),
+            Ran = hasEnded && Budget is { IsUsedUp: true }
+                ? machines.Max(one => one.Ran)
+                : machines.Min(one => one.Ran),
             Runs = Config.IsPlain ? null : machines.Max(one => one.Runs),
             Steps = Config.IsPlain ? [] : sum.Steps,
             Notes = NoteOnAccounts() is { } note ? NoteCount.Merge(sum.Notes, [new(note, 0)]) : sum.Notes,
         };
-        var hasEnded = machines.All(one => one.IsTimeUp is not null);
         return Budget?.AddTo(sum, hasEnded ? machines.Any(one => one.IsTimeUp == true) : null) ?? sum;
     }
 

@@ -59,7 +59,8 @@ internal sealed partial class StepReader
             return Query(at, QueryLanguage.JsonPath) is { } query
                 ? new ResponseSource.JsonQuery(query)
                 : null;
-        at.Expect(PathGrammar);
+        var isStatus = text.Contains("status", StringComparison.Ordinal);
+        at.Expect(PathGrammar, isStatus ? "; an extract takes the status with { status: true }" : "");
         return null;
     }
 

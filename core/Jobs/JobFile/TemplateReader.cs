@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 
@@ -134,6 +135,9 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     {
         foreach (var name in _scope.Behind(text.Names))
         {
+            if (_scope.FormulaOf(name) is Formula.Call { Arguments: [Formula.Named(var own)] } call
+                && call.Function == Function.Json && IsQuotedNumber(own))
+                at.Note($"sends the variable {own} as a number; for a string, write \"${{{own}}}\"");
             if ((_scope.FaultOf(name) ?? (at.IsStored ? null : FaultOfConstants(name))) is { } fault)
                 at.Fault($"cannot compute ${{{FoundText.Shown(name)}}}: {fault}");
             else if (name == "TARGET" && !Has(name))
@@ -141,6 +145,11 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
             else if (Has(name) || !(IsComputed(name) || Formula.IsBuiltIn(name))) Use(at, name);
         }
     }
+
+    // Clients and templates write numbers in quotes, so these say nothing about the type.
+    private bool IsQuotedNumber(string name) => !_changing.Contains(name)
+        && _scope.SourceOf(name) is VariableSource.Constant(var text) { Kind: ValueKind.Text }
+        && JsonValues.IsNumber(text);
 
     private string? FaultOfConstants(string name) =>
         IsComputed(name) && !Has(name) && !_scope.Behind([name]).Exists(_changing.Contains)

@@ -24,11 +24,12 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
     /// <summary>Null if nothing is found and it has no default.</summary>
     /// <param name="rng">Needed if it <see cref="IsRandom"/>.</param>
     public TypedValue? Find(
-        in ResponseView response, ResponseParts parts, SlotValues values, Rng? rng)
+        in ResponseView response, ResponseParts parts, SlotValues values, Rng? rng, out bool isDefault)
     {
         var found = extract.Match == MatchChoice.First
             ? _source.First(response, parts, values)
             : Pick(Matches(response, parts, values), rng);
+        isDefault = found is null;
         if (found is { } one)
             return new(one.Text, one.IsJson ? ValueKind.Json : IsOfJson ? ValueKind.Quoted : ValueKind.Text);
         if (_default is not { } fallback) return null;

@@ -204,8 +204,9 @@ public sealed class ProgramStep
             Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsFromResponse);
         Sent = ComputedSlots.Of(step.SentTexts, program);
         Judging = ComputedSlots.Of(step.RuleTexts, program);
-        ComputesFromResponses = IsTold(Sent.AtOnce.Select(slot => program.At(slot).Name));
-        ThinksAsTold = IsTold(step.Think?.Value?.Names ?? []);
+        ComputesFromResponses =
+            scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name)).Exists(IsTold);
+        Pauses = [.. scope.Behind(step.Think?.Value?.Names ?? []).Where(IsTold).Select(program.SlotOf)];
         Renewed = step.Repeat > 1 ? ProgramLoop.RenewedBy([step], step.Loops.Count, program) : [];
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
         Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
@@ -224,8 +225,7 @@ public sealed class ProgramStep
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
         Unquoted = [.. UnquotedIn(Request.Body?.Parts ?? [])];
 
-        bool IsTold(IEnumerable<string> names) => scope.Behind(names)
-            .Exists(name => program.IsFromResponse(name) || step.Loops.Any(loop => loop.Item == name));
+        bool IsTold(string name) => program.IsFromResponse(name) || step.Loops.Any(loop => loop.Item == name);
     }
 
     public StepSpec Step { get; }
@@ -255,8 +255,8 @@ public sealed class ProgramStep
     /// <summary>Whether a response or the item of a list can make its request impossible.</summary>
     internal bool ComputesFromResponses { get; }
 
-    /// <summary>Whether the target says how long the user waits after it.</summary>
-    internal bool ThinksAsTold { get; }
+    /// <summary>The values of responses that its think time uses.</summary>
+    internal ImmutableArray<int> Pauses { get; }
 
     internal ImmutableArray<ProgramLoop> Loops { get; }
 

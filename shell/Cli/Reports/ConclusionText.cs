@@ -50,13 +50,17 @@ internal static class ConclusionText
         // The checks of a script can fail although no request does.
         var checks = errors > 0 ? 0 : report.Workflows.Sum(part => part.Checks?.Sum(one => one.Failed) ?? 0);
         if (checks > 0) share += $"; {Figures.Counted(checks, "check")} failed";
+        // A flow that branches on these has to expect them, and so they are no errors.
+        var refused = (report.Totals.Statuses ?? []).Where(one => one.Status is 429 or >= 500)
+            .Sum(one => one.Count);
+        if (refused > errors) share += $"; {Figures.Count(refused)} had the status 429 or 5xx";
         var dropped = report.Totals.Dropped;
         var unsent = dropped == 0 ? "" : $"; {Figures.Count(dropped)} more were due and not sent";
         var missing = !isInconclusive && Missing(report) is { } text ? $"; {text}" : "";
         var target = report.IsTestTarget ? $"; {TestTarget}" : "";
         if (report.IsRepeat) target += "; this is the earlier job's result";
         // Load that was not sent is no error of the target, but the result is not clean either.
-        var tint = Words(conclusion, errors + checks + dropped + missing.Length);
+        var tint = Words(conclusion, errors + checks + refused + dropped + missing.Length);
         return new ShownLine($"conclusion: {words}{why}{share}{unsent}{missing}{target}", tint);
     }
 

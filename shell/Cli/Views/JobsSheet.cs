@@ -1,3 +1,4 @@
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Node.Json;
@@ -25,6 +26,7 @@ internal static class JobsSheet
         job.Conclusion is { } known ? ConclusionText.Words(known, job.Errors ?? 0) : Figures.None,
         ConclusionText.ErrorShare(job.Errors ?? 0, job.Requests ?? 0),
         Figures.Time(job.Submitted), job.Name, .. hasOwner ? [job.Owner ?? Figures.None] : (string[])[],
-        job.Crossed ?? (job.Reason.Length > 0 ? job.Reason : Figures.None),
+        job.Crossed ?? (job.Conclusion == JobConclusion.Inconclusive ? "too much load is missing"
+            : job.Reason.Length > 0 ? job.Reason : Figures.None),
     ];
 }

@@ -94,7 +94,7 @@ internal static class RoutingDecisionView
         var there = spillover.To is null
             ? ""
             : $"; {spillover.To} has them in {RoutingExplanation.Wait(spillover.WaitThere)}";
-        return $"{spillover.Datacenter}: {Words(spillover.Reason)}, cores in {wait}{there}";
+        return $"{spillover.Datacenter}: {Words(spillover.Reason)} (cores in {wait}{there})";
     }
 
     /// <summary>A reason of a later release keeps its name.</summary>

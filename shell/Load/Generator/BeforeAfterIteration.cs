@@ -69,5 +69,5 @@ public sealed class BeforeAfterIteration(ScenarioSpec scenario)
         : FaultOf(stats) is { } fault ? report with { ExitCode = 1, Fault = fault }
         : report with { Values = GivenValue.Encode(Values) };
 
-    private SecretMask Mask() => new(Values.Select(given => given.Value));
+    private SecretMask Mask() => new(JobSecrets.In(GivenValue.Fill(scenario, Values)));
 }

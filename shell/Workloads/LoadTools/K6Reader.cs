@@ -105,7 +105,8 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
             || double.IsNaN(value))
             value = double.PositiveInfinity;
         details.AddValue(
-            metric == "group_duration" ? $"{metric}{GroupMark}{Group(results)}" : metric, value);
+            metric == "group_duration" ? $"{metric}{GroupMark}{Group(results)}" : results.Mask.Of(metric),
+            value);
         if (!IsLoad) return;
         if (metric == "iteration_duration")
         {

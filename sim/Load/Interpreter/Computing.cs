@@ -31,9 +31,7 @@ internal sealed partial class Computing(UserValues values)
                 Convert.ToHexStringLower(Bytes(formula)),
             "fromBase64" or "fromHex" => Encoding.UTF8.GetString(Bytes(formula)),
             "urlDecode" => WebUtility.UrlDecode(Text(a[0])),
-            "json" => values.IsString(Name().Match(a[0]).Value)
-                ? JsonValue.Create(Text(a[0])).ToJsonString()
-                : Text(a[0]),
+            "json" => IsString(a[0]) ? JsonValue.Create(Text(a[0])).ToJsonString() : Text(a[0]),
             "urlEncode" => Uri.EscapeDataString(Text(a[0])),
             "upper" => Text(a[0]).ToUpperInvariant(),
             "concat" => string.Concat(a.Select(Text)),
@@ -52,6 +50,15 @@ internal sealed partial class Computing(UserValues values)
         formula.Split('(', 2) is [var function, [.. var inner, ')']]
             ? (function, Comma().Split(inner))
             : ("", []);
+
+    private bool IsString(string formula) => CallOf(formula) switch
+    {
+        ("", _) => values.IsString(formula),
+        ("slice" or "upper" or "replace" or "urlEncode" or "urlDecode", var a) => IsString(a[0])
+            && !(Text(formula) is ['[' or '{' or '"', ..] text && Texts.Json(text) is not null),
+        ("fromHex" or "fromBase64", _) => false,
+        _ => true,
+    };
 
     private byte[] Bytes(string formula) => CallOf(formula) switch
     {

@@ -41,6 +41,9 @@ internal sealed class Interpretation
     /// <summary>What <c>before</c> has extracted.</summary>
     public Dictionary<string, string> Given { get; } = [];
 
+    /// <summary>The names of those that were strings of JSON.</summary>
+    public HashSet<string> GivenStrings { get; } = [];
+
     /// <summary>At most one for each user.</summary>
     public List<(string Text, bool IsAboutValue)> Disagreements { get; } = [];
 
@@ -90,6 +93,7 @@ internal sealed class Interpretation
             var flow = walk.Walk();
             if (life.Workflow != "before") return true;
             foreach (var (name, values) in walk.Values.Extracted) Given[name] = values[0];
+            GivenStrings.UnionWith(walk.Values.Strings);
             return flow != Flow.Doubtful;
         }
         catch (DisagreementException disagreement)

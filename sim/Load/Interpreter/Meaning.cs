@@ -38,8 +38,10 @@ internal sealed partial class Meaning(UserValues values)
             "application/xml" or "text/xml" or "text/html" => Texts.Xml(text) is { } got
                 && Outline(Texts.Xml(template)!, isTemplate: true) == Outline(got, isTemplate: false),
             Form => IsSameForm(Fields(template), text),
-            "text/csv" => Pairs(Csv.Read(template, ','), Csv.Read(text, ','), (wanted, got) =>
-                Pairs(wanted, got, (a, b) => values.Fill(a) == b)),
+            // A comma in a formula separates no fields.
+            "text/csv" => Pairs(
+                Csv.Read(template.Replace(", ", "\0 ", StringComparison.Ordinal), ','), Csv.Read(text, ','),
+                (wanted, got) => Pairs(wanted, got, (a, b) => values.Fill(a.Replace('\0', ',')) == b)),
             GraphQl => IsSameInQuotes(template, text, quoted => Texts.Json(quoted)?.GetString()),
             _ => values.Fill(template) == text,
         };

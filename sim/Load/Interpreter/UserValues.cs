@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Sim.Load.Interpreter;
 
 /// <summary>What the placeholders of one user stand for. It learns drawn values from the log.</summary>
 /// <param name="given">What <c>before</c> has extracted.</param>
-internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<string, string> given)
+internal sealed partial class UserValues(
+    JobScript job, IReadOnlyDictionary<string, string> given, IReadOnlySet<string> givenStrings)
 {
     /// <summary>Also <c>vu</c> and <c>run</c>. A data file has the id of its row.</summary>
     public Dictionary<string, string> Drawn { get; } = [];
@@ -48,7 +49,8 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
 
     public bool IsString(string name) =>
         Strings.Contains(name) || PartsAt(name) is [{ ValueKind: JsonValueKind.String }]
-        || name == BranchWriter.Code || (name == "rows.note" && job.Files.ContainsKey("rows.jsonl"));
+        || givenStrings.Contains(name)
+        || (name.Split('.') is [var file, "note"] && job.Files.ContainsKey($"{file}.jsonl"));
 
     /// <summary>Whether the template names a part that its list or object does not have.</summary>
     public bool LacksPart(string template) => NamesIn(template).Any(name => PartsAt(name) is []);

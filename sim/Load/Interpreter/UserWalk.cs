@@ -26,7 +26,7 @@ internal sealed class UserWalk
     public UserWalk(UserLog user, Interpretation found)
     {
         (_user, _workflow, _found) = (user, user.Workflow, found);
-        Values = new UserValues(_workflow.Job, found.Given);
+        Values = new UserValues(_workflow.Job, found.Given, found.GivenStrings);
         _verdicts = new Verdicts(user, Values, found);
         _requests = new RequestWalk(user, Values, _verdicts, found);
         _sockets = new SocketWalk(user, Values, _verdicts, _requests, found);

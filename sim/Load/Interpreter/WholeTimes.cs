@@ -25,7 +25,8 @@ internal static class WholeTimes
             var cut = phase == Phase.Run ? runs.DistinctBy(run => run.User).Count() : 0;
             // A run that is cut off counts if it is longer than the whole ones of its generator.
             var overlong = phase != Phase.Run ? 0 : runs.Count(run => run.Flow == Flow.Missing
-                && new Timed(run.User, run.Begin, run.End).Most > all.Min(one => (double?)one.Least));
+                && new Timed(run.User, run.Begin, run.End with { To = run.User.Timing.Life.Ended }).Most
+                    > all.Min(one => (double?)one.Least));
             if (told.Count > all.Count + overlong || told.Count < all.Count - cut)
                 yield return $"workflow '{workflow.Name}' has {told.Count} of {all.Count} times of {phase}";
             if (told.Count != all.Count || all.Count == 0 || overlong > 0) continue;

@@ -95,6 +95,17 @@ public sealed class FirstMinutesTests : IDisposable
     }
 
     [Fact]
+    public async Task The_conclusion_counts_refusals_that_the_job_expects()
+    {
+        await using var target =
+            await TargetServer.StartAsync(TargetOptions.Default with { ErrorPerMille = 1000 }, Cancellation);
+
+        var result = await CliCall.RunAsync(["run", Job(target.Url, expected: 503), .. CliCall.Small]);
+
+        Assert.EndsWith("5 requests; 5 had the status 429 or 5xx\n", result.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_repeated_submission_is_told_so()
     {
         await using var api = await Api.StartAsync();
@@ -119,12 +130,13 @@ public sealed class FirstMinutesTests : IDisposable
             (result.Code, result.Error));
     }
 
-    private string Job(string url)
+    private string Job(string url, int expected = 200)
     {
         var file = Path.Combine(_folder, "job.json");
         File.WriteAllText(file, $$"""
             { "name": "j", "workflows": [
-              { "name": "w", "kind": "http", "rate": 5, "duration": "1s", "http": { "url": "{{url}}/" } } ] }
+              { "name": "w", "kind": "http", "rate": 5, "duration": "1s",
+                "http": { "url": "{{url}}/", "expect": [{{expected}}] } } ] }
             """);
         return file;
     }

@@ -252,6 +252,22 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.NotNull(report.Workflows[0].SentLoad!.Proven);
     }
 
+    [Fact]
+    public async Task Data_of_format_15_opens_with_a_group_and_the_values_of_a_script()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-15.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var job = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        var step = job.Spec.Workflows[0].Scenario!.Steps[0];
+        Assert.Equal((2, "${code}ms"), (step.Times, step.Think!.Value!.Written));
+        Assert.Equal([new("price", "1.5"), new("word", null, true)], job.Spec.Workflows[1].Tool!.Values);
+        Assert.Equal(8, ReportJson.Of(job).Totals.Requests);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

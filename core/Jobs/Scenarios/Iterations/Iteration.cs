@@ -80,6 +80,9 @@ public sealed class Iteration
     /// <summary>Whether no step follows the current one, not even one that may be skipped.</summary>
     public bool IsAtEnd => !_hasNext ?? _cursor.IsAtEnd;
 
+    /// <summary>Whether the target has said how long the user waits after the current step.</summary>
+    public bool ThinksAsTold => !Current.Pauses.IsEmpty && Current.Pauses.Any(at => !_known.IsDefault[at]);
+
     /// <inheritdoc cref="StepCursor.IsPolling"/>
     public bool IsPolling => _cursor.IsPolling;
 
@@ -204,7 +207,9 @@ public sealed class Iteration
             if (error is not null && !(_program.CleansUp && _program.OfRun.Contains(extract.Slot))) continue;
             var fault = _known.FaultIn(extract.Computed);
             var found = fault is null
-                ? extract.Find(response, _parts, _values, extract.IsRandom ? _draws.Random : null)
+                ? extract.Find(
+                    response, _parts, _values, extract.IsRandom ? _draws.Random : null,
+                    out _known.IsDefault[extract.Slot])
                 : null;
             fault ??= _parts.TakeOverdue();
             if (fault is null && found is { } value) _known.Put(extract.Slot, value, isExtracted: true);

@@ -21,6 +21,9 @@ internal sealed class IterationValues(ScenarioProgram program)
     /// <summary>Whether a step has given each value.</summary>
     public bool[] IsExtracted { get; } = new bool[program.ValueCount];
 
+    /// <summary>Whether each value is the default of the extract that gave it last.</summary>
+    public bool[] IsDefault { get; } = new bool[program.ValueCount];
+
     public static TypedValue Number(long number) =>
         new(number.ToString(CultureInfo.InvariantCulture), ValueKind.Json);
 

@@ -34,6 +34,9 @@ internal sealed class StepCursor(
     /// <summary>Whether an <c>until</c> still waits for a response of this round.</summary>
     public bool IsPolling => _round?.Polls == true;
 
+    // Without a request, only the number of the round can change what an if says.
+    private bool MayHoldLater => program.Round is not null && !_hasFailed;
+
     private int RoundNumber => _round?.Number ?? 1;
 
     public void Begin(int first, int end) =>
@@ -70,7 +73,7 @@ internal sealed class StepCursor(
                 return false;
             }
 
-            _left = 0;
+            if (!MayHoldLater) _left = 0;
         }
 
         return false;
@@ -186,9 +189,8 @@ internal sealed class StepCursor(
 
         var holds = loop.Spec.Condition is { } condition ? Holds(condition) : true;
         if (holds == true) return;
-        // As for a single step, an if that does not hold ends the repeats.
         (Index, _next) = (loop.Start, loop.End);
-        round.IsLast |= loop.Spec.Repeat is not null;
+        round.IsLast |= loop.Spec.Repeat is not null && !MayHoldLater;
         if (holds is null) IsFailedBy($"the group of '{program.Steps[Index].Step.Name}'");
     }
 

@@ -225,7 +225,8 @@ function jobsTable({ jobs, missing }, wanted) {
   });
   const rows = found.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
     badge(job.conclusion ?? job.state, job.errors), errorShareText(job), figureText(job.p95Ms),
-    job.crossed ?? (job.reason === job.state ? '' : job.reason), job.owner ?? '–', timeText(job.submitted), job.id,
+    job.crossed ?? (job.conclusion === 'inconclusive' ? 'too much load is missing' : job.reason === job.state ? '' : job.reason),
+    job.owner ?? '–', timeText(job.submitted), job.id,
     el('a', { href: runsLink(job.name), 'aria-label': `history of ${job.name}` }, 'history')]);
   const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer`
     : found.length < jobs.length ? `${found.length} of the newest ${counted(jobs.length, 'job')}` : 'Newest first';

@@ -21,7 +21,8 @@ public sealed class BranchTests
     [InlineData("{ if: '${status()} == 0', steps: [{ url: @/a }, { url: @/b }] }", "a b")]
     [InlineData("{ if: '${vu} == 2', steps: [{ url: @/a }, { url: @/b }] }, { url: @/c }", "c")]
     [InlineData("{ repeat: 2, steps: [{ url: '@/a${round()}' }, { url: @/b }] }", "a1 b a2 b")]
-    [InlineData("{ repeat: 9, if: '${round()} != 3', steps: [{ url: @/a }] }", "a a")]
+    [InlineData("{ repeat: 4, if: '${round()} != 3', steps: [{ url: '@/${round()}' }] }", "1 2 4")]
+    [InlineData("{ repeat: 4, if: '${round()} % 2 == 0', url: '@/${round()}' }", "2 4")]
     [InlineData("{ repeat: 2, steps: [{ if: '${vu}', steps: [{ url: '@/${round()}' }] }] }", "1 2")]
     [InlineData("{ forEach: '${sizes}', if: '${item} == m', steps: [{ url: '@/${round()}' }] }", "2")]
     [InlineData("{ repeat: 2, steps: [{ url: @/500 }, { url: @/a }, { url: @/b, always: true }] }", "500 b")]
@@ -62,6 +63,18 @@ public sealed class BranchTests
 
         Assert.Equal(requests ?? 1, stats.Requests);
         Assert.Equal(error, string.Concat(stats.ErrorKinds.Select(one => one.Kind)));
+    }
+
+    [Theory]
+    [InlineData("$.wait", 1)]
+    [InlineData("$.none", 0)]
+    public void Only_a_pause_that_the_target_has_asked_for_is_its_fault(string path, int overdue)
+    {
+        var stats = new YamlJob(
+            $$"""{ url: @/a, extract: { wait: { json: {{path}}, default: 2 } }, think: '${wait}h' }""",
+            Load: "vus: 1, duration: 10s").RunOn(_target);
+
+        Assert.Equal(overdue, stats.Iterations!.Overdue);
     }
 
     [Fact]

@@ -94,6 +94,25 @@ public sealed class ValueTypeTests
     }
 
     [Fact]
+    public void A_variable_in_quotes_that_is_sent_as_a_number_is_told()
+    {
+        var notes = new List<JobNote>();
+
+        new YamlJob("{ url: @/a, body: ['${json(a)}', '${json(b)}'] }", "variables: { a: '1', b: 1 }")
+            .Read([], notes);
+
+        Assert.StartsWith("sends the variable a as", Assert.Single(notes).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Each_item_of_a_secret_list_is_masked()
+    {
+        var job = Checking("1") with { Job = "variables: { pin: { value: [a1b2, '10115'], secret: true } }" };
+
+        Assert.DoesNotContain("10115", job.RunOn(_target).Failures[0].Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_threshold_takes_constants_only()
     {
         var job = new YamlJob("{ url: @/a }", Values + "\nthresholds: ['p95Ms < ${price * 2}']");
