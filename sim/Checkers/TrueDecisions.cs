@@ -18,7 +18,7 @@ public sealed partial class TrueDecisions()
     : Checker("true-decisions", CheckerViews.Steps | CheckerViews.Sent)
 {
     private readonly SortedMap<JobId, List<(SlotKey Slot, string Datacenter)>> _asked = [];
-    private readonly SortedMap<AttemptKey, int> _heldSamples = [];
+    private readonly SortedMap<AttemptKey, (Instant SampledAt, Duration Time)> _held = [];
     private readonly SortedKeys<AttemptKey> _handedOver = [];
     private readonly SortedKeys<JobId> _judged = [];
 
@@ -38,8 +38,12 @@ public sealed partial class TrueDecisions()
     {
         if (input is not NodeInput.ResourcesSampled sampled) return;
         foreach (var (attempt, _) in sampled.Workloads)
+        {
+            var (before, time) = _held.GetValueOrDefault(attempt, (World.Now, Duration.Zero));
             if (World.Processes.Of(attempt).Any(one => one.HeldSince != Instant.Never || one.IsRampHeld))
-                _heldSamples[attempt] = _heldSamples.GetValueOrDefault(attempt) + 1;
+                time += World.Now - before;
+            _held[attempt] = (World.Now, time);
+        }
     }
 
     public override void OnAnswer(
@@ -81,8 +85,7 @@ public sealed partial class TrueDecisions()
     private void JudgeThrottles(JobStatus job, List<SimProcess> processes, string told)
     {
         var interval = World.Plan.Options.Worker.Resources.SampleInterval;
-        var held = interval
-            * processes.Select(one => _heldSamples.GetValueOrDefault(one.Attempt)).DefaultIfEmpty().Max();
+        var held = processes.Select(one => _held.GetValueOrDefault(one.Attempt).Time).DefaultIfEmpty().Max();
         var time = Duration.FromSeconds(NumberIn(ThrottleLine(), told));
         var slack = (interval * 2) + Duration.FromSeconds(1);
         Require(
