@@ -332,7 +332,8 @@ internal sealed class SlotDriver(
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);
-        if (work.Sent > 1) routing.OnUnanswered(work.Asked, turn.Now);
+        // The answer to a cancellation is the result, which comes only when all workloads have ended.
+        if (work.Sent > 1 && command != SlotCommand.Cancel) routing.OnUnanswered(work.Asked, turn.Now);
         else if (command == SlotCommand.Reserve)
             routing.OnDispatched(DispatchOf(job, slot, turn.Now), datacenter, turn.Now);
         work.Asked = manager;
