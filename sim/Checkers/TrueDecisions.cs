@@ -107,7 +107,8 @@ public sealed partial class TrueDecisions()
 
         Require(first is [var only] && (only == last || MoveLine().IsMatch(told)),
             $"{job.Id} went from {first[0]} to {last}, and tells: {told}");
-        if (job.Spec.Datacenters.Preferred is [var wanted] && wanted != last && IsFullAllAlong(job, wanted))
+        if (job.Spec.Datacenters is { Preferred: [var wanted], Only: var allowed } && wanted != last
+            && (allowed.Count == 0 || allowed.Contains(wanted)) && IsFullAllAlong(job, wanted))
             Require(told.Contains(wanted, StringComparison.Ordinal),
                 $"{job.Id} prefers {wanted}, which was full. It ran in {last}, and tells: {told}");
     }
