@@ -37,6 +37,8 @@ internal static class SocketErrors
         0 => 0,
         // Also what a machine without IPv6 says of any IPv6 address.
         SocketResults.NoPortFree when family == AddressFamily.InterNetworkV6 => 1,
+        // The job's source addresses may all be of the other family.
+        SocketResults.ForeignAddress => 1,
         // The target answered.
         SocketResults.Refused or SocketResults.Reset or SocketResults.Aborted => 4,
         _ => OwnLimit(error) is null ? 2 : 3,

@@ -79,6 +79,7 @@ public sealed class TargetAddressTests
         ];
         var weights = ranked.Select(one => SocketErrors.WeightOf(one.Error, one.Family)).ToList();
         Assert.Equal(weights.Distinct().Order(), weights);
+        Assert.Equal(weights[0], SocketErrors.WeightOf(SocketResults.ForeignAddress, v6));
     }
 
     [Fact]
