@@ -36,6 +36,7 @@ public sealed class LoadMachine
     private long _runs;
     private long _lastRun = -1;
     private Instant _sentAt;
+    private bool _hasSentSinceTick;
     private bool _isCutOff;
 
     /// <param name="loop">Its number among the <paramref name="loops"/> machines of the load.</param>
@@ -126,6 +127,8 @@ public sealed class LoadMachine
         for (var effects = Outbox.Count; _thinking.KeyMin <= Now.Nanoseconds && Outbox.Count == effects;)
             _thinking.Take().Wake();
         (_planDeadline, var verdict) = Plan.Start(Now);
+        // A response tells when it arrived. A late host sends the next request only now.
+        if (_hasSentSinceTick) (_sentAt, _hasSentSinceTick) = (Now, false);
         return verdict;
     }
 
@@ -181,7 +184,7 @@ public sealed class LoadMachine
 
     internal void Emit(LoadAction action, LoadUser user)
     {
-        if (action != LoadAction.CloseWebSocket) _sentAt = Now;
+        if (action != LoadAction.CloseWebSocket) (_sentAt, _hasSentSinceTick) = (Now, true);
         Outbox.Emit(new LoadEffect(action, user));
     }
 
