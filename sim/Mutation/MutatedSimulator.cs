@@ -131,9 +131,11 @@ public sealed class MutatedSimulator
             Assemblies.FirstOrDefault(loaded => loaded.GetName().Name == assemblyName.Name)
             ?? (PathOf(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null);
 
-        // Each library of the product is loaded again, so that it calls the mutated ones.
+        // Each library of the product is loaded again, so that it calls the mutated ones. So is JsonPath:
+        // its static table would call the functions of whichever copy came last.
         private string? PathOf(AssemblyName name) =>
-            name.Name!.StartsWith("Hyperscale.Det.", StringComparison.Ordinal)
+            (name.Name == "JsonPath.Net"
+                || name.Name!.StartsWith("Hyperscale.Det.", StringComparison.Ordinal))
             && Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var own && File.Exists(own)
                 ? own
                 : _resolver?.ResolveAssemblyToPath(name);
