@@ -14,13 +14,18 @@ public sealed class SlowCancellationTests
         gate.Heartbeat("east", GateBench.East);
         var slot = gate.Run(Specs.Job());
         gate.Ask(new ClientRequest.CancelJob(slot.Job));
-        for (var i = 0; i < 10; i++) gate.Pass(GateConfig.Default.ResendInterval);
+        var preview = new ClientRequest.PreviewRoute(new DatacenterChoice(1, [], []), 1);
+
+        for (var i = 0; i < 40; i++)
+        {
+            gate.Pass(GateConfig.Default.ResendInterval);
+            var reply = Assert.Single(gate.Ask(preview, 2).OfType<NodeEffect.Reply>());
+            Assert.DoesNotContain(
+                Assert.IsType<ClientResponse.Routed>(reply.Response).Report.Excluded,
+                excluded => excluded.Datacenter == "east");
+            gate.Heartbeat("east", GateBench.East);
+        }
 
         Assert.True(gate.Sent.Count(sent => sent.Message is Message.CancelSlot) > ManagerCircuit.ErrorsMax);
-        var effects = gate.Ask(new ClientRequest.PreviewRoute(new DatacenterChoice(1, [], []), 1), 2);
-        var reply = Assert.Single(effects.OfType<NodeEffect.Reply>());
-        Assert.DoesNotContain(
-            Assert.IsType<ClientResponse.Routed>(reply.Response).Report.Excluded,
-            excluded => excluded.Datacenter == "east");
     }
 }
