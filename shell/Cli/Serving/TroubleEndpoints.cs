@@ -13,8 +13,16 @@ internal sealed class TroubleEndpoints(DevTroubles troubles, EmbeddedCluster clu
 
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("PUT", Path, "begin a trouble; ?kind=stop&place=dc-a&by=1s", ["kind", "place", "by"], BeginAsync),
-        new("DELETE", Path, "end all troubles, or those of ?place=dc-a", ["place"], EndAsync),
+        new("beginTrouble", "PUT", Path, "begin a trouble; ?kind=stop&place=dc-a&by=1s", BeginAsync)
+        {
+            Query = [new("kind", IsRequired: true), new("place", IsRequired: true), new("by")],
+            Gives = ApiJson.Compact.TroublesJson,
+        },
+        new("endTrouble", "DELETE", Path, "end all troubles, or those of ?place=dc-a", EndAsync)
+        {
+            Query = [new("place")],
+            Gives = ApiJson.Compact.TroublesJson,
+        },
     ];
 
     private static Task WriteAsync(HttpContext context, IReadOnlyList<string> all) =>

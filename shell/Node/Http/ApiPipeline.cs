@@ -26,7 +26,7 @@ internal sealed class ApiPipeline(
     public void Build(WebApplication app)
     {
         app.Use(AnswerAsync);
-        Map(app, new ApiRoute("GET", "/", "this list", [], IndexAsync) { Needs = null });
+        Map(app, new("index", "GET", "/", "this list", IndexAsync) { Gives = ApiBody.Text, Needs = null });
         foreach (var route in routes) Map(app, route);
     }
 
@@ -40,11 +40,11 @@ internal sealed class ApiPipeline(
         // Without this check, a misspelt parameter would be ignored silently.
         foreach (var (name, values) in context.Request.Query)
         {
-            if (!route.Query.Contains(name, StringComparer.Ordinal))
+            if (route.Query.All(known => known.Name != name))
             {
                 return Problems.WriteAsync(context, Problems.BadQuery(name, route.Query.Count == 0
                     ? "is unknown; this path takes no query parameters"
-                    : $"is unknown; this path takes {string.Join(", ", route.Query)}"));
+                    : $"is unknown; this path takes {string.Join(", ", route.Query.Select(q => q.Name))}"));
             }
 
             if (values.Count > 1)

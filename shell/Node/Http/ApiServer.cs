@@ -36,7 +36,9 @@ public sealed class ApiServer : IAsyncDisposable
         _app = builder.Build();
         var access = new RequestAccess(node, options.Tokens, logger);
         var probes = new ProbeEndpoints(node, _metrics);
-        var ofGate = node is IGateApi gate ? RoutesOf(gate, logger) : [];
+        var routes = node is IGateApi gate
+            ? OpenApiDocument.AddTo([.. RoutesOf(gate, logger), .. probes.Routes])
+            : probes.Routes;
         if (options.Drops is { } drops)
             _app.Use((context, next) =>
             {
@@ -44,7 +46,7 @@ public sealed class ApiServer : IAsyncDisposable
                 context.Abort();
                 return Task.CompletedTask;
             });
-        new ApiPipeline(node, access, _metrics, [.. ofGate, .. probes.Routes], logger).Build(_app);
+        new ApiPipeline(node, access, _metrics, routes, logger).Build(_app);
     }
 
     /// <summary>Where it listens, without a trailing slash.</summary>

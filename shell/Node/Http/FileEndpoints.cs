@@ -17,12 +17,17 @@ internal sealed class FileEndpoints(GateCalls gate)
 
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("PUT", "/v1/files/{sha256}", "keep a file for the jobs that list it", [], PutAsync)
+        new("putFile", "PUT", "/v1/files/{sha256}", "keep a file for the jobs that list it", PutAsync)
         {
+            Takes = new("application/octet-stream"),
+            Gives = ApiJson.Compact.FileJson,
             Needs = AccessRole.Submit,
             Change = "send-file",
         },
-        new("GET", "/v1/files/{sha256}", "200 if the gates have this file, else 404", [], FindAsync),
+        new("findFile", "GET", "/v1/files/{sha256}", "200 if the gates have this file, else 404", FindAsync)
+        {
+            Gives = ApiJson.Compact.FileJson,
+        },
     ];
 
     private async Task PutAsync(HttpContext context)

@@ -22,6 +22,9 @@ internal sealed class JobEndpoints(
     private const int LimitDefault = 50;
     private const int LimitMax = 1000;
 
+    private static readonly ApiBody JobFile =
+        new("application/json", "A job file. 'hyperscale schema' prints its JSON Schema");
+
     private readonly JsonResponse _json = new(options.ReadWithin);
     private readonly TokenQuotas _quotas = new(gate, options.Time);
     private readonly GateRemarks _remarks = new(options.TestTarget);
@@ -29,36 +32,65 @@ internal sealed class JobEndpoints(
 
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("POST", "/v1/jobs", "submit a job file; ?target=URL replaces ${TARGET}; submitting again with "
-            + "the same Idempotency-Key returns the same job", ["target"], SubmitAsync)
+        new("submitJob", "POST", "/v1/jobs", "submit a job file; ?target=URL replaces ${TARGET}; "
+            + "submitting again with the same Idempotency-Key returns the same job", SubmitAsync)
         {
+            Query = [new("target")],
+            Headers = [new(SubmissionKey.Header)],
+            Takes = JobFile,
+            Gives = ApiJson.Compact.AcceptedJson,
+            Statuses = [StatusCodes.Status202Accepted],
             Needs = AccessRole.Submit,
             Change = "submit",
         },
-        new("POST", "/v1/routing", "where this job file would run, and why; it submits nothing", ["target"],
+        new("routeJob", "POST", "/v1/routing", "where this job file would run, and why; it submits nothing",
             RouteAsync)
         {
+            Query = [new("target")],
+            Takes = JobFile,
+            Gives = ApiJson.Compact.RoutingJson,
             Needs = AccessRole.Read,
             Change = null,
         },
-        new("GET", "/v1/jobs", "list jobs, newest first; ?limit=50, at most 1000; ?name=, ?state= and "
-            + "?owner= filter them", ["limit", "name", "state", "owner"], ListAsync),
-        new("GET", "/v1/jobs/{id}", "a job's status and, after its end, its report", [], GetAsync),
-        new("GET", "/v1/jobs/{id}/explain", "what a job waits for, and its retry budget", [], ExplainAsync),
-        new("GET", "/v1/jobs/{id}/series", "a job's counters and histograms, as dashboards get them", [],
-            SeriesAsync),
-        new("GET", "/v1/jobs/{id}/events", "follow a job until it ends, with server-sent events; "
-            + "?report=true adds the merged numbers so far", ["report"], FollowAsync)
+        new("listJobs", "GET", "/v1/jobs", "list jobs, newest first; ?limit=50, at most 1000; ?name=, "
+            + "?state= and ?owner= filter them", ListAsync)
         {
-            IsStream = true,
+            Query = [new("limit", "integer"), new("name"), new("state"), new("owner")],
+            Gives = ApiJson.Compact.JobListJson,
         },
-        new("DELETE", "/v1/jobs/{id}", "cancel a job", [], CancelAsync)
+        new("getJob", "GET", "/v1/jobs/{id}", "a job's status and, after its end, its report", GetAsync)
         {
+            Gives = ApiJson.Compact.StatusJson,
+        },
+        new("explainJob", "GET", "/v1/jobs/{id}/explain", "what a job waits for, and its retry budget",
+            ExplainAsync)
+        {
+            Gives = ApiJson.Compact.ExplanationJson,
+        },
+        new("getJobSeries", "GET", "/v1/jobs/{id}/series",
+            "a job's counters and histograms, as dashboards get them", SeriesAsync)
+        {
+            Gives = ApiJson.Compact.SeriesJson,
+        },
+        new("followJob", "GET", "/v1/jobs/{id}/events", "follow a job until it ends, with server-sent "
+            + "events; ?report=true adds the merged numbers so far", FollowAsync)
+        {
+            Query = [new("report", "boolean")],
+            Headers = [new(JobEvents.LastIdHeader)],
+            Gives = new("text/event-stream", "An event 'status' has a Status, and 'problem' a Problem"),
+            Statuses = [StatusCodes.Status200OK, StatusCodes.Status204NoContent],
+        },
+        new("cancelJob", "DELETE", "/v1/jobs/{id}", "cancel a job", CancelAsync)
+        {
+            Gives = ApiJson.Compact.StatusJson,
+            Statuses = [StatusCodes.Status200OK, StatusCodes.Status202Accepted],
             Needs = AccessRole.Submit,
             Change = "cancel",
         },
-        new("DELETE", "/v1/jobs/{id}/hold", "let a job run that is held after a restore", [], ResumeAsync)
+        new("resumeJob", "DELETE", "/v1/jobs/{id}/hold", "let a job run that is held after a restore",
+            ResumeAsync)
         {
+            Gives = ApiJson.Compact.StatusJson,
             Change = "resume",
         },
     ];

@@ -18,6 +18,8 @@ namespace Hyperscale.Det.Shell.Node.Http;
 internal sealed class JobEvents(
     JobReader gate, GateRemarks remarks, ApiOptions options, HttpContext context, bool hasReport)
 {
+    public const string LastIdHeader = "Last-Event-ID";
+
     private long _lastWrite;
     private LatencyHistogram? _latencies;
 
@@ -25,7 +27,7 @@ internal sealed class JobEvents(
     /// of reach for too long, or <paramref name="stopping"/>.</summary>
     public async Task RunAsync(JobStatus status, CancellationToken stopping)
     {
-        var seen = context.Request.Headers["Last-Event-ID"].ToString();
+        var seen = context.Request.Headers[LastIdHeader].ToString();
         var isSeen = seen == JobJson.RevisionText(status.Revision);
         if (isSeen && status.IsTerminal)
         {

@@ -22,12 +22,15 @@ internal sealed class JoinEndpoints(WorkerAdmission admission, ILogger logger)
         var own = new JoinEndpoints(admission, logger);
         return
         [
-            new("GET", JoinClient.Path, "the cluster's CA", [], own.Guarded(own.OfferAsync))
+            new("getAuthority", "GET", JoinClient.Path, "the cluster's CA", own.Guarded(own.OfferAsync))
             {
+                Gives = JoinJson.Default.JoinOffer,
                 Needs = null,
             },
-            new("POST", JoinClient.Path, "a certificate for a worker", [], own.Guarded(own.JoinAsync))
+            new("join", "POST", JoinClient.Path, "a certificate for a worker", own.Guarded(own.JoinAsync))
             {
+                Takes = JoinJson.Default.JoinRequest,
+                Gives = JoinJson.Default.JoinGrant,
                 Needs = null,
                 Change = "join",
             },

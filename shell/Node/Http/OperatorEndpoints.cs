@@ -17,20 +17,34 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
 
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("GET", "/v1/cluster", "state of the datacenters and of all nodes", [], ClusterAsync),
-        new("PUT", "/v1/drain", "drain the node ?node=ID: it gets no new work, and ends its work", ["node"],
+        new("getCluster", "GET", "/v1/cluster", "state of the datacenters and of all nodes", ClusterAsync)
+        {
+            Gives = ApiJson.Compact.ClusterJson,
+        },
+        new("drain", "PUT", "/v1/drain", "drain the node ?node=ID: it gets no new work, and ends its work",
             context => DrainAsync(context, isDraining: true))
         {
+            Query = [new("node", IsRequired: true)],
+            Gives = ApiJson.Compact.ClusterJson,
             Change = "drain",
         },
-        new("DELETE", "/v1/drain", "let the node ?node=ID work again", ["node"],
+        new("undrain", "DELETE", "/v1/drain", "let the node ?node=ID work again",
             context => DrainAsync(context, isDraining: false))
         {
+            Query = [new("node", IsRequired: true)],
+            Gives = ApiJson.Compact.ClusterJson,
             Change = "undrain",
         },
-        new("GET", "/v1/routing",
-            "which datacenters would run a job, and why; ?count=1&cores=1&prefer=a,b&only=c",
-            ["count", "cores", "prefer", "only", "slo"], RoutingAsync),
+        new("getRouting", "GET", "/v1/routing",
+            "which datacenters would run a job, and why; ?count=1&cores=1&prefer=a,b&only=c", RoutingAsync)
+        {
+            Query =
+            [
+                new("count", "integer"), new("cores", "integer"), new("prefer"), new("only"),
+                new("slo", "boolean"),
+            ],
+            Gives = ApiJson.Compact.RoutingJson,
+        },
     ];
 
     private Task ClusterAsync(HttpContext context) => ClusterAsync(context, null);

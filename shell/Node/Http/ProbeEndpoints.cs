@@ -6,12 +6,20 @@ internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
 {
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("GET", "/livez", "200 if the process is alive", [], LivezAsync) { Needs = null },
-        new("GET", "/readyz", "200 if this node can work, else 503 and the reason", [], ReadyzAsync)
+        new("checkAlive", "GET", "/livez", "200 if the process is alive", LivezAsync)
         {
+            Gives = ApiBody.Text,
             Needs = null,
         },
-        new("GET", "/metrics", "metrics for Prometheus", [], MetricsAsync),
+        new("checkReady", "GET", "/readyz", "200 if this node can work, else 503 and the reason", ReadyzAsync)
+        {
+            Gives = ApiBody.Text,
+            Needs = null,
+        },
+        new("getMetrics", "GET", "/metrics", "metrics for Prometheus", MetricsAsync)
+        {
+            Gives = ApiBody.Text,
+        },
     ];
 
     private Task LivezAsync(HttpContext context) => TextResponse.WriteAsync(context, "alive\n");

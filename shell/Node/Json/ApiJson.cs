@@ -63,6 +63,7 @@ public sealed partial class ApiJson : JsonSerializerContext
             new DurationConverter(),
             new LowerCamel<JobState>(),
             new LowerCamel<JobConclusion>(),
+            new LowerCamel<BeforeAfterState>(),
             new LowerCamel<SlotPhase>(),
             new LowerCamel<SlotState>(),
             new LowerCamel<WorkflowPhase>(),

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Node.Json;
@@ -9,7 +8,7 @@ namespace Hyperscale.Det.Shell.Node.Json;
 /// <param name="Datacenter">Null while no datacenter has them.</param>
 /// <param name="Worker">Null before their end, and if no worker got them.</param>
 public sealed record BeforeAfterJson(
-    [property: JsonConverter(typeof(LowerCamel<BeforeAfterState>))] BeforeAfterState State,
+    BeforeAfterState State,
     string Reason,
     string? Datacenter,
     string? Worker,

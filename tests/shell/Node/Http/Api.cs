@@ -31,7 +31,7 @@ internal sealed class Api : IAsyncDisposable
         (_server, Gate) = (server, gate);
         // A response that is not read to its end ends its connection at once.
         var handler = new SocketsHttpHandler { ResponseDrainTimeout = TimeSpan.Zero };
-        Client = new HttpClient(handler)
+        Client = new HttpClient(new OpenApiJudge(handler))
         {
             BaseAddress = new Uri(server.Url),
             Timeout = Patience,

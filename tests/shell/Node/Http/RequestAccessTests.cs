@@ -14,6 +14,7 @@ public sealed class RequestAccessTests : IDisposable
     {
         ["GET /"] = null,
         ["GET /livez"] = null,
+        ["GET /openapi.json"] = null,
         ["GET /readyz"] = null,
         ["GET /metrics"] = AccessRole.Read,
         ["GET /v1/cluster"] = AccessRole.Read,
