@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Hyperscale.Det.Shell.Cli.Commands;
+using Hyperscale.Det.Shell.Cli.Library;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Transport;
@@ -17,6 +18,8 @@ public static class CliProgram
     /// <summary>Runs a command line; the result is the process's exit code.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, CliContext context)
     {
+        if (arguments is [TestClusterCommand.Name, _, _, _, ..])
+            return await TryAsync(() => TestClusterCommand.RunAsync(arguments, context), false, context);
         var verbose = new Option<bool>("--verbose")
         {
             Description = "Show more: every change of a job, whole results, debug logs, and stack traces",
@@ -38,22 +41,27 @@ public static class CliProgram
         }
 
         if (parsed.Action is ParseErrorAction) return RefuseArguments(parsed, context);
+        var configuration = new InvocationConfiguration
+        {
+            Output = context.Out,
+            Error = context.Error,
+            EnableDefaultExceptionHandler = false,
+            ProcessTerminationTimeout = null,
+        };
+        var code = await TryAsync(() => parsed.InvokeAsync(configuration), parsed.GetValue(verbose), context);
+        // A script that lost its arguments must not seem to succeed.
+        return arguments is [] ? (int)ExitCode.Usage : code;
+    }
+
+    private static async Task<int> TryAsync(Func<Task<int>> command, bool isVerbose, CliContext context)
+    {
         try
         {
-            var configuration = new InvocationConfiguration
-            {
-                Output = context.Out,
-                Error = context.Error,
-                EnableDefaultExceptionHandler = false,
-                ProcessTerminationTimeout = null,
-            };
-            var code = await parsed.InvokeAsync(configuration);
-            // A script that lost its arguments must not seem to succeed.
-            return arguments is [] ? (int)ExitCode.Usage : code;
+            return await command();
         }
         catch (Exception e)
         {
-            return (int)Tell(e, parsed.GetValue(verbose), context);
+            return (int)Tell(e, isVerbose, context);
         }
     }
 

@@ -14,10 +14,12 @@ internal sealed record Arrow(string FromFolder, string ToFolder, string FromType
 /// compiler; the using directives of the source, checked beside this, show those.</remarks>
 internal static class FolderArrows
 {
-    /// <summary>The simulator's package publishes it, so it alone does not follow its folder.</summary>
-    public const string PackageNamespace = "Hyperscale.Det.Sim.Machines";
-
-    public const string PackageFolder = "Engine/Machines";
+    /// <summary>Packages publish these namespaces, so they alone do not follow their folders.</summary>
+    public static readonly IReadOnlyDictionary<string, string> Packages = new Dictionary<string, string>
+    {
+        ["Engine/Machines"] = "Hyperscale.Det.Sim.Machines",
+        ["Testing"] = "Hyperscale.Det.Testing",
+    };
 
     public const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly
@@ -42,7 +44,7 @@ internal static class FolderArrows
 
     /// <summary>The namespace after the root, as a path; null outside of the root.</summary>
     public static string? FolderOf(Type type, string root) =>
-        type.Namespace == PackageNamespace ? PackageFolder
+        Packages.FirstOrDefault(one => one.Value == type.Namespace).Key is { } folder ? folder
         : type.Namespace?.StartsWith(root + ".", StringComparison.Ordinal) == true
             ? type.Namespace[(root.Length + 1)..].Replace('.', '/')
             : null;

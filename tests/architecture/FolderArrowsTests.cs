@@ -103,8 +103,8 @@ public sealed partial class FolderArrowsTests
     public void Every_namespace_follows_the_path_of_its_file() => Rule.IsKept(
         from tree in SourceTree.All
         from file in tree.Files
-        let line = file.Folder == FolderArrows.PackageFolder
-            ? $"namespace {FolderArrows.PackageNamespace};"
+        let line = FolderArrows.Packages.TryGetValue(file.Folder, out var published)
+            ? $"namespace {published};"
             : $"namespace {tree.Root}.{file.Folder.Replace('/', '.')};"
         where !file.Text.Contains(line, StringComparison.Ordinal)
         select $"{file.Path} must have '{line}'");

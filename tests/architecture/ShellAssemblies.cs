@@ -13,5 +13,5 @@ internal static class ShellAssemblies
     ];
 
     public static readonly IReadOnlyList<Assembly> All =
-        [typeof(Shell.Cli.CliProgram).Assembly, .. Libraries];
+        [typeof(Shell.Cli.CliProgram).Assembly, typeof(Testing.LoadTest).Assembly, .. Libraries];
 }

@@ -24,6 +24,10 @@ internal sealed class ClientKeys(string directory)
     /// <summary>Keeps the file in the user's state directory.</summary>
     public static ClientKeys OfUser() => new(StateDirectory());
 
+    /// <summary>A key that needs no file, because its client has a new name.</summary>
+    public static IdempotencyKey OfNewClient() =>
+        new IdempotencyKeyGenerator(NewClientId(), 0, Random()).Next();
+
     /// <summary>Where this user's commands keep what they must remember.</summary>
     public static string StateDirectory()
     {
@@ -59,7 +63,7 @@ internal sealed class ClientKeys(string directory)
         catch (Exception e) when (e is DiskFailureException or IOException or UnauthorizedAccessException)
         {
             note($"cannot save this client's name, so a new one is used for this job: {e.Message}");
-            return new IdempotencyKeyGenerator(NewClientId(), 0, Random()).Next();
+            return OfNewClient();
         }
     }
 

@@ -72,7 +72,10 @@ internal sealed partial class GateClient
         if (doubt is not null)
             return new CliException(
                 last.Fault == TryFault.Crashed ? last.Error.Code : ExitCode.Unreachable,
-                [doubt, .. reasons.SelectMany(reason => reason.Split('\n'))]);
+                [doubt, .. reasons.SelectMany(reason => reason.Split('\n'))])
+            {
+                IsInDoubt = true,
+            };
         return last.IsFinal
             ? last.Error
             : new CliException(

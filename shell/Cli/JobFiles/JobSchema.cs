@@ -49,6 +49,10 @@ internal static partial class JobSchema
         return $"{job.ToJsonString(readable)}\n";
     }
 
+    /// <summary>What an editor shows for a field, without Markdown.</summary>
+    public static string DescriptionOf(JobFieldAttribute field) => Markup().Replace(
+        field.Default is null ? field.Text : $"{field.Text}. Default: {field.Default}", "$1");
+
     // Keywords for one type say nothing of the others, so a value of several types needs no alternatives.
     private static JsonObject Of(JobFileShape shape, JsonObject schema, bool isOptional = false)
     {
@@ -113,9 +117,8 @@ internal static partial class JobSchema
         var properties = schema["properties"] = new JsonObject();
         foreach (var field in fields)
         {
-            var text = field.Default is null ? field.Text : $"{field.Text}. Default: {field.Default}";
             properties[field.Name] = Of(
-                JobFileShape.Of(field), new() { ["description"] = Markup().Replace(text, "$1") },
+                JobFileShape.Of(field), new() { ["description"] = DescriptionOf(field) },
                 isOptional: field.Required is null);
         }
 

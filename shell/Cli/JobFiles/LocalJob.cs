@@ -17,6 +17,7 @@ internal sealed class LocalJob
 
     private readonly List<JobUrlUse> _urls = [];
     private readonly string _file;
+    private readonly string _folder;
     private readonly bool _isScaled;
     private readonly JobText _text;
     private readonly LocalFiles _local;
@@ -25,21 +26,24 @@ internal sealed class LocalJob
     private readonly ReadOnlyMemory<byte> _filled;
     private readonly List<JobFault> _unfilled = [];
 
-    private LocalJob(string file, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale)
+    private LocalJob(
+        string file, string folder, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale)
     {
-        (_file, _isScaled) = (file, scale is not null);
+        (_file, _folder, _isScaled) = (file, folder, scale is not null);
         _text = JobText.Of(file, saved);
         var values = new ClientValues(variables, Environment.GetEnvironmentVariable);
         _filled = new ClientFields(scale, Beside).Fill(values.Fill(_text.Json, _unfilled));
-        // The workloads of 'run' inherit our environment, and a command can print it.
-        foreach (var name in values.SecretSources) Environment.SetEnvironmentVariable(name, null);
+        SecretSources = [.. values.SecretSources];
         Bytes = JsonText.Plain(_filled);
-        _local = new LocalFiles(Path.GetDirectoryName(Path.GetFullPath(file))!);
+        _local = new LocalFiles(folder);
     }
 
     /// <summary>The job in UTF-8 and without comments, as gates of any version read it. Once it was read, it
     /// describes its files.</summary>
     public ReadOnlyMemory<byte> Bytes { get; private set; }
+
+    /// <summary>The environment variables that the job's secrets come from.</summary>
+    public IReadOnlyList<string> SecretSources { get; }
 
     /// <summary>The files that travel with the job, once it was read.</summary>
     public IReadOnlyList<LocalFile> Files => _local.Found;
@@ -67,7 +71,12 @@ internal sealed class LocalJob
     /// <summary>A job that has no file.</summary>
     /// <param name="name">Stands for the file in messages.</param>
     public static LocalJob Of(string name, JsonObject job, string? scale) =>
-        new(name, Encoding.UTF8.GetBytes(job.ToJsonString()), [], scale);
+        new(name, ".", Encoding.UTF8.GetBytes(job.ToJsonString()), [], scale);
+
+    /// <summary>A job in a string.</summary>
+    /// <param name="folder">Has the files that it uses.</param>
+    public static LocalJob Of(string text, string folder, IReadOnlyList<(string, string)> variables) =>
+        new("job", folder, Encoding.UTF8.GetBytes(text), variables, scale: null);
 
     /// <summary>Takes the job's secrets out of the environment of this process, so open a job only
     /// once.</summary>
@@ -75,6 +84,15 @@ internal sealed class LocalJob
     /// <exception cref="CliException">The file cannot be read.</exception>
     public static LocalJob Open(
         string file, IReadOnlyList<(string Name, string Value)>? variables = null, string? scale = null)
+    {
+        var job = Load(file, variables ?? [], scale);
+        // The workloads of 'run' inherit our environment, and a command can print it.
+        foreach (var name in job.SecretSources) Environment.SetEnvironmentVariable(name, null);
+        return job;
+    }
+
+    /// <summary>The same for a process whose environment is not ours to change.</summary>
+    public static LocalJob Load(string file, IReadOnlyList<(string, string)> variables, string? scale = null)
     {
         if (Directory.Exists(file))
             throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
@@ -85,7 +103,8 @@ internal sealed class LocalJob
                 throw new CliException(
                     ExitCode.Usage,
                     $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
-            return new LocalJob(file, File.ReadAllBytes(file), variables ?? [], scale);
+            var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
+            return new LocalJob(file, folder, File.ReadAllBytes(file), variables, scale);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -138,7 +157,7 @@ internal sealed class LocalJob
         Parse(target ?? (NeedsTarget ? StandIn : null), faults, notes);
 
     private byte[]? Beside(string name) =>
-        new FileInfo(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(_file))!, name))
+        new FileInfo(Path.Combine(_folder, name))
             is { Exists: true, Length: <= JobLimits.SpecBytesMax } found
             ? File.ReadAllBytes(found.FullName)
             : null;

@@ -6,8 +6,8 @@ namespace Hyperscale.Det.Shell.Cli.Options;
 /// <summary>The options of the commands that can compare a result with an earlier one.</summary>
 internal sealed class BaselineOptions
 {
-    private const int UsualPercent = 10;
-    private const int PercentMax = 1000;
+    public const int UsualPercent = 10;
+    public const int PercentMax = 1000;
 
     private readonly Option<decimal?> _tolerance = Tolerance(
         $"By how much the result may be worse than its baseline [default: {UsualPercent}%]");

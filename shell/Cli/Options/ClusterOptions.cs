@@ -9,9 +9,6 @@ namespace Hyperscale.Det.Shell.Cli.Options;
 /// <summary>The options of the commands that start a cluster.</summary>
 internal sealed class ClusterOptions
 {
-    // All nodes share this machine.
-    private const int GrowthMax = 8;
-
     private readonly Option<int> _gates;
     private readonly Option<int> _datacenters;
     private readonly Option<int> _managers;
@@ -51,20 +48,16 @@ internal sealed class ClusterOptions
     /// </summary>
     public ClusterShape ReadFor(JobSpec job, ParseResult parsed)
     {
-        var shape = Read(parsed);
-        return shape with
+        var grown = Read(parsed).GrownFor(job);
+        return grown with
         {
-            Datacenters = Grown(_datacenters, shape.Datacenters, job.Datacenters.Count),
-            // A data directory keeps the datacenters that it has.
-            Names = shape.DataDirectory is null ? [.. job.Datacenters.Named] : [],
-            Workers = Grown(_workers, shape.Workers, job.Workflows.Max(workflow => workflow.Part.Count)),
-            Cores = Grown(_cores, shape.Cores, job.Workflows.Max(workflow => workflow.Cores)),
+            Datacenters = Given(_datacenters) ?? grown.Datacenters,
+            Workers = Given(_workers) ?? grown.Workers,
+            Cores = Given(_cores) ?? grown.Cores,
         };
 
-        int Grown(Option<int> option, int value, int needed) =>
-            parsed.GetResult(option) is { Implicit: false }
-                ? value
-                : Math.Max(value, Math.Min(needed, GrowthMax));
+        int? Given(Option<int> option) =>
+            parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;
     }
 
     public ClusterShape Read(ParseResult parsed) => new(

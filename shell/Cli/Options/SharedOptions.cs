@@ -135,10 +135,11 @@ internal static class SharedOptions
     private static Uri[] DefaultGates() =>
         Environment.GetEnvironmentVariable(GatesVariable)?.Split(',', StringSplitOptions.RemoveEmptyEntries)
             is { Length: > 0 } texts
-            ? [.. texts.Select(GateOf)]
+            ? [.. texts.Select(text => GateOf(GatesVariable, text))]
             : [DefaultGate];
 
-    private static Uri GateOf(string text) =>
-        OptionParsers.UrlOf(GatesVariable, text.Trim(), $"{DefaultGate}", out var fault)
+    /// <param name="source">Names the setting that has the text.</param>
+    public static Uri GateOf(string source, string text) =>
+        OptionParsers.UrlOf(source, text.Trim(), $"{DefaultGate}", out var fault)
         ?? throw new CliException(ExitCode.Usage, fault);
 }

@@ -46,6 +46,10 @@ internal static class ResultSheet
         (double?)report.Workflows.FirstOrDefault(one => one.Name == workflow)?.Numbers.Rate
         ?? report.Cells.Where(cell => cell.Workflow == workflow).Sum(cell => RateOf(cell, report, plan));
 
+    /// <summary>Requests a second of one datacenter.</summary>
+    public static double RateOf(PartJson datacenter, ReportJson report, JobPlan plan) =>
+        Rate(datacenter.Numbers, LengthOf(datacenter, report, plan));
+
     /// <summary>How long load was made, in the datacenter where it lasted longest. After a move it is the
     /// mean of all parts.</summary>
     public static Duration LengthOf(ReportJson report, JobPlan plan) => report.Totals.Rate is > 0 and var rate
@@ -71,9 +75,6 @@ internal static class ResultSheet
         plan.Workflows.FirstOrDefault(workflow => workflow.Name == cell.Workflow) is { } workflow
             ? LengthOf(workflow, cell.Numbers, report)
             : Duration.Zero);
-
-    private static double RateOf(PartJson datacenter, ReportJson report, JobPlan plan) =>
-        Rate(datacenter.Numbers, LengthOf(datacenter, report, plan));
 
     private static Duration LengthOf(PartJson datacenter, ReportJson report, JobPlan plan) =>
         plan.LongestChain(workflow => LengthOf(

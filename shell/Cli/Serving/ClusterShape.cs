@@ -1,4 +1,5 @@
 using System.Net;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Serving;
@@ -12,8 +13,26 @@ namespace Hyperscale.Det.Shell.Cli.Serving;
 internal sealed record ClusterShape(
     int Gates, int Datacenters, int Managers, int Workers, int Cores, string? DataDirectory, IPEndPoint Http)
 {
+    // All nodes share this machine.
+    private const int GrowthMax = 8;
+
     /// <summary>Of the first datacenters. The others have letters.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
+
+    /// <summary>With more datacenters, workers and cores, if the job needs them.</summary>
+    public ClusterShape GrownFor(JobSpec job)
+    {
+        return this with
+        {
+            Datacenters = Grown(Datacenters, job.Datacenters.Count),
+            // A data directory keeps the datacenters that it has.
+            Names = DataDirectory is null ? [.. job.Datacenters.Named] : [],
+            Workers = Grown(Workers, job.Workflows.Max(workflow => workflow.Part.Count)),
+            Cores = Grown(Cores, job.Workflows.Max(workflow => workflow.Cores)),
+        };
+
+        static int Grown(int value, int needed) => Math.Max(value, Math.Min(needed, GrowthMax));
+    }
 
     public override string ToString() =>
         $"{Figures.Counted(Gates, "gate")}, {Figures.Counted(Datacenters, "datacenter")} with "

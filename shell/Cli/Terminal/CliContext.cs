@@ -35,11 +35,19 @@ public sealed record CliContext(
             Console.Out, Console.Error, isTerminal, hasColors,
             isTerminal ? WidthOfTerminal() : WidthOfFiles, TimeProvider.System)
         {
-            Token = Environment.GetEnvironmentVariable("HYPERSCALE_TOKEN")?.Trim() is { Length: > 0 } token
-                ? token
-                : null,
+            Token = TokenOf(given: null),
         };
     }
+
+    /// <summary>For output that is no terminal.</summary>
+    public static CliContext OfFiles(TextWriter output, TextWriter error) =>
+        new(output, error, IsTerminal: false, HasColors: false, WidthOfFiles, TimeProvider.System);
+
+    /// <summary>The given token, or else that of the environment; null if there is none.</summary>
+    public static string? TokenOf(string? given) =>
+        (given ?? Environment.GetEnvironmentVariable("HYPERSCALE_TOKEN"))?.Trim() is { Length: > 0 } token
+            ? token
+            : null;
 
     /// <summary>Writes one line <c>hyperscale: message</c>, with control codes replaced by blanks.</summary>
     public void WriteError(string message) => WriteError(message, null);

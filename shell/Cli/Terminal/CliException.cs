@@ -12,4 +12,7 @@ public sealed class CliException(ExitCode code, params IReadOnlyList<string> mes
 
     /// <summary>The gate's response, if that is the cause.</summary>
     public ProblemJson? Problem { get; init; }
+
+    /// <summary>Whether a change may have been made all the same.</summary>
+    public bool IsInDoubt { get; init; }
 }

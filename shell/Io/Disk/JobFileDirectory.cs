@@ -16,13 +16,9 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
 
     private const string TemporaryPrefix = "hyperscale-files-";
     private const string Partial = ".part";
-    private const string LockFile = "lock";
-
-    // A directory of another process may not be locked yet.
-    private static readonly TimeSpan YouthMax = TimeSpan.FromMinutes(1);
 
     private readonly Lock _making = new();
-    private int? _lock;
+    private HeldFolder? _held;
 
     /// <summary>For a node without a data directory. Nothing is made before the first file comes.</summary>
     public static JobFileDirectory Temporary(string parent) =>
@@ -74,10 +70,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
                 return;
             }
 
-            _lock = Os.Files.TryLock(Path.Combine(path, LockFile));
-            var parent = Path.GetDirectoryName(path)!;
-            foreach (var left in Directory.EnumerateDirectories(parent, $"{TemporaryPrefix}*"))
-                if (left != path) DeleteIfLeft(left);
+            _held = new HeldFolder(path, TemporaryPrefix);
         }
     }
 
@@ -133,14 +126,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     }
 
     /// <summary>The node has ended.</summary>
-    public void Close()
-    {
-        if (_lock is not { } held) return;
-        _lock = null;
-        // Windows deletes no open file.
-        Os.Files.Unlock(held, path);
-        TemporaryFolder.Delete(path);
-    }
+    public void Close() => _held?.Delete();
 
     private static FileId? IdOf(FileInfo file) =>
         FileId.IsSha256(file.Name) && file.Length <= FileLimits.BytesMax
@@ -154,22 +140,5 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         foreach (var part in Directory.GetFileSystemEntries(work, "*", SearchOption.AllDirectories))
             Os.Files.GiveTo(owner, part);
         Os.Files.GiveTo(owner, work);
-    }
-
-    // Its process was killed if nobody holds the lock.
-    private static void DeleteIfLeft(string directory)
-    {
-        var lockPath = Path.Combine(directory, LockFile);
-        if (DateTime.UtcNow - Directory.GetLastWriteTimeUtc(directory) < YouthMax) return;
-        try
-        {
-            if (Os.Files.TryLock(lockPath) is not { } held) return;
-            Os.Files.Unlock(held, lockPath);
-            TemporaryFolder.Delete(directory);
-        }
-        // Another user's, or another process deletes it too.
-        catch (DiskFailureException)
-        {
-        }
     }
 }

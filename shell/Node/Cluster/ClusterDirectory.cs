@@ -8,12 +8,14 @@ namespace Hyperscale.Det.Shell.Node.Cluster;
 /// cluster.</summary>
 internal sealed class ClusterDirectory : IDisposable
 {
-    private const string Prefix = "hyperscale-";
+    private const string Prefix = "hyperscale-embedded-";
     private const string Mark = "cluster";
 
-    private readonly bool _isTemporary;
+    // Null for a directory of the user's.
+    private readonly HeldFolder? _held;
 
-    private ClusterDirectory(string path, bool isTemporary) => (Path, _isTemporary) = (path, isTemporary);
+    private ClusterDirectory(string path, bool isTemporary) =>
+        (Path, _held) = (path, isTemporary ? new HeldFolder(path, Prefix) : null);
 
     public string Path { get; }
 
@@ -55,7 +57,7 @@ internal sealed class ClusterDirectory : IDisposable
             }
 
             initNodes();
-            if (!_isTemporary) DurableFile.Write(Path, Mark, Encoding.UTF8.GetBytes($"{shape}\n"));
+            if (_held is null) DurableFile.Write(Path, Mark, Encoding.UTF8.GetBytes($"{shape}\n"));
         }
         catch (Exception e) when (e is UnauthorizedAccessException or DirectoryNotFoundException)
         {
@@ -63,10 +65,7 @@ internal sealed class ClusterDirectory : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        if (_isTemporary) TemporaryFolder.Delete(Path);
-    }
+    public void Dispose() => _held?.Delete();
 
     private static DataDirectoryException Refusal(string place, Exception cause) => new(
         $"the data directory {place} cannot be used: {cause.Message}; choose a directory that this user may "

@@ -158,6 +158,9 @@ internal static partial class NativeProcess
         if (error != InvalidArgument) throw Failure("prctl", error);
     }
 
+    /// <summary>It fails only for a process that already leads a group of its own.</summary>
+    public static void LeaveGroup() => _ = NewSession();
+
     /// <summary>Has the kernel kill this process when the thread that started it ends.</summary>
     public static void DieWithParent()
     {
@@ -238,6 +241,9 @@ internal static partial class NativeProcess
 
     [LibraryImport("libc", EntryPoint = "sysconf")]
     private static partial long SystemConfiguration(int name);
+
+    [LibraryImport("libc", EntryPoint = "setsid")]
+    private static partial int NewSession();
 
     [LibraryImport(
         "libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -16,6 +16,8 @@ internal sealed class OwnProcess : IOwnProcess
 
     public void DieWithParent() => NativeProcess.DieWithParent();
 
+    public void LeaveGroup() => NativeProcess.LeaveGroup();
+
     public void Kill() => NativeProcess.Signal(Environment.ProcessId, NativeProcess.SignalKill);
 
     public void GiveWay() => NativeProcess.GiveWay();

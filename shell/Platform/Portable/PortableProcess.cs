@@ -23,6 +23,10 @@ internal sealed class PortableProcess : IOwnProcess
     {
     }
 
+    public void LeaveGroup()
+    {
+    }
+
     public void Kill()
     {
         using var own = Process.GetCurrentProcess();

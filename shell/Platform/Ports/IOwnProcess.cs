@@ -13,6 +13,10 @@ internal interface IOwnProcess
     /// </summary>
     void DieWithParent();
 
+    /// <summary>Keeps a signal for the parent's process group from this process, where the system can.
+    /// </summary>
+    void LeaveGroup();
+
     /// <summary>Ends this process at once, whatever its threads do.</summary>
     void Kill();
 

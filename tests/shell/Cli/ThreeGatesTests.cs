@@ -195,7 +195,7 @@ public sealed class ThreeGatesTests
             await response.Content.ReadAsStringAsync(Cancellation), ApiJson.Compact.ProblemJson)!;
 
     /// <summary>Who leads a group; while that changes nobody does.</summary>
-    private static async Task<string> LeaderOfAsync(ProcessCluster cluster, int group)
+    internal static async Task<string> LeaderOfAsync(ProcessCluster cluster, int group)
     {
         string? leader = null;
         await WaitFor.TrueAsync(async () =>

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
+using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
@@ -22,7 +23,17 @@ public sealed class RecipeTests
     };
 
     public static TheoryData<string> Recipes => AtNight.AllBut(
-        "oauth", Directory.GetFiles(Manual.PathOf("recipes")).Select(one => Path.GetFileName(one)[..^3]));
+        "oauth",
+        Directory.GetFiles(Manual.PathOf("recipes")).Select(one => Path.GetFileName(one)[..^3])
+            .Except(["aspnet"]));
+
+    // InstallTests runs the example.
+    [Theory]
+    [InlineData("LoadTests.cs")]
+    [InlineData("page.yaml")]
+    public void The_recipe_for_xunit_shows_its_example(string file) => Assert.Contains(
+        File.ReadAllText($"{Examples.Directory}/aspnet/Shop.Tests/{file}"),
+        Manual.TextOf("recipes/aspnet.md"), StringComparison.Ordinal);
 
     [Fact(Explicit = true)]
     public async Task The_tutorial_ends_with_a_test_for_each_threshold()

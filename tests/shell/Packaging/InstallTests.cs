@@ -43,6 +43,17 @@ public sealed class InstallTests : IDisposable
         systemd-analyze verify files/usr/lib/systemd/system/*.service
         """);
 
+    [Fact(Explicit = true)]
+    public Task The_example_for_xunit_fails_only_on_its_slow_page() => RunAsync("""
+        dotnet pack "$ROOT/shell/Testing" -o packages
+        export NUGET_PACKAGES=$PWD/cache
+        cp -r "$ROOT/shell/examples/aspnet" .
+        dotnet test aspnet/Shop.Tests -p:RestoreAdditionalProjectSources="$PWD/packages" | tee log
+        grep -E 'Failed: +1, Passed: +1,' log
+        grep 'conclusion: threshold crossed (p95Ms < 200)' log
+        test -s "$(grep -om1 '/[^ ]*html' log)"
+        """);
+
     private async Task RunAsync(string commands)
     {
         var start = new ProcessStartInfo("bash", ["-e", "-c", $"exec 2>&1\n{commands}"])

@@ -18,7 +18,7 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliContext context)
 {
     /// <summary>How long a cancelled job may take to end.</summary>
-    private static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
 
     // A search for a limit submits many jobs with the same notes.
     private readonly HashSet<string> _told = [];
@@ -66,7 +66,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
 
     /// <summary>Gives the numbers of an ended job to the collector, if the environment names one.</summary>
     /// <remarks>A fault is told but changes no exit code, because that is the job's conclusion.</remarks>
-    public async Task SendLastSeriesAsync(JobId job)
+    public static async Task SendLastSeriesAsync(GateClient gates, JobId job, CliContext context)
     {
         var settings = new OtlpSettings();
         foreach (var warning in settings.Warnings) context.WriteError(warning);

@@ -93,7 +93,7 @@ internal static class RunCommand
             var accepted = await follower.SubmitAsync(job.File, job.Target, job.Key);
             Announce(job.LoadAt(accepted), context);
             var code = await job.FinishAsync(accepted, follower, files, baseline, context);
-            await follower.SendLastSeriesAsync(accepted.Id);
+            await JobFollower.SendLastSeriesAsync(client, accepted.Id, context);
             return (int)code;
         });
     }

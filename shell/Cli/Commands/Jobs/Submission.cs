@@ -40,9 +40,20 @@ internal sealed record Submission(
     {
         var plan = JobPlan.Of(Spec);
         var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, IsJson, context));
-        ended = EarlierRun.Judge(baseline, AddTo(ended, RepeatOf(accepted)));
+        ended = Judge(ended, accepted, baseline);
         JobFollower.ShowResult(ended, plan, files, IsJson, context);
         return JobFollower.CodeOf(ended);
+    }
+
+    /// <summary>The ended job with what only this client knows.</summary>
+    public StatusJson Judge(StatusJson ended, AcceptedJson accepted, Baseline? baseline) =>
+        EarlierRun.Judge(baseline, AddTo(ended, RepeatOf(accepted)));
+
+    /// <summary>Tells the notes that only a gate can know. Reading the job has told the others.</summary>
+    public static void TellNotes(AcceptedJson accepted, CliContext context)
+    {
+        foreach (var note in accepted.Notes.Where(note => note.Path is "$.datacenters" or JobSecrets.Path))
+            context.WriteError(note.Message);
     }
 
     private StatusJson AddTo(StatusJson ended, DecisionNote? repeat)

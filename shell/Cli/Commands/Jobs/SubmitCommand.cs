@@ -76,8 +76,7 @@ internal static class SubmitCommand
         var accepted = await client.SubmitAsync(order.File.Bytes, order.Target, key, cancellation);
         accepted = accepted with { Load = LoadJson.Of(order.Spec) };
         Announce(order.LoadAt(accepted), context);
-        foreach (var note in accepted.Notes.Where(note => note.Path is "$.datacenters" or JobSecrets.Path))
-            context.WriteError(note.Message);
+        Submission.TellNotes(accepted, context);
         if (!order.IsJson && order.RepeatOf(accepted) is { } repeat) context.WriteError(repeat.ToLine());
         if (!order.IsJson) context.WriteError($"page: {client.PageOf(accepted.Id)}");
         context.Out.WriteLine(order.IsJson

@@ -1,0 +1,19 @@
+namespace Hyperscale.Det.Testing;
+
+/// <summary>Runs a job as a part of a test.</summary>
+public static class LoadTest
+{
+    /// <summary>Runs the job to its end, writes its reports, and throws unless it passed.</summary>
+    /// <param name="cancellationToken">Also cancels the job, so that its load ends.</param>
+    /// <exception cref="JobNotPassedException">The job ended with another conclusion.</exception>
+    /// <exception cref="HyperscaleException">The job could not run, or its result is unknown.</exception>
+    public static async Task<JobResult> RunAsync(
+        JobSource job, RunOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        var result = await ProgramContext.Program.RunAsync(job, options ?? new(), cancellationToken)
+            .ConfigureAwait(false);
+        result.ThrowUnlessPassed();
+        return result;
+    }
+}
