@@ -1073,7 +1073,7 @@ public enum ExtractMatch
 public enum HttpSettingsVersion
 {
     /// <summary>'1.1' in a job file.</summary>
-    [JsonStringEnumMemberName("1.1")] V11,
+    [JsonStringEnumMemberName("1.1")] V1_1,
 
     /// <summary>'2' in a job file.</summary>
     [JsonStringEnumMemberName("2")] V2,

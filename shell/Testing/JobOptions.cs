@@ -32,7 +32,7 @@ public sealed class RunOptions : JobOptions
     public string? Baseline { get; init; }
 
     /// <summary>By how much the job may be worse than its baseline: 0 to 1000, by default 10.</summary>
-    public int? TolerancePercent { get; init; }
+    public double? TolerancePercent { get; init; }
 
     /// <summary>Gets an HTML and a JSON report of each run. By default it is <c>hyperscale-reports</c>,
     /// beside the test's assembly.</summary>

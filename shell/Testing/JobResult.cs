@@ -4,9 +4,10 @@ namespace Hyperscale.Det.Testing;
 public sealed class JobResult
 {
     private readonly string _text;
-    private readonly Func<string, Task> _write;
+    private readonly Func<string, CancellationToken, Task> _write;
 
-    internal JobResult(string text, Func<string, Task> write) => (_text, _write) = (text, write);
+    internal JobResult(string text, Func<string, CancellationToken, Task> write) =>
+        (_text, _write) = (text, write);
 
     /// <summary>The job's id.</summary>
     public string Id { get; internal init; } = "";
@@ -47,7 +48,8 @@ public sealed class JobResult
 
     /// <summary>Writes a report to a file.</summary>
     /// <param name="path">Ends with .html, .json, .csv, .xml (JUnit) or .md.</param>
-    public Task WriteReportAsync(string path) => _write(path);
+    public Task WriteReportAsync(string path, CancellationToken cancellationToken = default) =>
+        _write(path, cancellationToken);
 
     /// <summary>The result as a terminal shows it.</summary>
     public override string ToString() => _text;

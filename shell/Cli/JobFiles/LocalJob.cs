@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
@@ -144,6 +145,15 @@ internal sealed class LocalJob
         : "--target has no effect, because the job has no ${TARGET}: the load goes to "
             + (Urls.Select(use => Uri.TryCreate(use.Url, UriKind.Absolute, out var to) ? to.Authority : null)
                 .OfType<string>().FirstOrDefault() ?? "what the job itself names");
+
+    /// <summary>Adds a threshold to the job that is sent, once it was read.</summary>
+    public void AddThreshold(string condition)
+    {
+        var job = JsonNode.Parse(Bytes.Span)!;
+        (job["thresholds"] ??= new JsonArray()).AsArray().Add((JsonNode)condition);
+        var plain = new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        Bytes = Encoding.UTF8.GetBytes(job.ToJsonString(plain));
+    }
 
     /// <summary>A message with the file, the JSON path and the line it is about.</summary>
     public string Told(string path, string message) => _isScaled && path == "$.scale"

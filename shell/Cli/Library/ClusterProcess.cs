@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Testing;
 
 namespace Hyperscale.Det.Shell.Cli.Library;
@@ -21,6 +22,7 @@ internal sealed class ClusterProcess : IAsyncDisposable
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _errors = new();
+    private string? _folder;
 
     /// <param name="program">The path of this program's assembly.</param>
     /// <param name="secrets">Environment variables that workloads must not inherit.</param>
@@ -57,9 +59,10 @@ internal sealed class ClusterProcess : IAsyncDisposable
         Func<Uri, CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
         using var alive = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        if (await ReadGateAsync(cancellation) is { } gate)
+        if ((await ReadLineAsync(cancellation))?.Split(' ') is [var gate, var folder])
         {
             var working = work(new Uri(gate), alive.Token);
+            _folder = Uri.UnescapeDataString(folder);
             await Task.WhenAny(working, _process.WaitForExitAsync(cancellation));
             await alive.CancelAsync();
             try
@@ -80,6 +83,8 @@ internal sealed class ClusterProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        // A cluster that was killed has left it.
+        if (_folder is not null) TemporaryFolder.Delete(_folder);
         _process.StandardOutput.Dispose();
         _process.Dispose();
     }
@@ -93,7 +98,7 @@ internal sealed class ClusterProcess : IAsyncDisposable
     }
 
     /// <summary>Null if the cluster ends without one.</summary>
-    private async Task<string?> ReadGateAsync(CancellationToken cancellation)
+    private async Task<string?> ReadLineAsync(CancellationToken cancellation)
     {
         try
         {

@@ -12,6 +12,7 @@ internal static partial class LibraryCall
     [
         ("add --idempotency-key", "use the IdempotencyKey"), ("--target URL", "the option Target"),
         ("--target", "the option Target"), ("--var", "the option Variables"), ("--ca FILE", "CaFile"),
+        ("the folder of the job file", "the job's folder; in a project, they need CopyToOutputDirectory"),
     ];
 
     /// <summary>Does the work without the caller's culture and synchronization context, which the program
@@ -36,21 +37,22 @@ internal static partial class LibraryCall
         cancellation);
 
     /// <param name="key">Of a submission.</param>
-    public static HyperscaleException ErrorOf(CliException error, string? key = null)
+    public static Exception ErrorOf(CliException error, string? key = null)
     {
         var message = Reworded(error.Message);
         return (error, error.Problem?.Type.Split(':')[^1]) switch
         {
             ({ IsInDoubt: true }, _) => new OutcomeUnknownException(message, key),
             ({ Code: ExitCode.Unreachable }, _) => new ClusterUnreachableException(message),
-            (_, "invalid-job" or "malformed-json") => Invalid(error),
+            (_, "invalid-job" or "malformed-json") => Invalid(error.Messages),
+            ({ Code: ExitCode.Usage }, null or "bad-query") => new ArgumentException(message),
             ({ Code: ExitCode.Usage }, { } problem) => new RequestRefusedException(message, problem),
             _ => new HyperscaleException(message),
         };
     }
 
-    public static InvalidJobException Invalid(CliException error) =>
-        new([.. error.Messages.Select(Reworded)]);
+    public static InvalidJobException Invalid(IEnumerable<string> errors) =>
+        new([.. errors.Select(Reworded)]);
 
     /// <summary>With the package's options in place of the command line's.</summary>
     private static string Reworded(string message) => Words.Aggregate(

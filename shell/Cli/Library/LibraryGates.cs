@@ -36,7 +36,7 @@ internal sealed class LibraryGates : IGates
         }
         catch (Exception e) when (e is CliException or ConfigException)
         {
-            throw new ArgumentException(e.Message);
+            throw new ArgumentException(e is ConfigException ? $"CaFile: {e.Message}" : e.Message);
         }
     }
 
@@ -132,7 +132,7 @@ internal sealed class LibraryGates : IGates
         }
         catch (CliException e) when (e is { Code: ExitCode.Usage, Problem: null })
         {
-            throw LibraryCall.Invalid(e);
+            throw LibraryCall.Invalid(e.Messages);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Testing;
@@ -22,6 +23,7 @@ internal sealed partial class LibraryProgram(string path) : IProgram
     {
         var (context, baseline) = (LoggerWriter.ContextOf(options.Logger), BaselineOf(options));
         var job = LibraryJob.Read(source, options, context);
+        LibraryJob.LimitErrors(job);
         var reports = ReportsOf(job.Spec.Name, options.ReportFolder);
         if (options.Cluster is { } address)
         {
@@ -44,9 +46,13 @@ internal sealed partial class LibraryProgram(string path) : IProgram
 
     private static BaselineOrder? BaselineOf(RunOptions options) => options switch
     {
-        { TolerancePercent: < 0 or > BaselineOptions.PercentMax } => throw new ArgumentException(
-            $"TolerancePercent is {options.TolerancePercent}; use 0 to {BaselineOptions.PercentMax}"),
-        { Baseline: { } run } => new(run, (options.TolerancePercent ?? BaselineOptions.UsualPercent) / 100m),
+        { TolerancePercent: double.NaN or < 0 or > BaselineOptions.PercentMax } =>
+            throw new ArgumentException(
+                $"TolerancePercent is {options.TolerancePercent}; use 0 to {BaselineOptions.PercentMax}"),
+        { Baseline: { } run, Cluster: null } when JobId.TryParse(run, out _) => throw new ArgumentException(
+            $"Baseline is the id {run}, but an embedded cluster has no earlier jobs; use a JSON report"),
+        { Baseline: { } run } =>
+            new(run, ((decimal?)options.TolerancePercent ?? BaselineOptions.UsualPercent) / 100m),
         { TolerancePercent: not null } => throw new ArgumentException("TolerancePercent needs a Baseline"),
         _ => null,
     };

@@ -17,7 +17,8 @@ internal static class LibraryResults
         using var text = new StringWriter();
         JobFollower.ShowResult(ended, plan, reports, isJson: false, CliContext.OfFiles(text, text));
         var report = EndedReport.Of(ended);
-        return new JobResult(text.ToString().TrimEnd(), path => WriteAsync(path, ended))
+        var shown = text.GetStringBuilder().Replace("see --verbose or", "see").ToString().TrimEnd();
+        return new JobResult(shown, (path, cancellation) => WriteAsync(path, ended, cancellation))
         {
             Id = report.Id.ToString(),
             Name = report.Name,
@@ -72,13 +73,14 @@ internal static class LibraryResults
         Errors = job.Errors,
     };
 
-    private static Task<string> WriteAsync(string path, StatusJson ended) => LibraryCall.RunAsync(
-        () =>
-        {
-            ReportFile.WriteAll([ReportFile.At(path)], ended);
-            return Task.FromResult(path);
-        },
-        CancellationToken.None);
+    private static Task<string> WriteAsync(string path, StatusJson ended, CancellationToken cancellation) =>
+        LibraryCall.RunAsync(
+            () =>
+            {
+                ReportFile.WriteAll([ReportFile.At(path)], ended);
+                return Task.FromResult(path);
+            },
+            cancellation);
 
     private static WorkflowResult Of(PartJson workflow, double rate) => new()
     {

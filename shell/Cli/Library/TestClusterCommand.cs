@@ -1,15 +1,14 @@
 using System.Globalization;
 using System.Net;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Serving;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Cli.Library;
 
-/// <summary>A hidden command: it starts a cluster, prints its gate, and runs until its input ends. The system
-/// ends that input when the test's process dies, however it dies.</summary>
+/// <summary>A hidden command: it starts a cluster, prints its gate and its folder, and runs until its input
+/// ends. The system ends that input when the test's process dies, however it dies.</summary>
 internal static class TestClusterCommand
 {
     public const string Name = "test-cluster";
@@ -40,7 +39,7 @@ internal static class TestClusterCommand
         await using var cluster =
             await ServedCluster.StartAsync(shape, logs.CreateLogger("hyperscale"), interrupts.Asked);
         interrupts.AtOnce(cluster.DropData);
-        context.Out.WriteLine(GateClient.Name(cluster.Gates[0]));
+        context.Out.WriteLine($"{cluster.Gates[0]} {Uri.EscapeDataString(cluster.DataDirectory)}");
         // The read blocks, and the nodes need the threads of the pool.
         var input = Task.Factory.StartNew(
             Console.In.ReadToEnd, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -21,6 +21,8 @@ internal sealed class ServedCluster : IAsyncDisposable
     /// <summary>Where the gates serve HTTP, the first one at the address that was asked for.</summary>
     public IReadOnlyList<Uri> Gates => [.. _apis.Select(api => new Uri(api.Url))];
 
+    public string DataDirectory => _cluster.DataDirectory;
+
     /// <summary>Fails with the first node that fails; ends with nothing else.</summary>
     public Task Failure => _cluster.Failure;
 

@@ -58,6 +58,11 @@ internal sealed class JobEndpoints(
             Query = [new("limit", "integer"), new("name"), new("state"), new("owner")],
             Gives = ApiJson.Compact.JobListJson,
         },
+        .. RoutesOfOneJob,
+    ];
+
+    private IReadOnlyList<ApiRoute> RoutesOfOneJob =>
+    [
         new("getJob", "GET", "/v1/jobs/{id}", "a job's status and, after its end, its report", GetAsync)
         {
             Gives = ApiJson.Compact.StatusJson,

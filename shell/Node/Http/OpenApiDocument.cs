@@ -42,7 +42,7 @@ internal sealed class OpenApiDocument
         ];
     }
 
-    private static JsonNode Parameter(ApiParameter parameter, string place) => new JsonObject
+    private static JsonObject Parameter(ApiParameter parameter, string place) => new()
     {
         ["name"] = parameter.Name,
         ["in"] = place,
@@ -61,6 +61,7 @@ internal sealed class OpenApiDocument
             ["openapi"] = "3.1.0",
             ["info"] =
                 new JsonObject { ["title"] = "Hyperscale", ["version"] = "1", ["description"] = About },
+            ["servers"] = new JsonArray(new JsonObject { ["url"] = "/" }),
             // A gate without tokens needs none.
             ["security"] = new JsonArray(new JsonObject { ["token"] = new JsonArray() }, new JsonObject()),
             ["paths"] = paths,

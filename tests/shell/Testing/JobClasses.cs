@@ -38,7 +38,7 @@ internal sealed class JobClasses
     public static string Write() => new JobClasses().WriteAll();
 
     private static string Pascal(string word) => char.IsDigit(word[0])
-        ? $"V{word.Replace(".", "", StringComparison.Ordinal)}"
+        ? $"V{word.Replace('.', '_')}"
         : char.ToUpperInvariant(word[0]) + word[1..];
 
     private static string Comment(string text, string indent = "    ")
@@ -109,7 +109,9 @@ internal sealed class JobClasses
         var set = $"set => Set(\"{field.Name}\", value);";
         var line = $"{head} {{ {get} {set} }}";
         return Comment(JobSchema.DescriptionOf(field))
-            + (line.Length <= Width ? $"{line}\n" : $"{head}\n    {{\n        {get}\n        {set}\n    }}\n");
+            + (line.Length <= Width
+                ? $"{line}\n"
+                : $"{head}\n    {{\n        {get}\n        {set}\n    }}\n");
     }
 
     private string TypeOf(string owner, JobFileShape shape) => shape.Forms switch

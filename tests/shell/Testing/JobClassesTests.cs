@@ -30,7 +30,7 @@ public sealed class JobClassesTests
                         new()
                         {
                             Name = "order", Url = "${TARGET}/orders",
-                            Body = JobValue.Json(new { Product = "${id}", Amount = "${amount}" }),
+                            Body = JobValue.Json(new { Product = "${id}", Amount = "${json(amount)}" }),
                             Check = { ["created"] = new() { Status = 201 } },
                             Think = JobValue.List(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(2)),
                         },
@@ -47,7 +47,7 @@ public sealed class JobClassesTests
                   "workflows": [{ "name": "buy", "kind": "http", "rate": 20, "duration": "30s", "steps": [
                     { "url": "${TARGET}/products", "extract": { "id": "$.items[0].id" } },
                     { "name": "order", "url": "${TARGET}/orders",
-                      "body": { "product": "${id}", "amount": "${amount}" },
+                      "body": { "product": "${id}", "amount": "${json(amount)}" },
                       "check": { "created": { "status": 201 } }, "think": ["0.5s", "2s"] }] }] }
                 """)!.ToJsonString(),
             JsonNode.Parse(job.ToString())!.ToJsonString());
@@ -69,7 +69,7 @@ public sealed class JobClassesTests
     [Fact]
     public void Looking_at_a_map_does_not_add_it()
     {
-        var http = new HttpSettings { Version = HttpSettingsVersion.V11 };
+        var http = new HttpSettings { Version = HttpSettingsVersion.V1_1 };
 
         Assert.Empty(http.Form);
         Assert.Equal("""{"version":"1.1"}""", http.ToString());

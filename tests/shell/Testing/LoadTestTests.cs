@@ -48,7 +48,8 @@ public sealed class LoadTestTests : IDisposable
         Assert.Equal("p95Ms < 50", Assert.Single(failure.Result.Thresholds, one => !one.Passed).Text);
         Assert.Matches(@"(?s)browse +list +8 +0 +\d+\.\d .*conclusion: threshold crossed", failure.Message);
         Assert.Contains($"report: {failure.Result.HtmlReport}", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(4, Directory.GetFiles(_folder).Length);
+        await result.WriteReportAsync(Path.Combine(_folder, "more.md"), Api.Cancellation);
+        Assert.Equal(5, Directory.GetFiles(_folder).Length);
         Assert.Same(commas, CultureInfo.CurrentCulture);
     }
 
@@ -138,6 +139,20 @@ public sealed class LoadTestTests : IDisposable
         Assert.False(running.IsCompleted);
         Assert.Equal((1600, 1600), ((await running).Totals.Requests, target.Served));
         Assert.Equal(id, Assert.Single((await client.ListAsync(null, Api.Cancellation)).Jobs).Id);
+    }
+
+    [Fact]
+    public async Task A_job_without_thresholds_does_not_pass_with_many_errors()
+    {
+        await using var target = await TargetAsync();
+        var job = JobOf(8);
+        job.Thresholds = null;
+        job.Workflows[0].Steps = [.. job.Workflows[0].Steps!, new() { Url = "${TARGET}/", Expect = [201] }];
+
+        var failure = await Assert.ThrowsAsync<JobNotPassedException>(() => RunAsync(job, target));
+
+        var crossed = Assert.Single(failure.Result.Thresholds, one => !one.Passed);
+        Assert.Equal(("errorRate < 0.01", 0.5), (crossed.Text, crossed.Value));
     }
 
     private Task<JobResult> RunAsync(Job job, TargetServer target) =>

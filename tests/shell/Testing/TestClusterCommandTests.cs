@@ -30,7 +30,7 @@ public sealed class TestClusterCommandTests : IDisposable
         using (cluster.StandardInput)
         {
             var url = await cluster.StandardOutput.ReadLineAsync(Api.Cancellation);
-            using var gate = new HttpClient { BaseAddress = new(url!) };
+            using var gate = new HttpClient { BaseAddress = new(url!.Split(' ')[0]) };
             await ServedCluster.SubmitAsync(gate, "sh", "-c", $"echo $$ >{idFile}; exec sleep 600");
             await WaitFor.TrueAsync(() => new FileInfo(idFile) is { Exists: true, Length: > 0 });
         }

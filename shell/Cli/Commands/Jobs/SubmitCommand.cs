@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Client;

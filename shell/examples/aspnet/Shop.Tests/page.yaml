@@ -7,4 +7,4 @@ workflows:
     rate: 50
     duration: 6s
     warmUp: 1s
-    steps: [{ name: get, url: "${TARGET}/${path}" }]
+    steps: [{ name: get, url: "${TARGET}/${path}", expect: [200] }]
