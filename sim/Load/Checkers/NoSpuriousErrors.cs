@@ -69,7 +69,8 @@ internal sealed class NoSpuriousErrors : ILoadChecker
 
     // One dead address does not stop the load.
     private static long UnreachedMax(GeneratorTraffic generator) => generator.Connections
-        .Where(one => one.Established is null).GroupBy(one => one.Host)
+        .Where(one => one is { Established: null } or { Requests: [], EndedByServer: not null })
+        .GroupBy(one => one.Host)
         .Where(failed => generator.Kernel.Shortages > 0 || generator.AddressesOf(failed.Key)
             .Exists(found => !found.Addresses.Except(failed.Select(one => one.Address))
                 .Any(address => HasSourceFor(generator, address))))

@@ -24,7 +24,7 @@ internal static class WholeTimes
             // The end of the load can cut off a step that the log does not show to be due.
             var cut = phase == Phase.Run ? runs.DistinctBy(run => run.User).Count() : 0;
             // A run that is cut off counts if it is longer than the whole ones of its generator.
-            var overlong = phase != Phase.Run ? 0 : runs.Count(run => run.Flow == Flow.Missing
+            var overlong = phase != Phase.Run ? 0 : runs.Count(run => MayBeCutOff(run)
                 && new Timed(run.User, run.Begin, run.End with { To = run.User.Timing.Life.Ended }).Most
                     > all.Min(one => (double?)one.Least));
             if (told.Count > all.Count + overlong || told.Count < all.Count - cut)
@@ -35,6 +35,9 @@ internal static class WholeTimes
                 yield return $"workflow '{workflow.Name}': {phase} takes {told.Mean} on average, but the log "
                     + $"gives {new Duration((long)least)} to {new Duration((long)most)}";
         }
+
+        bool MayBeCutOff(WalkedIteration run) => run.Flow == Flow.Missing
+            || (found.EndAtChoice.Contains(run.User) && run == runs.FindLast(one => one.User == run.User));
     }
 }
 

@@ -18,11 +18,13 @@ internal static class RequestStarts
         {
             var waits = Joined(WaitsOf(wire, requests.Key));
             var givenUp = requests.Where(IsGivenUpBeforeSettings).ToList();
+            var full = wire.Connections.Where(one => one.Generator == requests.Key && one.WasFull).ToList();
             foreach (var request in requests)
             {
                 var turn = request.IsFirst ? request.Connection.Began.Turn : request.Sent.Turn;
                 var earliest = turn.Began;
-                if ((turn.ResumesRequests || MayHaveMovedOn(request, turn, givenUp))
+                if ((turn.ResumesRequests || MayHaveMovedOn(request, turn, givenUp)
+                        || MayHaveLeftFullSocket(request, turn, full))
                     && (request.IsFirst || request.Stream != 0)
                     && waits.FindLastIndex(wait => wait.From <= turn.Began) is >= 0 and var last
                     && turn.Began <= waits[last].To + Gap)
@@ -40,6 +42,12 @@ internal static class RequestStarts
         request.Stream != 0 && givenUp.Exists(other => other.Sent.At < turn.Began
             && other.Connection.Host == request.Connection.Host && other.Connection.Closed!.At >= turn.Began
             && other.Connection != request.Connection && !(other.Connection.Greeting?.Read?.At < turn.Began));
+
+    // Requests that queue behind a shared socket move on when its connection is given up.
+    private static bool MayHaveLeftFullSocket(WireRequest request, Turn turn, List<WireConnection> full) =>
+        request is { IsFirst: true, Stream: > 0 } && full.Exists(other =>
+            other.Host == request.Connection.Host && other.Began.At < turn.Began
+            && other.Closed!.At >= turn.Began);
 
     private static IEnumerable<(Instant From, Instant To)> WaitsOf(WireLog wire, int generator)
     {

@@ -51,12 +51,14 @@ internal sealed partial class Link
 
     private long LoopDelay()
     {
+        // After the look, a stall would count as a delay although the rest of the bytes had not come yet.
+        var now = _loop.Now;
         var connectedAt = ConnectDeadline - _connectNanoseconds;
         var since = _stage != Stage.Connecting ? ReadableAt(_loop.Sockets.PeekArrival(_socket, _loop.Buffer))
             : _loop.Sockets.ConnectTimeOf(_socket) is { } roundTrip ? connectedAt + roundTrip
             : 0;
         // Bytes that came while it worked on earlier ones have not delayed anything.
-        var waited = since == 0 ? 0 : _loop.Now - Math.Max(since, _idleSince);
+        var waited = since == 0 ? 0 : now - Math.Max(since, _idleSince);
         return Math.Max(0, waited);
     }
 }
