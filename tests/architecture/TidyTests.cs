@@ -18,7 +18,7 @@ public sealed class TidyTests
         ["Hyperscale.Det.Decisions.RouteLearning.GateJobRouter"] = 414,
         ["Hyperscale.Det.Decisions.SloHealth.TDigest"] = 501,
         ["Hyperscale.Det.Shell.Load.Generator.Http2.Http2Session"] = 494,
-        ["Hyperscale.Det.Shell.Load.Generator.Loop.Link"] = 465,
+        ["Hyperscale.Det.Shell.Load.Generator.Loop.Link"] = 459,
         ["Hyperscale.Det.Shell.Load.Generator.Loop.SocketConnection"] = 502,
         ["Hyperscale.Det.Sim.Cluster.SimHost"] = 839,
         ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 576,

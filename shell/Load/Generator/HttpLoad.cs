@@ -26,7 +26,6 @@ internal sealed class HttpLoad : IDisposable
     private readonly Origins _origins;
     private readonly ShownRequests _shown;
     private readonly LoadLoop[] _loops;
-    private readonly LoopThread[] _threads;
 
     /// <exception cref="InvalidDataException">A file did not come, or is not what the job says.</exception>
     private HttpLoad(
@@ -43,20 +42,24 @@ internal sealed class HttpLoad : IDisposable
             ? TlsSettings.Default
             : new TlsSettings(scenario.Tls, files.PathOf).Load());
         _origins = new Origins(
-            host, tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
+            host, tls, () => Threads?.Wake(), standIn?.LookUp,
             AllowedFor(config), proxy, firstTurn: _load.Config.Place.NumberOf(_load.Config.Place.Part));
         _shown = new ShownRequests(scenario, onEach);
 
-        var loops = host.LoopsFor(_load.Config.LoopsWanted);
+        var loops = host.LoopsFor(Math.Min(_load.Config.LoopsWanted, LoadLoop.CountMax));
         _loops = [.. Enumerable.Range(0, loops).Select(index =>
             new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown))];
-        _threads = Array.ConvertAll(_loops, loop => new LoopThread(loop));
+        var plan = new ThreadPlan(
+            config.Workflow.Cores, loops, _load.Config.Vus is null, config.Workflow.Budget is not null);
+        Threads = new LoadThreads(host, _loops, plan);
     }
 
     /// <summary>Why the load is a failure, by its last <see cref="Snapshot"/>; null if it is none.</summary>
     public string? Fault { get; private set; }
 
     public IReadOnlyList<LoadLoop> Loops => _loops;
+
+    public LoadThreads Threads { get; }
 
     /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
     public static bool TryCreate(
@@ -85,7 +88,7 @@ internal sealed class HttpLoad : IDisposable
         }
     }
 
-    /// <summary>Starts the clock. From now on each of the <see cref="Loops"/> needs its turns.</summary>
+    /// <summary>Starts the clock. From now on its <see cref="Threads"/> need their turns.</summary>
     public void Begin(WorkloadLease? lease = null, RampHold? hold = null)
     {
         var (now, wall) = (_host.Nanoseconds, _host.Wall);
@@ -93,21 +96,26 @@ internal sealed class HttpLoad : IDisposable
     }
 
     /// <summary>Cuts off what is under way and ends the load; from any thread.</summary>
-    public void Stop() => Array.ForEach(_loops, loop => loop.Stop());
+    public void Stop()
+    {
+        foreach (var loop in _loops) loop.Stop();
+        Threads.Wake();
+    }
 
-    /// <summary>Runs the whole load, with a thread for each loop.</summary>
+    /// <summary>Runs the whole load on threads of its own.</summary>
     public async Task RunAsync(CancellationToken stopping, WorkloadLease? lease = null, RampHold? hold = null)
     {
+        var cpu = new CpuSampler(_host, Threads.Groups);
         Begin(lease, hold);
         using var onStop = stopping.Register(Stop);
-        await Task.WhenAll(Array.ConvertAll(_threads, thread => thread.RunAsync()));
+        await Threads.RunAsync(cpu.Take);
     }
 
     /// <summary>What was measured so far; what it tells as recent is not recent any more.</summary>
     /// <param name="isLast">Whether the load has ended.</param>
     public MeasuredLoad Snapshot(bool isLast = false)
     {
-        var (numbers, recent) = (Array.ConvertAll(_threads, thread => thread.Numbers()), new TDigest());
+        var (numbers, recent) = (Threads.Numbers(), new TDigest());
         foreach (var one in numbers) recent.Merge(one.Meter.Recent);
         Fault = SharedLoad.FaultOf(numbers);
         var stats = _load.Sum(numbers) with { Failures = _shown.Samples(), IsLast = isLast };
@@ -118,6 +126,7 @@ internal sealed class HttpLoad : IDisposable
     {
         _origins.Dispose();
         foreach (var loop in _loops) loop.Dispose();
+        Threads.Dispose();
     }
 
     // The worker has read the same entries.

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -11,10 +12,14 @@ internal sealed unsafe partial class EventQueue : IEventQueue
 {
     private const int EventsMax = 256;
     private const int Add = 1;
+    private const int Delete = 2;
     private const int Modify = 3;
     private const int CloseOnExec = 0x80000;
     private const int NoWaiting = 0x800;
     private const int Interrupted = 4;
+
+    private const long PollMax = 100_000;
+    private const long CreditMax = 2_000_000;
 
     // Of edges, a timer that rings again is told once more without having been read.
     private const uint EdgeTriggered = 1u << 31;
@@ -27,10 +32,16 @@ internal sealed unsafe partial class EventQueue : IEventQueue
     private readonly MonotonicTimer _alarm = new();
     private readonly int _wake = Checked("eventfd", CreateCounter(0, CloseOnExec | NoWaiting));
     private readonly byte[] _events = new byte[EventsMax * EventBytes];
+    private readonly bool _mayPoll;
     private long _alarmAt = long.MaxValue;
+    private long _wokeAt = Stopwatch.GetTimestamp();
 
-    public EventQueue()
+    // Above zero while its thread has lately worked for over two thirds of the time. In nanoseconds.
+    private long _credit;
+
+    public EventQueue(bool mayPoll = false)
     {
+        _mayPoll = mayPoll && Environment.ProcessorCount > 1;
         Watch(_alarm.Descriptor, DescriptorEvents.Readable, -1, EdgeTriggered);
         Watch(_wake, DescriptorEvents.Readable, -1, EdgeTriggered);
     }
@@ -40,6 +51,8 @@ internal sealed unsafe partial class EventQueue : IEventQueue
     public void Change(int descriptor, DescriptorEvents events, long key) =>
         Control(Modify, descriptor, (uint)events, key);
 
+    public void Forget(int descriptor) => Control(Delete, descriptor, 0, 0);
+
     public void Wake()
     {
         var one = 1L;
@@ -48,14 +61,13 @@ internal sealed unsafe partial class EventQueue : IEventQueue
 
     public int Wait(long until, long now)
     {
-        if (until > now) SetAlarm(until, now);
-        fixed (byte* events = _events)
-        {
-            var count = Wait(_queue, events, EventsMax, until > now ? -1 : 0);
-            if (count >= 0) return count;
-            var error = Marshal.GetLastPInvokeError();
-            return error == Interrupted ? 0 : throw NativeProcess.Failure("epoll_wait", error);
-        }
+        if (!_mayPoll) return Sleep(until, now);
+        _credit += now - _wokeAt;
+        var count = _credit > 0 && until > now ? Poll(Math.Min(until, now + PollMax)) : 0;
+        if (count == 0) count = Sleep(until, Stopwatch.GetTimestamp());
+        _wokeAt = Stopwatch.GetTimestamp();
+        _credit = Math.Clamp(_credit - (2 * (_wokeAt - now)), -CreditMax, CreditMax);
+        return count;
     }
 
     public (long Key, DescriptorEvents Events) this[int index]
@@ -74,6 +86,31 @@ internal sealed unsafe partial class EventQueue : IEventQueue
         _alarm.Dispose();
         NativeProcess.Close(_wake);
         NativeProcess.Close(_queue);
+    }
+
+    // To wake a thread costs its waker an interrupt, and the kernel may move the thread to the waker's core.
+    private int Poll(long until)
+    {
+        var count = Collect(0);
+        while (count == 0 && Stopwatch.GetTimestamp() < until) count = Collect(0);
+        return count;
+    }
+
+    private int Sleep(long until, long now)
+    {
+        if (until > now) SetAlarm(until, now);
+        return Collect(until > now ? -1 : 0);
+    }
+
+    private int Collect(int milliseconds)
+    {
+        fixed (byte* events = _events)
+        {
+            var count = Wait(_queue, events, EventsMax, milliseconds);
+            if (count >= 0) return count;
+            var error = Marshal.GetLastPInvokeError();
+            return error == Interrupted ? 0 : throw NativeProcess.Failure("epoll_wait", error);
+        }
     }
 
     // An alarm that rings too early costs less than setting it each time.

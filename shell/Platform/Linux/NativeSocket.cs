@@ -94,7 +94,7 @@ internal sealed partial class NativeSocket : ISockets
 
     public void Close(int socket) => NativeProcess.Close(socket);
 
-    public IEventQueue NewQueue() => new EventQueue();
+    public IEventQueue NewQueue(bool mayPoll) => new EventQueue(mayPoll);
 
     public IEventTimer NewTimer() => new MonotonicTimer();
 

@@ -12,6 +12,8 @@ internal sealed class OwnProcess : IOwnProcess
 
     public long? OpenFilesMax => OpenFiles.Limit;
 
+    public CpuTimes CpuTimes() => CpuCounters.Read();
+
     public void ResetSignals() => InheritedSignals.Reset();
 
     public void DieWithParent() => NativeProcess.DieWithParent();

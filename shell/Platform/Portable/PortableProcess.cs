@@ -23,6 +23,8 @@ internal sealed class PortableProcess : IOwnProcess
     {
     }
 
+    public CpuTimes CpuTimes() => Ports.CpuTimes.OfRuntime();
+
     public void LeaveGroup()
     {
     }

@@ -32,6 +32,14 @@ internal sealed class PortableQueue(Descriptors<Watchable> open) : IEventQueue
 
     public void Change(int descriptor, DescriptorEvents events, long key) => Watch(descriptor, events, key);
 
+    public void Forget(int descriptor)
+    {
+        var item = open[descriptor];
+        item.WatchBy(null, DescriptorEvents.None, -1);
+        if (item.IsListed) _listed.Remove(item);
+        item.IsListed = false;
+    }
+
     public void Wake()
     {
         Interlocked.Exchange(ref _isWoken, 1);
@@ -66,7 +74,8 @@ internal sealed class PortableQueue(Descriptors<Watchable> open) : IEventQueue
     /// <summary>Collects the events; returns when the first timer is due.</summary>
     private long Look()
     {
-        while (_told.TryDequeue(out var told)) List(told);
+        while (_told.TryDequeue(out var told))
+            if (told.Queue == this) List(told);
         _events.Clear();
         var (kept, due) = (0, long.MaxValue);
         for (var i = 0; i < _listed.Count; i++)

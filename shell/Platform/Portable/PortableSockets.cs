@@ -71,7 +71,7 @@ internal sealed class PortableSockets : ISockets
         _room.OnClosed();
     }
 
-    public IEventQueue NewQueue() => new PortableQueue(_open);
+    public IEventQueue NewQueue(bool mayPoll = false) => new PortableQueue(_open);
 
     public IEventTimer NewTimer() => new PortableTimer(_open);
 

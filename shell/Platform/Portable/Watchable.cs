@@ -7,6 +7,8 @@ internal abstract class Watchable : IDisposable
 {
     private PortableQueue? _queue;
 
+    public PortableQueue? Queue => Volatile.Read(ref _queue);
+
     public long Key { get; private set; }
 
     /// <summary>Whether its queue looks at it in the next wait.</summary>
@@ -17,7 +19,7 @@ internal abstract class Watchable : IDisposable
 
     protected DescriptorEvents Watched { get; private set; }
 
-    public void WatchBy(PortableQueue queue, DescriptorEvents events, long key)
+    public void WatchBy(PortableQueue? queue, DescriptorEvents events, long key)
     {
         (Watched, Key) = (events, key);
         // Either the queue's next look sees a change, or the thread that made it sees the queue.
@@ -33,6 +35,6 @@ internal abstract class Watchable : IDisposable
     protected void TellQueue()
     {
         Interlocked.MemoryBarrier();
-        Volatile.Read(ref _queue)?.Tell(this);
+        Queue?.Tell(this);
     }
 }

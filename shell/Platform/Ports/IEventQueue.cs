@@ -16,6 +16,9 @@ internal interface IEventQueue : IDisposable
 
     void Change(int descriptor, DescriptorEvents events, long key);
 
+    /// <summary>Tells no more events of a descriptor. Another queue can then watch it.</summary>
+    void Forget(int descriptor);
+
     /// <summary>Ends the present wait, or the next one.</summary>
     void Wake();
 

@@ -6,6 +6,8 @@ internal interface IOwnProcess
     /// <summary>How many files and sockets it may have open; null if that is not known.</summary>
     long? OpenFilesMax { get; }
 
+    CpuTimes CpuTimes();
+
     /// <summary>Undoes what the parent ignored or blocked; to be called before anything else.</summary>
     void ResetSignals();
 

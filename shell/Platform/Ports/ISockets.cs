@@ -59,7 +59,8 @@ internal interface ISockets
 
     void Close(int socket);
 
-    IEventQueue NewQueue();
+    /// <param name="mayPoll">Whether a busy thread may look for events for a moment before it sleeps.</param>
+    IEventQueue NewQueue(bool mayPoll = false);
 
     IEventTimer NewTimer();
 }

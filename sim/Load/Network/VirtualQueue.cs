@@ -60,6 +60,13 @@ internal sealed class VirtualQueue(VirtualSockets sockets, Processor processor) 
         Notice(watched);
     }
 
+    public void Forget(int descriptor)
+    {
+        Invariant.Holds(sockets[descriptor].Queue == this);
+        sockets[descriptor].Queue = null;
+        _ready.Remove(sockets[descriptor]);
+    }
+
     public void Notice(Watchable watched)
     {
         if (watched.Told != DescriptorEvents.None && !_ready.Contains(watched)) _ready.Add(watched);

@@ -105,12 +105,14 @@ internal sealed class VirtualSockets : ISockets
 
     public void Close(int socket)
     {
-        _closed = Use(socket).Close(_processor.Moment());
+        var closing = Use(socket);
+        // A socket that could not even begin to connect does not end the row of attempts.
+        _closed = closing.Close(_processor.Moment()) ?? closing.Follows;
         _counts.OpenSockets--;
         Free(socket);
     }
 
-    public IEventQueue NewQueue() => new VirtualQueue(this, _processor);
+    public IEventQueue NewQueue(bool mayPoll = false) => new VirtualQueue(this, _processor);
 
     public IEventTimer NewTimer() =>
         (VirtualTimer)this[Add(descriptor => new VirtualTimer(this, _internet.Agenda, descriptor))];

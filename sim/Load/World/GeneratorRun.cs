@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Load.Generator.Loop;
@@ -56,17 +57,12 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
             world.Progress.Add(new LoadProgress(_host.Generator, _agenda.Now, Piped(report).Stats)));
         _firstFootprint = Footprint.Of(_load);
         _load.Begin(lease: null, _hold);
-        var running = _load.Loops.Count;
-        foreach (var loop in _load.Loops)
+        world.Threads.Start(_load.Threads, _host.Generator, () =>
         {
-            world.Threads.Start(loop, _host.Generator, () =>
-            {
-                if (--running > 0) return;
-                End();
-                onEnded();
-            });
-        }
-
+            End();
+            onEnded();
+        });
+        if (_load.Loops.Count > 1) Crowd(Rng.Stream(world.Plan.Seed, "cpu", n: (ulong)_host.Generator));
         Watch(Rng.Stream(world.Plan.Seed, "reports", n: (ulong)_host.Generator));
     }
 
@@ -87,6 +83,20 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         WorkloadReport.TryParse(report.ToLine(), out var read, out var load, out var error)
             ? (read, load!.Stats)
             : throw new InvalidDataException($"the worker cannot read a report: {error}");
+
+    // Other jobs take the processors and free them, so loops move between threads at any moment.
+    private void Crowd(Rng rng)
+    {
+        world.Threads.At(_agenda.Now + rng.Between(Duration.Zero, ThreadPlan.Interval * 4), () =>
+        {
+            if (Outcome is not null) return;
+            var idle = rng.Below(2);
+            _agenda.Traced?.Tell($"generator {_host.Generator} finds {idle} idle cores");
+            for (var samples = rng.Below(10); samples > 0; samples--)
+                _load!.Threads.OnSample(new CpuSample(Own: 1.5, idle, Others: 1, Busiest: 1));
+            Crowd(rng);
+        });
+    }
 
     // A report takes longer than a hundred requests do, so there are fewer than in the product.
     private void Watch(Rng rng)

@@ -5,7 +5,7 @@ using Hyperscale.Det.Sim.Load.Network;
 
 namespace Hyperscale.Det.Sim.Load.World;
 
-/// <summary>Stands for the threads of all generators: gives each loop its turn when it has work.</summary>
+/// <summary>Stands for the threads of all generators: gives each its turn when it has work.</summary>
 internal sealed class LoopThreads(Internet internet, Processor processor)
 {
     // Users whose runs send nothing need some turns in a row, but never so many.
@@ -23,8 +23,8 @@ internal sealed class LoopThreads(Internet internet, Processor processor)
     public long Turns { get; private set; }
 
     /// <param name="onEnded">Is called between turns.</param>
-    public void Start(LoadLoop loop, int generator, Action onEnded) =>
-        _threads.Add(new LoopThread(loop, generator, onEnded));
+    public void Start(LoadThreads load, int generator, Action onEnded) =>
+        _threads.AddRange(load.Groups.Select(group => new LoopThread(group, generator, onEnded)));
 
     /// <summary>Acts at an instant, or after the turn that is under way then.</summary>
     public void At(Instant at, Action chore) => _agenda.At(at, () => _chores.Enqueue(chore));
@@ -52,8 +52,9 @@ internal sealed class LoopThreads(Internet internet, Processor processor)
     private Instant DueAt(LoopThread thread)
     {
         var now = _agenda.Now;
+        if (thread.Group.IsEmpty) return Instant.Never;
         if (thread.WakesAt is { } known) return known;
-        if (thread.Until > now && !((VirtualQueue)thread.Loop.Queue).HasEvents) return thread.Until.Value;
+        if (thread.Until > now && !((VirtualQueue)thread.Group.Queue).HasEvents) return thread.Until.Value;
         var wakes = internet.Faults.Find(LoadFaultKind.Stall)?.Until ?? now + processor.DrawDelay();
         if (wakes > now)
         {
@@ -73,25 +74,26 @@ internal sealed class LoopThreads(Internet internet, Processor processor)
         if (thread.IdleTurns > IdleTurnsMax || ++Turns > TurnsMax)
             throw new EndlessLoadException($"a loop of generator {thread.Generator} spins at {_agenda.Now}");
         processor.BeginTurn();
-        if (thread.Until is { } until) thread.Loop.Wait(until.Nanoseconds);
-        var next = thread.Loop.Prepare();
+        if (thread.Until is { } until) thread.Group.Wait(until.Nanoseconds);
+        var next = thread.Group.Prepare();
         processor.EndTurn();
         (thread.Until, thread.WakesAt, thread.RanUntil) = (new Instant(next ?? 0), null, _agenda.Now);
         if (next is not null) return;
-        _threads.Remove(thread);
+        if (_threads.Exists(one => one.Generator == thread.Generator && !one.Group.IsEmpty)) return;
+        _threads.RemoveAll(one => one.Generator == thread.Generator);
         thread.OnEnded();
     }
 
-    private sealed class LoopThread(LoadLoop loop, int generator, Action onEnded)
+    private sealed class LoopThread(LoopGroup group, int generator, Action onEnded)
     {
-        public LoadLoop Loop => loop;
+        public LoopGroup Group => group;
 
         public int Generator => generator;
 
         public Action OnEnded => onEnded;
 
-        /// <summary>What the loop has asked for; null before its first turn.</summary>
-        public Instant? Until { get; set; }
+        /// <summary>What the loop has asked for; null before the first turn of a load.</summary>
+        public Instant? Until { get; set; } = group.IsEmpty ? Instant.Never : null;
 
         /// <summary>Null while it has no work.</summary>
         public Instant? WakesAt { get; set; }

@@ -21,6 +21,10 @@ internal sealed partial class Link
     /// <summary>Null without TLS.</summary>
     public TlsSession? Tls { get; private set; }
 
+    /// <summary>Null without a socket.</summary>
+    public (int Socket, DescriptorEvents Events, long Key)? Watched =>
+        _key < 0 ? null : (_socket, _watched, _key);
+
     /// <summary>Whether it keeps bytes that the socket has not taken yet.</summary>
     public bool HasUnsent => _wire?.HasUnsent == true;
 

@@ -42,11 +42,7 @@ internal sealed partial class Link : IDisposable
     private TlsTicket? _ticket;
     private bool _asksForHost;
     private bool _isBrief;
-
-    // Where this connection was tried, and what tells best why it was not made.
-    private readonly List<IPEndPoint> _tried = [];
-    private int _error;
-    private int _errorWeight;
+    private ConnectTries _tries;
 
     /// <param name="offer">What TLS offers to the server.</param>
     public Link(
@@ -54,7 +50,7 @@ internal sealed partial class Link : IDisposable
         HttpOffer offer = HttpOffer.Http1)
     {
         (_loop, _origin, _known, Offer, Owner) = (loop, origin, addresses, offer, owner);
-        _route = loop.Origins.RouteTo(origin);
+        (_route, _tries) = (loop.Origins.RouteTo(origin), new(addresses.Shares));
         Connecting = new LinkedListNode<Link>(this);
         Number = loop.Add(this);
     }
@@ -114,8 +110,7 @@ internal sealed partial class Link : IDisposable
         }
 
         Times = Times with { Resolved = _loop.Now };
-        _tried.Clear();
-        (_error, _errorWeight) = (0, 0);
+        _tries.Clear();
         Connect();
     }
 
@@ -124,8 +119,8 @@ internal sealed partial class Link : IDisposable
     {
         Deadlines.Remove(Connecting);
         _known.Shares.Avoid(_endpoint!, now);
-        if (_tried.Count == _addresses!.Endpoints.Count) return;
-        Note(SocketResults.TimedOut);
+        if (_tries.Addresses.Count == _addresses!.Endpoints.Count) return;
+        _tries.Fail(SocketResults.TimedOut);
         Connect();
     }
 
@@ -179,9 +174,9 @@ internal sealed partial class Link : IDisposable
         while (true)
         {
             Close();
-            _endpoint = _known.Shares.Take(_addresses!, _tried, _isBrief, _loop.Now);
+            _endpoint = _known.Shares.Take(_addresses!, _tries.Addresses, _isBrief, _loop.Now);
             if (_endpoint is null) break;
-            _tried.Add(_endpoint);
+            _tries.Addresses.Add(_endpoint);
             _stage = Stage.Connecting;
             _socket = _loop.Sockets.Open(_endpoint.AddressFamily);
             var error = _socket < 0 ? _socket : _loop.Sources.Connect(_socket, _endpoint);
@@ -193,18 +188,11 @@ internal sealed partial class Link : IDisposable
                 return;
             }
 
-            Note(error);
+            _tries.Fail(error);
         }
 
-        if (SocketErrors.OwnLimit(_error, _loop.Host.OpenFilesMax) is { } limit) Refuse(limit);
-        else FailToReach(SocketErrors.Of(_error));
-    }
-
-    private void Note(int error)
-    {
-        _known.Shares.Tell(_endpoint!, isConnected: false);
-        var weight = SocketErrors.WeightOf(error, _endpoint!.AddressFamily);
-        if (weight > _errorWeight) (_error, _errorWeight) = (error, weight);
+        if (SocketErrors.OwnLimit(_tries.Error, _loop.Host.OpenFilesMax) is { } limit) Refuse(limit);
+        else FailToReach(SocketErrors.Of(_tries.Error));
     }
 
     private void OnConnected()
@@ -213,7 +201,7 @@ internal sealed partial class Link : IDisposable
         var error = _loop.Sockets.ErrorOf(_socket);
         if (error != 0)
         {
-            Note(error);
+            _tries.Fail(error);
             Connect();
             return;
         }
@@ -258,7 +246,7 @@ internal sealed partial class Link : IDisposable
         _asksForHost = !_asksForHost;
         if (!_asksForHost) return false;
         (Times, _delay) = (Times with { Connected = 0 }, 0);
-        _tried.Clear();
+        _tries.Addresses.Clear();
         Connect();
         return true;
     }

@@ -14,9 +14,15 @@ namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 /// connections, and never waits for one of them.</summary>
 internal sealed class LoadLoop : IDisposable
 {
+    public const int CountMax = 1 << IndexBits;
+
     // One read takes a response of 100 kB, also with TLS.
     private const int BufferBytes = 160 * 1024;
-    private const long ProbeKey = 0;
+
+    // From its low end, a key has the loop's index, the link's number, and a count of the loop's sockets.
+    // The key of the probe has only the index.
+    private const int IndexBits = 8;
+    private const int LinkBits = 24;
 
     // Before more are sent, the responses that came meanwhile are read.
     private const int TicksPerTurnMax = 32;
@@ -39,16 +45,14 @@ internal sealed class LoadLoop : IDisposable
 
     private readonly LagProbe _probe;
     private readonly bool _needsWall;
+    private readonly int _index;
+    private IEventQueue? _queue;
     private Http2Pool? _http2;
     private WorkloadLease? _lease;
     private RampHold? _hold;
 
     // All that had come by then is read, so only earlier deadlines have passed.
     private long _polled;
-
-    // When the current round through all sockets began, and how many events it can still take.
-    private long _roundBegan;
-    private int _roundLeft;
     private int _addresses;
     private int _sockets;
     private bool _isPerforming;
@@ -67,10 +71,16 @@ internal sealed class LoadLoop : IDisposable
         (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Config.IsOnce);
         Sources = new SourceAddresses(Sockets, scenario.SourceAddresses, index, _machine.OnNote);
         _needsWall = scenario.NeedsTime;
-        (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());
+        (_probe, _index) = (new LagProbe(Host), index);
     }
 
-    public IEventQueue Queue { get; }
+    /// <summary>That of its <see cref="LoopGroup"/>.</summary>
+    public IEventQueue Queue => _queue!;
+
+    /// <summary>Its sockets and its probe.</summary>
+    public int DescriptorsMax => _links.Count + 1;
+
+    public bool IsOutOfLease => _lease?.IsOver == true;
 
     /// <summary>What was received last, whoever received it.</summary>
     public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
@@ -99,19 +109,38 @@ internal sealed class LoadLoop : IDisposable
     /// <summary>Whether every request is shown, and all of it.</summary>
     public bool ShowsAll { get; }
 
+    /// <summary>Which loop an event is for.</summary>
+    public static int IndexIn(long key) => (int)(key & (CountMax - 1));
+
     public void Begin(long now, WallTime wall, WorkloadLease? lease, RampHold? hold)
     {
         (_polled, _lease, _hold) = (now, lease, hold);
         _machine.Begin(new Instant(now), wall);
-        Queue.Watch(_probe.Descriptor, DescriptorEvents.Readable, ProbeKey);
         _probe.Begin();
     }
 
-    /// <summary>Does what is due. Returns until when it wants to <see cref="Wait"/>; null once the load is
-    /// over and every request has ended.</summary>
-    public long? Prepare()
+    /// <summary>Another queue tells its events from now on; null for none.</summary>
+    public void MoveTo(IEventQueue? queue)
     {
-        if (_isStopping || _lease?.IsOver == true) StopAll();
+        Move(_probe.Descriptor, DescriptorEvents.Readable, _index);
+        foreach (var link in _links)
+            if (link?.Watched is var (socket, events, key)) Move(socket, events, key);
+        _queue = queue;
+
+        void Move(int descriptor, DescriptorEvents events, long key)
+        {
+            _queue?.Forget(descriptor);
+            queue?.Watch(descriptor, events, key);
+        }
+    }
+
+    /// <summary>Does what is due. Returns when it needs its next turn; null once the load is over and every
+    /// request has ended.</summary>
+    /// <param name="polled">It has got all events from before this instant.</param>
+    public long? Prepare(long polled)
+    {
+        _polled = Math.Max(_polled, polled);
+        if (_isStopping || IsOutOfLease) StopAll();
         if (_hold is not null) _machine.Hold(_hold.IsOn, new Instant(_polled));
         if (Origins.Version != _addresses) OnAddresses();
         while (_waiting.First is { } oldest && oldest.Deadline <= _polled)
@@ -131,25 +160,14 @@ internal sealed class LoadLoop : IDisposable
         return null;
     }
 
-    /// <summary>Waits for events, at most until an instant, and handles them.</summary>
-    public void Wait(long until)
+    public void Handle(long key, DescriptorEvents events, long now)
     {
-        var began = Now;
-        var count = Queue.Wait(until, began);
-        NotePoll(began, count);
-        // Whatever the events tell of had happened by now, however long it takes to read it all.
-        var now = Now;
-        // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
-        if (_lease?.IsOver == true) return;
-        for (var i = 0; i < count; i++) Handle(Queue[i], now);
+        if (key == _index) _probe.Read(_machine, now);
+        else _links[(int)((key >> IndexBits) & ((1 << LinkBits) - 1))]?.Handle(key, events, now);
     }
 
-    /// <summary>Cuts off what is under way and ends the run; from any thread.</summary>
-    public void Stop()
-    {
-        _isStopping = true;
-        Queue.Wake();
-    }
+    /// <summary>Its next turn cuts off what is under way and ends the run; from any thread.</summary>
+    public void Stop() => _isStopping = true;
 
     /// <inheritdoc cref="LoadMachine.Numbers"/>
     public LoadNumbers Numbers() => _machine.Numbers(new Instant(Now));
@@ -210,7 +228,7 @@ internal sealed class LoadLoop : IDisposable
     public long Watch(Link link, int socket, DescriptorEvents events)
     {
         // Events of the socket before it may still be to come.
-        var key = ((long)++_sockets << 32) | (uint)link.Number;
+        var key = ((((long)++_sockets << LinkBits) | (uint)link.Number) << IndexBits) | (uint)_index;
         Queue.Watch(socket, events, key);
         return key;
     }
@@ -226,15 +244,6 @@ internal sealed class LoadLoop : IDisposable
     {
         foreach (var connection in _connections) connection.Dispose();
         _probe.Dispose();
-        Queue.Dispose();
-    }
-
-    private void Handle((long Key, DescriptorEvents Events) told, long now)
-    {
-        var (key, events) = told;
-        if (key == ProbeKey) _probe.Read(_machine, now);
-        // The lower half is the link's number.
-        else if (key > 0) _links[(int)(key & int.MaxValue)]?.Handle(key, events, now);
     }
 
     private void OnAddresses()
@@ -249,14 +258,6 @@ internal sealed class LoadLoop : IDisposable
     {
         _machine.Stop(new Instant(Now));
         while (_waiting.First is { } first) first.Stop();
-    }
-
-    // One wait tells only so many events, in turn. So a socket is read after as many as there are sockets.
-    private void NotePoll(long began, int count)
-    {
-        if (_roundLeft <= 0) (_roundBegan, _roundLeft) = (began, _links.Count + 1);
-        _roundLeft = count == 0 ? 0 : _roundLeft - count;
-        if (_roundLeft <= 0) _polled = count == 0 ? began : _roundBegan;
     }
 
     private void Tick()

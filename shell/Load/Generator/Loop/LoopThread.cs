@@ -1,67 +1,74 @@
-using Hyperscale.Det.Load;
-
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
-/// <summary>Gives a loop a thread of its own: what waits for the processor there would delay responses.
-/// </summary>
-/// <remarks>Only that thread touches the machine, so counting needs no lock. It copies the numbers between
-/// two turns when another thread asks.</remarks>
-internal sealed class LoopThread(LoadLoop loop)
+/// <summary>Gives a group of loops a thread of its own: what waits for the processor there would delay
+/// responses.</summary>
+/// <remarks>Only that thread touches the machines, so counting needs no lock.</remarks>
+internal sealed class LoopThread(LoopGroup group)
 {
     private readonly object _gate = new();
-    private volatile bool _isAsked;
+    private volatile Action? _chore;
     private bool _isRunning;
-    private LoadNumbers? _numbers;
+    private Task _run = Task.CompletedTask;
 
+    /// <summary>Starts a thread if the group has loops and none runs. It ends with the group's last loop.
+    /// </summary>
     public Task RunAsync()
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_gate) _isRunning = true;
-        new Thread(() => Run(done)) { IsBackground = true, Name = "load" }.Start();
-        return done.Task;
-    }
-
-    /// <summary>From one thread at a time.</summary>
-    public LoadNumbers Numbers()
-    {
-        lock (_gate) (_numbers, _isAsked) = (null, _isRunning);
-        // Outside of the lock: the loop may take this thread's processor at once, and must not wait for it.
-        if (_isAsked) loop.Queue.Wake();
         lock (_gate)
         {
-            while (_isAsked && _isRunning) Monitor.Wait(_gate);
-            return _numbers ?? loop.Numbers();
+            if (_isRunning || group.IsEmpty || _run.IsFaulted) return _run;
+            var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            (_isRunning, _run) = (true, done.Task);
+            new Thread(() => Run(done)) { IsBackground = true, Name = "load" }.Start();
+            return _run;
+        }
+    }
+
+    /// <summary>Does something with the group between two turns, and waits for that. From one thread at a
+    /// time.</summary>
+    public void Do(Action chore)
+    {
+        bool isRunning;
+        lock (_gate) (_chore, isRunning) = (chore, _isRunning);
+        // Outside of the lock: the loop may take this thread's processor at once, and must not wait for it.
+        if (isRunning) group.Queue.Wake();
+        lock (_gate)
+        {
+            while (_chore is not null && _isRunning) Monitor.Wait(_gate);
+            DoChore();
         }
     }
 
     private void Run(TaskCompletionSource done)
     {
+        Exception? fault = null;
         try
         {
-            while (loop.Prepare() is { } until)
+            while (group.Prepare() is { } until)
             {
-                if (_isAsked) Tell(loop.Numbers());
-                loop.Wait(until);
+                if (_chore is null) group.Wait(until);
+                else lock (_gate) DoChore();
             }
-
-            Tell(null);
-            done.SetResult();
         }
         // A request that fails is counted; anything else is a fault of ours, and ends the run.
         catch (Exception e)
         {
-            Tell(null);
-            done.SetException(e);
+            fault = e;
+        }
+
+        lock (_gate)
+        {
+            _isRunning = false;
+            if (fault is null) done.SetResult();
+            else done.SetException(fault);
+            Monitor.Pulse(_gate);
         }
     }
 
-    /// <param name="numbers">Null when the loop has ended.</param>
-    private void Tell(LoadNumbers? numbers)
+    private void DoChore()
     {
-        lock (_gate)
-        {
-            (_numbers, _isAsked, _isRunning) = (numbers ?? _numbers, false, numbers is not null);
-            Monitor.Pulse(_gate);
-        }
+        (var chore, _chore) = (_chore, null);
+        Monitor.Pulse(_gate);
+        chore?.Invoke();
     }
 }

@@ -55,7 +55,7 @@ internal static class Loads
             fault);
         using (load)
         {
-            var loop = Assert.Single(load.Loops);
+            var loop = Assert.Single(load.Threads.Groups);
             await Task.Run(() =>
             {
                 load.Begin();

@@ -63,8 +63,8 @@ internal sealed class VirtualTarget
             Assert.True(HttpLoad.TryCreate(config, host, out var load, out var fault), fault);
             loads.Add(load);
             load.Begin();
-            running += load.Loops.Count;
-            foreach (var loop in load.Loops) threads.Start(loop, host.Generator, () => running--);
+            running++;
+            threads.Start(load.Threads, host.Generator, () => running--);
             if (stop is { } after) threads.At(_internet.Agenda.Now + after, load.Stop);
         }
 

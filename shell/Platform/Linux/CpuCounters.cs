@@ -1,0 +1,54 @@
+using System.Globalization;
+using System.Runtime.Versioning;
+using Hyperscale.Det.Shell.Platform.Ports;
+
+namespace Hyperscale.Det.Shell.Platform.Linux;
+
+/// <summary>Reads how busy the processors are that this process may use (proc(5), cgroups(7)).</summary>
+[SupportedOSPlatform("linux")]
+internal static class CpuCounters
+{
+    private const long NanosecondsPerTick = 10_000_000;
+
+    // Within a container, this is the container's own group.
+    private const string Container = "/sys/fs/cgroup";
+
+    public static CpuTimes Read()
+    {
+        var times = CpuTimes.OfRuntime();
+        try
+        {
+            return Read(times, path => File.Exists(path) ? File.ReadLines(path) : []);
+        }
+        // A load must go on in a sandbox that forbids these files, and when it has no descriptor left.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return times;
+        }
+    }
+
+    /// <param name="linesOf">Gives no lines for a file that is hidden.</param>
+    public static CpuTimes Read(CpuTimes times, Func<string, IEnumerable<string>> linesOf)
+    {
+        // Such as "0-3,8".
+        var allowed = After("Cpus_allowed_list:", "/proc/self/status")?.Split(',')
+            .Select(range => Array.ConvertAll(range.Split('-'), Number)).ToList() ?? [];
+        // "cpu3 user nice system idle iowait ...". The first line has the sums.
+        var idle = linesOf("/proc/stat").Skip(1)
+            .TakeWhile(line => line.StartsWith("cpu", StringComparison.Ordinal))
+            .Select(line => Array.ConvertAll(line[3..].Split(' ', 7)[..6], Number))
+            .Where(cpu => allowed.Exists(ends => ends[0] <= cpu[0] && cpu[0] <= ends[^1]))
+            .Select(cpu => (cpu[4] + cpu[5]) * NanosecondsPerTick).ToList();
+        // Some sandboxes show only zeros.
+        if (idle.Sum() > 0) times = times with { Processors = idle.Count, Idle = idle.Sum() };
+        return After("", $"{Container}/cpu.max")?.Split(' ') is [not "max" and var quota, var period]
+            && After("usage_usec", $"{Container}/cpu.stat") is { } used
+            ? times with { Quota = ((double)Number(quota) / Number(period), Number(used) * 1000) }
+            : times;
+
+        string? After(string name, string path) => linesOf(path)
+            .FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?[name.Length..];
+    }
+
+    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+}
