@@ -8,13 +8,16 @@ internal sealed class GeneratorBenchmark : IBenchmark
     private const int WrongUse = 2;
 
     private static readonly string[] Names =
-        [.. GeneratorRace.Cases.Select(one => one.Name), GeneratorRace.Alone, GeneratorMemory.Case];
+    [
+        .. GeneratorRace.Cases.Select(one => one.Name), ProgramRace.Script, GeneratorRace.Alone,
+        GeneratorMemory.Case,
+    ];
 
     public string Name => "generator";
 
     public string Summary =>
         "the load generator beside wrk, h2load and k6; --exact, --portable, --program FILE, --against FILE, "
-        + "--case NAME,..., --seconds N, --rounds N, --strict";
+        + "--pinned, --case NAME,..., --seconds N, --rounds N, --strict";
 
     public int Run(string[] options)
     {
@@ -26,11 +29,15 @@ internal sealed class GeneratorBenchmark : IBenchmark
         if (FaultOf(options, chosen, seconds, rounds) is { } wrong) return Refuse(wrong);
         var cases = GeneratorRace.Cases.Where(one => chosen?.Contains(one.Name) != false).ToList();
         var hasMemory = chosen?.Contains(GeneratorMemory.Case) == true;
+        var isPinned = isPortable || options.Contains("--pinned");
+        var hasScript = !isPinned && chosen?.Contains(ProgramRace.Script) != false;
         string[] needed = isExact ? ["wrk", "k6"]
             : isPortable ? ["nginx"]
-            : ["nginx", .. cases.Select(one => one.Peer), hasMemory ? "k6" : "nginx"];
+            : ["nginx", .. cases.Select(one => one.Peer), hasMemory || hasScript ? "k6" : "nginx"];
         if (Launcher.FaultOf([program, other ?? program, .. needed]) is { } fault) return Refuse(fault);
 
+        // A system's own settings can choose a curve that makes each handshake several times slower.
+        Environment.SetEnvironmentVariable("OPENSSL_CONF", "/dev/null");
         using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-load-").FullName);
         var (own, goals) = (new OwnGenerator(program) { IsPortable = isPortable }, new Goals(options));
         if (isExact)
@@ -39,14 +46,25 @@ internal sealed class GeneratorBenchmark : IBenchmark
             return goals.ExitCode;
         }
 
-        using var nginx = owned.Own(new Nginx(owned.Next(0)));
+        if (!isPinned && (hasScript || cases.Count > 0))
+        {
+            using var free = owned.Own(new Nginx(owned.Next(0), Launcher.Unpinned));
+            free.Value.AwaitReady();
+            new ProgramRace(program, other, free.Value, owned.Next(0), goals)
+            {
+                Seconds = seconds ?? 3,
+                Rounds = rounds ?? 12,
+            }.Run(cases, hasScript);
+        }
+
+        using var nginx = owned.Own(new Nginx(owned.Next(0), Launcher.OfTarget));
         nginx.Value.AwaitReady();
         var race = new GeneratorRace(own, nginx.Value, goals, seconds, rounds);
         (string, OwnGenerator)? build = isPortable ? ("native", new OwnGenerator(program))
             : other is null ? null
             : ("other build", new OwnGenerator(other));
-        if (cases.Count > 0) race.Race(cases, build, hasTools: !isPortable);
-        if (!isPortable && chosen?.Contains(GeneratorRace.Alone) != false) race.RunAlone();
+        if (isPinned && cases.Count > 0) race.Race(cases, build, hasTools: !isPortable);
+        if (chosen?.Contains(GeneratorRace.Alone) == true) race.RunAlone();
         if (hasMemory) new GeneratorMemory(own, nginx.Value, owned.Next(0), goals).Run();
         return goals.ExitCode;
     }
@@ -57,9 +75,11 @@ internal sealed class GeneratorBenchmark : IBenchmark
         if (rounds is < 1 or > Turns.RoundsMax) return $"--rounds takes 1 to {Turns.RoundsMax}";
         if (chosen?.Except(Names).FirstOrDefault() is { } name)
             return $"unknown case '{name}'; use one of {string.Join(", ", Names)}";
-        var ofRace = options.Intersect(["--case", "--rounds", "--portable", "--against"]);
+        var ofRace = options.Intersect(["--case", "--rounds", "--pinned", "--portable", "--against"]);
         if (options.Contains("--exact") && ofRace.FirstOrDefault() is { } one)
             return $"--exact has no cases, rounds or other builds; remove {one}";
+        if (options.Contains("--pinned") && chosen?.Contains(ProgramRace.Script) == true)
+            return $"--pinned has no case '{ProgramRace.Script}'";
         if (!options.Contains("--portable")) return null;
         if (options.Contains("--against")) return "--portable runs against the native one; remove --against";
         return chosen?.Except(GeneratorRace.Cases.Select(known => known.Name)).FirstOrDefault() is { } alone

@@ -13,20 +13,11 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
 
     private const string Limit = "bare loop";
     private const int SecondsAlone = 3;
-    private const int SecondsOfSteps = 10;
     private const int Connections = 32;
     private const int PacedRate = 20_000;
     private const int ManyConnections = 10_000;
-    private const double ShareOfStepsMin = 0.8;
 
     private const string OverHttp2 = """{ "http": { "version": "2" }, "steps": [{ "url": "URL" }] }""";
-
-    // What a step costs: values, headers and an answer that is kept.
-    private const string Steps = """
-        { "variables": { "item": { "random": [1, 1000] } },
-          "steps": [{ "url": "URL?item=${item}", "check": { "ok": { "status": 200 } } },
-                    { "url": "URL?vu=${vu}" }] }
-        """;
 
     // More connections at once than a listener can queue are refused for seconds.
     private static readonly Duration Ramp = Duration.FromSeconds(2);
@@ -74,16 +65,11 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         var users = OwnGenerator.Users(nginx.Plain, Connections, length);
         MarkdownTable.Begin("HTTP/1.1", "Requests/s", "CPU for each, µs", "p50, ms", "p99, ms");
         Show("one request", Run(users));
-        Show("two steps with values and a check", Run(OwnGenerator.WithSteps(users, Steps)));
         var paced = Run(OwnGenerator.Rate(nginx.Plain, PacedRate, length));
         Show("`rate` 20,000", paced);
         var crowd = OwnGenerator.Users(nginx.Plain, ManyConnections, Math.Max(length, SecondsAlone));
         Show("10,000 users", Run(crowd with { Ramp = Ramp }));
         Console.WriteLine();
-        var one = Cases[0] with { Seconds = SecondsOfSteps };
-        var turns = Take(one, [Ours("plain", own, one), Ours("steps", own, one, Steps)], hasLimit: false);
-        var share = Ratio.Of(turns[1], turns[0], PerSecond);
-        goals.Speed($"steps leave at least {ShareOfStepsMin:F2}: {share}", share.Median >= ShareOfStepsMin);
         goals.Speed($"all of {PacedRate} requests/s are sent", paced.Requests == (long)PacedRate * length);
         goals.Speed($"at most 0.1% are late by over 1 ms ({paced.LateShare:P2})", paced.LateShare <= 0.001);
         JudgeCounts();
@@ -113,13 +99,12 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         return new Outcome(one, peer, speed);
     }
 
-    private Rival Ours(string name, OwnGenerator generator, Case one, string? steps = null) =>
+    private Rival Ours(string name, OwnGenerator generator, Case one) =>
         new(name, (launcher, length) =>
         {
             var workflow = OwnGenerator.Users(one.Url(nginx), one.Users, length);
-            var scenario = one.Peer == "h2load" ? OverHttp2 : steps;
             return generator.Run(
-                launcher, scenario is null ? workflow : OwnGenerator.WithSteps(workflow, scenario));
+                launcher, one.Peer == "h2load" ? OwnGenerator.WithSteps(workflow, OverHttp2) : workflow);
         });
 
     private Rival Tool(Case one) => new(one.Peer, (launcher, length) => one.Peer == "h2load"

@@ -3,11 +3,13 @@ using System.Globalization;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>What starts a program on one core: a command line that ends by becoming the program.</summary>
+/// <summary>What starts a program: a command line that ends by becoming the program.</summary>
 internal sealed record Launcher(IReadOnlyList<string> Words)
 {
     /// <summary>The cores that this process may use.</summary>
     public static IReadOnlyList<int> Cores { get; } = AllowedCores();
+
+    public static Launcher Unpinned { get; } = new([]);
 
     /// <summary>Every generator runs here, so our load process starts one loop.</summary>
     public static Launcher OfGenerator => OnCore(Cores[0]);

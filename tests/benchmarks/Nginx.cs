@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>An nginx on loopback: one process on the target's core, with its own files.</summary>
+/// <summary>An nginx on loopback: one process, with its own files.</summary>
 internal sealed class Nginx : IDisposable
 {
     /// <summary>A client has only some 28,000 ports for each address of a server.</summary>
@@ -22,13 +22,13 @@ internal sealed class Nginx : IDisposable
     private readonly ChildProcess _process;
     private long _ownRequests;
 
-    public Nginx(string directory)
+    public Nginx(string directory, Launcher launcher)
     {
         _directory = Directory.CreateDirectory(directory).FullName;
         WriteCertificates();
         File.WriteAllText(PathOf("large"), new string('x', LargeBytes));
         File.WriteAllText(PathOf("nginx.conf"), Configuration());
-        var command = Launcher.OfTarget.Command("nginx", "-p", _directory, "-c", "nginx.conf");
+        var command = launcher.Command("nginx", "-p", _directory, "-c", "nginx.conf");
         _process = ChildProcess.Start(command[0], command[1..], "getrlimit");
     }
 
@@ -140,6 +140,12 @@ internal sealed class Nginx : IDisposable
             listen 127.0.0.1:{{_ports[2]}} backlog=4096 ssl http2;
             location = / { return 200 ok; }
             location = /close { keepalive_timeout 0; access_log resumed.log resumed; return 200 ok; }
+            location = /login { return 200 '{"token":"t0k3n"}'; }
+            location = /items { return 200 '{"items":[{"id":1,"name":"tea"},{"id":2,"name":"cup"}]}'; }
+            location = /items/2 {
+              if ($http_authorization != "Bearer t0k3n") { return 401; }
+              return 200 '{"id":2,"name":"cup"}';
+            }
             location = /status { stub_status; }
           }
           server {

@@ -8,10 +8,11 @@ internal static class OtherGenerators
 {
     private const string Time = @"([\d.]+)(us|ms|s)";
 
-    public static LoadFigures Wrk(Launcher launcher, string url, int connections, int seconds)
+    public static LoadFigures Wrk(
+        Launcher launcher, string url, int connections, int seconds, int threads = 1)
     {
         var text = launcher.Run(
-            "wrk", "-t1", $"-c{connections}", $"-d{seconds}", "--timeout", "10s", "--latency", url);
+            "wrk", $"-t{threads}", $"-c{connections}", $"-d{seconds}", "--timeout", "10s", "--latency", url);
         var errors = Regex.Matches(text, @"(?:connect|read|write|timeout|responses:) (\d+)");
         return new LoadFigures(
             (long)Number(text, @"(\d+) requests in"), Number(text, @"Requests/sec:\s+([\d.]+)"))
@@ -22,9 +23,10 @@ internal static class OtherGenerators
         };
     }
 
-    public static LoadFigures H2load(Launcher launcher, string url, int connections, int seconds)
+    public static LoadFigures H2load(
+        Launcher launcher, string url, int connections, int seconds, int threads = 1)
     {
-        var text = launcher.Run("h2load", "-t1", "-m1", $"-c{connections}", $"-D{seconds}", url);
+        var text = launcher.Run("h2load", $"-t{threads}", "-m1", $"-c{connections}", $"-D{seconds}", url);
         _ = Find(text, "Application protocol: h2");
         return new LoadFigures((long)Number(text, @"(\d+) done"), Number(text, @"([\d.]+) req/s"))
         {
@@ -36,16 +38,21 @@ internal static class OtherGenerators
     /// <param name="url">A template of JavaScript.</param>
     /// <param name="think">Seconds that a user waits after each request. The end cuts them short.</param>
     public static LoadFigures K6(
-        Launcher launcher, string url, int users, int seconds, string script, int think = 0)
+        Launcher launcher, string url, int users, int seconds, string script, int think = 0) => K6Iterating(
+        launcher, $"http.get(`{url}`);", users, seconds, script, think);
+
+    /// <param name="iteration">Statements of JavaScript.</param>
+    public static LoadFigures K6Iterating(
+        Launcher launcher, string iteration, int users, int seconds, string script, int think = 0)
     {
         File.WriteAllText(script, $$"""
             import http from 'k6/http';
-            import { sleep } from 'k6';
+            import { check, sleep } from 'k6';
             export const options = {
               scenarios: { load: { executor: 'constant-vus', vus: {{users}}, duration: '{{seconds}}s',
                 gracefulStop: '{{(think > 0 ? 0 : 30)}}s' } },
               discardResponseBodies: true, summaryTrendStats: ['med', 'p(99)'] };
-            export default function () { http.get(`{{url}}`); if ({{think}}) sleep({{think}}); }
+            export default function () { {{iteration}} if ({{think}}) sleep({{think}}); }
             export function handleSummary({ metrics: m }) {
               const t = m.http_req_duration.values;
               return { stdout: `requests ${m.http_reqs.values.count} failed ${m.http_req_failed.values.passes}

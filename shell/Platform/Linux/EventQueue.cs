@@ -36,7 +36,7 @@ internal sealed unsafe partial class EventQueue : IEventQueue
     private long _alarmAt = long.MaxValue;
     private long _wokeAt = Stopwatch.GetTimestamp();
 
-    // Above zero while its thread has lately worked for over two thirds of the time. In nanoseconds.
+    // Above zero while its thread has lately worked longer than it has waited. In nanoseconds.
     private long _credit;
 
     public EventQueue(bool mayPoll = false)
@@ -66,7 +66,7 @@ internal sealed unsafe partial class EventQueue : IEventQueue
         var count = _credit > 0 && until > now ? Poll(Math.Min(until, now + PollMax)) : 0;
         if (count == 0) count = Sleep(until, Stopwatch.GetTimestamp());
         _wokeAt = Stopwatch.GetTimestamp();
-        _credit = Math.Clamp(_credit - (2 * (_wokeAt - now)), -CreditMax, CreditMax);
+        _credit = Math.Clamp(_credit - (_wokeAt - now), -CreditMax, CreditMax);
         return count;
     }
 
