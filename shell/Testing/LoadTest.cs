@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Testing;
 public static class LoadTest
 {
     /// <summary>Runs the job to its end, writes its reports, and throws unless it passed.</summary>
-    /// <remarks>A job without a threshold on <c>errorRate</c> gets <c>errorRate &lt; 0.01</c>.</remarks>
+    /// <remarks>The job gets <c>errorRate &lt; 0.01</c>, unless it has a threshold on the <c>errorRate</c>
+    /// of the whole job.</remarks>
     /// <param name="cancellationToken">Also cancels the job, so that its load ends.</param>
     /// <exception cref="JobNotPassedException">The job ended with another conclusion.</exception>
     /// <exception cref="HyperscaleException">The job could not run, or its result is unknown.</exception>

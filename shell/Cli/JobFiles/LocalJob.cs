@@ -57,6 +57,9 @@ internal sealed class LocalJob
     /// <summary>Whether the job uses <c>${TARGET}</c>, and has no <c>target</c> of its own.</summary>
     public bool NeedsTarget => UsesTarget && !HasOwnTarget;
 
+    // A job that a program has built has only one.
+    private bool HasLines => _text.Json.Span.Contains((byte)'\n');
+
     private bool UsesTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
 
     private bool HasOwnTarget
@@ -160,7 +163,7 @@ internal sealed class LocalJob
         ? $"--scale {message}"
         : path == "$" && message.StartsWith("--", StringComparison.Ordinal) ? $"{_file}: {message}"
         : $"{_file}: {path}: {message}"
-            + (JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
+            + (HasLines && JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
 
     /// <summary>Reads the job and collects all errors and notes. A missing target is not an error.</summary>
     public JobSpec? Check(string? target, List<JobFault> faults, List<JobNote> notes) =>

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -30,21 +29,8 @@ internal static class LibraryJob
         }
         catch (CliException e)
         {
-            // A job that was built in C# has only one line.
-            throw LibraryCall.Invalid(source.Text?.Contains('\n') == false
-                ? e.Messages.Select(message => message.Replace(" (line 1)", "", StringComparison.Ordinal))
-                : e.Messages);
+            throw LibraryCall.Invalid(e.Messages);
         }
-    }
-
-    /// <summary>A job can pass with errors, and with load missing if it has no threshold at all. Its result
-    /// says so, but a test would be green.</summary>
-    public static void LimitErrors(Submission job)
-    {
-        var (workflows, thresholds) = (job.Spec.Workflows, job.Spec.Thresholds);
-        if (workflows.Any(one => !one.IsOnce && one.Exec is not { Results: null })
-            && !thresholds.Any(one => one.Metric == ThresholdMetric.ErrorRate))
-            job.File.AddThreshold("errorRate < 0.01");
     }
 
     private static LocalJob Open(JobSource source, List<(string, string)> variables)

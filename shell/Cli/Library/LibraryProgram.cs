@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -23,7 +24,7 @@ internal sealed partial class LibraryProgram(string path) : IProgram
     {
         var (context, baseline) = (LoggerWriter.ContextOf(options.Logger), BaselineOf(options));
         var job = LibraryJob.Read(source, options, context);
-        LibraryJob.LimitErrors(job);
+        if (DefaultErrorLimit.AppliesTo(job.Spec)) job.File.AddThreshold(DefaultErrorLimit.Condition);
         var reports = ReportsOf(job.Spec.Name, options.ReportFolder);
         if (options.Cluster is { } address)
         {

@@ -141,12 +141,16 @@ public sealed class LoadTestTests : IDisposable
         Assert.Equal(id, Assert.Single((await client.ListAsync(null, Api.Cancellation)).Jobs).Id);
     }
 
-    [Fact]
-    public async Task A_job_without_thresholds_does_not_pass_with_many_errors()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_step_without_a_threshold_does_not_pass_with_many_errors(bool isOtherStepLimited)
     {
         await using var target = await TargetAsync();
         var job = JobOf(8);
-        job.Thresholds = null;
+        job.Thresholds = isOtherStepLimited
+            ? [new() { Condition = "errorRate < 0.1", Step = job.Workflows[0].Steps![0].Name }]
+            : null;
         job.Workflows[0].Steps = [.. job.Workflows[0].Steps!, new() { Url = "${TARGET}/", Expect = [201] }];
 
         var failure = await Assert.ThrowsAsync<JobNotPassedException>(() => RunAsync(job, target));
