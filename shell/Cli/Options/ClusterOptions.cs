@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Shell.Cli.Options;
 /// <summary>The options of the commands that start a cluster.</summary>
 internal sealed class ClusterOptions
 {
+    private const int Replicas = 3;
+
     private readonly Option<int> _gates;
     private readonly Option<int> _datacenters;
     private readonly Option<int> _managers;
@@ -22,10 +24,10 @@ internal sealed class ClusterOptions
     {
         const int nodesMax = EmbeddedClusterOptions.NodesMax;
         const int datacentersMax = EmbeddedClusterOptions.DatacentersMax;
-        _gates = OptionParsers.Whole("--gates", 1, nodesMax, 3, "Number of gates");
+        _gates = ReplicasOption("--gates", "Number of gates");
         _datacenters = OptionParsers.Whole(
             "--datacenters", 1, datacentersMax, 2, "Number of datacenters; they are named dc-a, dc-b, ...");
-        _managers = OptionParsers.Whole("--managers", 1, nodesMax, 3, "Managers in each datacenter");
+        _managers = ReplicasOption("--managers", "Managers in each datacenter");
         _workers = OptionParsers.Whole("--workers", 1, nodesMax, 2, "Workers in each datacenter");
         _cores = OptionParsers.Whole(
             "--cores", 1, JobLimits.CoresMax, 2,
@@ -48,20 +50,31 @@ internal sealed class ClusterOptions
     /// </summary>
     public ClusterShape ReadFor(JobSpec job, ParseResult parsed)
     {
-        var grown = Read(parsed).GrownFor(job);
+        // Replicas in one process protect nothing, and take processor time from the load. But a data
+        // directory fits only the cluster that wrote it.
+        var grown = Read(parsed, parsed.GetValue(_data) is null ? 1 : Replicas).GrownFor(job);
         return grown with
         {
-            Datacenters = Given(_datacenters) ?? grown.Datacenters,
-            Workers = Given(_workers) ?? grown.Workers,
-            Cores = Given(_cores) ?? grown.Cores,
+            Datacenters = Given(parsed, _datacenters) ?? grown.Datacenters,
+            Workers = Given(parsed, _workers) ?? grown.Workers,
+            Cores = Given(parsed, _cores) ?? grown.Cores,
         };
-
-        int? Given(Option<int> option) =>
-            parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;
     }
 
-    public ClusterShape Read(ParseResult parsed) => new(
-        parsed.GetValue(_gates), parsed.GetValue(_datacenters), parsed.GetValue(_managers),
-        parsed.GetValue(_workers), parsed.GetValue(_cores), parsed.GetValue(_data),
-        parsed.GetRequiredValue(_http));
+    public ClusterShape Read(ParseResult parsed, int replicas = Replicas) => new(
+        Given(parsed, _gates) ?? replicas, parsed.GetValue(_datacenters),
+        Given(parsed, _managers) ?? replicas, parsed.GetValue(_workers), parsed.GetValue(_cores),
+        parsed.GetValue(_data), parsed.GetRequiredValue(_http));
+
+    private static int? Given(ParseResult parsed, Option<int> option) =>
+        parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;
+
+    private static Option<int> ReplicasOption(string name, string description)
+    {
+        var option = OptionParsers.Whole(
+            name, 1, EmbeddedClusterOptions.NodesMax, Replicas,
+            $"{description} [default: {Replicas} for dev or with --data, otherwise 1]");
+        option.DefaultValueFactory = null;
+        return option;
+    }
 }

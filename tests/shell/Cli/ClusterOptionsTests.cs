@@ -4,6 +4,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Serving;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
@@ -18,12 +19,29 @@ public sealed class ClusterOptionsTests
     public void It_grows_with_the_job_where_the_options_say_nothing(
         string arguments, int datacenters, int workers, int cores, string expected)
     {
+        var shape = ShapeOf(Job(datacenters, workers, cores), arguments);
+
+        Assert.Equal(expected, $"{shape.Datacenters} {shape.Workers} {shape.Cores}");
+    }
+
+    [Theory]
+    [InlineData("", 1, 1)]
+    [InlineData("--gates 3", 3, 1)]
+    [InlineData("--data kept", 3, 3)]
+    [InlineData("--data kept --managers 1", 3, 1)]
+    public void It_has_replicas_only_if_asked_or_for_kept_data(string arguments, int gates, int managers)
+    {
+        var shape = ShapeOf(Job(1, 1, 1), arguments);
+
+        Assert.Equal((gates, managers), (shape.Gates, shape.Managers));
+    }
+
+    private static ClusterShape ShapeOf(JobSpec job, string arguments)
+    {
         var options = new ClusterOptions(new IPEndPoint(IPAddress.Loopback, 0));
         var command = new RootCommand();
         foreach (var option in options.All) command.Add(option);
-        var shape = options.ReadFor(Job(datacenters, workers, cores), command.Parse(arguments));
-
-        Assert.Equal(expected, $"{shape.Datacenters} {shape.Workers} {shape.Cores}");
+        return options.ReadFor(job, command.Parse(arguments));
     }
 
     private static JobSpec Job(int datacenters, int workers, int cores)

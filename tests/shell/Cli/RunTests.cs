@@ -31,7 +31,7 @@ public sealed partial class RunTests : IDisposable
             foreach (var place in new[] { "dc-a", "dc-b", "merged" })
                 Assert.Matches($@"(?m)^{workflow} +{place} +[1-9]\d* +0 +\d+\.\d{Latencies}$", result.Out);
         Assert.Matches(
-            "(?m)^cluster: 3 gates, 2 datacenters with 3 managers and 2 workers of 2 cores each", result.Out);
+            "(?m)^cluster: 1 gate, 2 datacenters with 1 manager and 2 workers of 2 cores each", result.Out);
         Assert.Matches(@"(?m)^threshold ok: errorRate < 0.01 \(measured 0\)$", result.Out);
         Assert.Matches(
             @"(?m)^coverage: 2 of 2 datacenters completed, [\d.]+% of \d+ planned requests sent$",
