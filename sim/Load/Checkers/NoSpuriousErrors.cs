@@ -1,4 +1,6 @@
 using System.Net;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Log;
@@ -121,10 +123,15 @@ internal sealed class NoSpuriousErrors : ILoadChecker
     private static Duration IdleMax(Duration timeout) =>
         timeout > Second ? timeout - Second : timeout == Second ? Second / 2 : Second / 10;
 
-    // A step that leaves its stream with the first frame of the body must give the server time.
+    // A step that leaves its stream must give the server time, unless a further frame comes.
     private static bool IsResetTooSoon(GeneratorTraffic generator, StepTraffic step, WireRequest request) =>
         step.IsStream && request is { Reset: { } reset, IsWhole: true } && !generator.Life.IsStopped
         && reset.At - request.Earliest < step.Timeout && request.Connection.StreamsMax > generator.Streams * 4
-        && request.Body.FindAll(request.WasRead) is [var only] && only.Read!.Turn == reset.Turn
+        && request.Body.FindAll(request.WasRead) is [.., var last] read && last.Read!.Turn == reset.Turn
+        && read.Count <= FramesNeeded(step.Spec!.Stream!)
         && generator.ErrorsOf("the answer's Content-Type", "the stream is compressed") is [];
+
+    // The site begins its server-sent events with a comment, and gives each event a frame.
+    private static int FramesNeeded(StreamSpec stream) =>
+        (stream.Format == StreamFormat.Events ? 1 : 0) + (stream.Until is null ? stream.Events ?? 1 : 1);
 }

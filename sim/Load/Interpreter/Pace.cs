@@ -25,8 +25,9 @@ internal static class Pace
             if (workflow.HasRate || !workflow.ShowsEachRun || found.Unsteady.Contains(timing)) continue;
             var passed = runs.Where(run => run.Flow == Flow.Passed).ToList();
             var firstSuccess = passed.Select(run => run.End.From).Append(Instant.Never).Min();
+            var closesLate = HasWebSocket(workflow);
             foreach (var (run, next) in WalkedIteration.Successive(runs))
-                if (run.HasSkipped && timing.Noticed(run.Free) < firstSuccess
+                if (run.HasSkipped && (closesLate ? next.Begin.To : timing.Noticed(run.Free)) < firstSuccess
                     && next.Begin.To - run.Begin.From + Timing.Grain < Duration.FromSeconds(1))
                     yield return $"workflow '{workflow.Name}': no run has succeeded, but the failed one at "
                         + $"{run.Begin.To} took only {next.Begin.To - run.Begin.From}";
@@ -43,7 +44,7 @@ internal static class Pace
             var vague = Timing.Grain + timing.Stalled(run.Begin.From - Timing.Grain, run.Begin.To);
             var due = timing.Noticed(Instant.Later(run.Begin.To + pace, run.Free));
             var mayBeLate = run.Flow != Flow.Passed || json["stages"] is not null
-                || WorkflowScript.Flat(run.User.Workflow.Steps).Any(step => step["webSocket"] is not null);
+                || HasWebSocket(run.User.Workflow);
             if (next.Begin.To - run.Begin.From + vague < pace || (!mayBeLate && next.Begin.From > due))
                 yield return $"workflow '{json["name"]}' has a pace of {pace}, but the run at {run.Begin.To} "
                     + $"is followed by one at {next.Begin.To}";
@@ -66,6 +67,10 @@ internal static class Pace
         user.Workflow.Length + GraceOf(user) is { } length
         && user.Timing.Life.Began + length + Timing.Grain + user.Timing.Stalled(Instant.Zero, user.Ready.From)
             < user.Ready.From;
+
+    // Its runs end only when the server has closed that too.
+    private static bool HasWebSocket(WorkflowScript workflow) =>
+        WorkflowScript.Flat(workflow.Steps).Any(step => step["webSocket"] is not null);
 
     private static Duration GraceOf(UserLog user) =>
         (user.IsInSetup ? null : JobScript.DurationOf(user.Workflow.Json["gracefulStop"])) ?? Duration.Zero;
