@@ -13,7 +13,9 @@ public static class HeaderLines
             var end = lines.IndexOf((byte)'\n');
             var line = end < 0 ? lines : lines[..end];
             lines = end < 0 ? default : lines[(end + 1)..];
-            if (line.Length <= name.Length || !Ascii.EqualsIgnoreCase(line[..name.Length], name)) continue;
+            // Most names have another length, which one byte shows.
+            if (line.Length <= name.Length || line[name.Length] is > (byte)' ' and not (byte)':') continue;
+            if (!Ascii.EqualsIgnoreCase(line[..name.Length], name)) continue;
             var rest = line[name.Length..].TrimStart(" \t"u8);
             if (!rest.StartsWith((byte)':')) continue;
             value = rest[1..].Trim(" \t\r"u8);

@@ -134,7 +134,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         return new(response.Status, Capture.Headers, body, response.Latency)
         {
             Cookies = _cookies,
-            Site = Site,
+            Site = _step.NeedsOnlyStatus ? default : Site,
             Events = events,
         };
     }
