@@ -59,6 +59,9 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
         (RateMillis is { } rate ? Here(rate) / RateMillisOfOneLoop : Here(Vus!.Value) / UsersOfOneLoop)
         / Place.Parts;
 
+    /// <summary>Whether iterations are due at set times. That is so for users with a pace, too.</summary>
+    public bool HasRate => Vus is null || Pace is not null;
+
     private long Here(long level) => Place.OfTotal?.Of(level) ?? level;
 
     /// <summary>When the oldest connection that a request may use was opened.</summary>

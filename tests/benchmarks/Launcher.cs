@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Benchmarks;
 
@@ -7,7 +8,8 @@ namespace Hyperscale.Det.Benchmarks;
 internal sealed record Launcher(IReadOnlyList<string> Words)
 {
     /// <summary>The cores that this process may use.</summary>
-    public static IReadOnlyList<int> Cores { get; } = AllowedCores();
+    public static IReadOnlyList<int> Cores { get; } =
+        CpuCounters.AllowedBy(File.ReadLines("/proc/self/status"));
 
     public static Launcher Unpinned { get; } = new([]);
 
@@ -64,15 +66,4 @@ internal sealed record Launcher(IReadOnlyList<string> Words)
 
     private static Launcher OnCore(int core) =>
         new([Find("taskset")!, "-c", core.ToString(CultureInfo.InvariantCulture)]);
-
-    // Such as "0-3,8".
-    private static int[] AllowedCores() =>
-    [
-        .. File.ReadLines("/proc/self/status")
-            .First(line => line.StartsWith("Cpus_allowed_list:", StringComparison.Ordinal))
-            .Split(':')[1].Split(',')
-            .Select(range => Array.ConvertAll(
-                range.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture)))
-            .SelectMany(ends => Enumerable.Range(ends[0], ends[^1] - ends[0] + 1)),
-    ];
 }

@@ -49,9 +49,8 @@ internal sealed class HttpLoad : IDisposable
         var loops = host.LoopsFor(Math.Min(_load.Config.LoopsWanted, LoadLoop.CountMax));
         _loops = [.. Enumerable.Range(0, loops).Select(index =>
             new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown))];
-        // Users with a pace have a rate to keep, too.
-        var hasRate = _load.Config is { Vus: null } or { Pace: not null };
-        var plan = new ThreadPlan(config.Workflow.Cores, loops, hasRate, config.Workflow.Budget is not null);
+        var plan = new ThreadPlan(
+            config.Workflow.Cores, loops, _load.Config.HasRate, config.Workflow.Budget is not null);
         Threads = new LoadThreads(host, _loops, plan);
     }
 

@@ -30,25 +30,31 @@ internal static class CpuCounters
     /// <param name="linesOf">Gives no lines for a file that is hidden.</param>
     public static CpuTimes Read(CpuTimes times, Func<string, IEnumerable<string>> linesOf)
     {
-        // Such as "0-3,8".
-        var allowed = After("Cpus_allowed_list:", "/proc/self/status")?.Split(',')
-            .Select(range => Array.ConvertAll(range.Split('-'), Number)).ToList() ?? [];
+        var allowed = AllowedBy(linesOf("/proc/self/status"));
         // "cpu3 user nice system idle iowait ...". The first line has the sums.
         var idle = linesOf("/proc/stat").Skip(1)
             .TakeWhile(line => line.StartsWith("cpu", StringComparison.Ordinal))
             .Select(line => Array.ConvertAll(line[3..].Split(' ', 7)[..6], Number))
-            .Where(cpu => allowed.Exists(ends => ends[0] <= cpu[0] && cpu[0] <= ends[^1]))
+            .Where(cpu => allowed.Contains((int)cpu[0]))
             .Select(cpu => (cpu[4] + cpu[5]) * NanosecondsPerTick).ToList();
         // Some sandboxes show only zeros.
         if (idle.Sum() > 0) times = times with { Processors = idle.Count, Idle = idle.Sum() };
-        return After("", $"{Container}/cpu.max")?.Split(' ') is [not "max" and var quota, var period]
-            && After("usage_usec", $"{Container}/cpu.stat") is { } used
+        return After("", linesOf($"{Container}/cpu.max"))?.Split(' ') is [not "max" and var quota, var period]
+            && After("usage_usec", linesOf($"{Container}/cpu.stat")) is { } used
             ? times with { Quota = ((double)Number(quota) / Number(period), Number(used) * 1000) }
             : times;
-
-        string? After(string name, string path) => linesOf(path)
-            .FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?[name.Length..];
     }
+
+    /// <summary>The processors that a process may use. Its status has a list such as "0-3,8".</summary>
+    public static int[] AllowedBy(IEnumerable<string> status) =>
+    [
+        .. (After("Cpus_allowed_list:", status)?.Split(',') ?? [])
+            .Select(range => Array.ConvertAll(range.Split('-'), end => (int)Number(end)))
+            .SelectMany(ends => Enumerable.Range(ends[0], ends[^1] - ends[0] + 1)),
+    ];
+
+    private static string? After(string name, IEnumerable<string> lines) =>
+        lines.FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?[name.Length..];
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 }

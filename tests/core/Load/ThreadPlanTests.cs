@@ -57,6 +57,18 @@ public sealed class ThreadPlanTests
     public void Only_users_poll_and_only_on_their_cores(bool hasRate, bool hasBudget, int thread, bool may) =>
         Assert.Equal(may, new ThreadPlan(2, 4, hasRate, hasBudget).MayPoll(thread));
 
+    [Theory]
+    [InlineData(""" "vus": 9 """, false)]
+    [InlineData(""" "vus": 9, "pace": "1s" """, true)]
+    [InlineData(""" "rate": 9 """, true)]
+    public void Users_with_a_pace_have_a_rate_to_keep(string load, bool hasRate)
+    {
+        var spec = ScriptedHost.Read($$"""{{load}}, "duration": "9s", "steps": [{ "url": "http://a/" }]""")
+            .Workflows[0];
+
+        Assert.Equal(hasRate, LoadConfig.Of(spec, new(spec.ToScenario()), LoadPlace.Only).HasRate);
+    }
+
     // The kernel shares processors evenly among all threads that have work.
     private static List<int> Run(ThreadPlan plan, int processors, double others, double wanted)
     {

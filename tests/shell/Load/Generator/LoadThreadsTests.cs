@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Hyperscale.Det.Shell.Cli.TestTarget;
 using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
@@ -30,5 +32,34 @@ public sealed class LoadThreadsTests
         Assert.Superset(new HashSet<int> { 1, 2 }, used);
         Assert.Equal(
             (target.Served, "", 32), (stats.Requests, Loads.Errors(stats), stats.Traffic!.Connections));
+    }
+
+    [Fact]
+    public async Task A_response_that_waits_while_its_loop_moves_does_not_time_out()
+    {
+        Assert.SkipWhen(Environment.ProcessorCount < 2, "needs two processors");
+        const long timeout = 2_000_000_000;
+        await Loads.WarmUpAsync();
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var host = new SystemHost();
+        var config = Loads.Counted($"http://{server.LocalEndpoint}/", runs: 1, vus: 32);
+        Assert.True(
+            HttpLoad.TryCreate(config with { TimeoutNanoseconds = timeout }, host, out var load, out _));
+        using var disposed = load;
+        var (first, second) = (load.Threads.Groups[0], load.Threads.Groups[1]);
+        load.Begin();
+        load.Threads.OnSample(new(Own: 1, Idle: 1, Others: 0, Busiest: 1));
+        while (!server.Pending()) second.Wait(second.Prepare()!.Value);
+        using var socket = server.AcceptSocket();
+        while (socket.Available == 0) second.Wait(second.Prepare()!.Value);
+
+        socket.Send("HTTP/1.1 204 No Content\r\n\r\n"u8);
+        for (var late = host.Nanoseconds + (timeout * 5 / 4); host.Nanoseconds < late;) first.Wait(late);
+        while (!second.IsEmpty) load.Threads.OnSample(new(Own: 1, Idle: 0, Others: 1, Busiest: 1));
+        while (first.Prepare() is { } until) first.Wait(until);
+
+        var stats = load.Snapshot().Stats;
+        Assert.Equal((1, ""), (stats.Requests, Loads.Errors(stats)));
     }
 }
