@@ -11,6 +11,9 @@ internal interface ILoadPlan
     /// <summary>How many users are in a run or a setup.</summary>
     int BusyUsers { get; }
 
+    /// <summary>Since when a user has needed only a <see cref="Start"/> to begin again.</summary>
+    Instant ReadySince => Instant.Never;
+
     /// <summary>Begins the next run if one is due, and says when it wants to be asked again.</summary>
     (Instant Next, TickVerdict Verdict) Start(Instant now);
 

@@ -35,6 +35,7 @@ public sealed class LoadMachine
     private int _users;
     private long _runs;
     private long _lastRun = -1;
+    private Instant _tickedAt;
     private Instant _sentAt;
     private bool _hasSentSinceTick;
     private bool _isCutOff;
@@ -122,7 +123,7 @@ public sealed class LoadMachine
     /// <param name="wall">Only if the scenario needs the time.</param>
     public TickVerdict Tick(Instant now, WallTime wall)
     {
-        (Now, Wall) = (Instant.Later(Now, now), wall);
+        (Now, Wall, _tickedAt) = (Instant.Later(Now, now), wall, now);
         // Users whose runs end here come first, as the plan begins their next ones.
         for (var effects = Outbox.Count; _thinking.KeyMin <= Now.Nanoseconds && Outbox.Count == effects;)
             _thinking.Take().Wake();
@@ -140,7 +141,13 @@ public sealed class LoadMachine
     }
 
     /// <summary>The host was so late in something that only depended on itself.</summary>
-    public void OnLag(Duration lag) => Meter.Lag(lag);
+    /// <remarks>A host that reads in time can still be behind with sending. Its users then queue here, and
+    /// the target sees only a few of them at once.</remarks>
+    public void OnLag(Duration lag)
+    {
+        var due = Instant.Sooner(Plan.ReadySince, new Instant(_thinking.KeyMin));
+        Meter.Lag(due < _tickedAt ? Duration.Longer(lag, _tickedAt - due) : lag);
+    }
 
     /// <summary>The host has a note for the result.</summary>
     public void OnNote(string note) => Meter.Tell(note);

@@ -22,7 +22,9 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
         Duration.Longer(Duration.FromMilliseconds(5), load.Load.Config.Duration / 10_000);
 
     private readonly IterationBudget? _budget = load.Load.Budget;
-    private readonly Queue<LoadUser> _ready = new();
+
+    // With the instant since which each waits for the host. It takes time to start many, which is no lag.
+    private readonly Queue<(LoadUser User, Instant Since)> _ready = new();
 
     // Those that are too many just now, by number.
     private readonly UserQueue _resting = new();
@@ -49,6 +51,8 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     public int BusyUsers => Started - _dismissed - _retired - _resting.Count - _ready.Count - _delayed.Count;
 
+    public Instant ReadySince => !IsOver && _ready.TryPeek(out var first) ? first.Since : Instant.Never;
+
     private int Started => _began.Count;
 
     private UserTimes Times => load.Meter.UserTimes;
@@ -59,8 +63,8 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
         if (IsOver) return (Instant.Never, TickVerdict.Done);
 
         Follow(now);
-        while (_delayed.KeyMin <= now.Nanoseconds) _ready.Enqueue(_delayed.Take());
-        if (_ready.TryDequeue(out var user)) Begin(user, now);
+        while (_delayed.KeyMin <= now.Nanoseconds) MakeReady(_delayed.Take());
+        if (_ready.TryDequeue(out var first)) Begin(first.User, now);
         if (_ready.Count > 0 || IsDone(now)) return (now, TickVerdict.Done);
 
         var next = Instant.Sooner(new Instant(_delayed.KeyMin), end);
@@ -72,10 +76,10 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     public void Free(LoadUser user)
     {
         NoteTrouble(user);
-        _ready.Enqueue(user);
+        MakeReady(user);
     }
 
-    public void OnSetUp(LoadUser user) => _ready.Enqueue(user);
+    public void OnSetUp(LoadUser user) => MakeReady(user);
 
     public void Retire(LoadUser user)
     {
@@ -112,6 +116,8 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     {
         if (!IsOver) Close(isCutOff: true);
     }
+
+    private void MakeReady(LoadUser user) => _ready.Enqueue((user, load.Now));
 
     // An empty run says nothing about how long the target takes.
     private Instant? BeganOf(LoadUser user) => user.WasRunEmpty ? null : _began[user.Number];
@@ -167,10 +173,10 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
         {
             _began.Add(null);
             _due.Add(Instant.Zero);
-            _ready.Enqueue(load.AddUser());
+            _ready.Enqueue((load.AddUser(), Instant.Never));
         }
 
-        while (_resting.KeyMin < wanted) _ready.Enqueue(_resting.Take());
+        while (_resting.KeyMin < wanted) MakeReady(_resting.Take());
     }
 
     private void Close(bool isCutOff)

@@ -197,7 +197,7 @@ internal static class ReportNotes
             .Any(time => time.Resource == GuardDimension.Cpu && time.Throttled > Duration.Zero));
         return $"{who} late in {count} of {all} cases, by up to {longest}; "
             + $"this can have changed {effect}. "
-            + (isThrottled ? "Raise its budget.cpuPercent" : "Use a lower rate or more workers");
+            + (isThrottled ? "Raise its budget.cpuPercent" : "Use less load, more cores or more workers");
     }
 
     private static string Place(SlotWorkflow run) => run.Part.Count == 1

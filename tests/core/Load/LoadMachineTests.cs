@@ -69,6 +69,21 @@ public sealed class LoadMachineTests
     }
 
     [Theory]
+    [InlineData(5, 1, 0, 0)]
+    [InlineData(100, 1, 80, 90)]
+    [InlineData(100, 100, 80, 90)]
+    public void Users_that_queue_for_a_busy_host_count_as_lag(int users, int repeat, int least, int most)
+    {
+        var steps = $$""" "steps": [{ "url": "http://a/", "repeat": {{repeat}} }] """;
+        var host = new ScriptedHost($""" "vus": {users}, "duration": "2s", {steps} """)
+        {
+            TickCost = Duration.FromMilliseconds(1),
+        };
+
+        Assert.InRange(host.Run().Lag.Quantile(500_000).Milliseconds, least, most);
+    }
+
+    [Theory]
     [InlineData(1000, 0)]
     [InlineData(1001, 6)]
     [InlineData(2000, 16)]

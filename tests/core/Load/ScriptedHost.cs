@@ -37,6 +37,9 @@ internal sealed class ScriptedHost
     /// <summary>Status and latency for a step and a time. Status 0 refuses the request.</summary>
     public Func<int, long, (int Status, int Latency)> Target { get; init; } = (_, _) => (200, 10);
 
+    /// <summary>How long each tick takes. With it, the host also says that it reads in time.</summary>
+    public Duration? TickCost { get; init; }
+
     /// <summary>Why it refuses requests.</summary>
     public string Limit { get; init; } = "not sent: no socket";
 
@@ -90,6 +93,8 @@ internal sealed class ScriptedHost
             foreach (var machine in _machines) machine.Tick(_now, default);
             for (var i = 0; i < _effects.Count; i++) Perform(_effects[i]);
             _effects.Clear();
+            if (TickCost is not null) _machines[0].OnLag(Duration.Zero);
+            _now += TickCost ?? Duration.Zero;
             var response = _responses.TryPeek(out _, out var first) ? first.Item1 : Instant.Never;
             if (response == Instant.Never && _machines.All(machine => machine.IsOver)) break;
             var next = Instant.Sooner(response, _machines.Min(machine => machine.NextDeadline));
