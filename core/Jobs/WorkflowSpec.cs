@@ -20,7 +20,7 @@ public sealed partial record WorkflowSpec(
         Choices = "http exec wrk hey ab siege jmeter locust artillery autocannon k6",
         Required = "http, exec, or a load tool such as k6", Example = "'http'")]
     [Field(2)] WorkflowKind Kind,
-    [JobField(0, Seen.ByAll, "Cores on each of its workers", Default = "1",
+    [JobField(0, Seen.ByAll, "[Cores](sizing.md#cores-and-threads) on each of its workers", Default = "1",
         IsAlwaysWritten = true, Example = "1")]
     [Field(3, Min = 1, Max = JobLimits.CoresMax)] int Cores,
     Duration Duration,

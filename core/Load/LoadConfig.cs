@@ -12,6 +12,9 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     private const long RateMillisOfOneLoop = 20_000_000;
     private const int UsersOfOneLoop = 16;
 
+    // Long scripts fill a core much sooner. Below this, further loops would only add users and connections.
+    private const long RateMillisOfOneCore = 500_000;
+
     /// <summary>Whether the job has a request and no steps. Its scenario then has one step without a name,
     /// and its result has no steps.</summary>
     public bool IsPlain { get; init; }
@@ -54,13 +57,19 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     /// <summary>Whether the first failures of each step and kind are shown.</summary>
     public bool KeepsFailures { get; init; }
 
-    /// <summary>So many loops would have enough to do.</summary>
-    public long LoopsWanted =>
-        (RateMillis is { } rate ? Here(rate) / RateMillisOfOneLoop : Here(Vus!.Value) / UsersOfOneLoop)
-        / Place.Parts;
-
     /// <summary>Whether iterations are due at set times. That is so for users with a pace, too.</summary>
     public bool HasRate => Vus is null || Pace is not null;
+
+    /// <summary>So many loops would have enough to do.</summary>
+    public long LoopsFor(int cores)
+    {
+        if (RateMillis is not { } all) return LoopsOfUsers(Vus!.Value);
+        var rate = Here(all) / Place.Parts;
+        var ofCores = Math.Min(rate / RateMillisOfOneCore, LoopsOfUsers(MaxVus ?? int.MaxValue));
+        return Math.Max(rate / RateMillisOfOneLoop, Math.Min(cores, ofCores));
+    }
+
+    private long LoopsOfUsers(int users) => Here(users) / UsersOfOneLoop / Place.Parts;
 
     private long Here(long level) => Place.OfTotal?.Of(level) ?? level;
 

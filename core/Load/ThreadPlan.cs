@@ -7,7 +7,9 @@ namespace Hyperscale.Det.Load;
 /// <param name="Idle">What it could have had too.</param>
 /// <param name="Others">By other processes.</param>
 /// <param name="Busiest">The share of the time in which its busiest thread had work.</param>
-public readonly record struct CpuSample(double Own, double Idle, double Others, double Busiest);
+/// <param name="IsTargetLocal">Whether one of the other processes serves this load.</param>
+public readonly record struct CpuSample(
+    double Own, double Idle, double Others, double Busiest, bool IsTargetLocal = false);
 
 /// <summary>Decides how many threads run the loops of a load: one for each of its <c>cores</c>, and more only
 /// while the load needs them and processors are free.</summary>
@@ -44,8 +46,9 @@ public sealed class ThreadPlan(int cores, int loops, bool hasRate, bool hasBudge
     public void OnSample(CpuSample cpu)
     {
         var isCrowded = cpu.Idle < _idleMin && cpu.Others >= OthersMin;
+        // A rate that gave way to its own target would drop load, and nobody would gain.
         var hasSurplus = hasRate
-            ? isCrowded && cpu.Own > cores
+            ? isCrowded && cpu.Own > cores && !cpu.IsTargetLocal
             : isCrowded || (cpu.Busiest < BusyMin && 2 * cpu.Own < Threads - 1);
         _surplusSamples = hasSurplus ? Math.Min(_surplusSamples + 1, SamplesToShrink) : 0;
         if (_surplusSamples == SamplesToShrink)

@@ -46,11 +46,11 @@ internal sealed class HttpLoad : IDisposable
             AllowedFor(config), proxy, firstTurn: _load.Config.Place.NumberOf(_load.Config.Place.Part));
         _shown = new ShownRequests(scenario, onEach);
 
-        var loops = host.LoopsFor(Math.Min(_load.Config.LoopsWanted, LoadLoop.CountMax));
+        var cores = config.Workflow.Cores;
+        var loops = host.LoopsFor(Math.Min(_load.Config.LoopsFor(cores), LoadLoop.CountMax));
         _loops = [.. Enumerable.Range(0, loops).Select(index =>
             new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown))];
-        var plan = new ThreadPlan(
-            config.Workflow.Cores, loops, _load.Config.HasRate, config.Workflow.Budget is not null);
+        var plan = new ThreadPlan(cores, loops, _load.Config.HasRate, config.Workflow.Budget is not null);
         Threads = new LoadThreads(host, _loops, plan);
     }
 
@@ -108,7 +108,7 @@ internal sealed class HttpLoad : IDisposable
         var cpu = new CpuSampler(_host, Threads.Groups);
         Begin(lease, hold);
         using var onStop = stopping.Register(Stop);
-        await Threads.RunAsync(cpu.Take);
+        await Threads.RunAsync(() => cpu.Take() with { IsTargetLocal = _origins.AreLocal });
     }
 
     /// <summary>What was measured so far; what it tells as recent is not recent any more.</summary>

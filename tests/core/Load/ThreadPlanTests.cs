@@ -61,12 +61,34 @@ public sealed class ThreadPlanTests
     [InlineData(""" "vus": 9 """, false)]
     [InlineData(""" "vus": 9, "pace": "1s" """, true)]
     [InlineData(""" "rate": 9 """, true)]
-    public void Users_with_a_pace_have_a_rate_to_keep(string load, bool hasRate)
+    public void Users_with_a_pace_have_a_rate_to_keep(string load, bool hasRate) =>
+        Assert.Equal(hasRate, ConfigOf(load).HasRate);
+
+    [Theory]
+    [InlineData(""" "rate": 8000 """, 1, 1)]
+    [InlineData(""" "rate": 8000 """, 4, 4)]
+    [InlineData(""" "rate": 8000, "maxVus": 32 """, 4, 2)]
+    [InlineData(""" "rate": 999 """, 4, 1)]
+    [InlineData(""" "rate": 60000 """, 2, 3)]
+    public void A_rate_can_use_its_cores(string load, int cores, long loops) =>
+        Assert.Equal(loops, ConfigOf(load).LoopsFor(cores));
+
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 1)]
+    public void A_rate_gives_way_to_others_but_not_to_its_own_target(bool isTargetLocal, int threads)
+    {
+        var plan = new ThreadPlan(1, 2, hasRate: true);
+        for (var i = 0; i < 9; i++) plan.OnSample(new(1.15, Idle: 0.05, Others: 0.8, 0.6, isTargetLocal));
+
+        Assert.Equal(threads, plan.Threads);
+    }
+
+    private static LoadConfig ConfigOf(string load)
     {
         var spec = ScriptedHost.Read($$"""{{load}}, "duration": "9s", "steps": [{ "url": "http://a/" }]""")
             .Workflows[0];
-
-        Assert.Equal(hasRate, LoadConfig.Of(spec, new(spec.ToScenario()), LoadPlace.Only).HasRate);
+        return LoadConfig.Of(spec, new(spec.ToScenario()), LoadPlace.Only);
     }
 
     // The kernel shares processors evenly among all threads that have work.

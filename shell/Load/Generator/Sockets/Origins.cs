@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Targets;
 
@@ -31,6 +32,10 @@ internal sealed class Origins(
 
     /// <summary>Grows with each look-up that found something else.</summary>
     public int Version => Volatile.Read(ref _version);
+
+    /// <summary>Whether all its connections go to a loopback address.</summary>
+    public bool AreLocal => _addresses.All(known =>
+        known.Value.Current?.Endpoints is [var first, ..] && IPAddress.IsLoopback(first.Address));
 
     /// <summary>Where connections for a server go: to it or to the proxy. Null if there are too many
     /// hosts.</summary>
