@@ -11,8 +11,6 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
     /// <summary>The case with a login, an extract and a check, beside k6.</summary>
     public const string Script = "script";
 
-    private const int RoundsToChoose = 3;
-
     private const string Steps = """
         steps: [
             { url: "${TARGET}/login", body: { user: "u${vu}" }, extract: { token: $.token } },
@@ -57,14 +55,11 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
 
     private void Race(GeneratorRace.Case one)
     {
-        // Rounds of their own choose the setting. The better half of the measured ones would be partly luck.
         int[] settings = [.. new[] { 1, 2, Math.Min(Launcher.Cores.Count, one.Users) }.Distinct()];
-        var threads = settings.Zip(Turns.Take(RoundsToChoose, [.. settings.Select(Peer)]))
-            .MaxBy(tried => Turns.Median(tried.Second, PerSecond)).First;
         var version = one.Peer == "h2load" ? ", version: 2" : "";
         var speed = Race(
             one.Title, one.Users, $"http: {{ url: '{one.Url(nginx)}'{version} }}",
-            $"{one.Peer} -t{threads}", Peer(threads));
+            [.. settings.Select(threads => ($"{one.Peer} -t{threads}", Peer(threads)))]);
         _speeds.Add(one.IsPlain
             ? ($"{one.Name}: surely faster than {one.Peer}", speed.IsSurelyAboveOne)
             : ($"{one.Name}: at least as fast as {one.Peer}", speed.Median >= 1));
@@ -80,12 +75,15 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
         var theirs = StepsOfK6.Replace("TARGET", target, StringComparison.Ordinal);
         Race(
             "login, extract and check", users, Steps.Replace("${TARGET}", target, StringComparison.Ordinal),
-            "k6", () => OfPeer(() => OtherGenerators.K6Iterating(
-                _launcher, theirs, users, Seconds, Path.Combine(folder, "script.js"))));
+            ("k6", () => OfPeer(() => OtherGenerators.K6Iterating(
+                _launcher, theirs, users, Seconds, Path.Combine(folder, "script.js")))));
     }
 
     /// <param name="requests">The workflow's field with what it sends.</param>
-    private Ratio Race(string title, int users, string requests, string peer, Func<LoadFigures> theirs)
+    /// <param name="peers">Each setting takes part in all rounds, because a few rounds can choose the wrong
+    /// one.</param>
+    private Ratio Race(
+        string title, int users, string requests, params (string Name, Func<LoadFigures> Run)[] peers)
     {
         var job = Path.Combine(folder, "job.yaml");
         File.WriteAllText(job, $$"""
@@ -93,20 +91,21 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
             workflows:
               - { name: load, kind: http, vus: {{users}}, duration: {{Seconds}}s, {{requests}} }
             """);
-        List<Func<LoadFigures>> rivals = [() => Ours(program, job, users), theirs];
+        List<Func<LoadFigures>> rivals = [() => Ours(program, job, users), .. peers.Select(one => one.Run)];
         if (other is not null) rivals.Add(() => Ours(other, job, users));
         var turns = Turns.Take(Rounds, rivals);
-        if (other is not null) Show($"{title}, other build", turns[2]);
+        var (peer, theirs) = peers.Zip(turns.Skip(1)).MaxBy(one => Turns.Median(one.Second, PerSecond));
+        if (other is not null) Show($"{title}, other build", turns[^1]);
         return Show(title, turns[0]);
 
         Ratio Show(string row, List<LoadFigures> ours)
         {
-            var speed = Ratio.Of(ours, turns[1], PerSecond);
+            var speed = Ratio.Of(ours, theirs, PerSecond);
             MarkdownTable.Row(
-                $"{row}", $"{peer}",
-                $"{Turns.Median(ours, PerSecond):N0} / {Turns.Median(turns[1], PerSecond):N0}", $"{speed}",
-                $"{Turns.Median(ours, PerCpuSecond):N0} / {Turns.Median(turns[1], PerCpuSecond):N0}",
-                $"{Ratio.Of(ours, turns[1], PerCpuSecond)}");
+                $"{row}", $"{peer.Name}",
+                $"{Turns.Median(ours, PerSecond):N0} / {Turns.Median(theirs, PerSecond):N0}", $"{speed}",
+                $"{Turns.Median(ours, PerCpuSecond):N0} / {Turns.Median(theirs, PerCpuSecond):N0}",
+                $"{Ratio.Of(ours, theirs, PerCpuSecond)}");
             return speed;
         }
     }
