@@ -87,10 +87,15 @@ internal static partial class TidyRules
         node is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
             or PropertyDeclarationSyntax { ExpressionBody: not null };
 
+    // No limit may be a reason to leave out a comment, a blank line or an assertion.
     private static int LinesOf(SyntaxNode node)
     {
-        var span = node.SyntaxTree.GetLineSpan(node.Span);
-        return span.EndLinePosition.Line - span.StartLinePosition.Line + 1;
+        return node.DescendantTokens(part => !IsAssertion(part))
+            .Select(token => node.SyntaxTree.GetLineSpan(token.Span).StartLinePosition.Line)
+            .Distinct().Count();
+
+        static bool IsAssertion(SyntaxNode part) =>
+            part is ExpressionStatementSyntax && part.GetFirstToken().Text == "Invariant";
     }
 
     private static int LineOf(SyntaxNode node) =>

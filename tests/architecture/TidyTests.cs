@@ -6,26 +6,12 @@ public sealed class TidyTests
     /// <summary>Types with more than 400 lines. They may only shrink: add no entry, and raise none.</summary>
     private static readonly Dictionary<string, int> Ceilings = new()
     {
-        ["Hyperscale.Det.Decisions.CapacitySpillover.DatacenterCapacityAggregator"] = 494,
-        ["Hyperscale.Det.Jobs.JobFile.StepReader"] = 620,
-        ["Hyperscale.Det.Nodes.Ledgers.Manager.DispatchLedger"] = 1057,
-        ["Hyperscale.Det.Load.LoadUser"] = 506,
-        ["Hyperscale.Det.Foundations.Membership.Swim"] = 511,
-        ["Hyperscale.Det.Nodes.Manager.ManagerNode"] = 416,
-        ["Hyperscale.Det.Protocol.Message"] = 468,
-        ["Hyperscale.Det.Foundations.Replication.LedgerReplicas"] = 596,
-        ["Hyperscale.Det.Foundations.Replication.VsrReplica"] = 1454,
-        ["Hyperscale.Det.Decisions.RouteLearning.GateJobRouter"] = 414,
-        ["Hyperscale.Det.Decisions.SloHealth.TDigest"] = 501,
-        ["Hyperscale.Det.Shell.Load.Generator.Http2.Http2Session"] = 494,
-        ["Hyperscale.Det.Shell.Load.Generator.Loop.Link"] = 459,
-        ["Hyperscale.Det.Shell.Load.Generator.Loop.SocketConnection"] = 502,
-        ["Hyperscale.Det.Sim.Cluster.SimHost"] = 839,
-        ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 576,
-        ["Hyperscale.Det.Sim.Cluster.Plans.Profile"] = 407,
-        ["Hyperscale.Det.Tests.Core.Jobs.JobGens"] = 426,
-        ["Hyperscale.Det.Tests.Core.Foundations.Replication.ReplicaPeersTests"] = 429,
-        ["Hyperscale.Det.Tests.Core.Decisions.ResourceGuards.ResourceGuardTests"] = 405,
+        ["Hyperscale.Det.Foundations.Replication.LedgerReplicas"] = 445,
+        ["Hyperscale.Det.Foundations.Replication.VsrReplica"] = 1098,
+        ["Hyperscale.Det.Jobs.JobFile.StepReader"] = 477,
+        ["Hyperscale.Det.Nodes.Ledgers.Manager.DispatchLedger"] = 711,
+        ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 478,
+        ["Hyperscale.Det.Sim.Cluster.SimHost"] = 676,
     };
 
     [Fact]
@@ -77,6 +63,10 @@ public sealed class TidyTests
     public void A_method_of_51_lines_is_refused() =>
         Assert.Contains(
             "51 lines in one method", Only(ClassWithMethodOf(51)), StringComparison.Ordinal);
+
+    [Fact]
+    public void Comments_blank_lines_and_assertions_do_not_count() => Assert.Empty(TidyRules.Check(
+        "a.cs", ClassWithMethodOf(50).Replace(";\n", ";\n\n// Why.\nInvariant.Holds(\ntrue);\n")));
 
     [Fact]
     public void The_parts_of_a_type_may_have_400_lines_together()
@@ -140,7 +130,7 @@ public sealed class TidyTests
         string.Join('\n', TidyRules.TypeSizes(files, ceilings));
 
     private static string Part(string name, int lines) =>
-        $"partial class {name} {{{new string('\n', lines - 1)}}}\n";
+        $"partial class {name} {{\n{string.Concat(Enumerable.Repeat("int a;\n", lines - 2))}}}\n";
 
     private static string ClassWithMethodOf(int lines) =>
         $"class C\n{{\n    void M()\n    {{\n{Repeat(lines - 3)}    }}\n}}\n";
