@@ -140,7 +140,18 @@ public sealed partial record JobSpec(
 
     public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(this)
         .With(Workflows.Any(one => one.Tool is { NeedsValues: true }) ? 14 : 0, "variables for scripts")
-        .With(NeedsRoundedUsers ? 14 : 0, "shares of few users");
+        .With(NeedsRoundedUsers ? 14 : 0, "shares of few users")
+        .With(Thresholds.Any(IsOnAfter) ? 15 : 0, "threshold on a check of after");
+
+    /// <summary>Whether the threshold names a check that only its <c>after</c> steps have.</summary>
+    internal bool IsOnAfter(Threshold threshold)
+    {
+        return threshold is { Check: not null, Workflow: null } && Has(After) && !Workflows.Any(Has);
+
+        bool Has(WorkflowSpec? workflow) => (workflow?.Scenario?.Steps ?? [])
+            .Where(step => !step.IsSetup && (threshold.Step ?? step.Name) == step.Name)
+            .Any(step => step.Checks.Any(check => check.Name == threshold.Check));
+    }
 
     private bool IsOnStepOfScript(Threshold threshold) => threshold.Step is { } step
         && Workflows.Where(one => (threshold.Workflow ?? one.Name) == one.Name).ToList() is var named

@@ -39,6 +39,11 @@ public sealed partial record JobTerms(
     [Field(9)]
     public bool NeedsProof { get; init; }
 
+    /// <summary>Whether its conclusion rests on all known counts and on its thresholds. False if a release
+    /// before data format 16 stored the job, or ran in the cluster then.</summary>
+    [Field(10)]
+    public bool JudgesByCounts { get; init; }
+
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {
         var (total, each) = retries.EffectiveOf(spec.RetryBudget, spec.RetryBudgetPerWorkflow);

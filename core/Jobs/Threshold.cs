@@ -63,7 +63,8 @@ public sealed partial record Threshold(
     [Field(7, Max = JobLimits.NameLengthMax)]
     public string? Step { get; init; }
 
-    [JobField(0, Seen.ByAll, "Judges only this check, with `checkRate`", Is = Forms.Name, Example = "'text'")]
+    [JobField(0, Seen.ByAll, "Judges only this check of the load or of `after`, with `checkRate`",
+        Is = Forms.Name, Example = "'text'")]
     [Field(8, Max = JobLimits.NameLengthMax)]
     public string? Check { get; init; }
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Declarations;
 using Hyperscale.Det.Kernel.Wire;
 
@@ -54,4 +55,16 @@ public sealed partial record ToolSpec(
     /// <param name="options">With spaces between them.</param>
     public IEnumerable<string> Among(string options) =>
         options.Split(' ', StringSplitOptions.RemoveEmptyEntries).Where(name => Option(name) is not null);
+
+    /// <summary>For how long the tool lets iterations finish after the duration. For k6 it is its default,
+    /// and the time that k6 needs to start.</summary>
+    internal Duration FindGracefulStop()
+    {
+        if (Tool == LoadTool.K6) return Duration.FromSeconds(35);
+        if (Tool != LoadTool.Locust || Option("--stop-timeout", "-s") is not { } text) return Duration.Zero;
+        // Locust takes a plain number as seconds.
+        return Duration.TryParse(text, out var time) || Duration.TryParse($"{text}s", out time)
+            ? Duration.Shorter(time, Duration.FromSeconds(JobLimits.DurationSecondsMax))
+            : Duration.Zero;
+    }
 }

@@ -44,7 +44,7 @@ public sealed partial record WorkflowSpec(
     [Field(4, Max = JobLimits.NanosecondsMax)]
     public Duration Duration { get; init; } = Duration;
 
-    [JobField(0, Seen.ByAll, "Extra time before the workflow counts as hung",
+    [JobField(0, Seen.ByAll, "Extra time after a graceful stop, before the workflow counts as hung",
         Default = "`30s`, or the request's if longer", IsPlain = false, Example = "'5s'")]
     [Field(5, Max = JobLimits.NanosecondsMax)]
     public Duration Timeout { get; init; } = Timeout;
@@ -99,7 +99,7 @@ public sealed partial record WorkflowSpec(
     public Duration SendingTime => Duration + (GracefulStop ?? Duration.Zero);
 
     /// <summary>After so much time beyond its duration, it counts as hung.</summary>
-    public Duration Overtime => Timeout + (GracefulStop ?? Duration.Zero);
+    public Duration Overtime => Timeout + (GracefulStop ?? Tool?.FindGracefulStop() ?? Duration.Zero);
 
     [JobField(0, Seen.ByAll, "Workflows that must complete first", Each = Forms.Name,
         Max = JobLimits.NameLengthMax, Rule = "no cycles", IsAlwaysWritten = true, Example = "['plain']")]

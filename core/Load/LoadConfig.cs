@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Load;
 
@@ -57,6 +58,12 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     /// <summary>Whether the first failures of each step and kind are shown.</summary>
     public bool KeepsFailures { get; init; }
 
+    /// <inheritdoc cref="LoadSpans.FindUserTimes"/>
+    internal IReadOnlyList<LoadSpan> UserTimes { get; private init; } = [];
+
+    /// <inheritdoc cref="LoadSpans.FindConstantRates"/>
+    internal IReadOnlyList<LoadSpan> ConstantRates { get; private init; } = [];
+
     /// <summary>Whether iterations are due at set times. That is so for users with a pace, too.</summary>
     public bool HasRate => Vus is null || Pace is not null;
 
@@ -98,5 +105,7 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
             FirstRun = workflow.FirstRun,
             IsOnce = workflow.IsOnce,
             KeepsFailures = workflow.KeepsFailures,
+            UserTimes = LoadSpans.FindUserTimes(workflow),
+            ConstantRates = LoadSpans.FindConstantRates(workflow),
         };
 }

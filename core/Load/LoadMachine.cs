@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Load;
 
@@ -52,7 +53,8 @@ public sealed class LoadMachine
         var (config, steps) = (load.Config, load.Program.Scenario.Steps);
         _ramp = new VuRamp(config.Ramp, config.Vus ?? 0, config.Curve);
         var watch = config.IsOnce || config.KeepsFailures ? new RequestWatch(wantsAll: config.IsOnce) : null;
-        Meter = new LoadMeter(steps, watch) { TimerSlack = timerSlack };
+        Meter = new LoadMeter(steps, watch) { TimerSlack = timerSlack, Waits = new(config.UserTimes) };
+        Backlog = new BacklogRecorder(config.ConstantRates, config.Duration);
         _ignored = config.WarmUp > Duration.Zero ? new LoadMeter(steps) : Meter;
         KeepsMessages = steps.Any(step => step.WebSocket is { Sends.Count: 0, Awaits: not null });
     }
@@ -77,12 +79,16 @@ public sealed class LoadMachine
 
     internal LoadMeter Meter { get; }
 
+    internal BacklogRecorder Backlog { get; }
+
     internal ILoadPlan Plan => _plan!;
 
     /// <summary>The latest instant of all inputs. A response can have come before it.</summary>
     internal Instant Now { get; private set; }
 
     internal WallTime Wall { get; private set; }
+
+    internal Instant BeganAt { get; private set; }
 
     /// <summary>What begins before does not count.</summary>
     internal Instant CountsFrom { get; private set; }
@@ -111,7 +117,8 @@ public sealed class LoadMachine
     {
         var config = Load.Config;
         (Now, _planDeadline, CountsFrom, EndsAt) = (now, now, now + config.WarmUp, now + config.Duration);
-        Meter.Begin(wall + config.WarmUp, CountsFrom, EndsAt, hasRate: config.Vus is null);
+        BeganAt = now;
+        Meter.Begin(wall + config.WarmUp, CountsFrom);
         _ramp.Begin(now);
         _plan = config.IsOnce ? new SingleIterationPlan(this)
             : config.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, EndsAt)
@@ -173,7 +180,7 @@ public sealed class LoadMachine
     /// <summary>What it has counted so far. The latencies that this tells as recent are not recent any more.
     /// </summary>
     public LoadNumbers Numbers(Instant now) => new(
-        Meter.Copy(now, _endedAt is null ? BusyUsers : null),
+        Meter.Copy(now, _endedAt is null ? BusyUsers : null, Backlog.ToStats(Reached - BeganAt)),
         // The wait for the last responses is no load.
         Duration.Longer(Duration.Zero, Instant.Sooner(now, LoadEndsAt) - CountsFrom)
             + (GraceUsed / Math.Max(1, _users)),
@@ -198,6 +205,9 @@ public sealed class LoadMachine
     // The later steps of the last iterations are load too, or the rate would be one that no target got.
     private Instant LoadEndsAt =>
         Load.Budget?.IsUsedUp == true ? Instant.Sooner(Instant.Later(NextDue, _sentAt), EndsAt) : EndsAt;
+
+    // A machine that ends early by itself has no open iteration for the rest of the duration.
+    private Instant Reached => _endedAt is null || _isCutOff ? Now : EndsAt;
 
     private LoopShare PlannedShare => _share with { Within = Load.Config.Place.OfTotal };
 

@@ -9,6 +9,10 @@ namespace Hyperscale.Det.Load;
 /// </summary>
 public sealed partial class LoadUser
 {
+    // RFC 6455, section 7.4.1.
+    private const int NormalClosure = 1000;
+    private const int NoStatus = 1005;
+
     private EarlierMessages? _earlier;
 
     // From the handshake to the end of the run, whatever becomes of it.
@@ -73,9 +77,15 @@ public sealed partial class LoadUser
         return false;
     }
 
-    /// <summary>The server or the network has ended the WebSocket. The next step that needs it fails.
-    /// </summary>
-    public void OnWebSocketEnded(string reason) => (_isWebSocketOpen, _webSocketEnd) = (false, reason);
+    /// <summary>The server or the network has ended the WebSocket. The next step that needs it fails. Unless
+    /// the server has closed it normally, the iteration fails without such a step, too.</summary>
+    /// <param name="closeStatus">Null if the server sent no close frame.</param>
+    public void OnWebSocketEnded(string reason, int? closeStatus)
+    {
+        if (_isWebSocketOpen && closeStatus is not (NormalClosure or NoStatus)) _timer.Disconnect();
+        _isWebSocketOpen = false;
+        _webSocketEnd = reason;
+    }
 
     /// <summary>The WebSocket that the user wanted to close is closed.</summary>
     public void OnWebSocketClosed(Instant now)

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
@@ -34,7 +35,7 @@ public sealed partial class LoadUser
         (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
         var program = load.Load.Program;
         _iteration = new Iteration(program, load.Parts, () => _meter) { Clock = () => load.Wall };
-        _timer = new IterationTimer(load, _iteration);
+        _timer = new IterationTimer(load, _iteration, number);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
 
@@ -75,6 +76,7 @@ public sealed partial class LoadUser
     {
         var (phase, nanoseconds) = timing.Event(at);
         _meter.TrafficOf(Step).Record(phase, nanoseconds);
+        _timer.RecordWait(phase, new Duration(nanoseconds), new Instant(at));
     }
 
     /// <summary>Whether its stream ends with this event.</summary>
@@ -86,6 +88,7 @@ public sealed partial class LoadUser
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
+        _timer.RecordWait(null, response.Latency, response.At);
         ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
         if (_timer.MayGoOn(response.At))
@@ -104,9 +107,7 @@ public sealed partial class LoadUser
     {
         _load.OnInput(response.At);
         TellSession(response.Status);
-        // It has waited this long for its first event, and none came.
-        if (_iteration.Current.Step.Stream is not null && !timing.HasEvents)
-            OnEvent(timing, timing.From + response.Latency.Nanoseconds);
+        if (_iteration.Current.Step.Stream is { } stream) EndStream(stream, response, timing);
         var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
         verdict = verdict with { Error = faults.ErrorWith(verdict.Error) };
         if (IsWatched(verdict.Failure)) Show(Seen.Judged(verdict, response, view), response.At);
@@ -120,6 +121,7 @@ public sealed partial class LoadUser
         _load.OnInput(at);
         // Without a connection it has no latency: a target that is down must not look fast.
         _meter.Fail(Step, error, timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes, at);
+        _timer.RecordWait(null, new Duration(timing.Elapsed), at);
         EndUnanswered(error, timing, at);
     }
 
@@ -129,6 +131,7 @@ public sealed partial class LoadUser
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
         _meter.TimeOut(Step, error, waited, timing.BodyBytes, at);
+        _timer.RecordWait(null, waited, at);
         EndUnanswered(error, timing, at);
     }
 
@@ -253,6 +256,14 @@ public sealed partial class LoadUser
         else Plan.Free(this);
     }
 
+    private void EndStream(StreamSpec stream, Response response, RequestTiming timing)
+    {
+        // It has waited this long for its first event, and none came.
+        if (!timing.HasEvents) OnEvent(timing, timing.From + response.Latency.Nanoseconds);
+        else if (stream.Duration is not null)
+            _timer.RecordOpenWait(Phase.BetweenEvents, response.At - timing.LastEvent, response.At);
+    }
+
     private void EndUnanswered(string error, RequestTiming timing, Instant at)
     {
         // No check holds without a response.
@@ -267,6 +278,7 @@ public sealed partial class LoadUser
     private void Count(StepVerdict verdict, Duration latency, long bytes, Instant at)
     {
         _meter.Check(Step, verdict.FailedChecks);
+        _timer.RecordWait(null, latency, at);
         if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
     }
@@ -275,7 +287,7 @@ public sealed partial class LoadUser
     {
         // After a failed setup, the session says how long the user waits.
         var think = IsInSetup && _iteration.MissedThinking is not null ? Duration.Zero : _iteration.Think();
-        _timer.EndStep(_meter, from, think);
+        _timer.EndStep(_meter, from, think, _isWebSocketOpen);
         // Whatever sends waits for a tick, also without a pause: the host first reads all that has come.
         if (think == Duration.Zero && _iteration.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
         else _load.Sleep(this, from + think);

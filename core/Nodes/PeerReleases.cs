@@ -35,6 +35,9 @@ internal sealed partial class PeerReleases
     // The one that counts only proven load.
     private const int ProvenLoads = 13;
 
+    // The one that judges by counts and thresholds alone.
+    private const int CountedVerdicts = 15;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
@@ -109,6 +112,7 @@ internal sealed partial class PeerReleases
     {
         MaxMissingLoad = OlderThan(WholeLoads) is null ? terms.MaxMissingLoad : null,
         NeedsProof = terms.NeedsProof && OlderThan(ProvenLoads) is null,
+        JudgesByCounts = terms.JudgesByCounts && OlderThan(CountedVerdicts) is null,
     };
 
     /// <summary>The message as all nodes understand it. Older ones do not know that a load tool judged its

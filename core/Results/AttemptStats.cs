@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Results;
 
@@ -123,6 +124,10 @@ public sealed partial record AttemptStats(
     [Field(30, CountMax = GuardTime.CountMax)]
     public IReadOnlyList<GuardTime> Guarded { get; init; } = [];
 
+    /// <summary>Its long and its open waits; empty before data format 16.</summary>
+    [Field(31, CountMax = WaitStats.CountMax)]
+    public IReadOnlyList<WaitStats> Waits { get; init; } = [];
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -161,7 +166,7 @@ public sealed partial record AttemptStats(
             PeakMemoryBytes = PeakMemoryBytes,
             Unsent = Unsent,
             Guarded = Guarded,
-            Iterations = Iterations is null ? null : Iterations with { Scenarios = [] },
+            Iterations = Iterations is null ? null : Iterations with { Scenarios = [], Backlogs = [] },
             WorksWithoutRequests = WorksWithoutRequests,
         };
 
@@ -170,6 +175,7 @@ public sealed partial record AttemptStats(
         .WithSteps(step => Coarser(step, times)) with
     {
         Lag = Lag.Coarser(times),
+        Waits = [.. Waits.Select(one => one.Coarser(times))],
         Metrics = [.. Metrics.Select(one => one with { Values = one.Values.Coarser(times) })],
     };
 
@@ -200,7 +206,11 @@ public sealed partial record AttemptStats(
         Apart = [],
         Metrics = [],
         Slowest = [],
+        Waits = [],
     };
+
+    /// <summary>The same with its waits, because the verdict needs them.</summary>
+    public AttemptStats WithOnlyTotals() => WithoutParts() with { Waits = Waits };
 
     /// <summary>Adds what <see cref="WithoutParts"/> leaves out.</summary>
     internal AttemptStats WithPartsOf(AttemptStats other) => this with
@@ -213,6 +223,7 @@ public sealed partial record AttemptStats(
         Apart = NonLoadStats.Merge(Apart, other.Apart),
         Metrics = ScriptMetric.Merge(Metrics, other.Metrics),
         Slowest = other.Slowest.Count == 0 ? Slowest : TracedRequest.Slowest([.. Slowest, .. other.Slowest]),
+        Waits = WaitStats.Merge(Waits, other.Waits),
     };
 
     /// <summary>With at most so many samples of failures.</summary>
@@ -287,6 +298,7 @@ public sealed partial record AttemptStats(
                 reader.Fail($"errorKinds[{i}] is out of order");
         }
 
+        if (Waits.Sum(one => one.Count) > JobLimits.CountMax) reader.Fail("there are too many waits");
         CheckSums(ref reader, Steps, Checks);
     }
 

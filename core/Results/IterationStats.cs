@@ -1,13 +1,15 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Results;
 
 /// <summary>How the iterations of a load went. Each one that began is in exactly one of these counts.
 /// </summary>
 /// <param name="Failed">A step failed, a loop gave up, an <c>if</c> had no result, or a script threw.</param>
-/// <param name="Unfinished">The load ended first, because the target was slower than usual.</param>
-/// <param name="CutOff">The load ended first, as it would against any target.</param>
+/// <param name="Unfinished">A tool gave up on them, after the target had gone silent. In data formats 14 and
+/// 15, they were slower than the first iterations.</param>
+/// <param name="CutOff">The load ended first.</param>
 /// <param name="Empty">They had no step to send.</param>
 [Encoded]
 public sealed partial record IterationStats(
@@ -18,13 +20,22 @@ public sealed partial record IterationStats(
     [Field(5, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Empty = 0,
     [Field(6, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Running = 0)
 {
-    /// <summary>Of the completed ones, those that were unfinished when the duration ended.</summary>
+    /// <summary>Only in data formats 14 and 15: unfinished ones that completed after the duration.</summary>
     [Field(7, Max = JobLimits.CountMax, IsClipped = true)]
     public long Overdue { get; init; }
 
     /// <summary>The scenarios of k6, or the tasks of Locust.</summary>
     [Field(8, CountMax = ScenarioCount.CountMax)]
     public IReadOnlyList<ScenarioCount> Scenarios { get; init; } = [];
+
+    /// <summary>The failed ones without a failed request: the server broke a WebSocket that they held.
+    /// </summary>
+    [Field(9, Max = JobLimits.CountMax, IsClipped = true)]
+    public long Disconnected { get; init; }
+
+    /// <summary>One for each time with a constant rate, the last one first.</summary>
+    [Field(10, CountMax = JobLimits.StagesMax)]
+    public IReadOnlyList<Backlog> Backlogs { get; init; } = [];
 
     public long Begun => Completed + Failed + Unfinished + CutOff + Empty + Running;
 
@@ -37,6 +48,8 @@ public sealed partial record IterationStats(
             a.Empty + b.Empty, a.Running + b.Running)
         {
             Overdue = a.Overdue + b.Overdue,
+            Disconnected = a.Disconnected + b.Disconnected,
+            Backlogs = Backlog.Merge(a.Backlogs, b.Backlogs),
             Scenarios = ScenarioCount.Merge(a.Scenarios, b.Scenarios),
         },
         ({ Iterations: null, Requests: > 0 }, _) or (_, { Iterations: null, Requests: > 0 }) => null,

@@ -46,6 +46,9 @@ public sealed record JobStatus(
     /// <inheritdoc cref="JobTerms.NeedsProof"/>
     public bool NeedsProof { get; init; }
 
+    /// <inheritdoc cref="JobTerms.JudgesByCounts"/>
+    public bool JudgesByCounts { get; init; }
+
     /// <summary>Its <c>before</c> steps; null if it has none.</summary>
     public BeforeAfterStatus? Before { get; init; }
 
@@ -68,6 +71,10 @@ public sealed record JobStatus(
     /// <summary>Whether the job has run, and ended without the result of the slot's datacenter.</summary>
     public bool IsUnreported(SlotStatus slot) =>
         IsTerminal && slot is { Outcome: null, Datacenter: not "" } && Slots.Any(HasStarted);
+
+    /// <summary>Whether the result of the job has only the slot's last progress.</summary>
+    public bool IsPartlyKept(SlotStatus slot) =>
+        JudgesByCounts && IsUnreported(slot) && slot.Workflows.Count > 0;
 
     private static bool HasStarted(SlotStatus slot) =>
         slot is { Outcome: not null } or { IsUnheard: true }

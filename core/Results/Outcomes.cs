@@ -123,6 +123,8 @@ public sealed partial record WorkflowResult(
 
     /// <summary>For how long its attempts may have made load that their numbers lack.</summary>
     internal Duration Unknown => Earlier.Aggregate(Outcome.Unknown, (sum, one) => sum + one.Unknown);
+
+    internal WorkflowProgress ToProgress() => new(Workflow, WorkflowPhase.Ended, Worker, Outcome.Stats);
 }
 
 /// <summary>An attempt that another one followed.</summary>

@@ -60,7 +60,7 @@ internal static class PooledParts
         + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds + one.Runs)
         + stats.Timeline.Intervals.Sum(one => one.Lost + one.Failed)
             + stats.Steps.Sum(step => step.Timeline.Intervals.Sum(one => one.Requests))
-        + stats.Metrics.Sum(metric => metric.Values.Count)
+        + stats.Metrics.Sum(metric => metric.Values.Count) + stats.Waits.Sum(waits => waits.Count)
         <= JobLimits.CountMax;
 
     private static int FirstPartOf(JobSpec spec, int index) => index - spec.Workflows[index].Part.Index;

@@ -14,7 +14,8 @@ namespace Hyperscale.Det.Results;
 /// <param name="Runs">Runs of a <c>rate</c> or of <c>iterations</c> that were left when it ended.</param>
 /// <param name="AfterEnd">The time that was left when a load tool ended by itself.</param>
 /// <param name="InSetup">Users in a setup that has not failed.</param>
-/// <param name="Stalled">Users who waited for the target in vain, or beyond their pace.</param>
+/// <param name="Stalled">Users whom the target kept beyond their pace, or sent away. In data formats 14 and
+/// 15, also those who waited longer than at first.</param>
 [Encoded]
 public sealed partial record UnsentLoad(
     [Field(1, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long UserTime = 0,

@@ -4,7 +4,7 @@ using Hyperscale.Det.Results.Measurement;
 namespace Hyperscale.Det.Results;
 
 /// <summary>Why a virtual user makes no load.</summary>
-public enum IdleCause : byte { InSetup, NoSession, NoRow, NoConnection, HeldBack }
+public enum IdleCause : byte { InSetup, NoSession, NoRow, NoConnection, SentAway, HeldBack }
 
 /// <summary>Adds up for how long a load wanted its users, and for how long they made none.</summary>
 /// <remarks>Users have numbers from 0, and a load that wants n of them wants the first n. Only the time in
@@ -61,7 +61,11 @@ public sealed class UserTimes(Instant countsFrom, LossRecorder? losses = null)
         _idle[(int)cause] += time;
     }
 
-    /// <summary>A user was in an iteration in this time, and did not get on.</summary>
+    /// <summary>When the load stopped wanting a user; never while it wants that user.</summary>
+    public Instant WantedUntil(int user) =>
+        user < _wanted || user >= _users.Count ? Instant.Never : _users[user].Since;
+
+    /// <summary>The target kept a user beyond its pace in this time.</summary>
     public void Stall(Instant from, Instant to)
     {
         _stalled += Between(from, to);
@@ -90,7 +94,7 @@ public sealed class UserTimes(Instant countsFrom, LossRecorder? losses = null)
             Milliseconds(idle[(int)IdleCause.NoConnection]),
             Milliseconds(idle[(int)IdleCause.HeldBack]),
             InSetup: Milliseconds(idle[(int)IdleCause.InSetup]),
-            Stalled: Milliseconds(_stalled));
+            Stalled: Milliseconds(_stalled + idle[(int)IdleCause.SentAway]));
     }
 
     /// <summary>When load was lost. Users who are still idle are in it only after the end.</summary>

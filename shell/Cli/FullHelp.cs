@@ -15,7 +15,7 @@ internal sealed class FullHelp(HelpAction usual, IReadOnlyList<CommandGroup> gro
         Exit codes:
           0 ok   1 internal error   2 wrong usage or invalid job   3 job failed   4 job cancelled
           5 no cluster reachable   6 the result crossed a threshold of the job
-          7 inconclusive: too much of the load was not sent or is unknown
+          7 inconclusive: too much load is missing, or the baseline ran elsewhere
         """;
 
     internal static readonly IReadOnlyList<(string Name, string? Meaning)> Variables =

@@ -197,7 +197,7 @@ public sealed class Threshold : JobPart
     /// <summary>Judges only this step.</summary>
     public string? Step { get => Get<string?>("step"); set => Set("step", value); }
 
-    /// <summary>Judges only this check, with checkRate.</summary>
+    /// <summary>Judges only this check of the load or of after, with checkRate.</summary>
     public string? Check { get => Get<string?>("check"); set => Set("check", value); }
 
     /// <summary>Judges this metric of a script.</summary>
@@ -429,8 +429,8 @@ public sealed class Workflow : JobPart
     /// <summary>How long the workflow runs. Default: required without stages and iterations.</summary>
     public TimeSpan? Duration { get => Get<TimeSpan?>("duration"); set => Set("duration", value); }
 
-    /// <summary>Extra time before the workflow counts as hung. Default: 30s, or the request's if
-    /// longer.</summary>
+    /// <summary>Extra time after a graceful stop, before the workflow counts as hung. Default: 30s, or the
+    /// request's if longer.</summary>
     public TimeSpan? Timeout { get => Get<TimeSpan?>("timeout"); set => Set("timeout", value); }
 
     /// <summary>Virtual users in each datacenter. Default: http requires vus, rate or stages.</summary>

@@ -73,7 +73,7 @@ internal static class WorkloadConfigs
                 var tool = ToolAdapter.Of(run.Spec.Tool);
                 return Supervised(new CommandConfig(
                     [ToolRules.Of(run.Spec.Tool).Name, .. tool.Arguments(run)],
-                    [.. WithValues(environment, workflow), .. tool.Environment(run)])
+                    [.. WithToolSettings(WithValues(environment, workflow), tool, run)])
                 {
                     Directory = directory,
                     User = rules.User,
@@ -119,6 +119,15 @@ internal static class WorkloadConfigs
         return ScriptValue.In(workflow).Where(one => !ScriptValue.IsSetting(keyOf(one.Name)))
             .Select(one => $"{one.Name}={one.Value}").Concat(environment)
             .DistinctBy(variable => keyOf(NameOf(variable)));
+    }
+
+    // Programs differ in which of two equal names they take, so each name comes once.
+    private static IEnumerable<string> WithToolSettings(
+        IEnumerable<string> environment, ToolAdapter tool, ToolConfig run)
+    {
+        var ours = tool.Environment(run).ToList();
+        var replaced = ours.Select(NameOf).Concat(tool.Unset).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return environment.Where(variable => !replaced.Contains(NameOf(variable))).Concat(ours);
     }
 
     private static string NameOf(string variable) => variable.Split('=')[0];

@@ -34,6 +34,9 @@ public sealed class BestEffort()
     // Jobs that got a late result in the step that ended them. How they ended is no longer visible.
     private readonly SortedKeys<JobId> _merged = [];
 
+    // When a gate first took numbers of a slot.
+    private readonly SortedMap<SlotKey, Instant> _heardAt = [];
+
     // After failed view changes without a quorum, a view can last eight times 2.5 s, plus up to a quarter.
     private static readonly Duration LongestView = Duration.FromSeconds(25);
 
@@ -42,6 +45,9 @@ public sealed class BestEffort()
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
+        if (input is NodeInput.Received { Message: Message.SlotProgressed told }
+            && verdict == NodeVerdict.Accepted && told.Workflows.Any(one => one.Stats.Requests > 0))
+            _heardAt.TryAdd(told.Slot, World.Now);
         if (World.Plan.Options.Gate.BestEffort.LateResults == LateResultPolicy.LogOnly) return;
         if (host.Node is not GateNode) return;
         foreach (var effect in effects)
@@ -58,7 +64,9 @@ public sealed class BestEffort()
                 break;
             case NodeEffect.Emit { Event: TelemetryEvent.JobEnded { Job: var job } }
                 when _endedAt.TryAdd(job, World.Now) && host.Node is GateNode gate:
-                if (!_merged.Contains(job) && gate.Ledger.TryGet(job, out var ended)) Judge(ended);
+                if (_merged.Contains(job) || !gate.Ledger.TryGet(job, out var ended)) break;
+                Judge(ended);
+                CheckNumbersAreKept(ended);
                 break;
             default:
                 break;
@@ -131,6 +139,20 @@ public sealed class BestEffort()
             $"{job.Id} ended as {job.State} with {completed} slots; it needs {min}");
         Require(reason != CompletionReason.DeadlineExpired || IsDue(job),
             $"{job.Id}, submitted at {job.Submitted}, is at its deadline at {job.Ended}");
+    }
+
+    // Only the leader has the numbers of a running slot, and those of its last moment come too late.
+    private void CheckNumbersAreKept(LedgerJob job)
+    {
+        if (job is not { State: JobState.Completed, Terms.JudgesByCounts: true, Once: null }) return;
+        foreach (var slot in job.Slots.Where(slot => slot.Outcome is null))
+        {
+            if (!_heardAt.TryGetValue(slot.KeyIn(job.Id), out var at)) continue;
+            Require(
+                job.GetKeptNumbers(slot).Count > 0 || World.Now - at < Duration.FromSeconds(1)
+                    || IsHit(Harm.Any, at, FaultHits.Gates),
+                $"{job.Id} completed without the numbers that {slot.Datacenter} had sent at {at}");
+        }
     }
 
     private void OnTaken(SimHost host, JobId id)

@@ -18,6 +18,14 @@ public sealed partial class BestEffortManager(
     /// <summary>How long a datacenter may take to confirm that its slot was cancelled.</summary>
     public static readonly Duration CancelTerm = Duration.FromSeconds(30);
 
+    /// <summary>How long a job with enough results waits for another datacenter that is alive. Loads never
+    /// end at the same moment.</summary>
+    public static readonly Duration EndTerm = Duration.FromSeconds(5);
+
+    /// <summary>The same for a datacenter that has ended its load. The one whose requests time out is the
+    /// last to report, so this exceeds a workflow's default timeout.</summary>
+    public static readonly Duration ReportTerm = Duration.FromSeconds(40);
+
     private readonly ArrivalTable<JobId, JobClock> _clocks = new();
     private readonly DeadlineQueue<JobId> _lookAt = new();
 

@@ -12,6 +12,7 @@ internal sealed partial class JobClock(JobTimes job)
     private Instant? _waitsUntil;
     private Instant? _cancelUntil;
     private Instant? _loadUntil;
+    private Instant? _enoughAt;
 
     public JobTimes Job { get; private set; } = job;
 
@@ -30,6 +31,7 @@ internal sealed partial class JobClock(JobTimes job)
         if (job.WaitsSince != Job.WaitsSince) _waitsUntil = null;
         (Job, _loadUntil) = (job, now + job.LoadLeft);
         if (job.Activity != JobActivity.Load || job.IsCancelling) return;
+        if (job.IsCollecting) _enoughAt ??= now;
         _waitsUntil ??= now + (job.Patience - Duration.Shorter(job.Waited, job.Patience));
         for (var i = 0; i < job.Slots.Count; i++)
         {
@@ -55,8 +57,15 @@ internal sealed partial class JobClock(JobTimes job)
         // Nothing can be late yet, so this time keeps moving on.
         if (Job.Activity == JobActivity.Paused) return now + Job.Patience + BestEffortManager.CancelTerm;
         if (Job.IsCancelling) return EndOfStop(_cancelUntil ?? now + BestEffortManager.CancelTerm);
-        return Job.BestEffort is { } enough ? EndOfBestEffort(enough) : EndOfSlots(silentAfter);
+        return Job.BestEffort is { } enough
+            ? Instant.Sooner(EndOfBestEffort(enough), EndOfCollecting(silentAfter))
+            : EndOfSlots(silentAfter);
     }
+
+    private Instant EndOfCollecting(Duration silentAfter) => _enoughAt is not { } since
+        ? Instant.Never
+        : _slots.Where((_, slot) => Job.Slots[slot].Ran is null)
+            .Select(slot => slot?.AwaitedUntil(since, silentAfter) ?? since).Aggregate(since, Instant.Later);
 
     /// <summary>A job that must clean up waits longer for a silent datacenter, if the load there is surely
     /// over within a few minutes.</summary>

@@ -38,6 +38,10 @@ public sealed record JobTimes(
     /// starting; null if none does.</summary>
     public Duration? LoadLeft { get; init; }
 
+    /// <summary>Whether enough datacenters have completed, and it only waits for results that are about to
+    /// come.</summary>
+    public bool IsCollecting { get; init; }
+
     /// <summary>Whether its timer also fires at an interval, as a safety net.</summary>
     public bool IsWatched { get; init; }
 }
@@ -65,4 +69,5 @@ public readonly record struct SlotTimes(int Epoch, Duration? Age, Duration? Ran)
 
 /// <param name="WaitsForCores">Whether a workflow that is ready has no core.</param>
 /// <param name="Works">Whether any workflow runs.</param>
-public readonly record struct SlotActivity(bool WaitsForCores, bool Works);
+/// <param name="HasEndedLoad">Whether its workflows only wait for their last responses.</param>
+public readonly record struct SlotActivity(bool WaitsForCores, bool Works, bool HasEndedLoad = false);

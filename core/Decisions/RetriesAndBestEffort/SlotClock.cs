@@ -33,6 +33,12 @@ public sealed partial class SlotClock(int epoch, Instant now, Instant startedAt)
         (HeardAt, _activity) = (now, activity ?? _activity);
     }
 
+    /// <summary>Until when a job waits for the slot's result, if it has had enough results since an instant.
+    /// </summary>
+    internal Instant AwaitedUntil(Instant enoughAt, Duration silentAfter) => Instant.Sooner(
+        HeardAt + silentAfter,
+        enoughAt + (_activity.HasEndedLoad ? BestEffortManager.ReportTerm : BestEffortManager.EndTerm));
+
     /// <summary>When the slot will have run for <paramref name="term"/> if no further report comes. The time
     /// of a silent datacenter counts, because nobody knows whether the slot waits.</summary>
     /// <param name="waitsUntil">How long the slot may wait for cores.</param>

@@ -52,7 +52,7 @@ public static class JobSpecReader
         var spec = Job(fields, new TargetPlaceholder(target ?? own, findings), thresholds, out var values);
         if (findings.IsStored) return spec;
         // Steps that could not be read would seem to be unknown.
-        if (!findings.HasFaults) thresholds.CheckNames(spec.Workflows);
+        if (!findings.HasFaults) thresholds.CheckNames(spec);
         if (findings.HasFaults) return null;
         spec = ScriptValueReader.Give(spec, values, findings);
         findings.Unfilled.Report(findings, values);

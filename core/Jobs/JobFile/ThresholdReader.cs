@@ -16,10 +16,16 @@ internal sealed class ThresholdReader
     ];
 
     /// <summary>Reports names that are not in the job. Only for workflows without faults.</summary>
-    public void CheckNames(IReadOnlyList<WorkflowSpec> workflows)
+    public void CheckNames(JobSpec job)
     {
+        var workflows = job.Workflows;
         foreach (var (condition, fields, threshold) in _read)
         {
+            if (job.IsOnAfter(threshold))
+            {
+                if (threshold.Abort) condition.Note("is judged only after the load; remove abort");
+                continue;
+            }
             var named = workflows
                 .Where(workflow => threshold.Workflow is null || workflow.Name == threshold.Workflow)
                 .ToList();

@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Load.Meters;
 
@@ -39,8 +40,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>Takes the times of whole runs, which belong to no step.</summary>
     public TrafficMeter Runs { get; } = new();
 
-    /// <summary>In nanoseconds; null until a run has come to its end.</summary>
-    internal long? LongestRun { get; set; }
+    public WaitRecorder Waits { get; init; } = new([]);
 
     /// <summary>Hears which users make no load.</summary>
     public UserTimes UserTimes { get; private set; } = new(Instant.Never);
@@ -52,11 +52,11 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public Duration TimerSlack { get; init; }
 
     /// <summary>It counts from an instant on, which can be to come.</summary>
-    public void Begin(WallTime? wall, Instant at, Instant end, bool hasRate)
+    public void Begin(WallTime? wall, Instant at)
     {
         var losses = wall is null ? null : new LossRecorder(wall.Value);
         (UserTimes, _began, _wall) = (new UserTimes(at, losses), at, wall);
-        Iterations = new IterationMeter(steps.Count, hasRate, at, end - at, losses);
+        Iterations = new IterationMeter(at, losses);
         if (wall is not { } known) return;
         _timeline = new(known);
         if (_steps.Where(step => !step.IsSetup).ToList() is not [_, _, ..] several) return;
@@ -166,14 +166,15 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
 
     /// <summary>The load waits for the copies only, not for what is made of them.</summary>
     /// <param name="busyUsers">Null once the load has ended.</param>
-    public MeterCopy Copy(Instant now, int? busyUsers)
+    public MeterCopy Copy(Instant now, int? busyUsers, IReadOnlyList<Backlog> backlogs)
     {
         var counts = AttemptStats.None with
         {
             Dropped = _dropped,
             ErrorKinds = Listed(_errorKinds),
             Timeline = _timeline?.ToTimeline(Since(now)).Merge(UserTimes.Losses()) ?? Timeline.Empty,
-            Iterations = Iterations?.ToStats(),
+            Iterations = Iterations?.ToStats(backlogs),
+            Waits = Waits.ToStats(),
             Unsent = UserTimes.At(now) with { Runs = _runsLeft },
             Slowest = _slowest,
             Users = busyUsers is { } busy ? Math.Max(busy, _users) : 0,

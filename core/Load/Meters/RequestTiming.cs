@@ -72,6 +72,8 @@ public sealed class RequestTiming
     /// <summary>Whether an event of a streamed response has come.</summary>
     public bool HasEvents => _lastEvent != 0;
 
+    public Instant LastEvent => new(_lastEvent);
+
     /// <param name="from">The instant that its latency counts from.</param>
     public void Begin(long from)
     {

@@ -37,7 +37,8 @@ internal sealed class JobEnds(
         if (before?.IsEnded != true && after is { IsEnded: true })
         {
             turn.Tell(new TelemetryEvent.JobEnded(after.Id, after.State, after.Reason));
-            LearnFromEnd(after, isTimeout: command is JobCommand.DeadlineReached, turn.Now);
+            var isTimeout = command is JobCommand.DeadlineReached && !after.HasEnoughResults;
+            LearnFromEnd(after, isTimeout, turn.Now);
             if (after.BestEffort.Enabled && after.Completion != CompletionReason.Waiting)
                 turn.Tell(new TelemetryEvent.BestEffortCompleted(
                     after.Id, after.Completion, after.State == JobState.Completed,

@@ -30,8 +30,8 @@ public static partial class JobFields
     [
         .. Whole,
         stats => stats.WithFailuresUpTo(0).WithoutStepTraffic([]).Coarser(LatencyStep),
-        stats => stats.Coarser(LatencyStep).WithoutParts(),
-        stats => stats.Coarser(LatencyStep).WithoutParts() with { Traffic = null },
+        stats => stats.Coarser(LatencyStep).WithOnlyTotals(),
+        stats => stats.Coarser(LatencyStep).WithOnlyTotals() with { Traffic = null },
         Least,
     ];
 

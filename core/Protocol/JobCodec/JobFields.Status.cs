@@ -40,6 +40,7 @@ public static partial class JobFields
         if (status.MaxMissingLoad is { } missing) writer.Number(22, missing);
         if (status.NeedsProof) writer.Flag(23, true);
         foreach (var note in status.Decisions) writer.Nested(24, note, DecisionNote.Write);
+        if (status.JudgesByCounts) writer.Flag(25, true);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
@@ -87,6 +88,7 @@ public static partial class JobFields
         21 => job with { After = reader.Nested("after", BeforeAfterStatus.Read) },
         22 => job with { MaxMissingLoad = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax) },
         23 => job with { NeedsProof = reader.Flag("needsProof") },
+        25 => job with { JudgesByCounts = reader.Flag("judgesByCounts") },
         _ => job,
     };
 

@@ -35,13 +35,15 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
     }
 
     /// <summary>The conclusion of a completed run that is compared with another one.</summary>
-    public static JobConclusion ConclusionOf(ReportJson run, ChangeVerdict change, bool isCrossed) =>
-        new JobFindings(
-            JobState.Completed, IsAborted: false, IsJudged: true,
-            // A run without numbers fails, unless its missing load is the reason.
-            IsCrossed: isCrossed || change == ChangeVerdict.Worse
-                || (BaselineChange.Fails(change) && !run.Untolerated().Any()),
-            LacksLoad: run.Untolerated().Any()).Conclusion!.Value;
+    public static JobConclusion ConclusionOf(ReportJson run, ComparisonJson comparison, bool isCrossed)
+    {
+        var change = comparison.Verdict;
+        var provesNothing = run.Untolerated().Any() || comparison.SharesNoDatacenter;
+        // A run without numbers fails, unless its missing load is the reason.
+        isCrossed |= change == ChangeVerdict.Worse || (BaselineChange.Fails(change) && !provesNothing);
+        return new JobFindings(JobState.Completed, IsAborted: false, IsJudged: true, isCrossed, provesNothing)
+            .Conclusion!.Value;
+    }
 
     /// <summary>A tolerance in words, such as <c>10%</c>.</summary>
     public static string Share(decimal share) => share.ToString("0.##%", CultureInfo.InvariantCulture);
@@ -57,7 +59,8 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
         }
 
         var comparison = ComparisonJson.Of(before, report, tolerance);
-        var hasFailed = BaselineChange.Fails(comparison.Verdict);
+        if (comparison.SharesNoDatacenter) comparison = comparison with { Differences = [], Parts = [] };
+        var hasFailed = BaselineChange.Fails(comparison.Verdict) && !comparison.SharesNoDatacenter;
         return report with
         {
             Baseline = new BaselineJson(before.Id, tolerance, comparison.Verdict, comparison.Differences)
@@ -66,7 +69,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
             },
             Thresholds = [.. report.Thresholds, .. ThresholdsOf(comparison)],
             ThresholdsPassed = report.ThresholdsPassed && !hasFailed,
-            Conclusion = ConclusionOf(report, comparison.Verdict, isCrossed: !report.ThresholdsPassed),
+            Conclusion = ConclusionOf(report, comparison, isCrossed: !report.ThresholdsPassed),
             Notes = [.. report.Notes, .. NotesOf(comparison).Select(note => $"baseline: {note}")],
         };
     }
@@ -90,7 +93,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
 
     // The texts have no measured numbers, because CI servers follow a test over time by its name.
     private IEnumerable<ThresholdJson> ThresholdsOf(ComparisonJson comparison) =>
-        comparison.Verdict == ChangeVerdict.Unknown
+        comparison is { Verdict: ChangeVerdict.Unknown, SharesNoDatacenter: false }
             ? [new ThresholdJson(NotCompared, null, Passed: false)]
             : from one in comparison.Differences.Concat(comparison.Parts)
               where one.Change == ChangeVerdict.Worse

@@ -37,7 +37,8 @@ internal sealed record ComparedPart(
     private decimal? Throughput => Sample.Requests > 0 ? Timeline.Throughput : null;
 
     /// <summary>The whole job first. A part that is the same as the one around it is left out.</summary>
-    public static IEnumerable<ComparedPart> In(ReportJson run)
+    /// <param name="needsDatacenters">Whether even a single datacenter is a part.</param>
+    public static IEnumerable<ComparedPart> In(ReportJson run, bool needsDatacenters)
     {
         var timeline = new ComparedTimeline(run.Timeline);
         var seconds = Math.Min(run.PlannedSeconds, (decimal)timeline.Seconds);
@@ -46,7 +47,7 @@ internal sealed record ComparedPart(
             Iterations = run.Totals.Iterations,
             Seconds = seconds,
         };
-        foreach (var part in run.Datacenters.Where(_ => run.Datacenters.Count > 1))
+        foreach (var part in run.Datacenters.Where(_ => needsDatacenters || run.Datacenters.Count > 1))
             yield return new(
                 (part.Name, null, null, null), SampleOf(part.Numbers, part.Distribution, part.Percentiles),
                 new ComparedTimeline(part.Timeline))

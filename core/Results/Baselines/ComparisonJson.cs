@@ -16,9 +16,13 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
 
     /// <summary>Of the metric that did worst.</summary>
     /// <remarks>A target that got less load has it easier, so such a run is never better.</remarks>
-    public ChangeVerdict Verdict =>
-        BaselineChange.Worst(Differences.Concat(Parts).Select(one => one.Change)) is var worst
-        && worst == ChangeVerdict.Better && LacksLoad ? ChangeVerdict.WithinNoise : worst;
+    public ChangeVerdict Verdict => SharesNoDatacenter ? ChangeVerdict.Unknown
+        : BaselineChange.Worst(Differences.Concat(Parts).Select(one => one.Change)) is var worst
+            && worst == ChangeVerdict.Better && LacksLoad ? ChangeVerdict.WithinNoise : worst;
+
+    /// <summary>Whether the runs had other ways to the target, so that their differences prove nothing about
+    /// it.</summary>
+    internal bool SharesNoDatacenter { get; private init; }
 
     private bool LacksLoad { get; init; }
 
@@ -28,9 +32,13 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
     /// <param name="tolerance">By which share of A's values B may be worse.</param>
     public static ComparisonJson Of(ReportJson a, ReportJson b, decimal tolerance = 0)
     {
-        var pairs = ComparedPart.In(a).Join(
-            ComparedPart.In(b), part => part.Place, part => part.Place, (was, now) => (was, now)).ToList();
-        var workflows = a.Workflows.Join(
+        var places = new ComparedPlaces(a, b);
+        var overlaps = places.IsPartial;
+        var pairs = ComparedPart.In(a, overlaps)
+            .Where(part => part.Place.Datacenter is { } name ? places.Shared.Contains(name) : !overlaps)
+            .Join(ComparedPart.In(b, overlaps), one => one.Place, one => one.Place, (was, now) => (was, now))
+            .ToList();
+        var workflows = (overlaps ? [] : a.Workflows).Join(
             b.Workflows, one => one.Name, one => one.Name, (was, now) => (was, now)).ToList();
         var comparisons =
             (pairs.Count * ComparedPart.MetricsMax) + (workflows.Count * ComparedIterations.MetricsMax);
@@ -43,7 +51,12 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
         {
             Parts = [.. all[false]],
             LacksLoad = b.State != JobState.Completed || b.Untolerated().Any(),
-            Notes = [.. OtherLoads(a, b), .. OnlyIn(a, b), .. OnlyIn(b, a), .. Lacks(a), .. Lacks(b)],
+            SharesNoDatacenter = places.IsNone,
+            Notes =
+            [
+                .. OtherLoads(a, b), .. places.Note is { } note ? [note] : (string[])[],
+                .. OnlyIn(a, b), .. OnlyIn(b, a), .. Lacks(a), .. Lacks(b),
+            ],
         };
     }
 
@@ -60,8 +73,6 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
 
     private static IEnumerable<string> OnlyIn(ReportJson run, ReportJson other) =>
     [
-        .. run.Datacenters.ExceptBy(other.Datacenters.Select(part => part.Name), part => part.Name)
-            .Select(part => $"only job {run.Id} ran in {part.Name}, so this datacenter is not compared"),
         .. run.Workflows.ExceptBy(other.Workflows.Select(part => part.Name), part => part.Name)
             .Select(part => $"only job {run.Id} has workflow '{part.Name}'; its requests are in the totals"),
         .. from part in run.Workflows

@@ -171,6 +171,15 @@ public sealed partial class LatencyHistogram
         Buckets.Where(bucket => bucket.Index > HistogramBuckets.IndexOf(limit.Nanoseconds))
             .Sum(bucket => HistogramBuckets.MiddleOf(bucket.Index) / 1e6m * bucket.Count));
 
+    /// <summary>By how much these latencies exceed the limit, all together.</summary>
+    internal long MillisecondsBeyond(Duration limit) =>
+        (long)Int128.Max(0, MillisecondsAbove(limit) - ((Int128)CountAbove(limit) * limit.Milliseconds));
+
+    /// <summary>Only the latencies that <see cref="CountAbove"/> counts.</summary>
+    internal LatencyHistogram Above(Duration limit) => From(
+        Buckets.Where(bucket => bucket.Index > HistogramBuckets.IndexOf(limit.Nanoseconds))
+            .Select(bucket => (HistogramBuckets.MiddleOf(bucket.Index) / 1000, bucket.Count)));
+
     private static LatencyHistogram OfSorted(IReadOnlyList<Centroid> latencies, Duration min, Duration max)
     {
         var buckets = ImmutableArray.CreateBuilder<HistogramBucket>(latencies.Count);

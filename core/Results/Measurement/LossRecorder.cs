@@ -18,16 +18,13 @@ public sealed class LossRecorder(WallTime began)
     /// <summary>An iteration that began then has failed.</summary>
     public void Fail(Duration at) => Add(WallOf(at), lost: 0, failed: 1);
 
-    /// <summary>An iteration of a rate that began then is unfinished.</summary>
-    public void LoseRun(Duration at) => Add(WallOf(at), lost: 1, failed: 0);
-
-    /// <summary>So many users did not get on in this time.</summary>
-    public void LoseTime(Duration from, Duration until, long users = 1)
+    /// <summary>A user did not get on in this time.</summary>
+    public void LoseTime(Duration from, Duration until)
     {
         for (long at = WallOf(from), end = WallOf(until), next; at < end; at = next)
         {
             next = Math.Min(end, ((at / Milliseconds) + 1) * Milliseconds);
-            Add(at, (next - at) * users, failed: 0);
+            Add(at, next - at, failed: 0);
         }
     }
 

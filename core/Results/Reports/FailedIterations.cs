@@ -4,23 +4,30 @@ using static Hyperscale.Det.Results.Reports.LoadGap;
 
 namespace Hyperscale.Det.Results.Reports;
 
-/// <summary>The load that a workflow lacks because iterations failed before their last step.</summary>
-/// <remarks>A threshold on errors or checks excuses only as many failures as it could if each step were sent
-/// once. So polls cannot dilute them.</remarks>
+/// <summary>The load that a workflow lacks because iterations failed.</summary>
+/// <remarks>A threshold on errors or checks excuses as many failures as it allows. For that, a polling loop
+/// is one request, so polls cannot dilute them.</remarks>
 /// <param name="steps">Null for a script, and if the result was too large to keep them.</param>
 /// <param name="limits">The thresholds that hold for the workflow by itself.</param>
+/// <param name="inAnyStep">False before data format 16. Then a failure of the last step was no missing load,
+/// and every loop was one request.</param>
 internal sealed class FailedIterations(
-    WorkflowSpec workflow, List<SlotWorkflow> runs, StepCounts? steps, List<Threshold> limits)
+    WorkflowSpec workflow, List<SlotWorkflow> runs, StepCounts? steps, List<Threshold> limits, bool inAnyStep)
 {
     /// <param name="iterations">Null if they were not counted.</param>
     public IEnumerable<LoadGap> Gaps(IterationStats? iterations)
     {
         if (iterations is null) return steps is null ? [] : OfRequests(steps);
         var isOneRequest = workflow is { Tool: null, Scenario: null or { Steps: [{ IsOneRequest: true }] } };
-        if (iterations.Failed == 0 || isOneRequest) return [];
-
+        if (iterations.Failed == 0 || (isOneRequest && !inAnyStep)) return [];
         var begun = iterations.Begun - iterations.Empty;
         var (failed, excused, text) = steps is null ? OfAll(iterations, begun) : BySteps(steps, begun);
+        if (inAnyStep && steps is not null)
+        {
+            if (iterations.Disconnected > failed - excused)
+                text = "the server broke WebSockets that users held";
+            failed += iterations.Disconnected;
+        }
         // A large scenario must not hide that a small one fails.
         var share = iterations.Scenarios.Select(one => Share(one.Failed, one.Ended))
             .Append(Share(Math.Min(failed, iterations.Failed), begun)).Max();
@@ -34,7 +41,9 @@ internal sealed class FailedIterations(
         ];
     }
 
-    private static string EndedAt(StepSpec step) => $"iterations ended early when step '{step.Name}' failed";
+    private string EndedAt(StepSpec step) => inAnyStep
+        ? $"iterations failed in step '{step.Name}'"
+        : $"iterations ended early when step '{step.Name}' failed";
 
     private static bool IsOnFailures(Threshold limit) =>
         limit is { Metric: ThresholdMetric.ErrorRate, WantsLess: true }
@@ -52,12 +61,13 @@ internal sealed class FailedIterations(
                let allowed = Allowance(limit, begun)
                select (limit, Math.Min(1, allowed.Excused / Math.Max(1, allowed.Errors))),
         ];
-        var early = counts.All.FindAll(step => step.Errors > 0 && counts.HasRest(step.Spec));
+        var early = counts.All.FindAll(step => step.Errors > 0 && (inAnyStep || counts.HasRest(step.Spec)));
         return (
             early.Sum(step => step.Errors), early.Sum(ExcusedOf),
             early.MaxBy(step => step.Errors - ExcusedOf(step)) is { } most ? EndedAt(most.Spec) : "");
 
-        decimal ExcusedOf(StepCount step) => step.Errors
+        // No number of other requests makes up for a step that never worked.
+        decimal ExcusedOf(StepCount step) => inAnyStep && step.Errors == step.Requests ? 0 : step.Errors
             * shares.Where(one => IsOn(one.Limit, step.Spec)).Select(one => one.Share).DefaultIfEmpty().Max();
     }
 
@@ -66,8 +76,9 @@ internal sealed class FailedIterations(
     {
         var excused = limits.Where(IsOnFailures).GroupBy(limit => limit.Step, StringComparer.Ordinal)
             .Sum(same => same.Max(limit => Allowance(limit, begun).Excused));
-        var text = workflow.Tool is null ? "iterations ended early when a step failed"
-            : "iterations of the script ended with an error";
+        var text = workflow.Tool is not null ? "iterations of the script ended with an error"
+            : inAnyStep ? "requests failed"
+            : "iterations ended early when a step failed";
         return (iterations.Failed, excused, text);
     }
 
@@ -79,7 +90,7 @@ internal sealed class FailedIterations(
         if (limit.Metric == ThresholdMetric.CheckRate)
         {
             var checks = scope.Select(one => one.Checks).Aggregate(CheckCount.Merge);
-            var made = checks.Sum(check => Math.Min(check.Passed + check.Failed, begun));
+            var made = checks.Sum(check => CountWithoutPolls(check.Step, check.Passed + check.Failed, begun));
             return (errors, Math.Min(checks.Sum(check => check.Failed), (1 - share) * made));
         }
 
@@ -88,8 +99,16 @@ internal sealed class FailedIterations(
             .GroupBy(step => step.Name, step => step.Requests, StringComparer.Ordinal).ToList();
         var sent = named is []
             ? scope.Sum(one => one.Requests)
-            : named.Sum(same => Math.Min(same.Sum(), begun));
+            : named.Sum(same => CountWithoutPolls(same.Key, same.Sum(), begun));
         return (errors, Math.Min(errors, share * sent));
+    }
+
+    // Any loop of a script may poll.
+    private long CountWithoutPolls(string name, long requests, long begun)
+    {
+        var step = inAnyStep ? steps?.All.Find(one => one.Spec.Name == name) : null;
+        if (step is { Spec.Poll: null }) return requests;
+        return Math.Min(requests, Math.Max(begun, (step?.Held + step?.Errors) ?? 0));
     }
 
     // Before data format 14, iterations were not counted, and the unit was the request.

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Reports;
 
@@ -14,7 +15,7 @@ internal sealed record JobJudgement(
     {
         var (spec, state) = (job.Spec, job.State);
         List<ThresholdVerdict> verdicts =
-            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
+            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, job, runs))];
         var isCompleted = state == JobState.Completed;
         // Data format 1 does not say which latencies were timeouts, so all count as successes.
         if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad) && !NeedsNoRequests(spec, runs)
@@ -27,6 +28,13 @@ internal sealed record JobJudgement(
             IsJudged: spec.Thresholds.Count > 0 && job.MaxMissingLoad is not null,
             IsCrossed: verdicts.Exists(verdict => verdict.IsCrossed),
             LacksLoad: missing.Exists(one => !one.IsTolerated));
+        if (findings is { Conclusion: JobConclusion.Passed, IsJudged: true })
+        {
+            Invariant.Holds(verdicts.Count == spec.Thresholds.Count);
+            Invariant.Holds(verdicts.TrueForAll(verdict => verdict.MeasuredMillionths is not null));
+            // All that the gates know was judged.
+            Invariant.Holds(!job.JudgesByCounts || runs.TrueForAll(run => run.Counts));
+        }
         return new JobJudgement(verdicts, missing, findings.Conclusion);
     }
 

@@ -1,12 +1,12 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Reports;
 
 /// <summary>The merged numbers of a job: final after its end, preliminary before.</summary>
 /// <remarks>It counts what the target has seen. A slot that has reported counts with all its attempts. A slot
-/// that has not counts with its newest progress, but only while the job runs, because gates may know
-/// different progress. Every row is the exact sum of its parts, so the rows of one kind add up to the
-/// totals.</remarks>
+/// that has not counts with its newest progress: while the job runs, and if the gates stored that at its end.
+/// Every row is the exact sum of its parts, so the rows of one kind add up to the totals.</remarks>
 /// <param name="Workflows">One row for each workflow, in the job's order. Workers that share a workflow are
 /// one row, here and in <paramref name="Cells"/>.</param>
 /// <param name="Datacenters">By name.</param>
@@ -80,23 +80,40 @@ public sealed record JobReport(
         {
             Notes = [.. report.Notes, .. UnknownLoad.NotesOn(status)],
         };
-        if (runs.Exists(run => run.Moved is not null)) report = report.WithRates(spec);
+        report.CheckSums();
+        if (runs.Exists(run => run.Moved is not null || run.Part.Count > 1)) report = report.WithRates(spec);
         return BeforeAfterReport.AddTo(report, status);
     }
 
-    /// <summary>After a move, the time of a datacenter's load no longer says how fast it was.</summary>
+    private void CheckSums()
+    {
+        foreach (var rows in (IReadOnlyList<ReportRow>[])[Workflows, Datacenters, Cells, Workers])
+        {
+            Invariant.Holds(rows.Sum(row => row.Requests) == Totals.Requests);
+            Invariant.Holds(rows.Sum(row => row.Errors) == Totals.Errors);
+            Invariant.Holds(rows.Sum(row => row.Stats.Dropped) == Totals.Stats.Dropped);
+        }
+    }
+
+    /// <summary>With several workers or a move, the sum of their times does not say how fast a load was.
+    /// </summary>
     private JobReport WithRates(JobSpec spec)
     {
         return this with
         {
             Totals = Rated(Totals),
             Workflows = [.. Workflows.Select(Rated)],
+            Datacenters = [.. Datacenters.Select(Rated)],
+            Cells = [.. Cells.Select(Rated)],
         };
 
         ReportRow Rated(ReportRow row) => row with
         {
-            RateMillionths = ThresholdScope.RateOf(
-                spec, [.. Runs.Where(run => run.Counts && (row.Workflow ?? run.Workflow) == run.Workflow)]),
+            RateMillionths = ThresholdScope.RateOf(spec,
+            [
+                .. Runs.Where(run => run.Counts && (row.Workflow ?? run.Workflow) == run.Workflow
+                    && (row.Datacenter ?? run.Datacenter) == run.Datacenter),
+            ]),
         };
     }
 

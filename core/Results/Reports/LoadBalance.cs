@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Results.Reports;
 
 /// <summary>The plan of a workflow minus its proof, for job files and tools, and over all attempts and
 /// datacenters.</summary>
-/// <remarks>Planned load has not begun, began at another time, failed, is unfinished, or is proven. Causes
+/// <remarks>Planned load was not sent on time, is unknown, failed, stalled, piled up, or is done. Causes
 /// only label these parts: what has no label is missing all the same. A job without
 /// <see cref="JobStatus.NeedsProof"/> lacks only what the causes of its release name.</remarks>
 internal sealed class LoadBalance
@@ -45,7 +45,7 @@ internal sealed class LoadBalance
             .. job.Spec.Thresholds.Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name)
                 .Where(one =>
                     one.IsOnLoss || one.Metric is ThresholdMetric.Dropped or ThresholdMetric.CheckRate)
-                .Where(one => !ThresholdVerdict.Of(one, job.Spec, runs).IsCrossed),
+                .Where(one => !ThresholdVerdict.Of(one, job, runs).IsCrossed),
         ];
     }
 
@@ -68,7 +68,7 @@ internal sealed class LoadBalance
         List<LoadGap> gaps =
         [
             .. notBegun,
-            .. new FailedIterations(_workflow, _runs, _steps, _limits).Gaps(_iterations),
+            .. new FailedIterations(_workflow, _runs, _steps, _limits, _job.JudgesByCounts).Gaps(_iterations),
             .. _job.NeedsProof ? [.. Unfinished(), Unexplained([.. notBegun, unknown])] : (LoadGap[])[],
         ];
         return
@@ -139,23 +139,39 @@ internal sealed class LoadBalance
 
     private IEnumerable<LoadGap> Unfinished()
     {
-        if (_workflow is not { Rate: null, Iterations: null } || _unsent.UserTime == 0)
+        if (_workflow is not { Rate: null, Iterations: null } || _unsent.UserTime == 0) return [LeftOpen()];
+        var text = _workflow.Pace is not null ? "the target made iterations longer than the pace"
+            : _job.JudgesByCounts ? "the target made users wait until the end"
+            : "users waited much longer than usual, in vain or until the end";
+        return
+        [
+            new(Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, text),
+            _job.JudgesByCounts
+                ? new Stalls(_job.Spec, _workflow, _runs).FindGap()
+                : EarlierGaps.FindSilence(_job.Spec, _workflow, _runs, _unsent.UserTime),
+        ];
+    }
+
+    // Unfinished iterations have piled up too, so only the larger number counts.
+    private LoadGap LeftOpen()
+    {
+        var all = _iterations ?? new IterationStats();
+        var backlogs = _job.JudgesByCounts ? all.Backlogs : [];
+        var unfinished = all.Unfinished + all.Overdue;
+        var piledUp = backlogs.Sum(one => one.PiledUp);
+        if (piledUp <= unfinished || backlogs.MaxBy(one => one.PiledUp) is not { } worst)
+            return new(Share(unfinished, all.Begun), MissingCause.Unfinished, _job.JudgesByCounts
+                ? "iterations waited for the target until the end"
+                : "at the end, iterations had waited much longer than usual");
+        var peak = PlannedLoad.FindPeak(_workflow);
+        var text = $"open iterations piled up from {worst.AtMiddle} to {worst.AtEnd} "
+            + $"in {ReportNotes.Seconds(worst.Length / 2)}";
+        return new(Share(piledUp, all.Begun), MissingCause.Unfinished, text)
         {
-            yield return new(
-                Share((_iterations?.Unfinished + _iterations?.Overdue) ?? 0, _iterations?.Begun ?? 0),
-                MissingCause.Unfinished, "at the end, iterations had waited much longer than usual");
-            yield break;
-        }
-        yield return new(
-            Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, _workflow.Pace is null
-                ? "users waited much longer than usual, in vain or until the end"
-                : "the target made iterations longer than the pace");
-        // A pace has counted that time as stalled.
-        if (_workflow.Pace is not null) yield break;
-        yield return new(
-            Share(Hangs.In(_job.Spec, _workflow, _runs), _unsent.UserTime), MissingCause.Unfinished,
-            "for seconds, the target hardly answered the waiting users")
-        { Place = GapPlace.Silence };
+            Place = GapPlace.AnyTime,
+            AtPeak = backlogs.Where(one => peak.Exists(stage => stage.To == _workflow.Duration - one.Left))
+                .Sum(one => one.PiledUp),
+        };
     }
 
     /// <param name="labels">All that is known about load that has not begun.</param>

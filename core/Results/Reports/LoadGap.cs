@@ -26,6 +26,10 @@ internal sealed record LoadGap(int Millionths, MissingCause Cause, string Text)
 
     public GapPlace Place { get; init; }
 
+    /// <summary>The iterations, or milliseconds of users, that the highest stages lack. Null if only the
+    /// timeline tells that.</summary>
+    public long? AtPeak { get; init; }
+
     /// <summary>How many times its share of the highest stages exceeds that of the whole plan; null unless
     /// <see cref="Millionths"/> is that share.</summary>
     public decimal? PeakFactor { get; init; }

@@ -26,8 +26,9 @@ public static class LostThreshold
         // Everything has ended, so the result decides.
         if (runs.All(run => run.Left == 0)) return null;
         return status.Spec.Thresholds
-            .Where(threshold => threshold.Abort && IsLost(threshold, status.Spec, runs))
-            .Select(threshold => ThresholdVerdict.Of(threshold, status.Spec, runs.Select(run => run.Run)))
+            .Where(threshold => threshold.Abort && !status.Spec.IsOnAfter(threshold))
+            .Where(threshold => IsLost(threshold, status, runs))
+            .Select(threshold => ThresholdVerdict.Of(threshold, status, runs.Select(run => run.Run)))
             .FirstOrDefault();
     }
 
@@ -43,9 +44,10 @@ public static class LostThreshold
             $"threshold crossed after {seconds}: {verdict.Threshold.Described}, measured {measured}");
     }
 
-    private static bool IsLost(Threshold threshold, JobSpec spec, List<(SlotWorkflow Run, long Left)> runs)
+    private static bool IsLost(Threshold threshold, JobStatus job, List<(SlotWorkflow Run, long Left)> runs)
     {
-        if (threshold.OwnMetric is not null && !IsFinal(threshold, spec, runs)) return false;
+        var spec = job.Spec;
+        if (threshold.OwnMetric is not null && !IsFinal(threshold, job, runs)) return false;
         var best = runs.SelectMany(run => ThresholdScope.Of(threshold, [run.Run]).Select(scoped => scoped with
         {
             Stats = Best(threshold, scoped.Stats, RestOf(scoped.Stats, run.Run.Stats, run.Left)) with
@@ -61,9 +63,9 @@ public static class LostThreshold
 
     // Nobody knows how many values a script will add, or how large they are.
     private static bool IsFinal(
-        Threshold threshold, JobSpec spec, List<(SlotWorkflow Run, long Left)> runs) =>
+        Threshold threshold, JobStatus job, List<(SlotWorkflow Run, long Left)> runs) =>
         threshold.StaysCrossed
-        && ThresholdVerdict.Of(threshold, spec, runs.Select(run => run.Run)).MeasuredMillionths is not null;
+        && ThresholdVerdict.Of(threshold, job, runs.Select(run => run.Run)).MeasuredMillionths is not null;
 
     /// <summary>Every workflow of a slot, with the requests that are still to come.</summary>
     private static IEnumerable<(SlotWorkflow Run, long Left)> RunsOf(JobStatus status, SlotStatus slot)

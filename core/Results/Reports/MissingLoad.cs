@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Reports;
 
@@ -40,15 +41,17 @@ public sealed record MissingLoad(
     [
         .. runs.Where(run => job.Spec.Workflows[run.Index].MakesLoad)
             .GroupBy(run => run.Index - run.Part.Index)
-            .Select(same => Of(
-                job.Spec.Workflows[same.Key].Name, new LoadBalance(job, same.Key, [.. same]).Gaps(),
-                job.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths))
+            .Select(same =>
+                Of(job, job.Spec.Workflows[same.Key].Name, new LoadBalance(job, same.Key, [.. same]).Gaps()))
             .OfType<MissingLoad>()
             .OrderBy(missing => missing.IsTolerated ? 1 : 0).ThenByDescending(missing => missing.Millionths),
     ];
 
-    private static MissingLoad? Of(string workflow, List<LoadGap> gaps, int tolerance)
+    private static MissingLoad? Of(JobStatus job, string workflow, List<LoadGap> gaps)
     {
+        // A negative gap would hide another one.
+        Invariant.Holds(gaps.TrueForAll(gap => gap.Millionths is >= 0 and <= LoadGap.Whole));
+        var tolerance = job.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths;
         var share = Math.Min(LoadGap.Whole, gaps.Sum(gap => gap.Millionths));
         if (share == 0) return null;
         var isTolerated =
@@ -57,13 +60,15 @@ public sealed record MissingLoad(
         // A cause that hardly matters would only hide the others. So would one that the job accepts.
         gaps.RemoveAll(gap => gap.IsJudged && !isTolerated);
         var least = gaps.Max(gap => gap.Millionths) / 10;
+        var isPartial = job.JudgesByCounts
+            && job.Slots.Any(slot => slot.Outcome?.State != SlotState.Completed && job.HeirOf(slot) is null);
         var (cause, text) = InWords(
-            workflow, share,
+            $"workflow '{workflow}'{(isPartial ? " in the completed datacenters" : "")}", share,
             [.. gaps.Where(gap => gap.Millionths > least).OrderByDescending(one => one.Millionths)]);
         return new(workflow, share, cause, text, isTolerated) { Shares = shares };
     }
 
-    private static (MissingCause Cause, string Text) InWords(string workflow, int share, List<LoadGap> main)
+    private static (MissingCause Cause, string Text) InWords(string scope, int share, List<LoadGap> main)
     {
         if (main.Find(gap => gap.Cause == MissingCause.NeverRan) is { } never)
             return main.Find(gap => gap.Cause == MissingCause.FailedRuns) is { } why
@@ -77,7 +82,7 @@ public sealed record MissingLoad(
         var (upTo, what) = unknown == 0 ? ("", $"was {unsent}")
             : ("up to ", unknown == main.Count ? "is unknown" : $"was {unsent} or is unknown");
         var load = main.Exists(gap => gap.IsOfPeak) ? "peak load" : "load";
-        var text = $"{upTo}{LoadGap.Percent(share)} of the {load} of workflow '{workflow}' {what}: "
+        var text = $"{upTo}{LoadGap.Percent(share)} of the {load} of {scope} {what}: "
             + string.Join(", and ", main.Select(gap => gap.Text).Distinct());
         return (main[0].Cause, text);
     }

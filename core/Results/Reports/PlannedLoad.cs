@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Results.Reports;
 
@@ -65,9 +66,21 @@ internal static class PlannedLoad
             if (to > from) stages.Add((from, to));
             from = Math.Max(from, to);
         }
-        return stages.GroupBy(one => Capped(workflow, one.From, one.To) / (one.To - one.From))
+        return stages.GroupBy(one => MeanLevel(workflow, one))
             .OrderByDescending(same => same.Key).Select(same => same.ToList());
     }
+
+    /// <summary>The highest stages; empty without stages, and with <c>iterations</c>.</summary>
+    public static List<LoadSpan> FindPeak(WorkflowSpec workflow) =>
+        workflow is { Stages: [] } or { Iterations: not null } ? [] :
+        [
+            .. Levels(workflow).FirstOrDefault([]).Select(stage => new LoadSpan(
+                Duration.FromMilliseconds(stage.From), Duration.FromMilliseconds(stage.To),
+                Math.Max(1, (long)MeanLevel(workflow, stage)))),
+        ];
+
+    private static Int128 MeanLevel(WorkflowSpec workflow, (long From, long To) stage) =>
+        Capped(workflow, stage.From, stage.To) / (stage.To - stage.From);
 
     /// <summary>The difference of <see cref="Until"/> between two times in milliseconds, as far as
     /// <c>iterations</c> allow.</summary>

@@ -12,7 +12,7 @@ internal static class ProvenLoad
         var all = timeline.Intervals.Sum(SentIn);
         var anyTime = shares.AnyTime / 1e6m;
         var ofFailed = Spread(shares.Failures, timeline.Intervals.Sum(one => one.Failed));
-        var silent = Hangs.SilentIn(timeline);
+        var silent = FindSilence(timeline);
         var ofSilent = Spread(shares.Silence, silent.Sum());
         return
         [
@@ -30,6 +30,21 @@ internal static class ProvenLoad
         }
     }
 
+    /// <summary>For each interval with under a quarter of the mean responses, the users' time that does not
+    /// count as lost already.</summary>
+    public static List<long> FindSilence(Timeline timeline)
+    {
+        var all = timeline.Intervals;
+        var time = all.Sum(one => (decimal)one.UserMilliseconds);
+        var mean = time == 0 ? 0 : all.Sum(one => (decimal)one.Requests) / time;
+        return
+        [
+            .. all.Select(one => one.Requests < mean * 0.25m * one.UserMilliseconds
+                ? Math.Max(0, one.UserMilliseconds - one.Lost)
+                : 0),
+        ];
+    }
+
     /// <summary>The gaps as shares of the highest stages, if these lack more than the whole plan. So a long
     /// test cannot hide the loss of a short spike.</summary>
     public static List<LoadGap> AtPeak(
@@ -43,7 +58,8 @@ internal static class ProvenLoad
             return gaps;
 
         var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
-        var proven = In(timeline, workflow.Rate is not null, GapShares.Of(open));
+        var uncounted = open.FindAll(gap => gap.AtPeak is null);
+        var proven = In(timeline, workflow.Rate is not null, GapShares.Of(uncounted));
         var mayDrop = workflow.Rate is not null
             && gaps.Exists(gap => gap is { Cause: MissingCause.Dropped, IsJudged: true });
         var copies = runs.DistinctBy(run => run.PartName).Sum(run => run.WeightIn(job) / 1e6m);
@@ -60,7 +76,9 @@ internal static class ProvenLoad
         }
 
         // Workers begin at different times, so the timeline alone could make a gap up.
-        lacking = Math.Min(lacking, copies * PlannedLoad.Between(workflow, 0, long.MaxValue) * share / 1e6m);
+        var planned = copies * PlannedLoad.Between(workflow, 0, long.MaxValue);
+        lacking = Math.Clamp(lacking, 0, planned * uncounted.Sum(gap => gap.Millionths) / 1e6m)
+            + open.Sum(gap => gap.AtPeak ?? 0);
         var due = copies * peak.Sum(stage => PlannedLoad.Between(workflow, stage.From, stage.To));
         var factor = (decimal)LoadGap.ShareOf(lacking, due) / share;
         return factor <= 1 ? gaps : [.. gaps.Select(gap => gap.IsJudged

@@ -36,7 +36,9 @@ internal static class ReportNotes
         if (status.IsTerminal)
             notes.AddRange(runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
                 .SelectMany(same => UnusedSteps.NotesOn(status.Spec.Workflows[same.Key], [.. same])));
-        notes.AddRange(OfWorkloads(runs));
+        notes.AddRange(OfWorkloads(status, runs));
+        notes.AddRange(OnWaits(status, runs, thresholds));
+        notes.AddRange(Caveats.WriteNotes(status, runs));
         notes.AddRange(ScriptNames.NotesOn(status, runs));
         notes.AddRange(
             from run in runs.Where(run => run.Counts)
@@ -60,16 +62,35 @@ internal static class ReportNotes
         return notes;
     }
 
-    private static IEnumerable<string> OfWorkloads(IEnumerable<SlotWorkflow> runs) =>
+    private static IEnumerable<string> OfWorkloads(JobStatus status, IEnumerable<SlotWorkflow> runs) =>
         from run in runs.Where(run => run.Counts)
-        group run.Stats by run.Workflow into told
-        from note in told.Select(stats => stats.Notes).Aggregate(NoteCount.Merge)
-        where note.Text != NoteCount.CutRun || AreMany(note.Count, told)
-        select $"workflow '{told.Key}': {note.Sentence}";
+        group run by run.Workflow into same
+        from note in same.Select(run => run.Stats.Notes).Aggregate(NoteCount.Merge)
+        where note.Text != NoteCount.CutRun || StarvesAStep(note.Count, status.Spec, [.. same])
+        select $"workflow '{same.Key}': {note.Sentence}";
 
-    // The end of a load always cuts some runs. With more than a tenth, later steps get clearly less load.
-    private static bool AreMany(long cutRuns, IEnumerable<AttemptStats> parts) =>
-        cutRuns > parts.Sum(part => part.Traffic?.Of(Phase.Run).Count ?? 0) / 10;
+    // The end of a load always cuts some iterations off. That matters if a quarter of them lack a step.
+    private static bool StarvesAStep(long cutOff, JobSpec job, List<SlotWorkflow> runs)
+    {
+        var begun = cutOff + runs.Sum(run => run.Stats.Traffic?.Of(Phase.Run).Count ?? 0);
+        if (cutOff <= begun / 4) return false;
+        return StepCounts.Of(job.Workflows[runs[0].Index], runs) is not { } steps
+            || steps.All.Exists(step => (step.Held ?? step.Requests) < begun - (begun / 4));
+    }
+
+    private static IEnumerable<string> OnWaits(
+        JobStatus status, IEnumerable<SlotWorkflow> runs, IEnumerable<ThresholdVerdict> thresholds)
+    {
+        foreach (var verdict in thresholds.Where(one => one is { IsCrossed: true, OpenWaits: > 0 }))
+            yield return $"threshold {verdict.Threshold.Described} also counts waits that were still open at "
+                + $"the end ({verdict.OpenWaits}); the tables have only those that ended";
+        if (status is not { State: JobState.Completed, MaxMissingLoad: { } tolerance }) yield break;
+        foreach (var same in runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index))
+        {
+            var stalls = new Stalls(status.Spec, status.Spec.Workflows[same.Key], [.. same]);
+            if (stalls.WriteNote(tolerance) is { } note) yield return note;
+        }
+    }
 
     private static bool IsWithoutConnection(ThresholdVerdict verdict) => verdict.MeasuredMillionths is null
         && verdict.Threshold.Phase is Phase.Lookup or Phase.Connecting or Phase.Tls;
@@ -103,7 +124,10 @@ internal static class ReportNotes
     {
         var places = status.Spec.Datacenters;
         var share = DatacenterShare.Percent(places.MillionthsOf(slot.Part) / 1000 * 1000);
-        return $"{slot.Datacenter} did not report: its requests are not in the result"
+        var what = status.IsPartlyKept(slot)
+            ? $"the result has only its first {slot.Workflows.Sum(one => one.Stats.Requests)} requests"
+            : "its requests are not in the result";
+        return $"{slot.Datacenter} did not report: {what}"
             + (places.IsTotal ? $". It had {share} of the total" : "");
     }
 
@@ -204,7 +228,7 @@ internal static class ReportNotes
         ? $"workflow '{run.Workflow}' in {run.Datacenter}"
         : $"part {run.Part.Index + 1} of {run.Part.Count} of workflow '{run.Workflow}' in {run.Datacenter}";
 
-    private static string Seconds(Duration time) =>
+    public static string Seconds(Duration time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.Milliseconds / 1000m:0.#} s");
 
     private static string Milliseconds(Duration time) =>

@@ -11,7 +11,7 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
     /// some.</summary>
     public bool IsUnknown { get; init; }
 
-    /// <summary>Millionths of a request a second; only in the sums of a job whose part has moved.</summary>
+    /// <summary>Millionths of a request a second; only with several workers or after a move.</summary>
     public Int128? RateMillionths { get; init; }
 
     public long Requests => Stats.Requests;

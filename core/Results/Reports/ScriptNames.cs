@@ -40,6 +40,7 @@ internal static class ScriptNames
             select $"workflow '{parts.Key}': {cut}";
         var gaps =
             from threshold in status.Spec.Thresholds
+            where !status.Spec.IsOnAfter(threshold)
             let gap = status.IsTerminal ? GapOf(threshold, status.Spec, runs) : null
             where gap is not null
             select $"threshold {threshold.Described} measured nothing: {gap}";

@@ -13,7 +13,8 @@ internal static class SlotWorkflows
             ? outcome.Workflows.Select(result =>
                 SlotWorkflow.Of(slot.Datacenter, outcome.State, workflows[result.Workflow], result))
             : slot.Workflows.Select(progress => SlotWorkflow.Of(
-                slot, workflows[progress.Workflow], progress, counts: !status.IsTerminal));
+                slot, workflows[progress.Workflow], progress,
+                counts: !status.IsTerminal || status.JudgesByCounts));
         runs = runs.Where(run => !workflows[run.Index].IsDone).Select(run => run with { Slot = slot.Slot });
         if (status.HeirOf(slot)?.Moved is not { } moved) return runs;
         var last = status.Slots.Last(one => one.Moved?.Part == moved.Part);

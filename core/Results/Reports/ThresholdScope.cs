@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Results.Reports;
 
@@ -19,7 +20,7 @@ internal static class ThresholdScope
             RateMillionths = RateOf(spec, runs),
         };
 
-    private static AttemptStats StatsOf(Threshold threshold, AttemptStats stats)
+    public static AttemptStats StatsOf(Threshold threshold, AttemptStats stats)
     {
         if (threshold.OwnMetric is { } name)
             return AttemptStats.None with
@@ -31,8 +32,9 @@ internal static class ThresholdScope
             .. stats.Checks.Where(check => threshold.Step is null || check.Step == threshold.Step)
                 .Where(check => threshold.Check is null || check.Name == threshold.Check),
         ];
-        if (threshold.Step is null) return stats.WithoutParts() with { Checks = checks };
-        var rest = AttemptStats.None with { Ran = stats.Ran, Checks = checks };
+        List<WaitStats> waits = [.. stats.Waits.Where(one => (threshold.Step ?? one.Step) == one.Step)];
+        if (threshold.Step is null) return stats.WithoutParts() with { Checks = checks, Waits = waits };
+        var rest = AttemptStats.None with { Ran = stats.Ran, Checks = checks, Waits = waits };
         var step = stats.Steps.FirstOrDefault(step => step.Name == threshold.Step);
         return step is null ? rest : RequestCounts.Plus(rest, step);
     }
@@ -68,4 +70,7 @@ public sealed record ThresholdNumbers(AttemptStats Stats)
 
     /// <summary>Millionths of a request a second; null without load.</summary>
     public Int128? RateMillionths { get; init; }
+
+    /// <summary>Whether what the end has cut off counts too.</summary>
+    public bool SeesOpenWork { get; init; }
 }

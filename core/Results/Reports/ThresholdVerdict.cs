@@ -18,11 +18,24 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         new Threshold(ThresholdMetric.Requests, ThresholdOperator.Above, 0, "at least one request succeeds"),
         MeasuredMillionths: 0, IsCrossed: true);
 
+    /// <summary>How many of the measured times are waits that never ended.</summary>
+    public long OpenWaits { get; private init; }
+
     /// <param name="runs">Of the whole job.</param>
-    internal static ThresholdVerdict Of(Threshold threshold, JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
-        ScriptNames.GapOf(threshold, spec, runs) is null
-            ? Of(threshold, ThresholdScope.Sum(spec, [.. ThresholdScope.Of(threshold, runs)]))
-            : new ThresholdVerdict(threshold, null, IsCrossed: true);
+    internal static ThresholdVerdict Of(Threshold threshold, JobStatus job, IEnumerable<SlotWorkflow> runs)
+    {
+        if (job.JudgesByCounts && job.Spec.IsOnAfter(threshold))
+        {
+            // A script can have a check of the same name.
+            var parts = ThresholdScope.Of(threshold, runs).Select(run => run.Stats)
+                .Append(ThresholdScope.StatsOf(threshold, job.After?.Stats ?? AttemptStats.None));
+            return Of(threshold, new ThresholdNumbers(AttemptStats.Sum(parts)));
+        }
+        if (ScriptNames.GapOf(threshold, job.Spec, runs) is not null)
+            return new ThresholdVerdict(threshold, null, IsCrossed: true);
+        var numbers = ThresholdScope.Sum(job.Spec, [.. ThresholdScope.Of(threshold, runs)]);
+        return Of(threshold, numbers with { SeesOpenWork = job.JudgesByCounts });
+    }
 
     public static ThresholdVerdict Of(Threshold threshold, ThresholdNumbers numbers)
     {
@@ -36,14 +49,22 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
             ThresholdOperator.Above => order > 0,
             ThresholdOperator.AtLeast => order >= 0,
         };
-        return new ThresholdVerdict(threshold, measured.Numerator / measured.Denominator, !holds);
+        return new ThresholdVerdict(threshold, measured.Numerator / measured.Denominator, !holds)
+        {
+            OpenWaits = FindOpenWaits(threshold, numbers).Count,
+        };
     }
+
+    /// <summary>The limit of a threshold that wants a time to be short; else null.</summary>
+    internal static Duration? FindTimeLimit(Threshold threshold) =>
+        threshold is { IsOnLatency: true, WantsLess: true }
+            ? new Duration(Math.Clamp(threshold.LimitMillionths, 0, HistogramBuckets.LatencyMax))
+            : null;
 
     /// <summary>The threshold's metric of these latencies; null if there are none, or if it is not about
     /// latency.</summary>
-    internal static Duration? LatencyOf(Threshold threshold, LatencyHistogram latency) => latency.Count == 0
-        ? null
-        : threshold.Metric switch
+    internal static Duration? LatencyOf(Threshold threshold, LatencyHistogram? latency) =>
+        latency is not { Count: > 0 } ? null : threshold.Metric switch
         {
             ThresholdMetric.P50Ms => latency.Quantile(500_000),
             ThresholdMetric.P95Ms => latency.Quantile(950_000),
@@ -68,11 +89,15 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
             ThresholdMetric.P50Ms or ThresholdMetric.P95Ms or ThresholdMetric.P99Ms
                 or ThresholdMetric.PercentileMs or ThresholdMetric.MaxMs or ThresholdMetric.MinMs
                 or ThresholdMetric.AvgMs =>
-                LatencyOf(threshold, TimesOf(threshold, stats)) is { } latency
+                LatencyOf(threshold, TimesOf(threshold, stats)?.Merge(FindOpenWaits(threshold, numbers)))
+                    is { } latency
                     ? (latency.Nanoseconds, Int128.One)
                     : null,
             ThresholdMetric.ErrorRate => Share(stats.Errors, stats.Requests),
             ThresholdMetric.DropRate => Share(stats.Dropped, numbers.Due),
+            // Sessions can be longer than the load.
+            ThresholdMetric.IterationErrorRate
+                when numbers.SeesOpenWork && stats is { Iterations.Failed: 0, Requests: > 0 } => Share(0, 1),
             ThresholdMetric.IterationErrorRate =>
                 stats.Iterations is { } all ? Share(all.Failed, all.Completed + all.Failed) : null,
             ThresholdMetric.CheckRate => Share(
@@ -101,10 +126,20 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
     }
 
     // The phases of some requests say nothing about the others.
-    private static LatencyHistogram TimesOf(Threshold threshold, AttemptStats stats) =>
+    private static LatencyHistogram? TimesOf(Threshold threshold, AttemptStats stats) =>
         threshold.Phase is not { } phase ? stats.Latency
         : stats.Traffic is { } traffic && traffic.Requests >= stats.Requests ? traffic.Of(phase)
-        : LatencyHistogram.Empty;
+        : null;
+
+    // An open wait that is younger than the limit could end either way. It must not dilute those that ended.
+    private static LatencyHistogram FindOpenWaits(Threshold threshold, ThresholdNumbers numbers)
+    {
+        if (!numbers.SeesOpenWork || FindTimeLimit(threshold) is not { } limit) return LatencyHistogram.Empty;
+        var open = numbers.Stats.Waits.Where(waits => waits.Phase == threshold.Phase)
+            .Aggregate(LatencyHistogram.Empty, (sum, waits) => sum.Merge(waits.Open));
+        var overdue = open.Above(limit);
+        return overdue.IsEmpty && TimesOf(threshold, numbers.Stats) is { IsEmpty: true } ? open : overdue;
+    }
 
     private static (Int128 Numerator, Int128 Denominator)? Share(long part, long all) =>
         all == 0 ? null : (Millionths(part), all);

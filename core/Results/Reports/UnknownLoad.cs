@@ -13,7 +13,7 @@ internal sealed class UnknownLoad
         foreach (var workflow in workflows.Where(workflow => workflow.MakesLoad))
         {
             if (status.IsRestored) _parts.Add((workflow.Name, null, null));
-            foreach (var slot in status.Slots.Where(slot => slot.IsUnheard))
+            foreach (var slot in status.Slots.Where(slot => slot.IsUnheard || status.IsPartlyKept(slot)))
                 _parts.Add((workflow.Name, slot.Datacenter, null));
         }
 

@@ -65,7 +65,7 @@ public sealed class ScriptIterations
         var (completed, unfinished) = (Math.Max(0, (Runs ?? 0) - failed), Math.Min(users.Unfinished, _cut));
         return new(completed, failed, unfinished, _cut - unfinished)
         {
-            Overdue = Math.Min(users.Overdue, completed),
+            Backlogs = users.Backlogs,
             // The messages of a tool can be ahead of its numbers.
             Scenarios =
                 [.. _scenarios.Values.Select(one => one with { Ended = Math.Max(one.Ended, one.Failed) })],
@@ -77,7 +77,9 @@ public sealed class ScriptIterations
     // Further ones count only in the sums.
     private void Count(string scenario, long ended, long failed)
     {
-        var name = ClippedText.Of(scenario, JobLimits.NameLengthMax);
+        var name = scenario == NamedSums.Other
+            ? $"{scenario} (script)"
+            : ClippedText.Of(scenario, JobLimits.NameLengthMax);
         var known = _scenarios.GetValueOrDefault(name);
         if (name == "" || (known is null && _scenarios.Count == ScenarioCount.CountMax)) return;
         _scenarios[name] = new(name, Sum(known?.Ended ?? 0, ended), Sum(known?.Failed ?? 0, failed));

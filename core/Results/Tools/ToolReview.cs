@@ -56,7 +56,7 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
         Ran = Ran,
         Runs = facts.Script.Runs,
         Iterations = _plan.HidesErrors ? null : facts.Script.ToStats(facts.Users),
-        Timeline = measured.Timeline.Merge(facts.Users.Losses),
+        Waits = facts.Users.ToWaits(measured),
         Unsent = facts.Users.ToUnsent(),
     };
 

@@ -44,6 +44,8 @@ internal static class ComparisonView
         var (word, more) = baseline.Verdict switch
         {
             ChangeVerdict.Worse => ("worse", $"than job {baseline.Id} by more than {share} and noise"),
+            _ when baseline.Differences is [] =>
+                ("not compared", $"with job {baseline.Id}; it ran elsewhere"),
             ChangeVerdict.Unknown => ("not compared", $"with job {baseline.Id}; too few numbers"),
             _ => ("not worse", $"than job {baseline.Id} by more than {share} and noise"),
         };
@@ -58,7 +60,7 @@ internal static class ComparisonView
         string a, string b, IReadOnlyList<DifferenceJson> whole, IReadOnlyList<DifferenceJson> parts,
         CliContext context)
     {
-        Screen.Draw(SheetOf("datacenter", a, b, whole), context);
+        if (whole.Count > 0) Screen.Draw(SheetOf("datacenter", a, b, whole), context);
         List<DifferenceJson> different = [.. parts.Where(one => one.Verdict == DifferenceVerdict.Different)];
         if (different.Count > 0) Screen.Draw(SheetOf("part", a, b, different), context);
         else if (parts.Any(one => one.Verdict == DifferenceVerdict.Alike))

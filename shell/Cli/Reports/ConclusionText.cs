@@ -1,4 +1,5 @@
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Terminal;
 
@@ -8,11 +9,13 @@ namespace Hyperscale.Det.Shell.Cli.Reports;
 internal static class ConclusionText
 {
     public const string TestTarget = "this was the built-in test target, so set --target to yours";
+    public const string OtherDatacenters = "its baseline ran in other datacenters";
 
+    private const int MissingLengthMax = 125;
     private const decimal ShareWorthWords = 0.01m;
     private const decimal ShareOfMany = 0.05m;
 
-    /// <summary>Without a threshold on errors, a job passes even if most requests fail. So the words say if
+    /// <summary>Without thresholds, a job passes even if most requests fail. So the words say if
     /// there were errors.</summary>
     public static string Words(JobConclusion conclusion, long errors) => conclusion switch
     {
@@ -33,48 +36,96 @@ internal static class ConclusionText
         if (Of(report) is { } line) Screen.Line(line, context);
     }
 
-    /// <summary>The last line of a result; null for a job that has not ended.</summary>
+    /// <summary>The last line of a result: the verdict, and the fact that matters most. Null for a job that
+    /// has not ended.</summary>
     public static ShownLine? Of(ReportJson report)
     {
         if (report.Conclusion is not { } conclusion) return null;
-        var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
-        var words = Words(conclusion, errors);
-        var isInconclusive = conclusion == JobConclusion.Inconclusive;
-        var why = conclusion == JobConclusion.ThresholdCrossed ? Crossed(report)
-            : isInconclusive ? $" ({Missing(report)})"
+        var troubles = ListTroubles(report);
+        var fact = report.Caveats is { } caveats ? string.Join(", and ", caveats)
+            : conclusion == JobConclusion.Inconclusive ? null
+            : troubles is [var worst, ..] ? worst
+            : report.Totals.Requests == 0 || conclusion == JobConclusion.Failed ? null
+            : $"no errors in {Figures.Count(report.Totals.Requests)} requests";
+        var why = conclusion switch
+        {
+            JobConclusion.ThresholdCrossed => Crossed(report),
+            JobConclusion.Inconclusive when report.Untolerated().FirstOrDefault() is { } missing =>
+                $" ({Shorten(missing, report)})",
+            JobConclusion.Inconclusive => $" ({OtherDatacenters})",
+            _ => "",
+        };
+        var origin = report.IsRepeat ? " (this is the earlier job's result)"
+            : report.IsTestTarget ? " (built-in test target; set --target to yours)"
             : "";
-        var share = requests == 0 ? ""
-            : errors == 0 ? $"; no errors in {Figures.Count(requests)} requests"
-            : $"; {Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
-                + $"({ErrorShare(errors, requests)})";
-        // The checks of a script can fail although no request does.
-        var checks = errors > 0 ? 0 : report.Workflows.Sum(part => part.Checks?.Sum(one => one.Failed) ?? 0);
-        if (checks > 0) share += $"; {Figures.Counted(checks, "check")} failed";
-        // A flow that branches on these has to expect them, and so they are no errors.
-        var refused = (report.Totals.Statuses ?? []).Where(one => one.Status is 429 or >= 500)
-            .Sum(one => one.Count);
-        if (refused > errors) share += $"; {Figures.Count(refused)} had the status 429 or 5xx";
-        var dropped = report.Totals.Dropped;
-        var unsent = dropped == 0 ? "" : $"; {Figures.Count(dropped)} more were due and not sent";
-        var missing = !isInconclusive && Missing(report) is { } text ? $"; {text}" : "";
-        var target = report.IsTestTarget ? $"; {TestTarget}" : "";
-        if (report.IsRepeat) target += "; this is the earlier job's result";
+        var words = Words(conclusion, report.Totals.Errors);
         // Load that was not sent is no error of the target, but the result is not clean either.
-        var tint = Words(conclusion, errors + checks + refused + dropped + missing.Length);
-        return new ShownLine($"conclusion: {words}{why}{share}{unsent}{missing}{target}", tint);
+        var tint = Words(conclusion, troubles.Count + (report.Caveats?.Count ?? 0));
+        return new ShownLine($"conclusion: {words}{why}{(fact is null ? "" : $"; {fact}")}{origin}", tint);
+    }
+
+    /// <summary>The report's notes, and the facts that neither the conclusion nor another line has.</summary>
+    public static IEnumerable<string> ListNotes(ReportJson report)
+    {
+        var line = Of(report)?.Text ?? "";
+        return report.Notes.Concat(ListMissing(report).Select(one => one.Text).Append(TellRefusals(report))
+            .OfType<string>().Where(text => !line.Contains(text, StringComparison.Ordinal)));
     }
 
     /// <summary>The worst lack of load; null if there is none to speak of.</summary>
     public static string? Missing(ReportJson report)
     {
-        List<MissingLoadJson> all = [.. (report.MissingLoad ?? []).Where(one => IsNews(one, report))];
+        var all = ListMissing(report);
         if (all is not [var first, ..]) return null;
         return all.Count == 1 ? first.Text : $"{first.Text}, and {Figures.Count(all.Count - 1)} more";
     }
 
-    // The line has the numbers of errors and drops already. A few of them need no more words.
-    private static bool IsNews(MissingLoadJson missing, ReportJson report) => !missing.IsTolerated
-        || missing.Share > (report.Totals is { Errors: 0, Dropped: 0 } ? ShareWorthWords : ShareOfMany);
+    /// <summary>The worst first.</summary>
+    private static List<string> ListTroubles(ReportJson report)
+    {
+        var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
+        // The checks of a script can fail although no request does.
+        var checks = report.Workflows.Sum(part => part.Checks?.Sum(one => one.Failed) ?? 0);
+        var dropped = report.Totals.Dropped;
+        string?[] all =
+        [
+            errors == 0 ? null : $"{Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
+                + $"({ErrorShare(errors, requests)})",
+            checks == 0 ? null : $"{Figures.Counted(checks, "check")} failed",
+            TellRefusals(report),
+            report.ThresholdsPassed && ListMissing(report) is [var most, ..] ? Shorten(most, report) : null,
+            dropped == 0 ? null : $"{Figures.Counted(dropped, "request")} could not be sent",
+        ];
+        return [.. all.OfType<string>()];
+    }
+
+    // A flow that branches on these statuses has to expect them, and so they are no errors.
+    private static string? TellRefusals(ReportJson report)
+    {
+        var totals = report.Totals;
+        var refused = (totals.Statuses ?? []).Where(one => one.Status is 429 or >= 500).Sum(one => one.Count);
+        return refused > totals.Errors
+            ? $"{Figures.Count(refused)} of {Figures.Count(totals.Requests)} requests got status 429 or 5xx"
+            : null;
+    }
+
+    private static string Shorten(MissingLoadJson missing, ReportJson report) =>
+        missing.Text.Length <= MissingLengthMax
+            ? missing.Text
+            : $"workflow '{missing.Workflow}' lacks up to {Math.Ceiling(missing.Share * 100)}% of its load"
+                + (report.Coverage.Completed < report.Coverage.Slots ? " in the completed datacenters" : "");
+
+    private static List<MissingLoadJson> ListMissing(ReportJson report) =>
+        [.. (report.MissingLoad ?? []).Where(one => IsNews(one, report))];
+
+    // The result has the numbers of errors and drops already. They need more words only if they decide.
+    private static bool IsNews(MissingLoadJson missing, ReportJson report)
+    {
+        if (missing.Cause == MissingCause.FailedRuns && report.Totals.Errors > 0)
+            return !missing.IsTolerated && report.Conclusion == JobConclusion.Inconclusive;
+        return !missing.IsTolerated
+            || missing.Share > (report.Totals is { Errors: 0, Dropped: 0 } ? ShareWorthWords : ShareOfMany);
+    }
 
     private static string Crossed(ReportJson report)
     {

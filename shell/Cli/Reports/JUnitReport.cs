@@ -50,8 +50,11 @@ internal static class JUnitReport
             }
 
             // They are no tests: the job's end and its thresholds decide.
-            string[] told = [.. DecisionLines.WithTarget(report).Select(Figures.Clean),
-                .. (report.Apart ?? []).Select(Counts)];
+            string[] told =
+            [
+                .. DecisionLines.WithTarget(report).Concat(report.Caveats ?? []).Select(Figures.Clean),
+                .. (report.Apart ?? []).Select(Counts),
+            ];
             if (told.Length > 0) xml.WriteElementString("system-out", string.Join('\n', told));
             xml.WriteEndElement();
             xml.WriteEndElement();
@@ -92,7 +95,8 @@ internal static class JUnitReport
         && (threshold.Step ?? sample.Step) == sample.Step;
 
     private static string Lacks(ReportJson report) =>
-        $"inconclusive: {string.Join("; ", report.Untolerated().Select(missing => missing.Text))}";
+        "inconclusive: " + string.Join("; ", report.Untolerated().Select(missing => missing.Text)
+            .DefaultIfEmpty(ConclusionText.OtherDatacenters));
 
     private static string Why(ReportJson report) =>
         Figures.WithReason(Figures.Word(report.State), report.Reason);

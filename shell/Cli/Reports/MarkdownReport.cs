@@ -39,7 +39,9 @@ internal static class MarkdownReport
             ]),
             Section("Baseline", Bullets([ComparisonView.Verdict(report)?.Text]), Table(digest.Baseline())),
             Section("What went wrong", Code(digest.Troubles())),
-            Section("Notes", Bullets([.. DecisionLines.Of(report.Decisions), .. report.Notes])),
+            Section(
+                "Notes",
+                Bullets(DecisionLines.Of(report.Decisions).Concat(ConclusionText.ListNotes(report)))),
             digest.LeftOut.Text is { } rest ? $"Not shown: {rest}. See the HTML or JSON report." : null,
         ];
         return string.Join("\n\n", blocks.OfType<string>()) + "\n";

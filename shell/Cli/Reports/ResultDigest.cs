@@ -138,7 +138,7 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
     }
 
     /// <summary>The rows of the whole job, and those that differ. Null without any.</summary>
-    public Sheet? Baseline() => _report.Baseline is { } baseline
+    public Sheet? Baseline() => _report.Baseline is { Differences.Count: > 0 } baseline
         ? ComparisonView.Shortened(baseline, limits.DifferencesMax, LeftOut)
         : null;
 

@@ -50,8 +50,8 @@ internal static class ResultSheet
     public static double RateOf(PartJson datacenter, ReportJson report, JobPlan plan) =>
         Rate(datacenter.Numbers, LengthOf(datacenter, report, plan));
 
-    /// <summary>How long load was made, in the datacenter where it lasted longest. After a move it is the
-    /// mean of all parts.</summary>
+    /// <summary>How long load was made, in the datacenter where it lasted longest. If the report has a rate,
+    /// it is the mean of all datacenters.</summary>
     public static Duration LengthOf(ReportJson report, JobPlan plan) => report.Totals.Rate is > 0 and var rate
         ? Duration.FromMilliseconds((long)(report.Totals.Requests * 1000 / rate))
         : report.Datacenters.Select(part => LengthOf(part, report, plan))
@@ -91,5 +91,5 @@ internal static class ResultSheet
             : numbers?.Requests > 0 || report.Totals.LoadSeconds == 0 ? workflow.Duration : Duration.Zero;
 
     private static double Rate(NumbersJson numbers, Duration length) =>
-        length > Duration.Zero ? numbers.Requests * 1e9 / length.Nanoseconds : 0;
+        (double?)numbers.Rate ?? (length > Duration.Zero ? numbers.Requests * 1e9 / length.Nanoseconds : 0);
 }

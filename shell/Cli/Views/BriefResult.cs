@@ -84,7 +84,7 @@ internal static partial class BriefResult
             .. Plain(digest.Checks()),
             .. digest.Troubles(),
             .. Plain(DecisionLines.Of(report.Decisions)),
-            .. report.Notes.Select(note => new ShownLine($"note: {note}")),
+            .. ConclusionText.ListNotes(report).Select(note => new ShownLine($"note: {note}")),
         ];
         if (digest.LeftOut.Text is { } rest)
             lines.Add(new($"not shown: {rest}; see --verbose or the report"));

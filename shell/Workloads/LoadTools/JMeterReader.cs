@@ -123,6 +123,8 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
     // files are named like "Home-0". Samples of a transaction keep their names, and lie within its time.
     private bool IsSubResult(string thread, long begin, double milliseconds)
     {
+        if (config?.Spec.Arguments.Any(one => one.Contains("subresults", StringComparison.Ordinal)) == false)
+            return false;
         if (_parent is not { } parent || thread != parent.Thread) return false;
         var label = _samples["label"];
         if (!parent.IsTransaction)

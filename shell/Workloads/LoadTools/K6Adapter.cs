@@ -9,12 +9,19 @@ internal sealed class K6Adapter : ToolAdapter
 
     public override IEnumerable<string> Arguments(ToolConfig config) =>
     [
-        // Not quiet: only its progress tells of iterations that were cut off.
         "run", "--no-usage-report", "--address", "", "--out", $"csv={config.Paths.Results}",
-        .. Load(config), .. Segment(config), .. config.Spec.Arguments, config.Spec.Script!,
+        .. Load(config), .. Segment(config), .. config.Spec.Arguments,
+        // Only its progress tells of iterations that were cut off.
+        "--quiet=false", config.Spec.Script!,
     ];
 
     public override IEnumerable<string> Environment(ToolConfig config) => ["K6_CSV_TIME_FORMAT=unix_milli"];
+
+    public override IEnumerable<string> Unset =>
+    [
+        "K6_LOG_OUTPUT", "K6_LOG_FORMAT", "K6_SYSTEM_TAGS", "K6_CSV_FILENAME", "K6_CSV_SAVE_INTERVAL",
+        "K6_PAUSED", "K6_LINGER",
+    ];
 
     public override bool HidesErrors(ToolConfig config) => OptionsAgainstLog(config).Any();
 

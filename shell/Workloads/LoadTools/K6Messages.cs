@@ -1,6 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Tools;
 using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
@@ -11,6 +14,8 @@ namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 internal sealed partial class K6Messages(bool hasVus)
 {
     private const int ScenariosMax = 1000;
+    private const string LoggedError = "k6 logged an error";
+    private const string NoSummary = "failed to handle the end-of-test summary";
 
     // A text in the quotes of Go or JSON, and the beginning of a line of the log.
     private const string Quoted = """(?<text>(?>[^"\\]+|\\.)*)""";
@@ -21,10 +26,14 @@ internal sealed partial class K6Messages(bool hasVus)
 
     private readonly HashSet<string> _withMaxDuration = [];
     private long _interrupted;
+    private long _failedSummaries;
     private bool _isInProgress;
 
     // Null before the first scenario.
     private bool? _hasOnlyRates;
+
+    // Null unless all scenarios begin at once, and have a constant rate for this time.
+    private Duration? _constantFor;
 
     /// <summary>Whether the user sees the line. Progress would push all else out of the output.</summary>
     public bool Read(ReadOnlySpan<byte> line, ToolResults results)
@@ -41,9 +50,9 @@ internal sealed partial class K6Messages(bool hasVus)
 
         if (_isInProgress && (text == "" || text.Contains("% ]", StringComparison.Ordinal))) return false;
         _isInProgress = false;
-        if (Scenario().Match(text) is { Success: true } listed)
-            _hasOnlyRates = _hasOnlyRates != false && listed.Groups["rate"].Success;
-        results.Facts.Users.HasRate = _hasOnlyRates == true;
+        // The list comes first. A summary of the script can have similar lines.
+        if (results.Facts.SecondsMax is null && Scenario().Match(text) is { Success: true } listed)
+            ReadScenario(listed, results.Facts.Users);
         if (CountedScenario().Match(text) is { Success: true } scenario)
         {
             if (_withMaxDuration.Count < ScenariosMax) _withMaxDuration.Add(scenario.Groups["name"].Value);
@@ -60,7 +69,21 @@ internal sealed partial class K6Messages(bool hasVus)
     {
         results.Facts.Script.AddCut(_interrupted);
         results.Facts.Users.SeeInterrupted(_interrupted);
-        results.Note("k6 cut off an iteration; its open request is not in the result", _interrupted);
+        // As for job files, the end may cut off up to a quarter of the iterations without a note.
+        if (3 * _interrupted > (results.Facts.Script.Runs ?? 0))
+            results.Note("k6 cut off an iteration; its open request is not in the result", _interrupted);
+        // k6 cannot sum up nothing, on a worker that the script has no work for.
+        if (!results.IsEmpty) results.Note(LoggedError, NoSummary, _failedSummaries);
+    }
+
+    private void ReadScenario(Match listed, ScriptUsers users)
+    {
+        var isConstant = Duration.TryParse(listed.Groups["length"].Value, out var length)
+            && !listed.Groups["ramps"].Success && length.Nanoseconds <= JobLimits.NanosecondsMax;
+        _constantFor = isConstant && (_hasOnlyRates is null || _constantFor == length) ? length : null;
+        _hasOnlyRates = _hasOnlyRates != false && listed.Groups["rate"].Success;
+        users.HasRate = _hasOnlyRates == true;
+        users.SeeConstantRate(_constantFor);
     }
 
     private void ReadLog(string text, ToolResults results)
@@ -76,7 +99,10 @@ internal sealed partial class K6Messages(bool hasVus)
             results.ExitCause = "vus runs the default function of the script, and it has none; leave out vus "
                 + "to run its scenarios";
         else if (OtherError().Match(text) is { Success: true } error)
-            results.Note("k6 logged an error", MessageOf(error), 1);
+        {
+            if (MessageOf(error) == NoSummary) _failedSummaries++;
+            else results.Note(LoggedError, MessageOf(error), 1);
+        }
         else if (text.Contains("configuration overrode scenarios configuration", StringComparison.Ordinal))
             results.Note(hasVus
                 ? "vus of the job file replaces the scenarios of the script, so only its default function "
@@ -116,7 +142,9 @@ internal sealed partial class K6Messages(bool hasVus)
     [GeneratedRegex("""( scenario=|"scenario":")(?<name>[\w-]{1,200})""", RegexOptions.RightToLeft)]
     private static partial Regex ScenarioOfError();
 
-    [GeneratedRegex(@"^ +\* [\w-]{1,200}: (Up to )?[0-9.]+ (?<rate>iterations/s )?")]
+    [GeneratedRegex(
+        @"^ +\* [\w-]{1,200}: (?<ramps>Up to )?[0-9.]+ "
+        + @"(?<rate>iterations/s (for (?<length>\S+) (?!.*startTime: ))?)?")]
     private static partial Regex Scenario();
 
     [GeneratedRegex(@"^ +\* (?<name>[\w-]{1,200}): [0-9]+ iterations .*\(maxDuration: ")]

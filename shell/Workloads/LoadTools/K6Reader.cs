@@ -31,9 +31,9 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         : stamp < SecondsStampMax ? stamp * 1000
         : stamp;
 
-    private bool IsLoad => _points["group"] is var group
-        && !group.StartsWith("::setup", StringComparison.Ordinal)
-        && !group.StartsWith("::teardown", StringComparison.Ordinal);
+    // A script can call a group "setup" too, but the real one runs in no scenario.
+    private bool IsLoad =>
+        _points["scenario"] != "" || _points["group"].Split(GroupMark) is not ["", "setup" or "teardown", ..];
 
     public override bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results) =>
         _messages.Read(line, results);
@@ -59,7 +59,10 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
                 or "http_req_sending" or "http_req_waiting" or "http_req_receiving" or "data_sent"
                 or "vus_max":
                 break;
-            case "metric_name": _points = new CsvTable(row); break;
+            // A metric of the script can have this name too. Its time stamp follows.
+            case "metric_name" when row[length..] is not [_, >= (byte)'0' and <= (byte)'9', ..]:
+                _points = new CsvTable(row);
+                break;
             case "data_received": results.AddBytes((long)Value(row)); break;
             case "http_req_duration": AddRequest(Value(row), results); break;
             case "http_req_failed":

@@ -27,6 +27,9 @@ internal sealed class LocustAdapter : ToolAdapter
         .. config.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
     ];
 
+    // The workflow's timeout leaves room only for a stop that its arguments name.
+    public override IEnumerable<string> Unset => ["LOCUST_STOP_TIMEOUT"];
+
     public override ResultReader NewReader(ToolConfig config) => new LocustReader(config.IsShared);
 
     private static string SpawnRate(ToolConfig config, long vus) =>

@@ -12,6 +12,7 @@ namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 internal sealed class LocustReader(bool isShared) : ResultReader
 {
     private const string CheckName = "catch_response";
+    private const int YoungMillisecondsMax = 1000;
 
     private readonly OwnScriptReader _others = new(null, isShared);
 
@@ -32,11 +33,13 @@ internal sealed class LocustReader(bool isShared) : ResultReader
 
     private static void AddTask(LocustLine line, string request, WallTime at, ScriptUsers users)
     {
-        (string Name, Duration Length)? task =
-            line.TaskMs is { } length ? (line.Task ?? "", ToolResults.Time(length)) : null;
-        if (line.IsCut)
-            users.SeeCutOff(at, line.OpenMs is { } open ? (request, ToolResults.Time(open)) : null, task);
-        else if (task is { } ended) users.SeeIteration(ended.Name, at, ended.Length, line.Count);
+        var task = line.Task ?? "";
+        if (line.OpenMs is { } open)
+            users.SeeOpenRequest(NamedCounts.Own(request), at, ToolResults.Time(open));
+        else if (line is { IsCut: true, TaskMs: { } age })
+            users.SeeOpenIteration(task, at, ToolResults.Time(age), ToolResults.Time(line.SilentMs));
+        else if (line.TaskMs is { } length)
+            users.SeeIteration(task, at, ToolResults.Time(length), line.Count);
     }
 
     private static void Add(LocustLine line, ToolResults results)
@@ -49,6 +52,9 @@ internal sealed class LocustReader(bool isShared) : ResultReader
 
         var (name, bytes) = (results.RowOf(line.Name ?? ""), line.Bytes);
         if (results.Details is { } details) AddTask(line, name, details.WallOf(line.At), results.Facts.Users);
+        // The end always cuts off some young requests.
+        if (line.OpenMs > YoungMillisecondsMax)
+            results.Note("a request was open at the end, and is not in the result", 1);
         foreach (var milliseconds in line.Ms ?? [])
         {
             results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes));
@@ -67,6 +73,8 @@ internal sealed class LocustReader(bool isShared) : ResultReader
 /// <param name="IsCut">Whether the end has cut a user off, after <paramref name="OpenMs"/> in a request and
 /// <paramref name="TaskMs"/> in a task.</param>
 /// <param name="Count">Otherwise, how many tasks of this name and length have ended.</param>
+/// <param name="SilentMs">For a cut-off user whose client hides its requests, the time since its last one.
+/// </param>
 internal sealed record LocustLine(
     double At = 0,
     string? Name = null,
@@ -81,7 +89,8 @@ internal sealed record LocustLine(
     double? OpenMs = null,
     string? Task = null,
     double? TaskMs = null,
-    long Count = 0);
+    long Count = 0,
+    double SilentMs = 0);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LocustLine))]

@@ -34,7 +34,6 @@ internal sealed class OwnScriptReader(double? timeoutMilliseconds, bool isShared
                 var parts = text.Split('\t', 2);
                 results.AddScriptErrors(parts[0], count, parts.ElementAtOrDefault(1) ?? "");
                 break;
-            case "cut": results.Note("a request was open at the end, and is not in the result", count); break;
             case "unreported": results.Note(UnreportedNote, count); break;
             case "failure": results.Note("the script called a request failed", text, count); break;
             case "stopped": results.Note("the script ended a user early with StopUser", count); break;

@@ -34,6 +34,10 @@ internal abstract class ToolAdapter
     /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
     public virtual IEnumerable<string> Environment(ToolConfig config) => [];
 
+    /// <summary>Variables of the worker that it must not get, because they change what its reader needs.
+    /// </summary>
+    public virtual IEnumerable<string> Unset => [];
+
     /// <summary>Notes for the result that follow from the job file alone.</summary>
     public virtual IEnumerable<string> Notes(ToolConfig config) => [];
 

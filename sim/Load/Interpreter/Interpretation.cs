@@ -51,9 +51,6 @@ internal sealed class Interpretation
 
     public List<Pick> Picks { get; } = [];
 
-    /// <summary>The log cannot tell whether these took an empty list last, or were cut off.</summary>
-    public HashSet<UserLog> EndAtChoice { get; } = [];
-
     public List<WalkedIteration> Runs { get; } = [];
 
     /// <summary>The steps of runs that may follow redirects.</summary>

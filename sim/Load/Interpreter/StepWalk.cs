@@ -213,7 +213,6 @@ internal sealed class StepWalk(
                 .FirstOrDefault(step => step["webSocket"] is { } socket && socket["url"] is null);
             if (talk is not null) return verdicts.Doubt(talk);
             Stopper = name;
-            if (next is null) found.EndAtChoice.Add(user);
             return lists.Exists(list => list.Steps.TrueForAll(step => MayBeLeftOut(step)))
                 ? Flow.Passed
                 : Flow.Missing;

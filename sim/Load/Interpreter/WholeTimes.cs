@@ -23,21 +23,14 @@ internal static class WholeTimes
             if (traffic?.Of(phase) is not { } told) continue;
             // The end of the load can cut off a step that the log does not show to be due.
             var cut = phase == Phase.Run ? runs.DistinctBy(run => run.User).Count() : 0;
-            // A run that is cut off counts if it is longer than the whole ones of its generator.
-            var overlong = phase != Phase.Run ? 0 : runs.Count(run => MayBeCutOff(run)
-                && new Timed(run.User, run.Begin, run.End with { To = run.User.Timing.Life.Ended }).Most
-                    > all.Min(one => (double?)one.Least));
-            if (told.Count > all.Count + overlong || told.Count < all.Count - cut)
+            if (told.Count > all.Count || told.Count < all.Count - cut)
                 yield return $"workflow '{workflow.Name}' has {told.Count} of {all.Count} times of {phase}";
-            if (told.Count != all.Count || all.Count == 0 || overlong > 0) continue;
+            if (told.Count != all.Count || all.Count == 0) continue;
             var (least, most) = (all.Average(one => one.Least), all.Average(one => one.Most));
             if (told.Mean.Nanoseconds < least * 0.99 || told.Mean.Nanoseconds > most * 1.01)
                 yield return $"workflow '{workflow.Name}': {phase} takes {told.Mean} on average, but the log "
                     + $"gives {new Duration((long)least)} to {new Duration((long)most)}";
         }
-
-        bool MayBeCutOff(WalkedIteration run) => run.Flow == Flow.Missing
-            || (found.EndAtChoice.Contains(run.User) && run == runs.FindLast(one => one.User == run.User));
     }
 }
 

@@ -32,4 +32,8 @@ internal sealed record SiteResponse(
     int Status, IReadOnlyList<(string Name, string Value)> Headers, IReadOnlyList<SitePiece> Pieces);
 
 /// <param name="After">The pause after the piece before it, or after the head.</param>
-internal sealed record SitePiece(Duration After, byte[] Bytes);
+internal sealed record SitePiece(Duration After, byte[] Bytes)
+{
+    /// <summary>Whether it is the payload of a WebSocket's close frame.</summary>
+    public bool Closes { get; init; }
+}

@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 [JsonDerivedType(typeof(WorseTarget), "worseTarget")]
 [JsonDerivedType(typeof(GapTrial), "gap")]
 [JsonDerivedType(typeof(TwinTrial), "twin")]
+[JsonDerivedType(typeof(ShareTrial), "share")]
 [JsonDerivedType(typeof(ToolTwinTrial), "toolTwin")]
 [JsonDerivedType(typeof(LimitTrial), "limit")]
 [JsonDerivedType(typeof(BaselineTrial), "baseline")]
@@ -23,7 +24,8 @@ internal interface ILoadCase
     static ILoadCase Draw(ulong seed) => (seed % 40) switch
     {
         3 or 13 => WorseTarget.Draw(seed, Rng.Stream(seed, "trial")),
-        23 or 33 => GapTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        33 => ShareTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        23 => GapTrial.Draw(seed, Rng.Stream(seed, "trial")),
         1 or 11 or 21 or 31 => TwinTrial.Draw(seed, Rng.Stream(seed, "trial")),
         2 or 22 => ToolTwinTrial.Draw(seed, Rng.Stream(seed, "trial")),
         6 when seed % 120 == 46 => LimitTrial.DrawWithExports(seed, Rng.Stream(seed, "trial")),

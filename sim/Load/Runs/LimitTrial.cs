@@ -22,7 +22,8 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
     private Duration StepLength => Duration.FromSeconds(HasExports ? 10 : 2);
 
     // The target's queue takes the excess of a short step: 100 ms of it, or as much as p95Ms < 250 allows.
-    private decimal HeldMax => Capacity * (ShedsLoad ? 1.08m : 1.13m);
+    // A queue of exports shows once it has grown by four in half of a trial and its warm-up.
+    private decimal HeldMax => HasExports ? Capacity + (4 / 6m) : Capacity * (ShedsLoad ? 1.08m : 1.13m);
 
     // Datacenters send at the same instants, and the search ends within 5%.
     private decimal HeldMin => Capacity * 0.9m;
@@ -83,10 +84,10 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
             var file = jobs.Write(Encoding.UTF8.GetBytes(Job.Text), job.Level, nextRuns.Of);
             var site = new LimitedSite(down > 0 ? 0 : Capacity, ShedsLoad, cache);
             var seed = Rng.Draw(Seed, "step", n: (ulong)job.Number);
-            var queue = new Trouble(TroubleKind.Queues, "", 0, Duration.Zero, Duration.FromMinutes(60));
+            var queue = new Trouble(TroubleKind.Queues, "", 0, Duration.Zero, Trouble.Always);
             var outcome = runner.Run(
                 seed, Job with { Text = Encoding.UTF8.GetString(file) },
-                HasExports ? new TwinSite(seed, queue, Capacity) : site);
+                HasExports ? new TwinSite(seed, [], [queue], Capacity) : site);
             runner.Demand(
                 LoadCheckers.Judgements, site.Hits <= ChanceHitsMax,
                 $"job {job.Number} of limit asks for {site.Hits} items that the target has in its cache");

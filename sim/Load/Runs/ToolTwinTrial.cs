@@ -13,10 +13,13 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 /// <summary>A <see cref="TwinTrial"/> for the model of a load tool.</summary>
 internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Trouble) : ILoadCase
 {
+    // In pages. The second visit outlasts the load and its graceful stop.
+    private static readonly int[] LongVisits = [6, 100];
+
     public static ToolTwinTrial Draw(ulong seed, Rng rng)
     {
         var harm = rng.Pick(Enum.GetValues<ToolHarm>());
-        var (isK6, seconds) = (harm != ToolHarm.LosesUsers && rng.Chance(1, 2), rng.Between(10, 60));
+        var (isK6, seconds) = (harm != ToolHarm.LosesUsers && rng.Chance(1, 2), rng.Between(20, 60));
         var script = isK6 ? "test.js" : "test.py";
         var workflow = new JsonObject
         {
@@ -46,19 +49,23 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
     public void Run(LoadRunner runner)
     {
         var (healthy, all) = RunWith(null, runner.Trace);
-        runner.Demand(
-            LoadCheckers.Twins, healthy.Conclusion == JobConclusion.Passed,
-            $"a healthy run is {healthy.Conclusion}: {string.Join("; ", healthy.Missing)}");
+        foreach (var run in (JobReport[])[healthy, .. LongVisits.Select(RunWithPages)])
+            runner.Demand(
+                LoadCheckers.Twins, run.Conclusion == JobConclusion.Passed,
+                $"a healthy run is {run.Conclusion}: {string.Join("; ", run.Missing)}");
         var (worse, less) = RunWith(Trouble, runner.Trace);
         runner.Demand(
-            LoadCheckers.Twins, less >= all * TwinTrial.WorkMin || worse.Conclusion != JobConclusion.Passed,
+            LoadCheckers.Twins,
+            less > all * (1 - TwinTrial.LossMax) || worse.Conclusion != JobConclusion.Passed,
             $"the job passed with {less / all:0%} of the healthy run's work");
+
+        JobReport RunWithPages(int pages) => RunWith(null, runner.Trace, pages).Report;
     }
 
-    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble, TextWriter? trace)
+    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble, TextWriter? trace, int pages = 0)
     {
         var spec = JobRun.Read(Job);
-        var model = new ToolModel(spec.Workflows[0], Seed, trouble, trace);
+        var model = new ToolModel(spec.Workflows[0], Seed, trouble, trace) { Pages = pages };
         var outcome = model.Run();
         trace?.Write($"the tool ends: {outcome.Stats.Iterations}; {outcome.Stats.Unsent}\n");
         var (job, slot) = outcome.State == AttemptState.Completed
@@ -71,6 +78,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
             NeedsProof = true,
+            JudgesByCounts = true,
         };
         return (JobReport.Of(status), model.Work);
     }

@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Twins;
@@ -11,95 +12,192 @@ using Hyperscale.Det.Sim.Load.World;
 namespace Hyperscale.Det.Sim.Load.Runs;
 
 /// <summary>One job against a healthy target and against one that does less work. The judge reads only the
-/// two logs and the two conclusions, so it knows none of the product's causes.</summary>
+/// logs and the conclusions, so it knows none of the product's causes.</summary>
 internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILoadCase
 {
-    /// <summary>With less of the healthy run's work, a job has not passed.</summary>
-    public const decimal WorkMin = 0.9m;
+    /// <summary>A job that has lost this share of the healthy run's work does not pass.</summary>
+    public const decimal LossMax = 0.2m;
 
-    private static readonly Duration Always = Duration.FromMinutes(60);
+    // Even equal runs differ by a few purchases.
+    private const int ChancePurchases = 2;
+
+    private static readonly Duration WaitMax = Duration.FromSeconds(6);
+
+    /// <summary>Both targets have them.</summary>
+    public IReadOnlyList<Habit> Habits { get; init; } = [];
 
     public static TwinTrial Draw(ulong seed, Rng rng)
     {
         var kind = rng.Pick(Enum.GetValues<TroubleKind>());
         var mayBeShort = kind is TroubleKind.Hangs or TroubleKind.Fails or TroubleKind.NeverDone
-            or TroubleKind.SendsAway;
-        var hasSpike = mayBeShort && rng.Chance(1, 4);
-        var from = hasSpike ? TwinJobs.SpikeFrom : Duration.FromSeconds(mayBeShort ? rng.Pick([0, 2, 6]) : 0);
-        var trouble = new Trouble(
-            kind, rng.Pick([TwinSite.Home, TwinSite.Home, TwinSite.Pay]), rng.Pick([3, 15, 30, 60, 85]), from,
-            hasSpike ? TwinJobs.SpikeUntil : Always);
-        // No job is longer, and a gracefulStop is enough to finish them.
-        if (kind == TroubleKind.DoneAfterEnd)
-            trouble = trouble with { From = Duration.FromSeconds(5), Until = Duration.FromSeconds(13) };
-        if (kind == TroubleKind.Pauses)
-            trouble = trouble with { From = Duration.FromSeconds(3), Until = Duration.FromSeconds(8) };
-        return new TwinTrial(seed, TwinJobs.For(kind, hasSpike, rng), trouble);
+            or TroubleKind.SendsAway or TroubleKind.Pauses;
+        var hasSpike = mayBeShort && rng.Chance(1, 5);
+        var job = TwinJobs.For(kind, hasSpike, rng);
+        var workflow = JobRun.Read(job).Workflows[0];
+        var (from, until) = kind switch
+        {
+            _ when hasSpike => (TwinJobs.SpikeFrom, TwinJobs.SpikeUntil),
+            TroubleKind.DoneAfterEnd => (workflow.Duration / 2, workflow.Duration),
+            TroubleKind.Pauses => (Duration.FromSeconds(16), Duration.FromSeconds(rng.Between(18, 36))),
+            _ => (Duration.FromSeconds(mayBeShort ? rng.Pick([0, 5, 18]) : 0), Trouble.Always),
+        };
+        var page = rng.Pick([TwinSite.Home, TwinSite.Pay]);
+        // A target that is too slow for the job's own pace or thresholds is not healthy.
+        var maySlow = workflow.Pace is null && !kind.IsInExports();
+        return new TwinTrial(seed, job, new Trouble(kind, page, rng.Pick([3, 15, 30, 60, 85]), from, until))
+        {
+            Habits =
+            [
+                .. Enum.GetValues<Habit>()
+                    .Where(habit => rng.Chance(2, 5) && (maySlow || habit != Habit.SlowsUnderLoad)),
+            ],
+        };
     }
 
-    public IEnumerable<string> Troubles() => [$"second run: {Trouble}"];
+    public IEnumerable<string> Troubles() =>
+        [.. Habits.Select(habit => $"each run: {habit}"), $"second run: {Trouble}"];
 
     public void Run(LoadRunner runner)
     {
-        var spec = JobRun.Read(Job);
-        var demand = (spec.Workflows[0].Rate?.Thousandths / 1000) ?? spec.Workflows[0].Vus!.Value;
-        var (healthy, worse) = (RunWith(null), RunWith(Trouble));
-        var (all, less) = (new LoggedWork(healthy), new LoggedWork(worse));
+        var twins = RunTwins(runner);
+        var (healthy, broken) = (twins.Healthy, twins.Broken);
         Demand(
-            healthy.Report.Conclusion == JobConclusion.Passed,
+            runner, HasPassed(healthy) || HadLongWaits(healthy),
             $"a healthy run is {healthy.Report.Conclusion}: {string.Join("; ", healthy.Report.Missing)}");
-
-        var told = worse.Report.Totals.Stats.Iterations!;
         Demand(
+            runner, !twins.IsBroken || !HasPassed(broken) || twins.IsUnjudged,
+            $"the job passed, but lost {twins.Loss:0%} of the healthy run's work");
+        CheckCounts(runner, healthy, broken);
+        CheckFurtherThresholds(runner, broken);
+        CheckBaseline(runner, twins);
+        // These need further runs, so the seeds take turns.
+        var turn = Rng.Draw(Seed, "law") % 6;
+        if (turn == 0) CheckWorkers(runner, twins);
+        if (turn == 1 && twins is { IsBroken: true, IsUnjudged: false })
+            Demand(
+                runner, !HasPassed(RunWith(runner, Job, Trouble with { Percent = 95 })),
+                $"the job is {broken.Report.Conclusion}, but it passes against a worse target");
+    }
+
+    /// <summary>Runs both twins, and measures what the second one has lost.</summary>
+    public TwinRuns RunTwins(LoadRunner runner)
+    {
+        var healthy = RunWith(runner, Job);
+        var broken = RunWith(runner, Job, Trouble);
+        var (all, less) = (new LoggedWork(healthy), new LoggedWork(broken));
+        var loss = MeasureLoss(Duration.Zero, Trouble.Always);
+        if (Trouble.From == TwinJobs.SpikeFrom)
+            loss = Math.Max(loss, MeasureLoss(TwinJobs.SpikeFrom, TwinJobs.SpikeUntil));
+        var spec = healthy.Spec;
+        // To accept errors is not to accept that users hang.
+        var isAccepted = less.Errors > 0 && spec.Thresholds.Any(one => Allows(one, less))
+            && (Trouble.Kind is TroubleKind.Fails || Trouble.Kind.IsInExports()
+                || all.Spec is not { Rate: null, Iterations: null });
+        var accepted = isAccepted ? 1 : spec.MaxMissingLoad / 1e6m ?? 0;
+        return new TwinRuns(healthy, broken, loss)
+        {
+            // A target that is slow from the start is the business of thresholds.
+            IsBroken = Trouble.Kind != TroubleKind.SlowExports && loss - accepted >= LossMax,
+            IsUnjudged = Trouble.Kind.IsInExports() && all.Spec.Rate is null
+                && spec.Thresholds.All(one => one.Phase != Phase.Run),
+        };
+
+        decimal MeasureLoss(Duration from, Duration until) =>
+            1 - ((decimal)(less.CountPurchases(from, until) + ChancePurchases)
+                / Math.Max(1, all.CountPurchases(from, until)));
+    }
+
+    private static bool HasPassed(LoadOutcome run) => run.Report.Conclusion == JobConclusion.Passed;
+
+    // A very heavy tail is a hang, for all that a log can tell. TwinRunsTests counts it as a false alarm.
+    private static bool HadLongWaits(LoadOutcome run) => new LoggedWork(run) is { Spec.Rate: null } work
+        && work.Waits().Any(wait => wait > WaitMax);
+
+    private static void Demand(LoadRunner runner, bool holds, string otherwise) =>
+        runner.Demand(LoadCheckers.Twins, holds, otherwise);
+
+    private static void CheckCounts(LoadRunner runner, LoadOutcome healthy, LoadOutcome broken)
+    {
+        var (all, less) = (new LoggedWork(healthy), new LoggedWork(broken));
+        var told = broken.Report.Totals.Stats.Iterations!;
+        // Otherwise no line of the log shows the end of an iteration.
+        if (all.Spec.Scenario!.Steps[^1] is not { Branch: null, WebSocket: null, Times: 1 }) return;
+        Demand(
+            runner,
             all.Spec.WarmUp is not null || (told.Begun == less.Begun && told.Completed == less.Completed),
             $"the log has {less.Completed} completed of {less.Begun} iterations, and the report {told}");
-
-        var (last, isGraceful) = (all.Spec.Scenario!.Steps[^1].Name, all.Spec.GracefulStop is not null);
         Demand(
-            !isGraceful || all.Without(last) == 0,
-            $"with gracefulStop, {all.Without(last)} iterations of a healthy run lack step '{last}'");
-
-        var (share, where) = LeastShare(spec, all, less);
-        var isShort = share < WorkMin - (spec.MaxMissingLoad / 1e6m ?? 0);
-        Demand(
-            !isShort || worse.Report.Conclusion != JobConclusion.Passed,
-            $"the job passed with {share:0%} of the healthy run's work{where}");
-
-        var isSlow = Trouble.Kind == TroubleKind.SlowExports && spec.Workflows[0].Iterations is null;
-        var change = ComparisonJson.Of(ReportJson.Of(healthy.Status), ReportJson.Of(worse.Status)).Verdict;
-        Demand(
-            isSlow ? change == ChangeVerdict.Worse : !isShort || change != ChangeVerdict.Better,
-            $"against the healthy run as its baseline, the worse one is {change}");
-
-        LoadOutcome RunWith(Trouble? trouble) =>
-            runner.Run(Seed, Job, new TwinSite(Seed, trouble, demand * spec.Datacenters.Count));
-        void Demand(bool holds, string otherwise) => runner.Demand(LoadCheckers.Twins, holds, otherwise);
+            runner, all.Spec.GracefulStop is null || all.Count(TwinSite.Pay) == all.Begun,
+            $"with gracefulStop, iterations of a healthy run lack step '{TwinSite.Pay}'");
     }
 
-    private (decimal Share, string Where) LeastShare(JobSpec spec, LoggedWork all, LoggedWork less)
+    // Thresholds do not change the load, so the same numbers are judged again.
+    private void CheckFurtherThresholds(LoadRunner runner, LoadOutcome run)
     {
-        var excused = spec.Thresholds.Select(one => ShareExcusedBy(one, all.Spec)).Max() * less.Begun;
-        var inAll = ShareIn(all.CountsFrom, Always);
-        var inSpike = all.Spec.Stages.Count > 0 ? ShareIn(TwinJobs.SpikeFrom, TwinJobs.SpikeUntil) : 1;
-        return inSpike < inAll ? (inSpike, " in its highest stage") : (inAll, "");
-
-        decimal ShareIn(Duration from, Duration until) =>
-            less.Between(from, until, excused) / all.Between(from, until);
+        if (HasPassed(run)) return;
+        foreach (var condition in (string[])["run.p95Ms < 90000", "maxMs < 90000", "p50Ms < 800"])
+        {
+            var spec = JobRun.Read(TwinJobs.Change(Job, job => job["thresholds"]!.AsArray().Add(condition)));
+            Demand(
+                runner, JobReport.Of(run.Status with { Spec = spec }).Conclusion != JobConclusion.Passed,
+                $"the job is {run.Report.Conclusion}, but it passes with the further threshold {condition}");
+        }
     }
 
-    // Which share of the iterations could fail within a threshold, if each step were sent once.
-    private decimal ShareExcusedBy(Threshold threshold, WorkflowSpec workflow)
+    private void CheckBaseline(LoadRunner runner, TwinRuns twins)
+    {
+        var isSlow = Trouble.Kind == TroubleKind.SlowExports && Habits is []
+            && twins.Healthy.Spec.Workflows[0].Iterations is null;
+        var change = ComparisonJson
+            .Of(ReportJson.Of(twins.Healthy.Status), ReportJson.Of(twins.Broken.Status)).Verdict;
+        Demand(
+            runner,
+            isSlow ? change == ChangeVerdict.Worse : !twins.IsBroken || change != ChangeVerdict.Better,
+            $"against the healthy run as its baseline, the worse one is {change}");
+    }
+
+    private void CheckWorkers(LoadRunner runner, TwinRuns twins)
+    {
+        var job = TwinJobs.Change(Job, json => json["workflows"]![0]!["workers"] = 3);
+        var others = (this with { Job = job }).RunTwins(runner);
+        Demand(
+            runner, HasPassed(others.Healthy) || HadLongWaits(others.Healthy),
+            $"with three workers, a healthy run is {others.Healthy.Report.Conclusion}");
+        Demand(
+            runner, !others.IsBroken || !HasPassed(others.Broken) || others.IsUnjudged,
+            $"with three workers, the job passed, but lost {others.Loss:0%} of the healthy run's work");
+    }
+
+    private LoadOutcome RunWith(LoadRunner runner, LoadJob job, params Trouble[] troubles)
+    {
+        var spec = JobRun.Read(job);
+        var demand = (spec.Workflows[0].Rate?.Thousandths / 1000) ?? spec.Workflows[0].Vus!.Value;
+        return runner.Run(Seed, job, new TwinSite(Seed, Habits, troubles, demand * spec.Datacenters.Count));
+    }
+
+    // Whether the threshold accepts the errors in the log, beyond those that any job tolerates.
+    private bool Allows(Threshold threshold, LoggedWork work)
     {
         var limit = threshold.LimitMillionths / 1e6m;
-        var steps = threshold.Step is null ? workflow.Scenario!.Steps.Count(step => !step.IsSetup)
-            : threshold.Step == Trouble.Page ? 1
-            : 0;
+        var errors = work.Errors - (0.05m * work.Begun);
         return threshold.Metric switch
         {
-            ThresholdMetric.ErrorRate => limit * steps,
-            ThresholdMetric.CheckRate => (1 - limit) * steps,
-            ThresholdMetric.IterationErrorRate => limit,
-            _ => 0,
+            ThresholdMetric.ErrorRate when threshold.Step is not null => threshold.Step == Trouble.Page,
+            ThresholdMetric.ErrorRate => errors < limit * work.Requests,
+            ThresholdMetric.CheckRate => errors < (1 - limit) * work.Requests,
+            ThresholdMetric.IterationErrorRate => errors < limit * work.Begun,
+            _ => false,
         };
     }
+}
+
+/// <param name="Loss">The share of the healthy run's work that the other one lacks, in all or in its spike.
+/// </param>
+internal sealed record TwinRuns(LoadOutcome Healthy, LoadOutcome Broken, decimal Loss)
+{
+    /// <summary>Whether it has lost <see cref="TwinTrial.LossMax"/> beyond what its job accepts.</summary>
+    public bool IsBroken { get; init; }
+
+    /// <summary>Whether users only polled for longer, and no threshold is about that.</summary>
+    public bool IsUnjudged { get; init; }
 }

@@ -67,7 +67,8 @@ internal sealed class WebSocketServer(ServerConnection connection, WireRequest w
         foreach (var piece in pieces)
         {
             _lastReply += piece.After;
-            if (_lastReply == _backend.Agenda.Now && first == Duration.Zero) Write(piece.Bytes);
+            if (piece.Closes) connection.After(_lastReply - _backend.Agenda.Now, () => OnClose(piece.Bytes));
+            else if (_lastReply == _backend.Agenda.Now && first == Duration.Zero) Write(piece.Bytes);
             else connection.After(_lastReply - _backend.Agenda.Now, () => Write(piece.Bytes));
         }
     }

@@ -6,89 +6,62 @@ using Hyperscale.Det.Sim.Load.Verdicts;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-/// <summary>The work in the log of a <see cref="TwinSite"/>: iterations that reached each of their steps. For
-/// users without a pace, it is the seconds that they spent in such iterations.</summary>
+/// <summary>The work in the log of a <see cref="TwinSite"/>: its purchases. In a job with a stream or a chat,
+/// a purchase counts only if that connection stayed alive.</summary>
 internal sealed class LoggedWork
 {
-    private static readonly Duration WaitMax = Duration.FromSeconds(3);
-
-    private readonly List<Visit> _visits = [];
-    private readonly bool _isTime;
-    private readonly Duration _usual;
+    private readonly LoggedWorkflow _workflow;
+    private readonly List<List<LoggedStep>> _iterations;
 
     public LoggedWork(LoadOutcome outcome)
     {
-        var workflow = LoggedWorkflow.In(outcome).Single();
-        Spec = workflow.Spec;
-        _isTime = Spec is { Rate: null, Iterations: null, Pace: null };
-        var needed = workflow.Steps.Where(step => !step.Always).ToList();
-        foreach (var user in workflow.Load.GroupBy(line => line.User))
-        {
-            var runs = user.GroupBy(line => line.Line.Request.Header(JobHeaders.Run)).ToList();
-            foreach (var (index, run) in runs.Index())
-            {
-                // A user who waits in vain or for seconds does not get on, also in the last step.
-                var isDone = needed.TrueForAll(step =>
-                        run.Any(line => line.Step == step && line.At < Spec.Duration))
-                    && (!_isTime || run.All(line => line.Line.Answered - line.Line.Sent < WaitMax));
-                if (run.All(line => !line.HasFailed) && run.Any(line => line.Step!.Name == TwinSite.Pay)
-                    && run.Last().Step == workflow.Steps[^1])
-                    Completed++;
-                var next = runs.ElementAtOrDefault(index + 1)?.First().At;
-                var end = Duration.Longer(run.Last().At, _isTime ? next ?? default : default);
-                _visits.Add(new Visit(
-                    run.First().At, end, isDone, IsLast: next is null,
-                    [.. run.Select(line => line.Step!.Name)]));
-            }
-        }
-        // Users who only take longer still get on. A rate that does not keep up does not.
-        var lengths = _visits.Where(one => one.IsDone).Select(one => one.End - one.Began).DefaultIfEmpty();
-        _usual = _isTime ? lengths.Max() : lengths.Min();
+        _workflow = LoggedWorkflow.In(outcome).Single();
+        _iterations =
+        [
+            .. _workflow.Load.GroupBy(line => (line.User, line.Line.Request.Header(JobHeaders.Run)))
+                .Select(lines => lines.ToList()),
+        ];
     }
 
-    public WorkflowSpec Spec { get; }
+    public WorkflowSpec Spec => _workflow.Spec;
 
-    /// <summary>An iteration of the warm-up can have much of a user's later time, so time counts from the
-    /// start.</summary>
-    public Duration CountsFrom => _isTime ? Duration.Zero : Spec.WarmUp ?? Duration.Zero;
+    public int Begun => _iterations.Count;
 
-    public int Begun => _visits.Count;
+    /// <summary>Failed requests, and polling loops that gave up.</summary>
+    public int Errors => _workflow.Load.Count(line => line.HasFailed) + _iterations.Count(HasGivenUp);
 
-    /// <summary>Iterations without a fault that have all their steps, but for an empty list.</summary>
-    public int Completed { get; }
+    /// <summary>The iterations that reached the last step without a fault.</summary>
+    public int Completed => _iterations.Count(lines =>
+        !lines.Exists(line => line.HasFailed) && Has(lines, TwinSite.Pay)
+        && lines[^1].Step == _workflow.Steps[^1]);
 
-    /// <summary>How many iterations have no request of this step.</summary>
-    public int Without(string step) => _visits.Count(visit => !visit.Steps.Contains(step));
+    /// <summary>The requests, with each polling loop as one.</summary>
+    public int Requests => _workflow.Load.Count - Count(TwinSite.Poll) + Count(TwinSite.Export);
 
-    /// <summary>The iterations that began in this time, or the seconds that lie in it.</summary>
-    /// <param name="excused">So many iterations that are not done count as usual ones.</param>
-    public decimal Between(Duration from, Duration until, decimal excused = 0)
-    {
-        var visits = _visits.FindAll(visit => visit.Began >= from && visit.Began < until);
-        var undone = Math.Min(excused, visits.Count(visit => !visit.IsDone));
-        return (_isTime ? _visits.Sum(TimeWithin) : visits.Sum(WorkOf))
-            + (undone * (_isTime ? _usual.Milliseconds / 1000m : 1));
+    public int Count(string step) => _workflow.Load.Count(line => line.Step?.Name == step);
 
-        decimal TimeWithin(Visit visit)
-        {
-            var began = visit.Began.Milliseconds / 1000m;
-            var end = Math.Min(began + WorkOf(visit), until.Milliseconds / 1000m);
-            return Math.Max(0, end - Math.Max(began, from.Milliseconds / 1000m));
-        }
-    }
+    /// <summary>Counts the purchases of this time. With a rate, they belong to the time at which their
+    /// iteration began.</summary>
+    public int CountPurchases(Duration from, Duration until) => _iterations.Where(IsSound).Sum(lines =>
+        lines.Where(line => line is { Step.Name: TwinSite.Pay, HasFailed: false } && line.At < Spec.Duration)
+            .Select(line => Spec.Rate is null ? line.At : lines[0].At)
+            .Count(at => at >= from && at < until));
 
-    // The end of the load takes no work from an iteration that could not have been done by then.
-    private decimal WorkOf(Visit visit)
-    {
-        var age = Spec.Duration - visit.Began;
-        if (!visit.IsDone && age > _usual) return _isTime && visit.IsLast ? _usual.Milliseconds / 1000m : 0;
-        // Users with a pace begin together. Their last round is not a whole one if the end cuts it off.
-        if (!visit.IsDone && Spec is { Pace: { } pace, Iterations: null })
-            return Math.Clamp((decimal)age.Nanoseconds / pace.Nanoseconds, 0, 1);
-        var length = visit.IsDone ? Duration.Shorter(visit.End - visit.Began, age) : age;
-        return _isTime ? length.Milliseconds / 1000m : 1;
-    }
+    /// <summary>The waits for responses, as far as they lie within the duration.</summary>
+    public IEnumerable<Duration> Waits() => _workflow.Load.Where(line => line.Step?.Name != TwinSite.Report)
+        .Select(line => Duration.Shorter(line.LatencyMin, Spec.Duration - line.At));
 
-    /// <param name="Began">Since its generator began.</param>
-    private sealed record Visit(Duration Began, Duration End, bool IsDone, bool IsLast, List<string> Steps);
+    private static bool Has(List<LoggedStep> lines, string step) =>
+        lines.Exists(line => line.Step?.Name == step);
+
+    private static bool HasGivenUp(List<LoggedStep> lines) => !Has(lines, TwinSite.Pay)
+        && lines.FindAll(line => line.Step?.Name == TwinSite.Poll) is [{ Step.Poll: { } loop }, ..] polls
+        && polls.Count == loop.MaxRounds;
+
+    private static bool IsSound(List<LoggedStep> lines) =>
+        Has(lines, TwinSite.List) == Has(lines, TwinSite.Item) && !lines.Exists(IsDead);
+
+    private static bool IsDead(LoggedStep line) => line.Step?.Name == TwinSite.Feed
+        ? line.Line.Response?.Pieces.Count <= 3
+        : line.Line.Response?.Pieces is [.., { Closes: true }];
 }

@@ -30,7 +30,7 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
 internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? trouble, TextWriter? trace)
 {
     private const long Start = 1_800_000_000_000;
-    private const long Timeout = 3000;
+    private const long Timeout = 5000;
 
     private readonly Rng _rng = Rng.Stream(seed, "tool");
     private readonly bool _isK6 = workflow.Tool!.Tool == LoadTool.K6;
@@ -44,6 +44,9 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
 
     /// <summary>The milliseconds that users spent in iterations whose requests were all answered.</summary>
     public long Work { get; private set; }
+
+    /// <summary>The slow users begin each iteration with so many pages, and read each for seconds.</summary>
+    public int Pages { get; init; }
 
     private long End => _length + (_isK6 ? 30_000 : 0);
 
@@ -99,6 +102,11 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
                 (now, isHit && now >= trouble!.From.Milliseconds ? trouble.Harm : (ToolHarm?)null);
             if (harm == ToolHarm.Pauses && now >= PauseEnd) harm = null;
             if (harm == ToolHarm.LosesUsers) return now;
+            for (var page = 0; scenario == "buy" && page < Pages; page++)
+            {
+                if (!Request(ref now, "page", null)) return End;
+                now += _rng.Between(3000, 9000);
+            }
             if (!Request(ref now, "first", null)) return End;
             if (harm == ToolHarm.Throws) _events.Add((now, facts => facts.Script.Add("error", 1, scenario)));
             else if (!Request(ref now, "second", harm)) return End;
@@ -129,9 +137,9 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
         if (at > End)
         {
             _interrupted++;
-            if (!_isK6)
+            if (!_isK6 && began < End)
                 _events.Add((End, facts =>
-                    facts.Users.SeeCutOff(Wall(End), (name, Duration.FromMilliseconds(End - began)), null)));
+                    facts.Users.SeeOpenRequest(name, Wall(End), Duration.FromMilliseconds(End - began))));
             return false;
         }
         var isError = harm == ToolHarm.TimesOut;

@@ -5,7 +5,17 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 internal enum TroubleKind : byte
 {
     Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins, DoneAfterEnd, Pauses,
-    SendsAway,
+    SendsAway, GoesSilent, BreaksSockets,
+}
+
+internal static class TroubleKinds
+{
+    /// <summary>Whether only iterations wait longer. Their polls are answered at once.</summary>
+    public static bool IsInExports(this TroubleKind kind) => kind is TroubleKind.NeverDone
+        or TroubleKind.Queues or TroubleKind.SlowExports or TroubleKind.DoneAfterEnd;
+
+    public static bool IsInConnections(this TroubleKind kind) =>
+        kind is TroubleKind.GoesSilent or TroubleKind.BreaksSockets;
 }
 
 /// <summary>Makes the target of the second run do less work.</summary>
@@ -14,6 +24,8 @@ internal enum TroubleKind : byte
 /// <param name="From">Since the world began, as is <paramref name="Until"/>.</param>
 internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Duration From, Duration Until)
 {
+    public static readonly Duration Always = Duration.FromMinutes(60);
+
     public override string ToString() => $"from {From} to {Until}, " + Kind switch
     {
         TroubleKind.Hangs => $"{Percent}% of the answers of page {Page} never end",
@@ -21,6 +33,8 @@ internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Durat
         TroubleKind.NeverDone => $"{Percent}% of the exports are never done",
         TroubleKind.Pauses => "all answers wait until this time is over",
         TroubleKind.SendsAway => $"{Percent}% of the answers of page {Page} say: retry after an hour",
+        TroubleKind.GoesSilent => $"{Percent}% of the streams go silent after their second event",
+        TroubleKind.BreaksSockets => $"{Percent}% of the WebSockets are closed with 1011",
         TroubleKind.EmptyLists => "all lists are empty",
         TroubleKind.DoneAfterEnd => "exports are done only when this time is over",
         TroubleKind.Queues => $"exports wait in a queue that lacks {Percent}% of the capacity",

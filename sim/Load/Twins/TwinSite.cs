@@ -6,10 +6,11 @@ using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-/// <summary>A shop with exports that users poll, and with lists that they go through.</summary>
-/// <param name="trouble">Null for a healthy target.</param>
+/// <summary>A shop with exports that users poll, lists that they go through, a stream and a chat.</summary>
+/// <param name="troubles">Empty for a healthy target.</param>
 /// <param name="exportsPerSecond">What a queue would have to make.</param>
-internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSecond) : ISite
+internal sealed class TwinSite(
+    ulong seed, IReadOnlyList<Habit> habits, IReadOnlyList<Trouble> troubles, long exportsPerSecond) : ISite
 {
     public const string Login = "login";
     public const string Home = "home";
@@ -20,37 +21,46 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
     public const string Cart = "cart";
     public const string Pay = "pay";
     public const string Logout = "logout";
+    public const string Report = "report";
+    public const string Feed = "feed";
+    public const string Chat = "chat";
 
     private static readonly Duration ExportTime = Duration.FromMilliseconds(300);
+    private static readonly SitePiece Event = new(Duration.FromMilliseconds(500), [.. "data: news\n\n"u8]);
+    private static readonly SitePiece Welcome = new(Duration.FromMilliseconds(5), [.. "welcome"u8]);
+    private static readonly SitePiece Close1011 = new(Duration.FromSeconds(1), [3, 243]) { Closes = true };
 
-    private readonly Rng _rng = Rng.Stream(seed, "latencies");
+    private readonly HealthyLatencies _latencies = new(seed, habits);
+    private readonly Rng _statuses = Rng.Stream(seed, "statuses");
     private readonly List<Instant> _doneAt = [];
     private readonly HashSet<string> _keys = [];
+    private readonly Dictionary<TroubleKind, int> _owed = [];
     private Instant _freeAt;
-    private int _owed = 50;
+    private Instant _now;
 
     public SiteResponse Respond(SiteRequest request, Instant now)
     {
+        _now = now;
         var path = request.Target.Split('/');
-        var isOn = now - WorldClock.Start >= trouble?.From && now - WorldClock.Start < trouble?.Until;
-        var kind = isOn ? trouble?.Kind : null;
-        var latency = _rng.Between(Duration.FromMilliseconds(5), Duration.FromMilliseconds(40));
-        if (kind == TroubleKind.Pauses) latency += WorldClock.Start + trouble!.Until - now;
-        if (kind is TroubleKind.Hangs or TroubleKind.Fails && path[1] == trouble!.Page && IsHit())
-            return kind == TroubleKind.Fails ? Json(500, "{}") : Json(200, "{}", Duration.FromMinutes(60));
-
-        if (kind == TroubleKind.SendsAway && path[1] == trouble!.Page && IsHit())
+        var page = path[1];
+        var latency = page == Report ? _latencies.DrawSlow() : _latencies.Draw(now);
+        if (Find(TroubleKind.Pauses) is { } pause) latency += WorldClock.Start + pause.Until - now;
+        if (Hits(TroubleKind.Fails, page)) return Json(500, "{}", latency);
+        if (Hits(TroubleKind.Hangs, page)) return Json(200, "{}", Trouble.Always);
+        if (Hits(TroubleKind.SendsAway, page))
             return Json(200, "{}", latency) with { Headers = [("Retry-After", "3600")] };
-
-        return path[1] switch
+        return page switch
         {
-            Login when kind == TroubleKind.RefusesLogins && IsRefused(request) => Json(401, "{}"),
-            Export => Json(200, $$"""{"id": {{NewExport(kind, now)}}}""", latency),
+            Login when IsRefused(request) => Json(401, "{}"),
+            Export => Json(200, $$"""{"id": {{AddExport()}}}""", latency),
             Poll when path is [.., "status"] && _doneAt[Number(path[2])] > now =>
-                Json(_rng.Pick([202, 429]), "{}", latency) with { Headers = [("Retry-After", "0.2")] },
+                Json(_statuses.Pick([202, 429]), "{}", latency) with { Headers = [("Retry-After", "0.2")] },
             Cart when !_keys.Add(path[2]) => Json(409, "{}"),
             Poll => Json(200, $$"""{"done": {{(_doneAt[Number(path[2])] <= now ? 1 : 0)}} }""", latency),
-            List => Json(200, kind == TroubleKind.EmptyLists ? """{"all": []}""" : """{"all": [1, 2]}"""),
+            List when Find(TroubleKind.EmptyLists) is not null => Json(200, """{"all": []}""", latency),
+            List => Json(200, """{"all": [1, 2]}""", latency),
+            Feed => Stream(events: Hits(TroubleKind.GoesSilent) ? 2 : 30),
+            Chat => new(101, [], Hits(TroubleKind.BreaksSockets) ? [Welcome, Close1011] : [Welcome]),
             _ => Json(200, "{}", latency),
         };
     }
@@ -60,25 +70,37 @@ internal sealed class TwinSite(ulong seed, Trouble? trouble, long exportsPerSeco
     private static SiteResponse Json(int status, string body, Duration after = default) =>
         new(status, [("Content-Type", "application/json")], [new(after, Encoding.UTF8.GetBytes(body))]);
 
+    private static SiteResponse Stream(int events) => new(
+        200, [("Content-Type", "text/event-stream")],
+        [.. Enumerable.Repeat(Event, events), Event with { After = Trouble.Always }]);
+
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    private int NewExport(TroubleKind? kind, Instant now)
+    private Trouble? Find(TroubleKind kind) => troubles.FirstOrDefault(one =>
+        one.Kind == kind && _now - WorldClock.Start >= one.From && _now - WorldClock.Start < one.Until);
+
+    private int AddExport()
     {
-        var start = kind == TroubleKind.DoneAfterEnd ? WorldClock.Start + trouble!.Until : now;
-        if (kind == TroubleKind.Queues)
+        var start = (WorldClock.Start + Find(TroubleKind.DoneAfterEnd)?.Until) ?? _now;
+        if (Find(TroubleKind.Queues) is { } queue)
         {
-            start = Instant.Later(_freeAt, now);
-            _freeAt = start + (Duration.FromSeconds(100) / (exportsPerSecond * (100 - trouble!.Percent)));
+            start = Instant.Later(_freeAt, _now);
+            _freeAt = start + (Duration.FromSeconds(100) / (exportsPerSecond * (100 - queue.Percent)));
         }
-        _doneAt.Add(kind == TroubleKind.NeverDone && IsHit()
+        _doneAt.Add(Hits(TroubleKind.NeverDone)
             ? Instant.Never
-            : start + (ExportTime * (kind == TroubleKind.SlowExports ? 5 : 1)));
+            : start + (ExportTime * (Find(TroubleKind.SlowExports) is null ? 1 : 5)));
         return _doneAt.Count - 1;
     }
 
-    private bool IsRefused(SiteRequest request) =>
-        Number(request.Header(JobHeaders.User)!) * trouble!.Percent % 100 < trouble.Percent;
+    private bool IsRefused(SiteRequest request) => Find(TroubleKind.RefusesLogins) is { } trouble
+        && Number(request.Header(JobHeaders.User)!) * trouble.Percent % 100 < trouble.Percent;
 
     // By turns and not by chance, so that a short run gets the whole share.
-    private bool IsHit() => (_owed = (_owed % 100) + trouble!.Percent) >= 100;
+    private bool Hits(TroubleKind kind, string? page = null)
+    {
+        if (Find(kind) is not { } trouble || (page ?? trouble.Page) != trouble.Page) return false;
+        _owed[kind] = (_owed.GetValueOrDefault(kind, 50) % 100) + trouble.Percent;
+        return _owed[kind] >= 100;
+    }
 }

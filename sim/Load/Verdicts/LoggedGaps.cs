@@ -108,7 +108,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
             / _spec.Duration.Nanoseconds / users / job.Datacenters.Count;
     }
 
-    // An iteration ends at its first failure. A threshold accepts so many, as if each step were sent once.
+    // An iteration ends at its first failure. Thresholds accept some, with a polling loop as one request.
     private IEnumerable<(decimal, string)> StepsAfterFailures()
     {
         if (!workflow.IsLineByLine || workflow.Load.Count == 0) yield break;
@@ -117,27 +117,30 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         if (runs.Exists(run => run.Key.Run is null)) yield break;
 
         var failed = runs.Select(run => run.FirstOrDefault(line => line.HasFailed)?.Step).OfType<StepSpec>()
-            .Where(step => workflow.Steps.SkipWhile(one => !ReferenceEquals(one, step)).Skip(1)
-                .Any(later => HasLine(later) && (later.Branch is null || IsSameList(later, step))))
             .ToList();
         var accepted = Thresholds
             .Where(one => one.Step is null || failed.Exists(step => step.Name == one.Step))
-            .Sum(ShareAccepted);
+            .Sum(one => ShareAccepted(one, runs.Count));
         yield return (
             ((decimal)failed.Count / runs.Count) - accepted,
-            $"{failed.Count} of {runs.Count} iterations failed before their last step");
+            $"{failed.Count} of {runs.Count} iterations failed");
     }
 
-    private decimal ShareAccepted(Threshold threshold)
+    private decimal ShareAccepted(Threshold threshold, int iterations)
     {
         var steps = workflow.Steps.FindAll(step => (threshold.Step ?? step.Name) == step.Name);
         var limit = threshold.LimitMillionths / 1e6m;
         return threshold.Metric switch
         {
-            ThresholdMetric.ErrorRate => limit * steps.Count,
-            ThresholdMetric.CheckRate => (1 - limit) * steps.Sum(step => step.Checks.Count),
+            ThresholdMetric.ErrorRate => limit * steps.Sum(CountInIteration),
+            ThresholdMetric.CheckRate =>
+                (1 - limit) * steps.Sum(step => step.Checks.Count * CountInIteration(step)),
             ThresholdMetric.IterationErrorRate => limit,
             _ => 0,
         };
+
+        decimal CountInIteration(StepSpec step) => step is { Poll: not null, Loops.Count: 1 }
+            ? 1
+            : Math.Max(1, (decimal)workflow.Load.Count(line => line.Step == step) / iterations);
     }
 }

@@ -71,6 +71,7 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
             Since = ended,
             MaxMissingLoad = submitted.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
             NeedsProof = true,
+            JudgesByCounts = true,
             Before = submitted.Before is null ? null : StatusOf(_before),
             After = submitted.After is null ? null : StatusOf(_after),
         };

@@ -7,6 +7,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Waits;
 using Hyperscale.Det.Tests.Core.Decisions.ResourceGuards;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
@@ -118,7 +119,14 @@ internal static partial class JobGens
             {
                 Overdue = count / 7,
                 Scenarios = [new("buy", count, count / 2)],
+                Disconnected = count / 4,
+                Backlogs = [new(new(count), new(count / 2), count, count / 5, count / 3, 1, new(count / 7))],
             },
+            Waits = [.. steps.Take(1).Select(step => new WaitStats(step.Name, Phase.Waiting, dropped)
+            {
+                AgesAtEnd = step.Succeeded,
+                Open = step.Failed,
+            })],
         };
 
     private static readonly Gen<EarlierAttempt> Earlier = Gen.Select(
@@ -215,6 +223,7 @@ internal static partial class JobGens
             StopWithoutGate = silence,
             MaxMissingLoad = total % 2 == 0 ? null : total,
             NeedsProof = total % 3 == 0,
+            JudgesByCounts = total % 6 == 0,
         };
 
     public static readonly Gen<RetryShare> RetryShare =
@@ -277,6 +286,7 @@ internal static partial class JobGens
             IsHeld = isHeld,
             MaxMissingLoad = spec.MaxMissingLoad,
             NeedsProof = isHeld,
+            JudgesByCounts = !isHeld,
         };
 
     public static readonly Gen<JobExplanation> JobExplanation =

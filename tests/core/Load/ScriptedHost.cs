@@ -141,9 +141,11 @@ internal sealed class ScriptedHost
 
         void Deliver()
         {
+            var timing = new RequestTiming();
+            timing.Got(status, bodyBytes: 0);
+            user.OnTimed(timing, isOpen: false);
             if (OnTalk is not null) user.OnHandshake(response, null);
-            else user.OnResponse(
-                response, new(status, default, default, latency), default, new RequestTiming());
+            else user.OnResponse(response, new(status, default, default, latency), default, timing);
         }
     }
 }

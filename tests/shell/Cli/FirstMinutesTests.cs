@@ -102,7 +102,7 @@ public sealed class FirstMinutesTests : IDisposable
 
         var result = await CliCall.RunAsync(["run", Job(target.Url, expected: 503), .. CliCall.Small]);
 
-        Assert.EndsWith("5 requests; 5 had the status 429 or 5xx\n", result.Out, StringComparison.Ordinal);
+        Assert.EndsWith("; 5 of 5 requests got status 429 or 5xx\n", result.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -268,6 +268,22 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(8, ReportJson.Of(job).Totals.Requests);
     }
 
+    [Fact]
+    public async Task Data_of_format_16_opens_with_waits_a_backlog_and_a_datacenter_that_was_left_out()
+    {
+        await using var cluster = await OpenAsync("data-format-16.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var report = JobReport.Of(await cluster.EndOf(Assert.Single(jobs).Id));
+
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+        Assert.Contains("requests stalled", report.Missing[0].Text, StringComparison.Ordinal);
+        Assert.Equal(24, Assert.Single(report.Workflows[1].Stats.Iterations!.Backlogs).Begun);
+        Assert.Equal(["dc-b"], report.Coverage.Missing);
+        Assert.NotEqual(0, report.Datacenters[1].Requests);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

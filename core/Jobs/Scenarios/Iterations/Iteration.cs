@@ -294,9 +294,6 @@ public sealed class Iteration
         return think.From == think.To ? think.From : _draws.Random.Between(think.From, think.To);
     }
 
-    /// <summary>The think times between its later steps, as far as they are sure.</summary>
-    public Duration ThinkingAhead() => _cursor.ThinkingAfter(Index);
-
     private static string Because(string? fault) => fault is null ? "" : $": {fault}";
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);

@@ -100,19 +100,6 @@ internal sealed class StepCursor(
         return (missed, hasSteps);
     }
 
-    /// <summary>The think times between the steps after this one.</summary>
-    public Duration ThinkingAfter(int index)
-    {
-        var (sum, last) = (Duration.Zero, Duration.Zero);
-        foreach (var step in program.Steps.AsSpan()[Math.Min(index + 1, _end).._end])
-        {
-            if (!IsChosen(step) || step.Step.IsOptional) continue;
-            last = step.Step.Think?.Mean ?? Duration.Zero;
-            sum = Duration.Shorter(sum + ThinkTime.Repeated(last, step.Step.Repeat), ThinkTime.Longest);
-        }
-        return sum - last;
-    }
-
     /// <summary>An <c>if</c> is neither true nor false. An iteration fails only once.
     /// </summary>
     private bool IsFailedBy(string name, string kind = "")

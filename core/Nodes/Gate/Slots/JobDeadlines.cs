@@ -111,6 +111,7 @@ internal sealed partial class JobDeadlines(
             IsAfter = job.Parent is not null && spec.Workflows[0].IsAfter,
             IsRestored = job.IsRestored,
             IsCancelling = job.IsCancelling,
+            IsCollecting = job.HasEnoughResults,
             LoadLeft = job.AwaitsAfter ? LoadLeftOf(job, now) + Rounding : null,
             IsWatched = spec.BestEffort is { Enabled: true },
         };
@@ -125,7 +126,24 @@ internal sealed partial class JobDeadlines(
         var startsSteps = AreStepsDue(job) || (job.AwaitsAfter && LoadLeftOf(job, turn.Now) is null);
         JobCommand command =
             startsSteps ? new JobCommand.OnceStarted(job.Id) : new JobCommand.DeadlineReached(job.Id);
-        if (!works.Propose(job.Id, command, turn)) Take(new DeadlineInput.NotProposed(job.Id), turn.Now);
+        if (!TrySaveNumbers(job, turn) || !works.Propose(job.Id, command, turn))
+            Take(new DeadlineInput.NotProposed(job.Id), turn.Now);
+    }
+
+    /// <summary>A job may complete without some datacenters, but not without the numbers that they have
+    /// sent. These entries come before its deadline in the log.</summary>
+    private bool TrySaveNumbers(LedgerJob job, Turn turn)
+    {
+        if (!job.Terms.JudgesByCounts || job.IsCancelling || job.BestEffort.Completed < job.Terms.MinDcs)
+            return true;
+        foreach (var slot in job.Slots.Where(slot => slot.Stage == SlotStage.Starting))
+        {
+            var work = works.Of(job, slot);
+            if (work.Proposed != SlotProposal.None || work.Workflows.Count == 0) continue;
+            var saved = new JobCommand.SlotSaved(slot.KeyIn(job.Id), [], LastNumbers.Newest(job, slot, work));
+            if (!works.Propose(SlotProposal.Save, job, slot, saved, turn)) return false;
+        }
+        return true;
     }
 
     private void GiveUp(LedgerJob job, Duration waited, Turn turn)

@@ -79,7 +79,8 @@ internal sealed class JobExplanations(
         var when = state switch
         {
             { Enabled: false } => $"ends when {all}, or at the deadline; it succeeds if all complete",
-            { WaitForAll: false } =>
+            _ when job.HasEnoughResults => "has enough results, and waits a moment for the other datacenters",
+            _ when job.Spec.BestEffort is { WaitForAll: false } =>
                 $"ends when {state.MinDcs} of {slots} datacenters have completed or no longer can, or at the "
                 + "deadline",
             _ => $"ends when {all}, when fewer than {state.MinDcs} can complete, or at the deadline; it "

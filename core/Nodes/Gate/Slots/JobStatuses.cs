@@ -39,6 +39,7 @@ internal sealed class JobStatuses(
             IsHeld = job.IsHeld,
             MaxMissingLoad = job.Terms.MaxMissingLoad,
             NeedsProof = job.Terms.NeedsProof,
+            JudgesByCounts = job.Terms.JudgesByCounts,
             IsAborted = job.Crossed is not null,
             Before = StatusOf(job, job.Once?.Before, now),
             After = after,
@@ -152,8 +153,8 @@ internal sealed class JobStatuses(
     {
         var (phase, reason) = PhaseOf(job, slot, work, now);
         var workflows = slot.Outcome is { } outcome
-            ? [.. outcome.Workflows.Select(FinalOf)]
-            : job.IsEnded ? [] : work?.Workflows ?? [];
+            ? [.. outcome.Workflows.Select(result => result.ToProgress())]
+            : job.IsEnded ? job.GetKeptNumbers(slot) : work?.Workflows ?? [];
         var silence = loadEnds.SilenceOf(job, slot, work, now);
         return new SlotStatus(slot.Slot, slot.Datacenter, phase, reason, slot.Outcome, workflows)
         {
@@ -200,9 +201,6 @@ internal sealed class JobStatuses(
 
     private static Instant? ExpectedAt(SlotWork? work) =>
         work?.Phase is Phase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
-
-    private static WorkflowProgress FinalOf(WorkflowResult result) =>
-        new(result.Workflow, WorkflowPhase.Ended, result.Worker, result.Outcome.Stats);
 
     private SlotPhase PhaseOf(LedgerJob job, LedgerSlot slot, SlotWork? work) =>
         slot.Stage switch

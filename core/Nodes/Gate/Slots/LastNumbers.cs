@@ -15,6 +15,19 @@ internal static class LastNumbers
     public static SlotOutcome Newest(LedgerJob job, LedgerSlot slot, SlotWork work) =>
         work.Workflows.Count == 0 && slot.Saved?.Numbers is { } saved ? saved : Of(job, slot, work.Workflows);
 
+    /// <summary>Whether each workflow of a report has begun all its load.</summary>
+    public static bool HasEndedLoad(LedgerJob job, LedgerSlot slot, IReadOnlyList<WorkflowProgress> report)
+    {
+        var orders = job.WorkflowsOf(slot);
+        return report.All(told =>
+        {
+            var order = orders[told.Workflow];
+            return told.Phase == WorkflowPhase.Ended
+                || ResumePoint.Reached(order, told.Stats) >= order.Duration
+                || (order.Iterations is { } all && told.Stats.Runs >= order.OwnOf(all));
+        });
+    }
+
     /// <summary>Remembers the last report if the next one knows less of a workflow.</summary>
     public static void KeepFuller(SlotWork work, IReadOnlyList<WorkflowProgress> next)
     {

@@ -97,7 +97,8 @@ internal sealed class ManagerReports(
         // Cores for what is ready are all that may be waited for without an end.
         var activity = new SlotActivity(
             WaitsForCores: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Queued),
-            Works: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running));
+            Works: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running),
+            HasEndedLoad: LastNumbers.HasEndedLoad(job, slot, progressed.Workflows));
         deadlines.Take(new DeadlineInput.SlotHeard(progressed.Slot, activity), turn.Now);
         deadlines.Follow(job, turn.Now);
         thresholds.OnProgress(job, turn);

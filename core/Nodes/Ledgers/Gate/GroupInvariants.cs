@@ -73,7 +73,7 @@ internal static class GroupInvariants
         foreach (var slot in job.Slots)
         {
             Invariant.Holds(slot.Outcome is not null == (slot.Stage is SlotStage.Reported or SlotStage.Lost));
-            Invariant.Holds(slot.Saved is null || slot.Stage == SlotStage.Starting);
+            Invariant.Holds(slot.Saved is null || slot.Stage is SlotStage.Starting or SlotStage.Closed);
             Invariant.Holds(slot.Datacenter.Length > 0 == (slot.Stage != SlotStage.Unassigned));
             Invariant.Holds(slot.Epoch > 0 || slot.Stage == SlotStage.Unassigned);
             Invariant.Holds(slot.Stage != SlotStage.Closed || job.IsEnded);

@@ -89,7 +89,8 @@ public sealed record LedgerJob(
         Id,
         Spec.BestEffort is { Enabled: true },
         Terms.MinDcs,
-        Spec.BestEffort is { WaitForAll: true },
+        // The leader brings the deadline forward while the job collects.
+        Spec.BestEffort is { WaitForAll: true } || Terms.JudgesByCounts,
         [
             .. Parts.Select(slot => slot.Outcome?.State switch
             {
@@ -98,6 +99,17 @@ public sealed record LedgerJob(
                 _ => TargetOutcome.Failed,
             }),
         ]);
+
+    /// <summary>Whether enough datacenters have completed, and the job does not want to wait for all.
+    /// </summary>
+    public bool HasEnoughResults =>
+        Spec.BestEffort is { Enabled: true, WaitForAll: false } && BestEffort.Completed >= Terms.MinDcs;
+
+    /// <summary>The last numbers of a slot that a completed job has left out.</summary>
+    public IReadOnlyList<WorkflowProgress> GetKeptNumbers(LedgerSlot slot) =>
+        this is { State: JobState.Completed, Terms.JudgesByCounts: true } && slot.Saved?.Numbers is { } last
+            ? [.. last.Workflows.Select(result => result.ToProgress())]
+            : [];
 
     /// <summary>The slots that have its parts now: all but the lost ones.</summary>
     public IEnumerable<LedgerSlot> Parts => Slots is [.., { Moved: not null }]
@@ -218,7 +230,7 @@ public sealed partial record LedgerSlot(
     /// <inheritdoc cref="SlotStatus.Moved"/>
     public MovedPart? Moved { get; init; }
 
-    /// <summary>Null unless its part may move, and may have run.</summary>
+    /// <summary>Null unless its part may move and may have run, or best effort leaves it out.</summary>
     public SavedSlot? Saved { get; init; }
 
     /// <summary>The longest load that its outcome tells of; null without an outcome.</summary>

@@ -12,14 +12,16 @@ internal static class LedgerJobEnding
     public static JobEnding? Of(LedgerJob job)
     {
         if (!job.IsEnded) return null;
-        var (spec, status) = (job.Spec, job.ToNumbers(_ => []) with
+        var (spec, status) = (job.Spec, job.ToNumbers(job.GetKeptNumbers) with
         {
             MaxMissingLoad = job.Terms.MaxMissingLoad,
             NeedsProof = job.Terms.NeedsProof,
+            JudgesByCounts = job.Terms.JudgesByCounts,
             IsAborted = job.Crossed is not null,
             IsRestored = job.IsRestored,
+            After = job.Once?.After,
         });
-        var results = job.Slots.SelectMany(slot => slot.Outcome?.Workflows ?? []);
+        var results = job.Slots.SelectMany(slot => slot.Numbers?.Workflows ?? []);
         if (results.Any(result => result.Workflow >= spec.Workflows.Count)) return null;
         try
         {

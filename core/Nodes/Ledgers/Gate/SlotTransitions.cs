@@ -119,7 +119,8 @@ internal sealed class SlotTransitions(JobCompletion completion)
     /// closed.</summary>
     private static JobVerdict CloseLate(LedgerJob job, LedgerSlot slot, GroupEntry entry)
     {
-        entry.Group.Put(job.With(slot.In(SlotStage.Closed, entry.Stamp), entry.Op));
+        var kept = job.GetKeptNumbers(slot).Count > 0 ? slot.Saved : null;
+        entry.Group.Put(job.With(slot.In(SlotStage.Closed, entry.Stamp) with { Saved = kept }, entry.Op));
         return JobVerdict.Late;
     }
 

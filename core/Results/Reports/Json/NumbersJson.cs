@@ -31,7 +31,7 @@ public sealed record NumbersJson(
     /// <summary>For how long load was made, all attempts and datacenters together.</summary>
     public decimal LoadSeconds { get; init; }
 
-    /// <summary>Requests a second; only in the totals and workflows of a job whose part has moved.</summary>
+    /// <summary>Requests a second; only if workers share a workflow, or a part has moved.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public decimal? Rate { get; init; }
 

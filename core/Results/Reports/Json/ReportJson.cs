@@ -50,6 +50,15 @@ public sealed record ReportJson(
     /// <summary>What a reader has to know to read the numbers right, in sentences.</summary>
     public IReadOnlyList<string> Notes { get => field ?? []; init; }
 
+    /// <summary>What the conclusion tells without changing the exit code; absent if there is nothing.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Caveats { get; init; }
+
+    /// <summary>Lost workers, retries and moves; absent when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<EventJson>? Events { get; init; }
+
     /// <summary>What the six decisions have done to the job; absent if none has acted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DecisionNote>? Decisions { get; init; }
@@ -149,6 +158,8 @@ public sealed record ReportJson(
             .. status.IsMasked ? [MaskNote] : Array.Empty<string>(),
         ],
         Decisions = DecisionNotes.Of(status, report.Runs) is [_, ..] notes ? notes : null,
+        Caveats = Reports.Caveats.Find(status, report.Runs).ToList() is [_, ..] caveats ? caveats : null,
+        Events = EventJson.Find(report),
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Shares = ShareJson.In(status),
         Killed = KilledIn(report),

@@ -46,7 +46,7 @@ internal static class CompareCommand
             else ComparisonView.Draw(comparison, context);
             return parsed.GetValue(tolerance) is null
                 ? (int)ExitCode.Ok
-                : (int)JobFollower.CodeOf(Baseline.ConclusionOf(b, comparison.Verdict, isCrossed: false));
+                : (int)JobFollower.CodeOf(Baseline.ConclusionOf(b, comparison, isCrossed: false));
         });
         return command;
     }

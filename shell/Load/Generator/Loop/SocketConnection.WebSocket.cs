@@ -126,7 +126,7 @@ internal sealed partial class SocketConnection
                     _user.OnMessage(channel.Message, now, isGreeting);
                     break;
                 case MessageProgress.Closed:
-                    EndMessages(RequestErrors.ClosedByServer(channel.CloseStatus), now);
+                    EndMessages(RequestErrors.ClosedByServer(channel.CloseStatus), now, channel.CloseStatus);
                     break;
                 case MessageProgress.TooLong:
                     EndMessages(RequestErrors.MessageTooLong, now);
@@ -142,10 +142,10 @@ internal sealed partial class SocketConnection
     }
 
     // If nobody waits, the next step that needs the WebSocket finds the reason.
-    private void EndMessages(string reason, long now)
+    private void EndMessages(string reason, long now, int? closeStatus = null)
     {
         Close();
-        _user.OnWebSocketEnded(reason);
+        _user.OnWebSocketEnded(reason, closeStatus);
         if (_stage == Stage.Free) return;
         NoteFailure(now);
         End();

@@ -34,7 +34,8 @@ internal sealed partial class UserAgent
     }
 
     /// <inheritdoc cref="LoadUser.OnWebSocketEnded"/>
-    public void OnWebSocketEnded(string reason) => user.OnWebSocketEnded(reason);
+    public void OnWebSocketEnded(string reason, int? closeStatus) =>
+        user.OnWebSocketEnded(reason, closeStatus);
 
     /// <inheritdoc cref="LoadUser.OnWebSocketClosed"/>
     public void OnWebSocketClosed()

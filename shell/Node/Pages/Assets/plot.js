@@ -33,7 +33,7 @@ class Plot {
   // data: { series: [{ name, values, shape, colour }], hasDots }, and one of two axes.
   // A value is a number, null for a gap in the line, or undefined where the line just goes on.
   // The shape is 'line' (the default), 'dashes', 'bars' or 'area'. Bars and areas are stacked.
-  // Time: { periods: [[from, to]], span }, in seconds since the start.
+  // Time: { periods: [[from, to]], span, events: [{ at, text, place }] }, in seconds since the start.
   // Any other: { axis: { title, positions, text, ticks } }, with rising positions, text(i) for the chosen point, and
   // optional ticks: [{ at, text }], the most important first.
   show(data) {
@@ -68,7 +68,8 @@ class Plot {
         el('text', { x: Plot.#left - 6, y: y(tick) + 4, 'text-anchor': 'end' }, Plot.#short(tick)),
       ]),
       ...this.#marks(place, width, base),
-      ...series.flatMap(line => this.#shapes(line, place, y)));
+      ...series.flatMap(line => this.#shapes(line, place, y)),
+      ...this.#events(place, width, base));
     this.cursor = el('line', { class: 'cursor', y1: Plot.#top, y2: base, visibility: 'hidden' });
     this.drawing.append(this.cursor);
     this.#choose(this.#at);
@@ -107,6 +108,24 @@ class Plot {
       const gap = Math.min(2, (place(to) - place(from)) / 8), top = Math.min(y(tops[i]), y(bottoms[i]) - 1.5);
       return `M${place(from) + gap} ${y(bottoms[i])}V${top}H${place(to) - gap}V${y(bottoms[i])}Z`;
     }).join('');
+  }
+
+  // Each event gets a line, and its words where there is room. The box of a chosen point names all of its period.
+  #events(place, width, base) {
+    let free = (this.unit.length + 1) * Plot.#letterWidth;
+    return (this.#data.events ?? []).filter(({ at }) => at >= 0 && at <= this.#data.span).flatMap(({ at, text }) => {
+      const x = place(at), size = text.length * Plot.#letterWidth, from = Math.max(free, x - size + 4);
+      const line = el('line', { class: 'event', x1: x, x2: x, y1: Plot.#top - 7, y2: base });
+      if (from > x + 20 || from + size > width) return [line];
+      free = from + size + 2;
+      return [line, el('text', { x: from + size, y: 11, 'text-anchor': 'end' }, text)];
+    });
+  }
+
+  #eventsAt(index) {
+    const [from, to] = this.#data.periods?.[index] ?? [];
+    return (this.#data.events ?? []).filter(({ at }) => at >= from && at < to)
+      .map(({ text, place }) => `${text}: ${visibleText(place)}`);
   }
 
   // The ticks of the level axis, without those that would touch an earlier one.
@@ -183,6 +202,7 @@ class Plot {
     for (const end of ['x1', 'x2']) this.cursor.setAttribute(end, x);
     this.#readout.replaceChildren(
       ...series.map(line => el('div', {}, swatch(line.colour, line.shape), `${line.name} `, el('b', {}, valueOf(line)))),
+      ...this.#eventsAt(this.#at).map(text => el('div', {}, text)),
       el('div', { class: 'faint' }, `at ${this.#axis.text(this.#at)}`));
     const size = this.#readout.offsetWidth;
     this.#readout.style.left = `${Math.max(0, x + 12 + size <= width ? x + 12 : x - 12 - size)}px`;

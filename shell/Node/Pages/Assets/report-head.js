@@ -9,6 +9,7 @@ function reportHead(status) {
     el('dl', { class: 'facts' }, targetFact(report), loadFact(report), durationFact(status), iterationFact(report)),
     report.isTestTarget ? alert('This was the built-in test target. Set --target to test your own system.') : null,
     (report.missingLoad ?? []).filter(missing => !missing.isTolerated).map(missing => alert(`Load is missing: ${missing.text}.`)),
+    (report.caveats ?? []).map(text => alert(`Note: ${visibleText(text)}.`)),
     status.slots.filter(slot => slot.loadUntil).map(slot => alert(
       `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`
       + (slot.silentSeconds ? ` It has been silent for ${spanText(slot.silentSeconds)}.` : ''))));

@@ -90,7 +90,7 @@ class ReportPlots {
   // A plot without any value is left out.
   #draw(title, unit, data, owner = '') {
     if (!data.series.some(line => line.values.some(Number.isFinite))) return null;
-    if (['requests/s', 'iterations/s', 'users'].includes(unit)) data = this.frame.withoutPartialEnd(data);
+    if (['requests/s', 'iterations/s', 'users'].includes(unit)) data = this.frame.withoutPartialEdges(data);
     const key = `${owner} ${title}`;
     if (!this.#drawn.has(key)) this.#drawn.set(key, new Plot(title, unit === 'ms' ? msText : figureText, { unit }));
     this.#drawn.get(key).show(data);

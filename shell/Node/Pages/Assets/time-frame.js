@@ -8,9 +8,10 @@ class TimeFrame {
     return report.timeline?.intervals.length > (isFinal ? 0 : 1) ? new TimeFrame(report, isFinal) : null;
   }
 
-  constructor({ timeline, workflows }, isFinal) {
+  constructor({ timeline, workflows, events = [] }, isFinal) {
     const [start, end] = rangeOf(timeline);
     this.#start = start;
+    this.events = events.map(event => ({ ...event, at: Date.parse(event.at) / 1000 - start }));
     // The present interval of a running job is not over.
     this.#knownUntil = isFinal ? Infinity : end - timeline.seconds;
     // The plan goes on if the load has ended early.
@@ -18,12 +19,16 @@ class TimeFrame {
     this.span = Math.min(Math.max(end, ...planned), this.#knownUntil) - start;
   }
 
-  // The load fills its last period only in part, so a rate would end in a cliff. Errors in it must still show.
-  withoutPartialEnd(data) {
-    const hasErrors = data.series.some(line => line.shape === 'bars' && line.values.at(-1) > 0);
-    if (this.#knownUntil !== Infinity || data.periods.length < 4 || hasErrors) return data;
-    return { ...data, periods: data.periods.slice(0, -1),
-      series: data.series.map(line => ({ ...line, values: line.values.slice(0, -1) })) };
+  // The load fills its first and last periods only in part, so a constant rate would begin as a ramp and end in a
+  // cliff. Errors in them must still show.
+  withoutPartialEdges(data) {
+    const count = data.periods.length;
+    if (count < 4) return data;
+    const hasErrors = at => data.series.some(line => line.shape === 'bars' && line.values[at] > 0);
+    const edges = this.#knownUntil === Infinity ? [0, count - 1] : [0];
+    const whole = values => values.filter((_, at) => !edges.includes(at) || hasErrors(at));
+    const valuesOf = line => line.values.map((value, at) => line.shape !== 'bars' && edges.includes(at) ? undefined : value);
+    return { ...data, periods: whole(data.periods), series: data.series.map(line => ({ ...line, values: whole(valuesOf(line)) })) };
   }
 
   // The periods in which some timelines can be compared. They end where `within` ends: a step's long interval that
@@ -41,7 +46,7 @@ class TimeFrame {
       return groups.map((group, i) => valueOf(group, periods[i][1] - periods[i][0]));
     };
     return {
-      time: { periods, span: this.span },
+      time: { periods, span: this.span, events: this.events },
       rates: (timeline, field) => values(timeline, (group, length) => sumOf(group.map(each => each[field])) / length),
       levels: (timeline, field) => values(timeline, group => group[0]?.[field] ?? null),
       latencies: (timeline, field) => values(timeline, group => highestLatency(group, field)),

@@ -84,9 +84,8 @@ internal sealed class ToolResults(ToolPlan? plan = null)
         Details?.Add(request with { Error = kind });
         if (!request.IsLoad) Facts.RequestsApart++;
         else if (Details is not null && request.Milliseconds is { } waited)
-            Facts.Users.SeeRequest(request.Name, Details.WallOf(request.At), Time(waited), kind is not null);
-        else if (kind is not null && request.Milliseconds is { } lost && ErrorText.IsTimeout(kind))
-            Facts.Users.SeeTimeouts(1, Time(lost));
+            Facts.Users.SeeRequest(
+                NamedCounts.Own(request.Name), Details.WallOf(request.At), Time(waited), kind is not null);
     }
 
     /// <summary>There were so many users since the last call, or since the load began.</summary>
@@ -157,7 +156,6 @@ internal sealed class ToolResults(ToolPlan? plan = null)
             return;
         }
         AddFailedLatency(waited, count);
-        Facts.Users.SeeTimeouts(count, Time(waited));
     }
 
     public void AddErrors(string kind, long count)

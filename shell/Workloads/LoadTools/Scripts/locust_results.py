@@ -233,13 +233,14 @@ def on_task_left(exception, tasks):
 def tell_cut(user):
     now, (method, url, name) = time.monotonic(), current.request
     # Other clients do not show their requests, so their silence counts.
-    is_waiting = current.is_in_request or not isinstance(user, (users.HttpUser, fasthttp.FastHttpUser))
-    # The last tasks that ended say what is usual.
+    silence = round((now - current.since) * 1000)
+    hides_requests = not isinstance(user, (users.HttpUser, fasthttp.FastHttpUser))
+    # The last tasks that ended say how long a task can sleep.
     if results.tasks:
         results.write()
     tell(as_json(
         at=round(time.time() * 1000), isCut=True, name=name_of(method, name or url, url), task=current.task,
-        openMs=round((now - current.since) * 1000) if is_waiting else None,
+        openMs=silence if current.is_in_request else None, silentMs=silence if hides_requests else 0,
         taskMs=round((now - current.task_began) * 1000) if current.task else None))
     current.task, current.is_in_request = "", False
 
@@ -256,7 +257,6 @@ def on_request_began(_session, method="", url="", name=None, *_, **__):
 
 def on_request_left(exception, _):
     if isinstance(exception, gevent.GreenletExit):
-        results.count("cut")
         current.is_in_request = True
 
 
@@ -304,7 +304,7 @@ def watch_users():
         on_start, on_stop = user.on_start, user.on_stop
 
         def timed_on_start():
-            begin_task("on_start")
+            begin_task("user start")
             try:
                 on_start()
                 time_task()

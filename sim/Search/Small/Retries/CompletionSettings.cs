@@ -9,6 +9,10 @@ namespace Hyperscale.Det.Sim.Search.Small.Retries;
 internal sealed record CompletionSettings(
     int Datacenters, BestEffortSpec? Effort, LateResultPolicy LateResults, int Room = 8)
 {
+    /// <summary>Whether an earlier release stored the job, so that it ends with enough results at once.
+    /// </summary>
+    public bool IsOld { get; init; }
+
     public static BestEffortSpec Enough(int datacenters, bool waitForAll) =>
         new(true, datacenters, CompletionTruth.Term, waitForAll);
 
@@ -17,10 +21,13 @@ internal sealed record CompletionSettings(
         var rng = Rng.Stream(seed, "settings");
         var (slots, room) = (rng.Pick([1, 2, 3, 3]), rng.Pick([1, 2, 8]));
         var effort = rng.Chance(1, 4) ? null : Enough((int)rng.Between(1, slots), rng.Chance(1, 2));
-        return new CompletionSettings(slots, effort, rng.Pick(Enum.GetValues<LateResultPolicy>()), room);
+        return new CompletionSettings(slots, effort, rng.Pick(Enum.GetValues<LateResultPolicy>()), room)
+        {
+            IsOld = rng.Chance(1, 4),
+        };
     }
 
     public override string ToString() =>
         $"{Datacenters} datacenters, {Effort?.ToString() ?? "no best effort"}, late results: {LateResults}; "
-        + $"a log with room for {Room}";
+        + $"a log with room for {Room}{(IsOld ? "; stored before data format 16" : "")}";
 }

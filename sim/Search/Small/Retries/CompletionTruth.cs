@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Search.Small.Retries;
 
 /// <summary>When a job's time is over and how it must end, by the manual.</summary>
 /// <param name="effort">Null without best effort.</param>
-internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules rules)
+internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, bool isOld, Rules rules)
 {
     public const string NotEarly = "no-early-deadline";
     public const string InTime = "deadline-in-time";
@@ -24,6 +24,10 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules r
 
     private readonly Instant?[] _startedAt = new Instant?[slots];
     private readonly bool?[] _hasCompleted = new bool?[slots];
+
+    // What the present leader has heard of each slot, and since when it knows that the results are enough.
+    private readonly (Instant At, bool HasEndedLoad)[] _heard = new (Instant, bool)[slots];
+    private Instant? _enoughAt;
     private Instant? _cancelledAt;
     private bool _isOver;
     private bool _isDue;
@@ -32,17 +36,38 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules r
     // When the leader last learned something. It counts running time and a cancellation from there.
     private Instant _newsAt;
 
-    private Instant Deadline => _cancelledAt + CancelTerm ?? DeadlineFrom(_startedAt);
+    private Instant Deadline =>
+        _cancelledAt + CancelTerm ?? Instant.Sooner(DeadlineFrom(_startedAt), CollectsUntil);
 
-    public void OnNewLeader(Instant now) => _newsAt = now;
+    private Instant CollectsUntil => _enoughAt is not { } since
+        ? Instant.Never
+        : _heard.Where((_, slot) => _startedAt[slot] is not null && _hasCompleted[slot] is null)
+            .Select(heard => Instant.Sooner(
+                heard.At + Duration.FromSeconds(15),
+                since + Duration.FromSeconds(heard.HasEndedLoad ? 40 : 5)))
+            .Aggregate(since, Instant.Later);
+
+    public void OnNewLeader(Instant now)
+    {
+        _newsAt = now;
+        Array.Fill(_heard, (now, false));
+        if (_enoughAt is not null) _enoughAt = now;
+    }
+
+    public void OnLoadEnded(int slot, Instant now) => _heard[slot] = (now, true);
 
     public void OnApplied(JobCommand command, WallTime stamp, Instant now)
     {
         _newsAt = now;
         if (command is JobCommand.SlotStarting starting)
+        {
+            _heard[starting.Slot.Slot] = (now, false);
             _startedAt[starting.Slot.Slot] = Instant.Zero + Duration.FromMilliseconds(stamp.UnixMilliseconds);
+        }
         if (command is JobCommand.SlotReported report)
             _hasCompleted[report.Slot.Slot] = report.Outcome.State == SlotState.Completed;
+        if (effort is { WaitForAll: false } && _hasCompleted.Count(one => one == true) >= effort.MinDcs)
+            _enoughAt ??= now;
         if (command is JobCommand.CancelRequested) _cancelledAt = now;
         _isOver |= command is JobCommand.DeadlineReached or JobCommand.JobUnplaceable;
     }
@@ -96,7 +121,8 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, Rules r
             (_hasCompleted.Count(one => one == true), _hasCompleted.Count(one => one is null));
         var (needed, isOver) = (effort?.MinDcs ?? slots, _isOver || open == 0);
         if (_cancelledAt is not null) return isOver ? JobState.Cancelled : null;
-        if (completed >= needed) return isOver || effort is { WaitForAll: false } ? JobState.Completed : null;
+        if (completed >= needed)
+            return isOver || (isOld && effort is { WaitForAll: false }) ? JobState.Completed : null;
         return isOver || (effort is not null && completed + open < needed) ? JobState.Failed : null;
     }
 

@@ -31,12 +31,16 @@ internal sealed class CompletionWorld : LedgerWorld
         : base(rules)
     {
         var (slots, effort, lateResults, room) = _settings = settings;
-        var terms = new JobTerms(0, 0, effort?.MinDcs ?? slots, effort?.Deadline, lateResults);
+        var terms = new JobTerms(0, 0, effort?.MinDcs ?? slots, effort?.Deadline, lateResults)
+        {
+            JudgesByCounts = !settings.IsOld,
+        };
+        var waits = effort is not null && (effort.WaitForAll == true || !settings.IsOld);
         rules.Spec.Begin(
             "BestEffort", $"Slots={SpecTrace.Numbers(slots)}", $"Mins={{{terms.MinDcs}}}",
-            $"Efforts={Only(effort is not null)}", $"Waits={Only(effort is { WaitForAll: true })}",
+            $"Efforts={Only(effort is not null)}", $"Waits={Only(waits)}",
             $"Merges={Only(terms.LateResults == LateResultPolicy.UpdateResult)}");
-        (Log, _truth) = (new(room), new CompletionTruth(slots, effort, rules));
+        (Log, _truth) = (new(room), new CompletionTruth(slots, effort, settings.IsOld, rules));
         string[] names = [.. Enumerable.Range(0, slots).Select(slot => $"dc{slot}")];
         Propose(new JobCommand.JobCreated(JobOf(slots, 1, effort), null, terms) { Datacenters = names });
         Commit(isLed: true);
@@ -49,6 +53,7 @@ internal sealed class CompletionWorld : LedgerWorld
             Offer($"{slot} starts", 20, () => MayStart(slot), _ => Start(slot), slot);
             Offer(
                 $"{slot} completes", 4, () => MayReport(slot), _ => Report(slot, SlotState.Completed), slot);
+            Offer($"{slot} ends its load", 3, () => MayReport(slot) && !Job.IsEnded, _ => EndLoad(slot));
             Offer($"{slot} fails", 2, () => MayReport(slot), _ => Report(slot, SlotState.Failed), slot);
         }
     }
@@ -183,6 +188,14 @@ internal sealed class CompletionWorld : LedgerWorld
         return Log.TryPropose(command, Wall);
     }
 
+    private void EndLoad(int slot)
+    {
+        var activity = new SlotActivity(WaitsForCores: false, Works: true, HasEndedLoad: true);
+        Step(_machine, new DeadlineInput.SlotHeard(new SlotKey(Id, slot, 1), activity));
+        _truth.OnLoadEnded(slot, Now);
+        Follow();
+    }
+
     private void Follow()
     {
         var job = Job;
@@ -195,6 +208,7 @@ internal sealed class CompletionWorld : LedgerWorld
             isBestEffort ? new(job.Terms.MinDcs, job.Slots.Count) : null, [.. slots])
         {
             IsCancelling = job.IsCancelling,
+            IsCollecting = job.HasEnoughResults,
             IsWatched = isBestEffort,
         };
         Step(_machine, job.IsEnded

@@ -90,6 +90,7 @@ public sealed class GateJobFlowTests
         var second = _bench.Reserve(first.Job, 1, GateBench.West);
         _bench.Receive(GateBench.West, new Message.SlotReserved(second, Duration.Zero));
         _bench.Receive(East, new Message.SlotFinished(first, Specs.Outcome()));
+        _bench.Pass(Duration.FromSeconds(5));
         Assert.Equal(JobState.Completed, _bench.Job(first.Job).State);
         Assert.IsType<Message.CancelSlot>(_bench.Sent.Last(sent => sent.To == GateBench.West).Message);
         _bench.Forget();

@@ -44,9 +44,23 @@ public sealed class WorkerToolTests
     public void A_tool_that_stops_too_slowly_is_not_tried_again()
     {
         _bench.Start(Attempt(), Workflow() with { Tool = new ToolSpec(LoadTool.K6, "visit.js", null, []) });
-        _bench.Pass(Duration.FromSeconds(15), isAnswered: true);
+        // Its duration and timeout, and its graceful stop.
+        _bench.Pass(Duration.FromSeconds(15 + 35), isAnswered: true);
         _bench.Exit(Attempt(), 137);
 
         Assert.True(_bench.Sent.OfType<Message.AttemptFinished>().First().Outcome.IsJudged);
+    }
+
+    [Theory]
+    [InlineData(LoadTool.K6, "--verbose", 35)]
+    [InlineData(LoadTool.Locust, "--stop-timeout=90", 90)]
+    [InlineData(LoadTool.Locust, "--stop-timeout=2m", 120)]
+    [InlineData(LoadTool.Locust, "--stop-timeout=soon", 0)]
+    [InlineData(LoadTool.Wrk, "-s5", 0)]
+    public void The_timeout_begins_after_the_graceful_stop(LoadTool tool, string argument, int seconds)
+    {
+        var workflow = Workflow() with { Tool = new ToolSpec(tool, "script", null, [argument]) };
+
+        Assert.Equal(workflow.Timeout + Duration.FromSeconds(seconds), workflow.Overtime);
     }
 }

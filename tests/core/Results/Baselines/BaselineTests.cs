@@ -34,13 +34,38 @@ public sealed class BaselineTests
     [Fact]
     public void A_run_that_cannot_be_compared_fails_and_says_what_is_missing()
     {
-        var judged = new Baseline(Run(20), 0.1m).Judge(Run(20, seconds: 3, "dc-b"));
+        var judged = new Baseline(Run(20), 0.1m).Judge(Run(20, seconds: 3));
 
         Assert.Equal(JobConclusion.ThresholdCrossed, judged.Conclusion);
         Assert.StartsWith("not compared", judged.Thresholds[^1].Text, StringComparison.Ordinal);
         var notes = string.Join('\n', judged.Notes);
-        Assert.Contains("ran in dc-b, so this datacenter is not compared", notes, StringComparison.Ordinal);
         Assert.Contains("there are too few numbers to compare", notes, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(40)]
+    public void A_run_in_a_nearer_or_farther_datacenter_proves_nothing(int milliseconds)
+    {
+        var judged = new Baseline(Run(20), 0.1m).Judge(Run(milliseconds, datacenter: "dc-b"));
+
+        Assert.Equal(JobConclusion.Inconclusive, judged.Conclusion);
+        Assert.Contains("set datacenters.only", Assert.Single(judged.Notes), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_datacenter_that_is_as_far_from_the_target_is_compared() => Assert.Equal(
+        JobConclusion.Passed, new Baseline(Run(20), 0.1m).Judge(Run(21, datacenter: "dc-b")).Conclusion);
+
+    [Theory]
+    [InlineData(20, 90, JobConclusion.Passed)]
+    [InlineData(30, 5, JobConclusion.ThresholdCrossed)]
+    public void Only_the_shared_datacenters_are_compared(int shared, int other, JobConclusion conclusion)
+    {
+        var elsewhere = Run(other, datacenter: "dc-b");
+        var run = elsewhere with { Datacenters = [.. Run(shared).Datacenters, .. elsewhere.Datacenters] };
+
+        Assert.Equal(conclusion, new Baseline(Run(20), 0.1m).Judge(run).Conclusion);
     }
 
     [Fact]

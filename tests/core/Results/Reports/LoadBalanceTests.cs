@@ -116,7 +116,7 @@ public sealed class LoadBalanceTests
     [InlineData("'p95Ms < 9'", 40_000, 400_000)]
     [InlineData("'maxMs < 50000'", 40_000, 0)]
     [InlineData("'p95Ms < 9'", 1, 0)]
-    public void Seconds_without_an_answer_are_missing_if_users_waited_longer_than_the_job_allows(
+    public void A_job_of_data_format_15_still_lacks_its_seconds_without_an_answer(
         string threshold, long longestMilliseconds, int millionths)
     {
         var seconds = Enumerable.Range(0, 100).Select(second => Timeline.Of(
@@ -129,7 +129,9 @@ public sealed class LoadBalanceTests
             Timeline = seconds.Aggregate((a, b) => a.Merge(b)),
         };
 
-        var report = JobReport.Of(Job(Plain.Replace("rate", "vus"), threshold, Result(stats)));
+        var job = Job(Plain.Replace("rate", "vus"), threshold, Result(stats));
+
+        var report = JobReport.Of(job with { JudgesByCounts = false });
 
         Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths), tolerance: 2000.0);
     }
@@ -156,6 +158,7 @@ public sealed class LoadBalanceTests
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
             NeedsProof = true,
+            JudgesByCounts = true,
         };
     }
 

@@ -46,8 +46,8 @@ public sealed class LoadOverTimeTests
     }
 
     [Theory]
-    [InlineData(10, false)]
-    [InlineData(11, true)]
+    [InlineData(33, false)]
+    [InlineData(34, true)]
     public void Runs_that_the_end_has_cut_are_noted_only_if_they_are_many(int cut, bool isNoted)
     {
         var whole = new PhaseStats(Phase.Run, LatencyHistogram.From([(5000, 100)]));

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Tools;
+using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Tests.Core.Results.Tools;
 
@@ -21,42 +22,47 @@ public sealed class ToolReviewTests
     }
 
     [Theory]
-    [InlineData("export", 8000, false)]
-    [InlineData(ScriptUsers.Start, 9000, false)]
-    [InlineData("endless", 0, true)]
-    public void A_task_that_is_much_older_than_usual_at_the_end_is_lost_time(
-        string task, long lost, bool isNoted)
+    [InlineData("export", 9, 6000, false)]
+    [InlineData("export", 0, 0, false)]
+    [InlineData(ScriptUsers.Start, 0, 7000, false)]
+    [InlineData("endless", 0, 0, true)]
+    public void A_silent_task_has_waited_beyond_the_longest_one(
+        string task, int silentSeconds, long stalled, bool isNoted)
     {
         _facts.Users.SeeIteration("export", At(1), Second);
-        _facts.Users.SeeCutOff(At(10), request: null, (task, Second * 9));
+        _facts.Users.SeeOpenIteration(task, At(10), Second * 9, Second * silentSeconds);
 
-        Assert.Equal(lost, Stats().Unsent!.Stalled);
+        Assert.Equal(stalled, Stalled(), tolerance: 40.0);
         Assert.Equal(isNoted, Stats().Notes.Any(note => note.Text.Contains("not proven")));
     }
 
-    [Fact]
-    public void A_rare_long_path_of_a_script_is_not_overdue()
+    [Theory]
+    [InlineData(1, 7000)]
+    [InlineData(35, 0)]
+    public void An_interrupted_iteration_has_stalled_unless_it_still_got_responses(int last, long stalled)
     {
-        _facts.Users.SeeIteration("shop", At(1), Second, count: 100);
-        _facts.Users.SeeIteration("shop", At(6), Second * 5);
-        _facts.Users.SeeIteration("shop", At(11), Second * 5);
+        _facts.Users.SeeRequest("a", At(1), Second, isError: false);
+        _facts.Users.SeeRequest("a", At(last), Second, isError: false);
+        _facts.Users.SeeAlive(At(40), 1);
+        _facts.Users.SeeInterrupted(1);
 
-        Assert.Equal(0, Stats().Unsent!.Stalled);
+        Assert.Equal(stalled, Stalled(), tolerance: 40.0);
     }
 
     [Fact]
-    public void Iterations_of_a_rate_are_overdue_if_their_queue_grows()
+    public void Iterations_of_a_constant_rate_pile_up_in_a_queue()
     {
         _facts.Users.HasRate = true;
+        _facts.Users.SeeConstantRate(Second * 10);
         for (var tenth = 0; tenth < 100; tenth++)
         {
-            var length = Duration.FromMilliseconds(100 * (tenth + 1));
+            var length = Duration.FromMilliseconds(100 * tenth);
             _facts.Users.SeeIteration("export", At(0) + (length * 2), length);
             _facts.Script.AddRuns(1);
         }
+        _facts.Users.SeeAlive(At(20), 1);
 
-        // Half of them end too late. The youngest of these were not yet late at the end.
-        Assert.InRange(Stats().Iterations!.Overdue, 35, 50);
+        Assert.Equal(50, Assert.Single(Stats().Iterations!.Backlogs).PiledUp);
     }
 
     [Fact]
@@ -72,4 +78,6 @@ public sealed class ToolReviewTests
     private static WallTime At(int second) => new(1_800_000_000_000 + (second * 1000));
 
     private AttemptStats Stats() => new ToolReview(_facts, AttemptStats.None, Second * 10).AtEnd(true);
+
+    private long Stalled() => Stats().Waits.Sum(waits => waits.SumBeyond(WaitStats.StallMin));
 }

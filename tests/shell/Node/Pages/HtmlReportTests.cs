@@ -71,7 +71,7 @@ public sealed class HtmlReportTests : IDisposable
         Assert.Matches(
             @"^target\s+https://shop.test\s+planned load\s+8 requests/s\s+planned duration\s+1 min 30 s",
             await browser.TextAsync(".facts"));
-        Assert.Equal("0:00: sent 5.00, planned 8.00", await FirstPointAsync("Planned and sent load"));
+        Assert.Equal("0:01: sent 5.00, planned 8.00", await FirstPointAsync("Planned and sent load"));
         Assert.Equal("0:00: status 429 1.00, status 503 2.00", await FirstPointAsync("Errors by kind"));
         // The bar of the second kind stands on that of the first one.
         Assert.True(await browser.Page.EvaluateExpressionAsync<bool>("""

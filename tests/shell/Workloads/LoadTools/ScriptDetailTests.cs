@@ -14,7 +14,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 public sealed class ScriptDetailTests
 {
     private const string Columns =
-        "metric_name,timestamp,metric_value,check,group,method,name,service,status,url\n";
+        "metric_name,timestamp,metric_value,check,group,method,name,service,status,url,scenario\n";
 
     // In the lines, ~ stands for the first digits of a time stamp, and the tool starts at ~0000.
     private const long Start = 1_798_505_970_000;
@@ -131,6 +131,9 @@ public sealed class ScriptDetailTests
     [Theory]
     [InlineData("checks,~1000,1,ok", "", true)]
     [InlineData("own,~1000,1", "", true)]
+    [InlineData("metric_name,~1000,1", "", true)]
+    [InlineData("own,~1000,1,,::setup account", "", true)]
+    [InlineData("own,~1000,1,,::setup,,,,,,default", "", true)]
     [InlineData("group_duration,~1000,1,,::a", "", false)]
     [InlineData("own,~1000,1,,::setup\nchecks,~1000,1,ok,::teardown", "", false)]
     [InlineData("own,~1000,1\nchecks,~1000,0,ok", "", false)]

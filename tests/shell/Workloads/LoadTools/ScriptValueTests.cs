@@ -69,6 +69,24 @@ public sealed class ScriptValueTests : IDisposable
         Assert.DoesNotContain(Secret, told, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("K6_LOG_OUTPUT", "none")]
+    [InlineData("K6_LOG_FORMAT", "raw", Explicit = true)]
+    [NeedsLinux]
+    public async Task No_variable_of_the_worker_hides_the_exceptions_of_k6(string name, string value)
+    {
+        Assert.SkipWhen(ProgramSearch.Find("k6") is null, "k6 is not installed");
+        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        var job = Path.Combine(_folder, "job.json");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "a.js"), K6, Cancellation);
+        await File.WriteAllBytesAsync(job, Job("k6", "a.js"), Cancellation);
+
+        await using var run = CliProcess.StartWith(
+            (name, value), ["run", job, "--target", target.Url, "--out", _folder, .. CliCall.Small]);
+
+        Assert.Contains("threw an exception", (await run.EndAsync()).Out, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Its_secrets_are_erased_and_it_gets_no_settings()
     {

@@ -26,7 +26,7 @@ public sealed class ToolArgumentTests
     [Fact]
     public void K6_gets_the_whole_load_and_a_segment_of_it() => Assert.Contains(
         "--stage 10s:5,10s:5 --execution-segment 0:1/2 "
-        + "--execution-segment-sequence 0,1/2,1 --tag a=b load.txt",
+        + "--execution-segment-sequence 0,1/2,1 --tag a=b --quiet=false load.txt",
         ArgumentsOf(LoadTool.K6, vus: 5, rate: null), StringComparison.Ordinal);
 
     [Fact]

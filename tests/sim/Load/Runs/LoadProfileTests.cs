@@ -14,6 +14,7 @@ public sealed class LoadProfileTests
     [InlineData(1, "twin")]
     [InlineData(2, "toolTwin")]
     [InlineData(3, "worseTarget")]
+    [InlineData(33, "share")]
     [InlineData(23, "gap")]
     [InlineData(6, "limit")]
     [InlineData(9, "baseline")]

@@ -143,6 +143,7 @@ public sealed class GateExplainTests
             running.CompletesWhen);
 
         _bench.Receive(East, new Message.SlotFinished(east, Specs.Outcome()));
+        _bench.Pass(Duration.FromSeconds(5));
         var ended = Explain(job);
         Assert.Equal((CompletionReason.MinDcsReached, ""), (ended.Completion, ended.CompletesWhen));
     }

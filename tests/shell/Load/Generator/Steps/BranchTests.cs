@@ -66,15 +66,15 @@ public sealed class BranchTests
     }
 
     [Theory]
-    [InlineData("$.wait", 1)]
+    [InlineData("$.wait", 10_000)]
     [InlineData("$.none", 0)]
-    public void Only_a_pause_that_the_target_has_asked_for_is_its_fault(string path, int overdue)
+    public void Only_a_pause_that_the_target_has_asked_for_is_its_fault(string path, int away)
     {
         var stats = new YamlJob(
             $$"""{ url: @/a, extract: { wait: { json: {{path}}, default: 2 } }, think: '${wait}h' }""",
             Load: "vus: 1, duration: 10s").RunOn(_target);
 
-        Assert.Equal(overdue, stats.Iterations!.Overdue);
+        Assert.Equal(away, stats.Unsent!.Stalled, tolerance: 100.0);
     }
 
     [Fact]

@@ -94,9 +94,8 @@ public sealed class FlowTests
         var stats = new YamlJob("{ until: '${run} == 1', url: @/a }", Load: "vus: 1, duration: 2s")
             .RunOn(_target);
 
-        var runs = stats.Traffic!.Of(Phase.Run)!;
-        Assert.Equal(2, runs.Count);
-        Assert.InRange(runs.Mean.Milliseconds, 950, 1100);
+        Assert.Equal(1, stats.Traffic!.Of(Phase.Run).Count);
+        Assert.InRange(Assert.Single(stats.Waits).Open.Max.Milliseconds, 1800, 2100);
     }
 
     [Fact]
@@ -106,7 +105,7 @@ public sealed class FlowTests
             "{ url: @/a, think: 5s, if: '${vu} == 1' }, { url: @/b, think: 1s }",
             Load: "vus: 2, duration: 2s").RunOn(_target);
 
-        Assert.InRange(stats.Traffic!.Of(Phase.Run).Max.Milliseconds, 1990, 2020);
+        Assert.InRange(Assert.Single(stats.Waits).Open.Max.Milliseconds, 1990, 2020);
     }
 
     [Theory]

@@ -1,0 +1,69 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Results.Waits;
+
+/// <summary>A time of a load, counted from its start.</summary>
+/// <param name="PeakLevel">As in <see cref="WaitStats"/>.</param>
+public readonly record struct LoadSpan(Duration From, Duration To, long PeakLevel = 0);
+
+/// <summary>Records <see cref="WaitStats"/>. Times count from the start of the load.</summary>
+/// <param name="counted">The times in which users can stall; empty for a rate.</param>
+public sealed class WaitRecorder(IReadOnlyList<LoadSpan> counted)
+{
+    private readonly SortedMap<string, List<Kind>> _steps = [];
+
+    /// <summary>A user has waited for the target.</summary>
+    public void Record(string step, Phase? phase, Duration from, Duration to, long users = 1)
+    {
+        if (to - from <= WaitStats.StallMin) return;
+        foreach (var span in counted)
+        {
+            var ageAtEnd = Duration.Shorter(to, span.To) - from;
+            if (to <= span.From || ageAtEnd <= WaitStats.StallMin) continue;
+            var kind = FindOrAdd(step, phase, span.PeakLevel);
+            Add(kind.AgesAtEnd, ageAtEnd, users);
+            if (span.From - from > WaitStats.StallMin) Add(kind.AgesAtStart, span.From - from, users);
+        }
+    }
+
+    /// <summary>A wait was cut off, so it has no latency.</summary>
+    public void RecordOpen(string step, Phase? phase, Duration age) =>
+        Add(FindOrAdd(step, phase, peakLevel: 0).Open, age, count: 1);
+
+    public IReadOnlyList<WaitStats> ToStats() => WaitStats.Merge([],
+    [
+        .. _steps.Values.SelectMany(kinds => kinds).Select(kind => kind.Key with
+        {
+            AgesAtEnd = ToHistogram(kind.AgesAtEnd),
+            AgesAtStart = ToHistogram(kind.AgesAtStart),
+            Open = ToHistogram(kind.Open),
+        }),
+    ]);
+
+    // These waits are few, and a HistogramRecorder is large.
+    private static void Add(SortedMap<int, long> buckets, Duration age, long count)
+    {
+        var index = HistogramBuckets.IndexOf(Math.Clamp(age.Nanoseconds, 0, HistogramBuckets.LatencyMax));
+        buckets[index] = buckets.GetValueOrDefault(index) + count;
+    }
+
+    private static LatencyHistogram ToHistogram(SortedMap<int, long> buckets) =>
+        LatencyHistogram.From(buckets.Select(one => (HistogramBuckets.MiddleOf(one.Key) / 1000, one.Value)));
+
+    private Kind FindOrAdd(string step, Phase? phase, long peakLevel)
+    {
+        // A script can have any number of names.
+        if (_steps.Count > JobLimits.StepsMax && !_steps.ContainsKey(step)) step = "";
+        if (!_steps.TryGetValue(step, out var kinds)) _steps[step] = kinds = [];
+        foreach (var kind in kinds)
+            if (kind.Key.Phase == phase && kind.Key.PeakLevel == peakLevel) return kind;
+        kinds.Add(new Kind(new WaitStats(step, phase, peakLevel), [], [], []));
+        return kinds[^1];
+    }
+
+    private sealed record Kind(
+        WaitStats Key, SortedMap<int, long> AgesAtEnd, SortedMap<int, long> AgesAtStart,
+        SortedMap<int, long> Open);
+}

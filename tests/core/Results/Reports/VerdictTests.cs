@@ -1,0 +1,204 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Tests.Core.Load;
+
+namespace Hyperscale.Det.Tests.Core.Results.Reports;
+
+/// <summary>The manual's rule, from the responses of a target to the conclusion.</summary>
+public sealed class VerdictTests
+{
+    private const string A = "{ 'name': 'a', 'url': 'http://h/' }";
+    private const string B = "{ 'name': 'b', 'url': 'http://h/' }";
+    private const string Users = $"'vus': 4, 'duration': '30s', 'steps': [{A}]";
+    private const string Browsing = "{ 'name': 'c', 'url': 'http://h/', 'repeat': 100, 'think': '1s' }";
+
+    [Theory]
+    [InlineData("'p95Ms < 500'", 18)]
+    [InlineData("'p95Ms < 2000'", 16)]
+    [InlineData("'p95Ms < 2000', 'run.p95Ms < 30000', 'maxMs < 60000'", 16)]
+    [InlineData("'run.p95Ms < 3000'", 14)]
+    [InlineData("'p95Ms < 15000'", 0)]
+    public void A_hang_is_missing_beyond_twice_the_strictest_threshold(string thresholds, int seconds) =>
+        AssertMissing(seconds / 30.0, Run(Users, thresholds, Hang(5, 25)));
+
+    [Fact]
+    public void Without_a_threshold_on_a_time_a_hang_is_a_note()
+    {
+        var report = Run(Users, "'errorRate < 0.01'", Hang(5, 25));
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+        Assert.Contains("requests stalled for over 2 s", Assert.Single(report.Notes));
+    }
+
+    [Theory]
+    [InlineData(29, 50, 0)]
+    [InlineData(24, 50, 4)]
+    [InlineData(1, 15, 5)]
+    public void Only_the_time_between_the_warm_up_and_the_end_is_missing(int from, int until, int seconds) =>
+        AssertMissing(seconds / 20.0, Run($"{Users}, 'warmUp': '10s'", "'p95Ms < 500'", Hang(from, until)));
+
+    [Fact]
+    public void A_long_test_does_not_hide_a_hang_in_its_spike()
+    {
+        const string spike = $$"""
+            'vus': 1, 'steps': [{{A}}], 'stages': [{ 'duration': '600s', 'vus': 1 },
+              { 'duration': 0, 'vus': 3 }, { 'duration': '10s', 'vus': 3 }]
+            """;
+
+        AssertMissing(0.4, Run(spike, "'p95Ms < 500'", Hang(602, 608)));
+    }
+
+    [Fact]
+    public void A_rare_step_that_is_always_slow_does_not_stall() => AssertMissing(0, Run(
+        $"'vus': 2, 'duration': '5m', 'steps': [{A}, {Browsing}]", "'p95Ms < 500'",
+        (step, _) => (200, step == 0 ? 9000 : 100)));
+
+    [Theory]
+    [InlineData("'vus': 5")]
+    [InlineData("'rate': 20")]
+    [InlineData("'vus': 5, 'warmUp': '2s'")]
+    public void Sessions_that_outlast_the_load_pass_without_a_note(string load)
+    {
+        var report = Run(
+            $"{load}, 'duration': '15s', 'steps': [{Browsing}]",
+            "'p95Ms < 500', 'iterationErrorRate < 0.01', 'run.p95Ms < 200000'", (_, _) => (200, 200));
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+        Assert.Empty(report.Notes);
+    }
+
+    [Fact]
+    public void A_threshold_sees_open_iterations_with_their_age() => Assert.Equal(
+        15_000,
+        (double)Run($"'vus': 1, 'duration': '15s', 'steps': [{Browsing}]", "'run.maxMs < 9000'", Hang(0, 0))
+            .Thresholds.Single(one => !one.Passed).Value!,
+        tolerance: 100);
+
+    [Theory]
+    [InlineData(100, 1, 0)]
+    [InlineData(125, 1, 0.2)]
+    [InlineData(125, 3, 0.2)]
+    [InlineData(400, 1, 0.75)]
+    public void A_rate_lacks_what_piles_up_in_a_queue(int serviceMilliseconds, int loops, double share)
+    {
+        var freeAt = 0L;
+
+        var report =
+            Run($"'rate': 10, 'duration': '30s', 'steps': [{A}]", "'errorRate < 0.01'", Queue, loops);
+
+        AssertMissing(share, report);
+
+        (int, int) Queue(int step, long now)
+        {
+            freeAt = Math.Max(freeAt, now) + serviceMilliseconds;
+            return (200, (int)(freeAt - now));
+        }
+    }
+
+    [Theory]
+    [InlineData(3000, 3000)]
+    [InlineData(8000, 8000)]
+    [InlineData(10, 400)]
+    public void A_steady_delay_and_a_hiccup_do_not_pile_up(int usual, int atEnd) => AssertMissing(0, Run(
+        $"'rate': 100, 'duration': '10s', 'steps': [{A}]", "'errorRate < 0.01'",
+        (_, now) => (200, now < 9500 ? usual : atEnd)));
+
+    [Theory]
+    [InlineData("'p95Ms < 500'", JobConclusion.Inconclusive)]
+    [InlineData("'errorRate < 0.2'", JobConclusion.Passed)]
+    [InlineData("", JobConclusion.Passed)]
+    public void Failures_of_the_last_step_are_missing_unless_a_threshold_allows_them(
+        string thresholds, JobConclusion conclusion) => Assert.Equal(conclusion, Run(
+        $"'rate': 10, 'duration': '10s', 'steps': [{A}, {B}]", thresholds,
+        (step, now) => (step == 1 && now < 3000 ? 500 : 200, 10)).Conclusion);
+
+    [Fact]
+    public void No_loop_makes_up_for_a_step_that_always_fails() => Assert.Equal(
+        JobConclusion.Inconclusive,
+        Run($"'vus': 2, 'duration': '5m', 'steps': [{Browsing}, {B}]", "'errorRate < 0.05'",
+            (step, _) => (step == 1 ? 500 : 200, 10)).Conclusion);
+
+    [Theory]
+    [InlineData(302, "", "workflow 'w' got only redirects")]
+    [InlineData(302, ", 'expect': [302]", null)]
+    [InlineData(304, "", null)]
+    public void The_conclusion_tells_of_redirects_that_nobody_expects(int status, string more, string? text)
+    {
+        var report = Run(
+            $"'rate': 1, 'duration': '2s', 'http': {{ 'url': 'http://h/'{more} }}", "",
+            (_, _) => (status, 9));
+
+        Assert.Equal((JobConclusion.Passed, text), (report.Conclusion, report.Caveats?.Single()));
+    }
+
+    [Theory]
+    [InlineData("", JobConclusion.Passed)]
+    [InlineData("{ 'condition': 'checkRate >= 1', 'check': 'left' }", JobConclusion.ThresholdCrossed)]
+    [InlineData("{ 'condition': 'checkRate >= 1', 'check': 'up' }", JobConclusion.Passed)]
+    public void A_threshold_can_name_a_check_of_after(string thresholds, JobConclusion conclusion)
+    {
+        const string after = """
+            'after': [{ 'url': 'http://h/',
+              'check': { 'left': { 'status': 200 }, 'up': { 'status': 201 } } }],
+            """;
+        var stats = AttemptStats.None with { Checks = [new("/", "left", 0, 1), new("/", "up", 1, 0)] };
+        var job = End(Users, $"{after} 'thresholds': [{thresholds}],", Result(Users, Hang(0, 0)));
+
+        var report = ReportJson.Of(job with { After = new(BeforeAfterState.Failed, "") { Stats = stats } });
+
+        Assert.Equal(conclusion, report.Conclusion);
+        Assert.Equal(["check 'left' of the after steps failed"], report.Caveats);
+    }
+
+    [Fact]
+    public void An_idle_worker_does_not_change_the_rate()
+    {
+        var busy = Result(Users, Hang(0, 0));
+        var idle = busy with { Workflow = 1, Outcome = busy.Outcome with { Stats = AttemptStats.None } };
+
+        Assert.Equal(40, ReportJson.Of(End($"{Users}, 'workers': 2", "", busy, idle)).Cells[0].Numbers.Rate);
+    }
+
+    [Fact]
+    public void A_lost_worker_and_its_retry_are_events()
+    {
+        var first = Result(Users, Hang(0, 0));
+        var second = first.Outcome with { Stats = first.Stats with { Began = new WallTime(42_000) } };
+        var retried = new WorkflowResult(0, 2, "heir", second)
+        {
+            Earlier = [new(1, "worker", AttemptState.Lost, "", first.Stats)],
+        };
+
+        Assert.Equal(
+            [new(new(30_000), "worker lost", "worker"), new(new(42_000), "retry", "heir")],
+            ReportJson.Of(End(Users, "", retried)).Events);
+    }
+
+    private static void AssertMissing(double share, ReportJson report) =>
+        Assert.Equal(share, (double)(report.MissingLoad?.Single().Share ?? 0), tolerance: 0.01);
+
+    private static Func<int, long, (int, int)> Hang(int from, int until) =>
+        (_, now) => (200, now >= from * 1000 && now < until * 1000 ? (int)((until * 1000) - now) : 100);
+
+    private static ReportJson Run(
+        string workflow, string thresholds, Func<int, long, (int, int)> target, int loops = 1) =>
+        ReportJson.Of(End(workflow, $"'thresholds': [{thresholds}],", Result(workflow, target, loops)));
+
+    private static WorkflowResult Result(string workflow, Func<int, long, (int, int)> target, int loops = 1)
+    {
+        var stats = new ScriptedHost(workflow.Replace('\'', '"'), loops) { Target = target }.Run();
+        return new(0, 1, "worker", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default));
+    }
+
+    private static JobStatus End(string workflow, string job, params WorkflowResult[] results) => new(
+        default, ScriptedHost.Read(workflow.Replace('\'', '"'), job.Replace('\'', '"')), JobState.Completed,
+        "", 1, default, null,
+        [new(0, "a", SlotPhase.Reported, "", new(SlotState.Completed, "", results), [])])
+    {
+        MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
+        NeedsProof = true,
+        JudgesByCounts = true,
+    };
+}
