@@ -36,6 +36,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         {
             if (slot.Outcome is { } outcome)
                 truth = truth.With(Judge(job, slot.Slot, slot.Datacenter, outcome));
+            else if (job.State == JobState.Completed) truth = truth.With(JudgeLeftOut(job, slot));
         }
 
         IsWhole(job);
@@ -61,6 +62,16 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         }
 
         return truth;
+    }
+
+    /// <summary>Best effort keeps the last progress of a slot, which has one sum for all attempts.</summary>
+    private Sum JudgeLeftOut(JobStatus job, SlotStatus slot)
+    {
+        foreach (var progress in slot.Workflows)
+            JudgeAllUpTo(
+                $"w{progress.Workflow} of {job.Id}/{slot.Slot}, which was left out,",
+                _newest.GetValueOrDefault((job.Id, slot.Slot, progress.Workflow)), progress.Stats);
+        return slot.Workflows.Aggregate(default(Sum), (sum, progress) => sum.With(Sum.Of(progress.Stats)));
     }
 
     private void JudgeAttempts(JobStatus job, int slot, string what, WorkflowResult result)

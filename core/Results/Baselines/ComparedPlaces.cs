@@ -40,8 +40,9 @@ internal sealed class ComparedPlaces
     // connect, so a run that is faster elsewhere is not trusted.
     private static bool AreAlike(ReportJson a, ReportJson b)
     {
-        var distances = a.Datacenters.Concat(b.Datacenters)
-            .Select(part => part.Numbers.Phases?.Connecting?.MinMs ?? part.Numbers.MinMs).ToList();
+        var all = a.Datacenters.Concat(b.Datacenters).Select(part => part.Numbers).ToList();
+        var distances = all.ConvertAll(numbers => numbers.Phases?.Connecting?.MinMs);
+        if (distances.Contains(null)) distances = all.ConvertAll(numbers => numbers.MinMs);
         return !IsFarAbove(distances.Max(), distances.Min()) && !IsFarAbove(a.Totals.P50Ms, b.Totals.P50Ms);
     }
 

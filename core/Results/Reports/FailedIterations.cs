@@ -17,6 +17,19 @@ internal sealed class FailedIterations(
     /// <param name="iterations">Null if they were not counted.</param>
     public IEnumerable<LoadGap> Gaps(IterationStats? iterations)
     {
+        var gaps = FindFailedIterations(iterations).ToList();
+        if (!inAnyStep || workflow.Tool is null || limits.Exists(AllowsErrors)) return gaps;
+        // A tool goes on after a request that failed, so only that request is missing.
+        var share = Share(runs.Sum(run => run.Stats.Errors), runs.Sum(run => run.Stats.Requests));
+        var more = share - gaps.Sum(gap => gap.Millionths);
+        return more > 0 ? [.. gaps, new(more, MissingCause.FailedRuns, "requests failed")] : gaps;
+
+        static bool AllowsErrors(Threshold limit) =>
+            IsOnFailures(limit) || limit.Metric == ThresholdMetric.IterationErrorRate;
+    }
+
+    private IEnumerable<LoadGap> FindFailedIterations(IterationStats? iterations)
+    {
         if (iterations is null) return steps is null ? [] : OfRequests(steps);
         var isOneRequest = workflow is { Tool: null, Scenario: null or { Steps: [{ IsOneRequest: true }] } };
         if (iterations.Failed == 0 || (isOneRequest && !inAnyStep)) return [];

@@ -64,12 +64,14 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         select (Lost: same.Sum(one => one.Lost), Text: Describe(worst.Waits, worst.Limit)))
         .DefaultIfEmpty((Lost: 0, Text: "")).MaxBy(sum => sum.Lost);
 
-    private static string Describe(WaitStats waits, Duration limit)
+    private string Describe(WaitStats waits, Duration limit)
     {
         var what = waits.Phase switch
         {
             Phase.Run => "iterations took",
             Phase.FirstEvent or Phase.BetweenEvents => "streams were silent for",
+            _ when waits.Step == "" && workflow.Tool?.Tool == LoadTool.K6 =>
+                "k6 cut off iterations that hung or slept for",
             _ => "requests stalled for",
         };
         return $"{what} over {ReportNotes.Seconds(limit)}"

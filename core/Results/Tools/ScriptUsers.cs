@@ -120,26 +120,26 @@ public sealed class ScriptUsers(ToolPlan plan)
     }
 
     /// <summary>A tool has given up on so many iterations, and tells nothing of their requests. They count as
-    /// waiting only if none of them still got a response.</summary>
+    /// waiting only if others have ended, and none of them still got a response.</summary>
     public void SeeInterrupted(long count)
     {
         if (_began is null || count <= 0) return;
         count = Math.Min(count, int.MaxValue);
         _backlog?.RecordUndated(count);
-        var longest = _longestIterations.Values.Max(one => (Duration?)one);
-        HasEndlessIterations = longest is null;
+        HasEndlessIterations = _longestIterations.Count == 0;
+        if (HasEndlessIterations) return;
+        var longest = _longestIterations.Values.Max();
         if (_lastSuccess > Duration.Longer(_lastIteration, plan.Duration)) return;
         if (HasRate)
         {
-            if (_sampledAt - _lastSuccess > Duration.Longer(WaitStats.StallMin, longest ?? Duration.Zero))
-                Unfinished = count;
+            if (_sampledAt - _lastSuccess > Duration.Longer(WaitStats.StallMin, longest)) Unfinished = count;
             return;
         }
 
         // They had the users' time that no other iteration had.
         var left = (_alive - _inIterations - ((decimal)_peak * SampleSlack.Milliseconds)) / count;
         var age = Duration.FromMilliseconds((long)Math.Clamp(left, 0, _sampledAt.Milliseconds));
-        var from = (_sampledAt - age + longest) ?? _lastSuccess;
+        var from = _sampledAt - age + longest;
         _waits.Record("", null, from, _sampledAt, count);
         if (Duration.Shorter(_sampledAt, plan.Duration) - from > WaitStats.StallMin) Unfinished = count;
     }

@@ -88,7 +88,7 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
                 + "the duration, or its last iterations ended late";
         if (isWhole && facts.Users.HasEndlessIterations)
             yield return "a task or scenario of the script never came to its end, so it is not proven that "
-                + "it gets on";
+                + "it did not hang";
         if (isWhole && IsTooShort && (HasRequests || WorksWithoutRequests))
             yield return $"{_plan.Name} ended the load before the duration of {_plan.Duration} was over";
     }

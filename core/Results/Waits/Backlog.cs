@@ -25,15 +25,19 @@ public sealed partial record Backlog(
     // Any target can pause for this long just before the end.
     private static readonly Duration Hiccup = Duration.FromMilliseconds(500);
 
-    /// <summary>How many iterations have piled up. The first half had the same growth as the second.
+    /// <summary>How many iterations have piled up: the growth, and at most as many from the first half.
     /// </summary>
-    public long PiledUp => Fastest <= Length / 2 && IsBeyondChance ? Math.Min(2 * Growth, AtEnd) : 0;
+    public long PiledUp => Fastest <= Length / 2 && IsBeyondChance ? Growth + Math.Min(Growth, Queued) : 0;
 
     private long Growth => AtEnd - AtMiddle;
 
-    // Iterations begin evenly. So their open number varies by chance only as far as they end out of order.
+    // Those at the middle that even the fastest iterations would not have left open.
+    private long Queued => Math.Max(0, AtMiddle - CountBegunIn(Fastest ?? Duration.Zero));
+
+    // A queue grows in both halves. A late growth can be a target that has settled at a longer latency.
+    // Iterations begin evenly, so their open number varies by chance only as far as they end out of order.
     private bool IsBeyondChance =>
-        (Int128)Growth * Length.Nanoseconds > (Int128)Begun * Hiccup.Nanoseconds
+        Growth > CountBegunIn(2 * Queued >= Growth ? Hiccup : WaitStats.StallMin)
         && (Int128)Growth * Growth > (Int128)Deviations * Deviations * (Overtaken + 1);
 
     /// <summary>Exact, in any order.</summary>
@@ -45,6 +49,9 @@ public sealed partial record Backlog(
                 Sum(same, one => one.AtMiddle), Sum(same, one => one.AtEnd), Sum(same, one => one.Overtaken),
                 same.Min(one => one.Fastest))),
     ];
+
+    private long CountBegunIn(Duration time) =>
+        (long)Int128.Min(Begun, (Int128)Begun * time.Nanoseconds / Math.Max(1, Length.Nanoseconds));
 
     private static long Sum(IEnumerable<Backlog> parts, Func<Backlog, long> count) =>
         Math.Min(parts.Sum(count), JobLimits.CountMax);

@@ -95,6 +95,9 @@ internal static class ConclusionText
             TellRefusals(report),
             report.ThresholdsPassed && ListMissing(report) is [var most, ..] ? Shorten(most, report) : null,
             dropped == 0 ? null : $"{Figures.Counted(dropped, "request")} could not be sent",
+            report is { State: JobState.Completed, Coverage: var places } && places.Completed < places.Slots
+                ? $"only {places.Completed} of {places.Slots} datacenters completed"
+                : null,
         ];
         return [.. all.OfType<string>()];
     }
@@ -123,8 +126,10 @@ internal static class ConclusionText
     {
         if (missing.Cause == MissingCause.FailedRuns && report.Totals.Errors > 0)
             return !missing.IsTolerated && report.Conclusion == JobConclusion.Inconclusive;
-        return !missing.IsTolerated
-            || missing.Share > (report.Totals is { Errors: 0, Dropped: 0 } ? ShareWorthWords : ShareOfMany);
+        // Healthy targets have a few long waits too.
+        var isUsual =
+            missing.Cause == MissingCause.Unfinished || report.Totals is not { Errors: 0, Dropped: 0 };
+        return !missing.IsTolerated || missing.Share > (isUsual ? ShareOfMany : ShareWorthWords);
     }
 
     private static string Crossed(ReportJson report)

@@ -20,7 +20,7 @@ internal sealed class K6Adapter : ToolAdapter
     public override IEnumerable<string> Unset =>
     [
         "K6_LOG_OUTPUT", "K6_LOG_FORMAT", "K6_SYSTEM_TAGS", "K6_CSV_FILENAME", "K6_CSV_SAVE_INTERVAL",
-        "K6_PAUSED", "K6_LINGER",
+        "K6_PAUSED", "K6_LINGER", "K6_VUS", "K6_DURATION", "K6_ITERATIONS", "K6_STAGES",
     ];
 
     public override bool HidesErrors(ToolConfig config) => OptionsAgainstLog(config).Any();

@@ -71,7 +71,7 @@ internal sealed partial class K6Messages(bool hasVus)
         results.Facts.Users.SeeInterrupted(_interrupted);
         // As for job files, the end may cut off up to a quarter of the iterations without a note.
         if (3 * _interrupted > (results.Facts.Script.Runs ?? 0))
-            results.Note("k6 cut off an iteration; its open request is not in the result", _interrupted);
+            results.Note("k6 cut off an iteration at the end; open requests are not counted", _interrupted);
         // k6 cannot sum up nothing, on a worker that the script has no work for.
         if (!results.IsEmpty) results.Note(LoggedError, NoSummary, _failedSummaries);
     }

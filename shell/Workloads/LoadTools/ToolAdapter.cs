@@ -34,7 +34,7 @@ internal abstract class ToolAdapter
     /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
     public virtual IEnumerable<string> Environment(ToolConfig config) => [];
 
-    /// <summary>Variables of the worker that it must not get, because they change what its reader needs.
+    /// <summary>Variables of the worker that it must not get, because they change its load or its results.
     /// </summary>
     public virtual IEnumerable<string> Unset => [];
 

@@ -33,15 +33,18 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
         var job = new JsonObject
         {
             ["name"] = "twin",
-            ["thresholds"] = new JsonArray("p50Ms < 1000", "errorRate < 0.02"),
+            ["thresholds"] = new JsonArray("p50Ms < 1000", rng.Pick(["errorRate < 0.02", "requests > 0"])),
             ["workflows"] = new JsonArray(workflow),
         };
         // Against a target that is slow from the start, only a threshold can say what is too slow.
         var from = Duration.FromSeconds(
             harm == ToolHarm.AnswersAfterEnd ? seconds / 2 : rng.Pick([0, seconds / 10, seconds / 2]));
+        // Until an iteration has ended, k6 cannot tell a hang from a sleep.
+        if (isK6 && harm == ToolHarm.Hangs) from += Duration.FromSeconds(1);
+        var hitsAll = harm is ToolHarm.Pauses or ToolHarm.Fails;
         return new ToolTwinTrial(
             seed, new LoadJob(JobWriter.Text(job), new Dictionary<string, string> { [script] = "a script" }),
-            new ToolTrouble(harm, harm == ToolHarm.Pauses ? 100 : rng.Pick([5, 20, 50, 100]), from));
+            new ToolTrouble(harm, hitsAll ? 100 : rng.Pick([5, 20, 50, 100]), from));
     }
 
     public IEnumerable<string> Troubles() => [$"second run: {Trouble}"];

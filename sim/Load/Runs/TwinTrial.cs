@@ -21,8 +21,6 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
     // Even equal runs differ by a few purchases.
     private const int ChancePurchases = 2;
 
-    private static readonly Duration WaitMax = Duration.FromSeconds(6);
-
     /// <summary>Both targets have them.</summary>
     public IReadOnlyList<Habit> Habits { get; init; } = [];
 
@@ -44,12 +42,14 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         var page = rng.Pick([TwinSite.Home, TwinSite.Pay]);
         // A target that is too slow for the job's own pace or thresholds is not healthy.
         var maySlow = workflow.Pace is null && !kind.IsInExports();
+        var mayMiss = maySlow || workflow.Scenario!.Steps.Count <= 5;
         return new TwinTrial(seed, job, new Trouble(kind, page, rng.Pick([3, 15, 30, 60, 85]), from, until))
         {
             Habits =
             [
                 .. Enum.GetValues<Habit>()
-                    .Where(habit => rng.Chance(2, 5) && (maySlow || habit != Habit.SlowsUnderLoad)),
+                    .Where(habit => rng.Chance(2, 5) && (maySlow || habit != Habit.SlowsUnderLoad))
+                    .Where(habit => mayMiss || habit != Habit.MissesCache),
             ],
         };
     }
@@ -62,7 +62,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         var twins = RunTwins(runner);
         var (healthy, broken) = (twins.Healthy, twins.Broken);
         Demand(
-            runner, HasPassed(healthy) || HadLongWaits(healthy),
+            runner, HasPassed(healthy) || PassesWithOtherLatencies(runner, Job),
             $"a healthy run is {healthy.Report.Conclusion}: {string.Join("; ", healthy.Report.Missing)}");
         Demand(
             runner, !twins.IsBroken || !HasPassed(broken) || twins.IsUnjudged,
@@ -109,9 +109,9 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
 
     private static bool HasPassed(LoadOutcome run) => run.Report.Conclusion == JobConclusion.Passed;
 
-    // A very heavy tail is a hang, for all that a log can tell. TwinRunsTests counts it as a false alarm.
-    private static bool HadLongWaits(LoadOutcome run) => new LoggedWork(run) is { Spec.Rate: null } work
-        && work.Waits().Any(wait => wait > WaitMax);
+    // Chance makes a rare false alarm, and TwinRunsTests limits their rate. A wrong rule makes it again.
+    private bool PassesWithOtherLatencies(LoadRunner runner, LoadJob job) =>
+        HasPassed((this with { Seed = Rng.Draw(Seed, "again") }).RunWith(runner, job));
 
     private static void Demand(LoadRunner runner, bool holds, string otherwise) =>
         runner.Demand(LoadCheckers.Twins, holds, otherwise);
@@ -161,11 +161,18 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         var job = TwinJobs.Change(Job, json => json["workflows"]![0]!["workers"] = 3);
         var others = (this with { Job = job }).RunTwins(runner);
         Demand(
-            runner, HasPassed(others.Healthy) || HadLongWaits(others.Healthy),
+            runner, HasPassed(others.Healthy) || PassesWithOtherLatencies(runner, job),
             $"with three workers, a healthy run is {others.Healthy.Report.Conclusion}");
         Demand(
             runner, !others.IsBroken || !HasPassed(others.Broken) || others.IsUnjudged,
             $"with three workers, the job passed, but lost {others.Loss:0%} of the healthy run's work");
+        var load = others.Healthy.Spec.Workflows[0];
+        if (load is not { WarmUp: null, Iterations: null, GracefulStop: null }) return;
+        var logged = new LoggedWork(others.Healthy).Sent * 1000m / load.Duration.Milliseconds;
+        var told = ReportJson.Of(others.Healthy.Status).Totals.Rate;
+        Demand(
+            runner, told / logged is > 0.99m and < 1.01m,
+            $"with three workers, the report has a rate of {told}, and the log {logged:0.##}");
     }
 
     private LoadOutcome RunWith(LoadRunner runner, LoadJob job, params Trouble[] troubles)

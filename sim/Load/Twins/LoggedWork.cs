@@ -27,6 +27,8 @@ internal sealed class LoggedWork
 
     public int Begun => _iterations.Count;
 
+    public int Sent => _workflow.Load.Count;
+
     /// <summary>Failed requests, and polling loops that gave up.</summary>
     public int Errors => _workflow.Load.Count(line => line.HasFailed) + _iterations.Count(HasGivenUp);
 
@@ -36,7 +38,7 @@ internal sealed class LoggedWork
         && lines[^1].Step == _workflow.Steps[^1]);
 
     /// <summary>The requests, with each polling loop as one.</summary>
-    public int Requests => _workflow.Load.Count - Count(TwinSite.Poll) + Count(TwinSite.Export);
+    public int Requests => Sent - Count(TwinSite.Poll) + Count(TwinSite.Export);
 
     public int Count(string step) => _workflow.Load.Count(line => line.Step?.Name == step);
 
@@ -48,7 +50,7 @@ internal sealed class LoggedWork
             .Count(at => at >= from && at < until));
 
     /// <summary>The waits for responses, as far as they lie within the duration.</summary>
-    public IEnumerable<Duration> Waits() => _workflow.Load.Where(line => line.Step?.Name != TwinSite.Report)
+    public IEnumerable<Duration> Waits() => _workflow.Load
         .Select(line => Duration.Shorter(line.LatencyMin, Spec.Duration - line.At));
 
     private static bool Has(List<LoggedStep> lines, string step) =>

@@ -6,7 +6,7 @@ using Hyperscale.Det.Results.Tools;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers, Pauses }
+internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers, Pauses, Fails }
 
 /// <param name="Percent">Of the users.</param>
 internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
@@ -17,6 +17,7 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
         ToolHarm.AnswersAfterEnd => "get no answer until the duration is over",
         ToolHarm.Pauses => "get no answer for two fifths of the duration",
         ToolHarm.TimesOut => "get no answer, and time out",
+        ToolHarm.Fails => "get an error in each iteration",
         ToolHarm.Throws => "throw in the middle of each iteration",
         ToolHarm.LosesUsers => "are gone",
     };
@@ -142,7 +143,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
                     facts.Users.SeeOpenRequest(name, Wall(End), Duration.FromMilliseconds(End - began))));
             return false;
         }
-        var isError = harm == ToolHarm.TimesOut;
+        var isError = harm is ToolHarm.TimesOut or ToolHarm.Fails;
         (isError ? _failed : _answered).Add((waited * 1000, 1));
         _events.Add((at, _ => _timeline.Request(Duration.FromMilliseconds(at).Nanoseconds, isError, null)));
         _events.Add((at, facts =>

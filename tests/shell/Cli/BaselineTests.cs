@@ -49,7 +49,8 @@ public sealed class BaselineTests : IDisposable
             JUnitReport.Write(judged).Contains("inconclusive: half is missing", StringComparison.Ordinal));
         using var text = new StringWriter();
         ResultView.Draw(judged, new JobPlan([]), Context(text));
-        Assert.Matches(@"conclusion: .*half is missing[^\n]*\s*$", text.ToString());
+        var line = code == ExitCode.Inconclusive ? "conclusion" : "note";
+        Assert.Matches($"{line}: .*half is missing", text.ToString());
     }
 
     [Theory]

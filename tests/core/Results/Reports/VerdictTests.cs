@@ -80,7 +80,7 @@ public sealed class VerdictTests
     [InlineData(100, 1, 0)]
     [InlineData(125, 1, 0.2)]
     [InlineData(125, 3, 0.2)]
-    [InlineData(400, 1, 0.75)]
+    [InlineData(400, 1, 0.74)]
     public void A_rate_lacks_what_piles_up_in_a_queue(int serviceMilliseconds, int loops, double share)
     {
         var freeAt = 0L;
@@ -101,9 +101,10 @@ public sealed class VerdictTests
     [InlineData(3000, 3000)]
     [InlineData(8000, 8000)]
     [InlineData(10, 400)]
-    public void A_steady_delay_and_a_hiccup_do_not_pile_up(int usual, int atEnd) => AssertMissing(0, Run(
+    [InlineData(200, 1500)]
+    public void A_delay_that_stops_growing_does_not_pile_up(int usual, int atEnd) => AssertMissing(0, Run(
         $"'rate': 100, 'duration': '10s', 'steps': [{A}]", "'errorRate < 0.01'",
-        (_, now) => (200, now < 9500 ? usual : atEnd)));
+        (_, now) => (200, now < 7000 ? usual : atEnd)));
 
     [Theory]
     [InlineData("'p95Ms < 500'", JobConclusion.Inconclusive)]

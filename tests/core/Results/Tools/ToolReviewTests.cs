@@ -37,11 +37,11 @@ public sealed class ToolReviewTests
     }
 
     [Theory]
-    [InlineData(1, 7000)]
+    [InlineData(1, 5500)]
     [InlineData(35, 0)]
     public void An_interrupted_iteration_has_stalled_unless_it_still_got_responses(int last, long stalled)
     {
-        _facts.Users.SeeRequest("a", At(1), Second, isError: false);
+        _facts.Users.SeeIteration("shop", At(1), Second);
         _facts.Users.SeeRequest("a", At(last), Second, isError: false);
         _facts.Users.SeeAlive(At(40), 1);
         _facts.Users.SeeInterrupted(1);
