@@ -149,8 +149,8 @@ public sealed class BestEffort()
         {
             if (!_heardAt.TryGetValue(slot.KeyIn(job.Id), out var at)) continue;
             Require(
-                job.GetKeptNumbers(slot).Count > 0 || World.Now - at < Duration.FromSeconds(1)
-                    || IsHit(Harm.Any, at, FaultHits.Gates),
+                job.GetKeptNumbers(slot).Count > 0 || World.Now - at < Duration.FromMilliseconds(500)
+                    || IsHit(Harm.Nodes, at, FaultHits.Gates),
                 $"{job.Id} completed without the numbers that {slot.Datacenter} had sent at {at}");
         }
     }

@@ -45,7 +45,8 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         var mayMiss = maySlow || workflow.Scenario!.Steps.Count <= 5;
         return new TwinTrial(seed, job, new Trouble(kind, page, rng.Pick([3, 15, 30, 60, 85]), from, until))
         {
-            Habits =
+            // Their noise would hide a small change from a baseline.
+            Habits = kind == TroubleKind.SlowExports ? [] :
             [
                 .. Enum.GetValues<Habit>()
                     .Where(habit => rng.Chance(2, 5) && (maySlow || habit != Habit.SlowsUnderLoad))
@@ -90,7 +91,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             loss = Math.Max(loss, MeasureLoss(TwinJobs.SpikeFrom, TwinJobs.SpikeUntil));
         var spec = healthy.Spec;
         // To accept errors is not to accept that users hang.
-        var isAccepted = less.Errors > 0 && spec.Thresholds.Any(one => Allows(one, less))
+        var isAccepted = less.Errors > 0 && spec.Thresholds.Any(one => Allows(one, spec, less))
             && (Trouble.Kind is TroubleKind.Fails || Trouble.Kind.IsInExports()
                 || all.Spec is not { Rate: null, Iterations: null });
         var accepted = isAccepted ? 1 : spec.MaxMissingLoad / 1e6m ?? 0;
@@ -146,7 +147,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
 
     private void CheckBaseline(LoadRunner runner, TwinRuns twins)
     {
-        var isSlow = Trouble.Kind == TroubleKind.SlowExports && Habits is []
+        var isSlow = Trouble.Kind == TroubleKind.SlowExports
             && twins.Healthy.Spec.Workflows[0].Iterations is null;
         var change = ComparisonJson
             .Of(ReportJson.Of(twins.Healthy.Status), ReportJson.Of(twins.Broken.Status)).Verdict;
@@ -182,11 +183,11 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         return runner.Run(Seed, job, new TwinSite(Seed, Habits, troubles, demand * spec.Datacenters.Count));
     }
 
-    // Whether the threshold accepts the errors in the log, beyond those that any job tolerates.
-    private bool Allows(Threshold threshold, LoggedWork work)
+    // Whether the threshold accepts the errors in the log, beyond those that the job tolerates anyway.
+    private bool Allows(Threshold threshold, JobSpec job, LoggedWork work)
     {
         var limit = threshold.LimitMillionths / 1e6m;
-        var errors = work.Errors - (0.05m * work.Begun);
+        var errors = work.Errors - ((job.MaxMissingLoad / 1e6m ?? 0.05m) * work.Begun);
         return threshold.Metric switch
         {
             ThresholdMetric.ErrorRate when threshold.Step is not null => threshold.Step == Trouble.Page,

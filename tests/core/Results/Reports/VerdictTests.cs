@@ -70,6 +70,23 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void Long_sessions_among_short_ones_do_not_pile_up()
+    {
+        const string mixed = $$"""
+            'rate': 100, 'duration': '20s', 'steps': [{ 'choose': [
+              { 'weight': 1, 'steps': [{{A}}] }, { 'weight': 1, 'steps': [{{Browsing}}] }] }]
+            """;
+
+        AssertMissing(0, Run(mixed, "'p95Ms < 500'", Hang(0, 0)));
+    }
+
+    [Theory]
+    [InlineData(9, 0)]
+    [InlineData(25, 15)]
+    public void A_pace_lacks_only_what_the_target_takes_beyond_it(int until, int seconds) =>
+        AssertMissing(seconds / 30.0, Run($"{Users}, 'pace': '5s'", "'errorRate < 0.01'", Hang(5, until)));
+
+    [Fact]
     public void A_threshold_sees_open_iterations_with_their_age() => Assert.Equal(
         15_000,
         (double)Run($"'vus': 1, 'duration': '15s', 'steps': [{Browsing}]", "'run.maxMs < 9000'", Hang(0, 0))
