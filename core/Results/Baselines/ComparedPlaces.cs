@@ -41,8 +41,8 @@ internal sealed class ComparedPlaces
     private static bool AreAlike(ReportJson a, ReportJson b)
     {
         var all = a.Datacenters.Concat(b.Datacenters).Select(part => part.Numbers).ToList();
-        var distances = all.ConvertAll(numbers => numbers.Phases?.Connecting?.MinMs);
-        if (distances.Contains(null)) distances = all.ConvertAll(numbers => numbers.MinMs);
+        var distances = all.Select(numbers => numbers.Phases?.Connecting?.MinMs);
+        if (distances.Contains(null)) distances = all.Select(numbers => numbers.MinMs);
         return !IsFarAbove(distances.Max(), distances.Min()) && !IsFarAbove(a.Totals.P50Ms, b.Totals.P50Ms);
     }
 

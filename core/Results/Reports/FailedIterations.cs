@@ -14,19 +14,25 @@ namespace Hyperscale.Det.Results.Reports;
 internal sealed class FailedIterations(
     WorkflowSpec workflow, List<SlotWorkflow> runs, StepCounts? steps, List<Threshold> limits, bool inAnyStep)
 {
+    /// <summary>The thresholds on this workflow that hold, perhaps only thanks to other workflows. They allow
+    /// failures that cost no further request.</summary>
+    public List<Threshold> SharedLimits { private get; init; } = [];
+
     /// <param name="iterations">Null if they were not counted.</param>
     public IEnumerable<LoadGap> Gaps(IterationStats? iterations)
     {
         var gaps = FindFailedIterations(iterations).ToList();
-        if (!inAnyStep || workflow.Tool is null || limits.Exists(AllowsErrors)) return gaps;
+        if (!inAnyStep || workflow.Tool is null || SharedLimits.Exists(AllowsErrors)) return gaps;
         // A tool goes on after a request that failed, so only that request is missing.
         var share = Share(runs.Sum(run => run.Stats.Errors), runs.Sum(run => run.Stats.Requests));
         var more = share - gaps.Sum(gap => gap.Millionths);
         return more > 0 ? [.. gaps, new(more, MissingCause.FailedRuns, "requests failed")] : gaps;
-
-        static bool AllowsErrors(Threshold limit) =>
-            IsOnFailures(limit) || limit.Metric == ThresholdMetric.IterationErrorRate;
     }
+
+    // A threshold on the steps or checks of another workflow says nothing about this one.
+    private bool AllowsErrors(Threshold limit) => limit.Metric == ThresholdMetric.IterationErrorRate
+        || (IsOnFailures(limit) && ThresholdScope.Of(limit, runs).Any(run =>
+            limit.Metric == ThresholdMetric.CheckRate ? run.Stats.Checks.Count > 0 : run.Stats.Errors > 0));
 
     private IEnumerable<LoadGap> FindFailedIterations(IterationStats? iterations)
     {
@@ -79,8 +85,10 @@ internal sealed class FailedIterations(
             early.Sum(step => step.Errors), early.Sum(ExcusedOf),
             early.MaxBy(step => step.Errors - ExcusedOf(step)) is { } most ? EndedAt(most.Spec) : "");
 
-        // No number of other requests makes up for a step that never worked.
-        decimal ExcusedOf(StepCount step) => inAnyStep && step.Errors == step.Requests ? 0 : step.Errors
+        bool IsAllowed(StepSpec step) => SharedLimits.Exists(limit => IsOn(limit, step))
+            && !counts.HasRest(step) && !counts.HasLoops;
+
+        decimal ExcusedOf(StepCount step) => IsAllowed(step.Spec) ? step.Errors : step.Errors
             * shares.Where(one => IsOn(one.Limit, step.Spec)).Select(one => one.Share).DefaultIfEmpty().Max();
     }
 
@@ -89,6 +97,8 @@ internal sealed class FailedIterations(
     {
         var excused = limits.Where(IsOnFailures).GroupBy(limit => limit.Step, StringComparer.Ordinal)
             .Sum(same => same.Max(limit => Allowance(limit, begun).Excused));
+        if (workflow is { Tool: null, Scenario: null } && SharedLimits.Exists(AllowsErrors))
+            excused = iterations.Failed;
         var text = workflow.Tool is not null ? "iterations of the script ended with an error"
             : inAnyStep ? "requests failed"
             : "iterations ended early when a step failed";
@@ -119,7 +129,9 @@ internal sealed class FailedIterations(
     // Any loop of a script may poll.
     private long CountWithoutPolls(string name, long requests, long begun)
     {
-        var step = inAnyStep ? steps?.All.Find(one => one.Spec.Name == name) : null;
+        // No loop makes up for a step that never worked.
+        var hasDeadStep = steps?.All.Exists(one => one.Errors > 0 && one.Errors == one.Requests) == true;
+        var step = inAnyStep && !hasDeadStep ? steps?.All.Find(one => one.Spec.Name == name) : null;
         if (step is { Spec.Poll: null }) return requests;
         return Math.Min(requests, Math.Max(begun, (step?.Held + step?.Errors) ?? 0));
     }

@@ -21,7 +21,8 @@ internal sealed record JobJudgement(
         if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad) && !NeedsNoRequests(spec, runs)
             && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
             verdicts.Add(ThresholdVerdict.NoSuccess);
-        var missing = isCompleted ? MissingLoad.In(job, runs.Where(run => run.IsInCompletedSlot)) : [];
+        var missing =
+            isCompleted ? MissingLoad.In(job, runs.Where(run => run.IsInCompletedSlot), verdicts) : [];
         var findings = new JobFindings(
             state,
             job.IsAborted,

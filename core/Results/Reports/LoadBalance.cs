@@ -55,8 +55,15 @@ internal sealed class LoadBalance
         select (_job.Spec.Workflows[same.Key.Index] with { LoadPart = same.First().Order?.LoadPart },
             same.ToList());
 
-    public List<LoadGap> Gaps()
+    /// <param name="verdicts">On the thresholds of the whole job.</param>
+    public List<LoadGap> Gaps(IEnumerable<ThresholdVerdict> verdicts)
     {
+        var held = verdicts.Where(one => !one.IsCrossed).Select(one => one.Threshold)
+            .Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name);
+        var failed = new FailedIterations(_workflow, _runs, _steps, _limits, _job.JudgesByCounts)
+        {
+            SharedLimits = _job.JudgesByCounts ? [.. held, .. _limits] : [],
+        };
         var (left, unknown) = (RunsLeft(), Unknown());
         // The silence of a lost attempt is unknown time, skipped iterations and late load, and counts once.
         var (ofMoves, skipped) =
@@ -68,7 +75,7 @@ internal sealed class LoadBalance
         List<LoadGap> gaps =
         [
             .. notBegun,
-            .. new FailedIterations(_workflow, _runs, _steps, _limits, _job.JudgesByCounts).Gaps(_iterations),
+            .. failed.Gaps(_iterations),
             .. _job.NeedsProof ? [.. Unfinished(), Unexplained([.. notBegun, unknown])] : (LoadGap[])[],
         ];
         return

@@ -37,12 +37,14 @@ public sealed record MissingLoad(
     /// <summary>One entry for each workflow of a completed job that lacks load, the worst first.</summary>
     /// <param name="runs">Only those of datacenters that completed. The others are for <c>bestEffort</c> to
     /// allow.</param>
-    internal static List<MissingLoad> In(JobStatus job, IEnumerable<SlotWorkflow> runs) =>
+    internal static List<MissingLoad> In(
+        JobStatus job, IEnumerable<SlotWorkflow> runs, List<ThresholdVerdict> verdicts) =>
     [
         .. runs.Where(run => job.Spec.Workflows[run.Index].MakesLoad)
             .GroupBy(run => run.Index - run.Part.Index)
-            .Select(same =>
-                Of(job, job.Spec.Workflows[same.Key].Name, new LoadBalance(job, same.Key, [.. same]).Gaps()))
+            .Select(same => Of(
+                job, job.Spec.Workflows[same.Key].Name,
+                new LoadBalance(job, same.Key, [.. same]).Gaps(verdicts)))
             .OfType<MissingLoad>()
             .OrderBy(missing => missing.IsTolerated ? 1 : 0).ThenByDescending(missing => missing.Millionths),
     ];

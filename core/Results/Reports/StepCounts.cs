@@ -13,6 +13,8 @@ internal sealed class StepCounts
 
     public long Requests => All.Sum(step => step.Requests);
 
+    public bool HasLoops => All.Exists(step => IsInLoop(step.Spec));
+
     /// <summary>Null for a workflow without steps, and if the result was too large to keep them.</summary>
     public static StepCounts? Of(WorkflowSpec workflow, IReadOnlyList<SlotWorkflow> runs)
     {
@@ -43,7 +45,7 @@ internal sealed class StepCounts
     ];
 
     /// <summary>Whether an iteration that fails at this step can miss a request.</summary>
-    public bool HasRest(StepSpec step) => step.Repeat > 1 || step.Loops.Any(loop => loop.HasRounds)
+    public bool HasRest(StepSpec step) => IsInLoop(step)
         || All.SkipWhile(one => !ReferenceEquals(one.Spec, step)).Skip(1).Any(later => !later.Spec.Always
             && (later.Spec.Branch is not { } list || list.Choice != step.Branch?.Choice
                 || IsSame(list, step.Branch)));
@@ -60,6 +62,8 @@ internal sealed class StepCounts
     /// <summary>Whether a step of the same list has a request.</summary>
     public bool WasChosen(StepBranch branch) =>
         All.Exists(step => step.Requests > 0 && IsSame(branch, step.Spec.Branch));
+
+    private static bool IsInLoop(StepSpec step) => step.Repeat > 1 || step.Loops.Any(loop => loop.HasRounds);
 
     private static bool IsSame(StepBranch list, StepBranch? other) =>
         (list.Choice, list.List) == (other?.Choice, other?.List);

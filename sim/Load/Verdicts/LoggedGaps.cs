@@ -117,6 +117,10 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         if (runs.Exists(run => run.Key.Run is null)) yield break;
 
         var failed = runs.Select(run => run.FirstOrDefault(line => line.HasFailed)?.Step).OfType<StepSpec>()
+            // A threshold of several workflows may accept the failures of a last step.
+            .Where(step => job.Workflows.All(one => one.Name == _spec.Name)
+                || workflow.Steps.SkipWhile(one => !ReferenceEquals(one, step)).Skip(1)
+                    .Any(later => HasLine(later) && (later.Branch is null || IsSameList(later, step))))
             .ToList();
         var accepted = Thresholds
             .Where(one => one.Step is null || failed.Exists(step => step.Name == one.Step))

@@ -132,6 +132,34 @@ public sealed class VerdictTests
         $"'rate': 10, 'duration': '10s', 'steps': [{A}, {B}]", thresholds,
         (step, now) => (step == 1 && now < 3000 ? 500 : 200, 10)).Conclusion);
 
+    [Theory]
+    [InlineData("'http': { 'url': 'http://h/' }", JobConclusion.Passed)]
+    [InlineData($"'steps': [{A}]", JobConclusion.Passed)]
+    [InlineData($"'steps': [{A}, {B}]", JobConclusion.Inconclusive)]
+    public void A_threshold_of_several_workflows_allows_failures_that_cost_no_further_request(
+        string requests, JobConclusion conclusion)
+    {
+        var failing = $"'vus': 1, 'iterations': 2, {requests}";
+
+        var job = End(
+            $"{Users} }}, {{ 'name': 'x', 'kind': 'http', {failing}", "'thresholds': ['errorRate < 0.9'],",
+            Result(Users, Hang(0, 0)), Result(failing, (_, _) => (500, 9)) with { Workflow = 1 });
+
+        Assert.Equal(conclusion, ReportJson.Of(job).Conclusion);
+    }
+
+    [Fact]
+    public void Polls_do_not_dilute_the_failures_of_the_last_step()
+    {
+        const string poll = "{ 'url': 'http://h/', 'until': '${round()} == 25' }";
+
+        var report = Run(
+            $"'rate': 2, 'duration': '10s', 'steps': [{poll}, {B}]", "'errorRate < 0.05'",
+            (step, now) => (step == 1 && now < 5000 ? 500 : 200, 10));
+
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+    }
+
     [Fact]
     public void No_loop_makes_up_for_a_step_that_always_fails() => Assert.Equal(
         JobConclusion.Inconclusive,
