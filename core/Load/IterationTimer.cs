@@ -53,23 +53,15 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     public void Add(RequestTiming timing)
     {
         _step += timing.HadConnection ? timing.Elapsed : 0;
-        if (timing.Elapsed <= WaitStats.StallMin.Nanoseconds) return;
-        var at = new Instant(timing.From);
-        foreach (var (phase, length) in timing.Phases())
-        {
-            at += length;
-            RecordWait(phase, length, at);
-        }
+        if (timing.Elapsed > WaitStats.StallMin.Nanoseconds) RecordPhases(timing);
     }
 
     /// <summary>The user has waited so long in its current step, or in its iteration.</summary>
     /// <param name="phase">Null for a whole request.</param>
     public void RecordWait(Phase? phase, Duration length, Instant end)
     {
-        if (length <= WaitStats.StallMin || _meter is null) return;
-        var wantedEnd = Instant.Sooner(end, load.Meter.UserTimes.WantedUntil(user));
-        var from = end - length - load.BeganAt;
-        load.Meter.Waits.Record(NameStep(phase), phase, from, wantedEnd - load.BeganAt);
+        // Every request comes here, so this stays small enough to be inlined.
+        if (length > WaitStats.StallMin) RecordLongWait(phase, length, end);
     }
 
     /// <summary>The same for a wait that was cut off.</summary>
@@ -154,6 +146,24 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
         if (_meter is not null) Close(hasSent ? IterationEnd.Failed : IterationEnd.Withdrawn);
     }
 
+    private void RecordPhases(RequestTiming timing)
+    {
+        var at = new Instant(timing.From);
+        foreach (var (phase, length) in timing.Phases())
+        {
+            at += length;
+            RecordWait(phase, length, at);
+        }
+    }
+
+    private void RecordLongWait(Phase? phase, Duration length, Instant end)
+    {
+        if (_meter is null) return;
+        var wantedEnd = Instant.Sooner(end, load.Meter.UserTimes.WantedUntil(user));
+        var from = end - length - load.BeganAt;
+        load.Meter.Waits.Record(NameStep(phase), phase, from, wantedEnd - load.BeganAt);
+    }
+
     private string NameStep(Phase? phase) => phase == Phase.Run ? "" : iteration.Current.Step.Name;
 
     private void EndWait(Instant at)
@@ -161,7 +171,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
         if (at <= _waitsFrom) return;
         _waited += at - _waitsFrom;
         // A stream is meant to last.
-        if (iteration.Current.Step.Stream is null)
+        if (Config.Vus is null && iteration.Current.Step.Stream is null)
             load.Backlog.RecordWait(_waitsFrom - load.BeganAt, at - load.BeganAt);
         _waitsFrom = at;
     }
