@@ -52,7 +52,7 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
         switch (input)
         {
             case KeyInput.Submitted submitted: return OnSubmitted(submitted, now, outbox);
-            case KeyInput.Checked ready: return OnChecked(ready, now, outbox);
+            case KeyInput.Checked ready: return OnChecked(ready, now);
             case KeyInput.NotProposed refused: OnNotProposed(refused); break;
             case KeyInput.EntryCommitted committed: OnEntryCommitted(committed, now, outbox); break;
             case KeyInput.JobChanged changed: OnJobChanged(changed.Key, now, outbox); break;
@@ -91,17 +91,15 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
         var (group, found) = (ledger.GroupOf(key), _cache.Look(key, payload, caller, now, hasRoom));
         // Without the lease, another gate may have freed the pending key.
         if (found.Verdict == CacheVerdict.Reused && _cache.IsPending(key) && !ledger.HasLease(group, now))
-            return Emit(new KeyEffect.Postpone(), KeyVerdict.Accepted, outbox);
+            return KeyVerdict.Unsure;
         if (found.Verdict != CacheVerdict.Miss) return AnswerRepeat(submitted, found, outbox);
-        if (!ledger.Leads(group)) return Emit(new KeyEffect.Forward(group), KeyVerdict.Accepted, outbox);
+        if (!ledger.Leads(group)) return KeyVerdict.Misdirected;
 
         var known = Look(key);
-        return known.Standing switch
-        {
-            KeyStanding.Free => KeyVerdict.Free,
-            KeyStanding.Expired => Refuse(caller, new KeyAnswer.Expired(known.Job), outbox),
-            KeyStanding.Held => OnHeld(submitted, known.Entry!, now, outbox),
-        };
+        if (known.Entry is { } entry) return OnHeld(submitted, entry, now, outbox);
+        return known.Standing == KeyStanding.Expired
+            ? Refuse(caller, new KeyAnswer.Expired(known.Job), outbox)
+            : KeyVerdict.Free;
     }
 
     /// <summary>The ledger has the key, and the cache does not.</summary>
@@ -111,7 +109,7 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
         var (caller, key, payload, hasRoom) = submitted;
         var isPending = entry.Status == IdempotencyStatus.Pending;
         if (entry.Fingerprint != payload && isPending && !ledger.HasLease(ledger.GroupOf(key), now))
-            return Emit(new KeyEffect.Postpone(), KeyVerdict.Accepted, outbox);
+            return KeyVerdict.Unsure;
         if (entry.Fingerprint != payload)
             return Refuse(caller, new KeyAnswer.Reused(entry.Job, entry.Fingerprint, payload), outbox);
         if (isPending)
@@ -124,7 +122,7 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
         return AnswerRepeat(submitted, new CacheFinding(verdict, payload, entry.Job, entry.Answer), outbox);
     }
 
-    private KeyVerdict OnChecked(KeyInput.Checked ready, Instant now, Outbox<KeyEffect> outbox)
+    private KeyVerdict OnChecked(KeyInput.Checked ready, Instant now)
     {
         var (key, group) = (ready.Wanted.Key, ledger.GroupOf(ready.Wanted.Key));
         Invariant.Holds(ledger.Leads(group));
@@ -133,8 +131,7 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
 
         if (ready.Job is { } job) _reserving.Add(job, key);
         else _rejecting.Add(key);
-        outbox.Emit(new KeyEffect.Propose(group));
-        return ready.Job is null ? KeyVerdict.Refused : KeyVerdict.Accepted;
+        return KeyVerdict.Reserved;
     }
 
     private void OnNotProposed(KeyInput.NotProposed refused)
@@ -237,12 +234,9 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
     private static KeyAnswer AnswerOf(JobId? job, string reason, bool isRepeat) =>
         job is { } taken ? new KeyAnswer.Accepted(taken, isRepeat) : new KeyAnswer.Rejected(reason, isRepeat);
 
-    private static KeyVerdict Refuse(Caller caller, KeyAnswer answer, Outbox<KeyEffect> outbox) =>
-        Emit(new KeyEffect.Answer(caller, answer), KeyVerdict.Refused, outbox);
-
-    private static KeyVerdict Emit(KeyEffect effect, KeyVerdict verdict, Outbox<KeyEffect> outbox)
+    private static KeyVerdict Refuse(Caller caller, KeyAnswer answer, Outbox<KeyEffect> outbox)
     {
-        outbox.Emit(effect);
-        return verdict;
+        outbox.Emit(new KeyEffect.Answer(caller, answer));
+        return KeyVerdict.Refused;
     }
 }

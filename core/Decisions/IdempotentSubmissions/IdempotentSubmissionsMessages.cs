@@ -59,15 +59,6 @@ public abstract record KeyEffect
 
     public sealed record Answer(Caller Caller, KeyAnswer Says) : KeyEffect;
 
-    /// <summary>Sends the submission to the gate that leads this group.</summary>
-    public sealed record Forward(int Group) : KeyEffect;
-
-    /// <summary>Submits it again soon, because another gate may lead by now.</summary>
-    public sealed record Postpone : KeyEffect;
-
-    /// <summary>Proposes the entry of <see cref="KeyInput.Checked"/>.</summary>
-    public sealed record Propose(int Group) : KeyEffect;
-
     /// <summary>Proposes an entry that calls <see cref="KeyIndex.Expire"/>.</summary>
     public sealed record ProposeExpiry(int Group, KeyRetention Retention) : KeyEffect;
 
@@ -100,16 +91,28 @@ public abstract record KeyAnswer
 
 public enum KeyVerdict : byte
 {
+    /// <summary>The input is noted. A submission never gets this verdict.</summary>
     Accepted,
 
     /// <summary>Nobody has the key. The gate checks the job, and goes on with
     /// <see cref="KeyInput.Checked"/>.</summary>
     Free,
 
+    /// <summary>The key is pending now, and the caller waits. The gate proposes the entry of
+    /// <see cref="KeyInput.Checked"/>.</summary>
+    Reserved,
+
+    /// <summary>This gate does not lead the key's group. It forwards the submission.</summary>
+    Misdirected,
+
+    /// <summary>The key is pending for another job file, but a newer leader may have freed it. The gate
+    /// postpones the submission.</summary>
+    Unsure,
+
     /// <summary>The same submission came before.</summary>
     Duplicate,
 
-    /// <summary>The key belongs to another job file or has expired, or the job is invalid.</summary>
+    /// <summary>The key belongs to another job file or has expired. The caller is answered.</summary>
     Refused,
 
     /// <summary>Too many keys are pending, or too many callers wait. Nobody is answered.</summary>

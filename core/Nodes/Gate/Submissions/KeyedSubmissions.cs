@@ -36,14 +36,15 @@ internal sealed partial class KeyedSubmissions(
     {
         var payload = Keys.NeedsPayload(key) ? PayloadOf(submit.Spec) : default;
         var verdict = Step(new KeyInput.Submitted(asked.Caller, key, payload, load.HasRoom), turn);
-        return (verdict, _effects.Effects) switch
+        return verdict switch
         {
-            (_, [KeyEffect.Forward(var group)]) => forwarding.Pass(asked, group, turn),
-            (_, [KeyEffect.Postpone]) => forwarding.Postpone(asked, turn),
-            (KeyVerdict.Free, _) => Check(asked, submit, new(key, payload, SourceOf(asked)), turn),
-            (KeyVerdict.Full, _) => turn.TurnAway(asked, "this gate has too many pending submissions"),
-            (KeyVerdict.Refused, _) => NodeVerdict.Refused,
-            _ => NodeVerdict.Duplicate,
+            KeyVerdict.Misdirected => forwarding.Pass(asked, topology.GroupOfKey(key), turn),
+            KeyVerdict.Unsure => forwarding.Postpone(asked, turn),
+            KeyVerdict.Free => Check(asked, submit, new(key, payload, SourceOf(asked)), turn),
+            KeyVerdict.Full => turn.TurnAway(asked, "this gate has too many pending submissions"),
+            KeyVerdict.Refused => NodeVerdict.Refused,
+            KeyVerdict.Duplicate => NodeVerdict.Duplicate,
+            _ => throw new UnreachableException($"unhandled {verdict}"),
         };
     }
 
@@ -65,7 +66,8 @@ internal sealed partial class KeyedSubmissions(
         var verdict = jobs.Apply(entry.Group, entry.Op, entry.Stamp, command);
         if (!replicas.Leads(entry.Group)) return;
 
-        kept = jobs.KeysOf(entry.Group)!;
+        kept = jobs.KeysOf(entry.Group);
+        Invariant.Holds(kept is not null);
         (evicted, forgotten) = (kept.EvictedEarly - evicted, kept.ForgottenEarly - forgotten);
         if (evicted + forgotten > 0)
             turn.Tell(new TelemetryEvent.KeysEvicted(entry.Group, evicted, forgotten));
@@ -83,8 +85,9 @@ internal sealed partial class KeyedSubmissions(
     /// <summary>The entry that creates a job with a key is committed.</summary>
     public void Conclude(JobId id, JobCommand.JobCreated created, JobVerdict verdict, Turn turn)
     {
+        Invariant.Holds(created.Reserved is not null);
         if (verdict == JobVerdict.Applied) placement.TellCreated(id, created, turn);
-        Step(new KeyInput.EntryCommitted(created.Reserved!, id), turn);
+        Step(new KeyInput.EntryCommitted(created.Reserved, id), turn);
     }
 
     /// <summary>Follows a committed entry about a job.</summary>
@@ -105,7 +108,7 @@ internal sealed partial class KeyedSubmissions(
         Step(new KeyInput.LeadLost(group), turn);
     }
 
-    /// <summary>Carries out all effects but those that need the submission at hand.</summary>
+    /// <summary>Steps the machine, and carries out its effects.</summary>
     public KeyVerdict Step(KeyInput input, Turn turn)
     {
         _effects.Clear();
@@ -125,7 +128,6 @@ internal sealed partial class KeyedSubmissions(
                     if (!replicas.Propose(group, expiry, turn))
                         Keys.Step(new KeyInput.ExpiryNotProposed(group), turn.Now, _effects);
                     break;
-                case KeyEffect.Forward or KeyEffect.Postpone or KeyEffect.Propose: break;
                 default: throw new UnreachableException($"unhandled {effect}");
             }
         }
@@ -157,8 +159,7 @@ internal sealed partial class KeyedSubmissions(
 
         JobId? id = job?.Entry is null ? null : new JobId(group, replicas.NextOp(group));
         if (id is not null && load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
-        if (load.HasRoom) Step(new KeyInput.Checked(caller, wanted, id), turn);
-        if (_effects.Effects is not [KeyEffect.Propose])
+        if (!load.HasRoom || Step(new KeyInput.Checked(caller, wanted, id), turn) != KeyVerdict.Reserved)
             return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         var entry = job?.Entry ?? JobCommandCodec.Encode(new JobCommand.JobRefused(wanted, Describe(faults)));
@@ -168,8 +169,8 @@ internal sealed partial class KeyedSubmissions(
             return turn.TurnAway(asked, Refusals.SlowDisk);
         }
 
-        if (id is null) return NodeVerdict.Refused;
-        placement.Remember(id.Value, job!);
+        if (job is null || id is null) return NodeVerdict.Refused;
+        placement.Remember(id.Value, job);
         return NodeVerdict.Accepted;
     }
 

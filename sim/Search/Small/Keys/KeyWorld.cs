@@ -100,13 +100,13 @@ internal sealed class KeyWorld : LedgerWorld
     {
         var (caller, fingerprint) = (new Caller(from, ++_calls), FingerprintOf(payload));
         Truth.OnSubmitted(caller, payload);
-        var (verdict, effects) = Step(gate, new KeyInput.Submitted(caller, Key, fingerprint, HasRoom: true));
+        var verdict = Step(gate, new KeyInput.Submitted(caller, Key, fingerprint, HasRoom: true));
         var isKept = verdict == KeyVerdict.Free
             ? TakeKey(gate, caller, payload)
-            : verdict != KeyVerdict.Full && effects is not [KeyEffect.Forward or KeyEffect.Postpone];
+            : verdict is KeyVerdict.Duplicate or KeyVerdict.Refused;
         if (!isKept) Truth.OnPassedOn(caller);
-        if (effects is [KeyEffect.Postpone]) Rules.Meet(Postponed);
-        if (effects is [KeyEffect.Forward] && caller.IsLocal)
+        if (verdict == KeyVerdict.Unsure) Rules.Meet(Postponed);
+        if (verdict == KeyVerdict.Misdirected && caller.IsLocal)
         {
             var self = NodeId.Of($"gate-{gate}");
             Send(LinkFrom(gate), $"{payload} is forwarded", () => Submit(1 - gate, payload, self));
@@ -206,8 +206,7 @@ internal sealed class KeyWorld : LedgerWorld
     {
         var wanted = new IdempotencyReservedEvent(Key, FingerprintOf(payload), NodeId.Of($"gate-{gate}"));
         JobId? job = payload == KeySettings.Invalid ? null : new JobId(0, Log.NextOp);
-        if (Step(gate, new KeyInput.Checked(caller, wanted, job)).Effects is not [KeyEffect.Propose])
-            return false;
+        if (Step(gate, new KeyInput.Checked(caller, wanted, job)) != KeyVerdict.Reserved) return false;
         JobCommand entry = job is null
             ? new JobCommand.JobRefused(wanted, "invalid")
             : new JobCommand.JobCreated(
@@ -223,7 +222,7 @@ internal sealed class KeyWorld : LedgerWorld
         return true;
     }
 
-    private (KeyVerdict Verdict, IReadOnlyList<KeyEffect> Effects) Step(int gate, KeyInput input)
+    private KeyVerdict Step(int gate, KeyInput input)
     {
         var step = Step(_gates[gate], input, $"gate {gate}");
         foreach (var effect in step.Effects)
@@ -235,7 +234,7 @@ internal sealed class KeyWorld : LedgerWorld
             else if (Standing.Standing == KeyStanding.Held) Rules.Spec.Step("Expire");
         }
 
-        return step;
+        return step.Verdict;
     }
 
     private void Answer(int gate, Caller caller, KeyAnswer says)
