@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Nodes;
@@ -49,9 +50,9 @@ public sealed class DurabilityGate(long lastLsn)
     }
 
     /// <summary>Takes the next effect that no longer has to wait.</summary>
-    public bool TryRelease(out NodeEffect effect)
+    public bool TryRelease([NotNullWhen(true)] out NodeEffect? effect)
     {
-        effect = null!;
+        effect = null;
         if (_held.Count == 0 || _held.Peek().Lsn > DurableLsn) return false;
         effect = _held.Dequeue().Effect;
         return true;

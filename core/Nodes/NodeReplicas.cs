@@ -144,7 +144,12 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
         var verdict = ReplicaTraffic.VerdictOf(Step(ReplicaTraffic.InputOf(from, message), turn));
         if (message is not Message.ReplicaHeartbeatAnswered answered) return verdict;
         if (verdict == NodeVerdict.Accepted && answered.Wall is { } wall)
-            Clock.Hear(from, wall, _replicas.AnsweredAt(from)!.Value, turn.Now);
+        {
+            var askedAt = _replicas.AnsweredAt(from);
+            Invariant.Holds(askedAt is not null);
+            Clock.Hear(from, wall, askedAt.Value, turn.Now);
+        }
+
         // The answer may have renewed the lease that reads wait for.
         _isLeadershipNews = true;
         if (_replicas.IsInQuorum(turn.Now)) _inQuorumAt = turn.Now;

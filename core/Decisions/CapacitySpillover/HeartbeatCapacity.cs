@@ -89,9 +89,9 @@ public sealed record HeartbeatCapacity(
         reader.Require(5, "estimatedCoresFreeAt");
         reader.Require(6, "estimatedCoresFreeing");
         var schedule = FreeingSchedule.FromWire(ref reader, steps);
-        if (reader.Fault is not null) return null;
+        if (reader.Fault is not null || schedule is null) return null;
         return new HeartbeatCapacity(
-            pending, duration, coreSeconds, remaining, Duration.FromMilliseconds(freeAt), freeing, schedule!);
+            pending, duration, coreSeconds, remaining, Duration.FromMilliseconds(freeAt), freeing, schedule);
     }
 
     private static long Seconds(Int128 nanoseconds) =>

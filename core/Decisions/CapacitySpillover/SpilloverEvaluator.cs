@@ -24,10 +24,9 @@ public static class SpilloverEvaluator
         if (home.AvailableCores >= cores) return Stay(SpilloverReason.PrimaryHasCapacity, home);
         if (home.EstimatedWait <= config.MaxWait) return Stay(SpilloverReason.PrimaryWaitAcceptable, home);
 
-        var best = Best(config, cores, primary, candidates);
+        var best = Best(config, cores, primary, candidates, out var wait);
         if (best < 0) return Stay(SpilloverReason.NoSpilloverWithCapacity, home);
         ref readonly var found = ref candidates[best];
-        var wait = WaitOf(found.Capacity, cores)!.Value;
         Invariant.Holds(found.Capacity.IsFresh);
         Invariant.Holds(found.Capacity.Health <= home.Health);
         Invariant.Holds(!(wait > home.EstimatedWait));
@@ -48,11 +47,14 @@ public static class SpilloverEvaluator
         CapacityConfig config,
         int cores,
         in SpilloverCandidate primary,
-        ReadOnlySpan<SpilloverCandidate> candidates)
+        ReadOnlySpan<SpilloverCandidate> candidates,
+        out Duration bestWait)
     {
         var home = primary.Capacity;
         var longest = home.EstimatedWait is { } wait ? wait / 2 : CapacityLimits.WaitMax;
-        var (best, bestWait, bestPenalty) = (-1, Duration.Zero, 0.0);
+        var best = -1;
+        var bestPenalty = 0.0;
+        bestWait = Duration.Zero;
         for (var i = 0; i < candidates.Length; i++)
         {
             ref readonly var candidate = ref candidates[i];

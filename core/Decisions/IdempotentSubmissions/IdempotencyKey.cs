@@ -61,10 +61,11 @@ public readonly partial record struct IdempotencyKey : IComparable<IdempotencyKe
 
     public static bool TryParse(string? text, out IdempotencyKey key)
     {
-        var isKey = text is { Length: > 0 and <= LengthMax }
-            && IsPrintable(text) && text[0] != ' ' && text[^1] != ' ';
-        key = isKey ? new IdempotencyKey(text!) : default;
-        return isKey;
+        key = default;
+        if (text is not { Length: > 0 and <= LengthMax }) return false;
+        if (!IsPrintable(text) || text[0] == ' ' || text[^1] == ' ') return false;
+        key = new IdempotencyKey(text);
+        return true;
     }
 
     /// <summary>Splits a structured key. False for any key that <see cref="Of"/> would write in another

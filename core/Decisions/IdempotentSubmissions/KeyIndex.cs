@@ -146,9 +146,9 @@ public sealed partial class KeyIndex
 
     private ReservationVerdict? Refuse(IdempotencyReservedEvent reserved) => Look(reserved.Key) switch
     {
-        { Standing: KeyStanding.Free } => null,
         { Standing: KeyStanding.Expired } => ReservationVerdict.Expired,
-        { Entry: var entry } => entry!.Fingerprint == reserved.Fingerprint
+        { Entry: null } => null,
+        { Entry: { } entry } => entry.Fingerprint == reserved.Fingerprint
             ? ReservationVerdict.Duplicate
             : ReservationVerdict.Reused,
     };
@@ -173,9 +173,14 @@ public sealed partial class KeyIndex
         while (IsDue(lane, ttl, stamp)) Bury(lane, ttl, stamp);
     }
 
-    private bool IsDue(int lane, Duration ttl, WallTime stamp) =>
-        _entries.OldestIn(lane) is var slot and >= 0
-        && KeyRetention.IsOver(ttl, _entries.ValueAt(slot).Ended!.Value, stamp);
+    private bool IsDue(int lane, Duration ttl, WallTime stamp)
+    {
+        var slot = _entries.OldestIn(lane);
+        if (slot < 0) return false;
+        var ended = _entries.ValueAt(slot).Ended;
+        Invariant.Holds(ended is not null);
+        return KeyRetention.IsOver(ttl, ended.Value, stamp);
+    }
 
     /// <summary>Turns the oldest entry of a lane into an expired key.</summary>
     private void Bury(int lane, Duration ttl, WallTime stamp)

@@ -190,9 +190,14 @@ public sealed partial class ManagerIdempotencyLedger
         return isTaken ? DispatchStanding.KeyTaken : DispatchStanding.Reserved;
     }
 
-    private bool IsDue(int lane, Duration ttl, WallTime stamp) =>
-        _byJob.OldestIn(lane) is var slot and >= 0
-        && KeyRetention.IsOver(ttl, _byJob.ValueAt(slot).Ended!.Value, stamp);
+    private bool IsDue(int lane, Duration ttl, WallTime stamp)
+    {
+        var slot = _byJob.OldestIn(lane);
+        if (slot < 0) return false;
+        var ended = _byJob.ValueAt(slot).Ended;
+        Invariant.Holds(ended is not null);
+        return KeyRetention.IsOver(ttl, ended.Value, stamp);
+    }
 
     private void Enter(IdempotencyLedgerEntry entry, int lane)
     {

@@ -20,7 +20,9 @@ public sealed partial class DatacenterPressure : IMachine<PressureInput, Pressur
     public PressureVerdict Step(PressureInput input, Instant now, Outbox<PressureEffect> outbox)
     {
         _told[input.Manager] = (input.Resources, now);
-        var (known, wasPressed) = (At(now)!, IsPressed);
+        var known = At(now);
+        Invariant.Holds(known is not null);
+        var wasPressed = IsPressed;
         IsPressed = Pressure.IsHigh(known.WorstPressure, wasPressed);
         if (IsPressed != wasPressed) outbox.Emit(new PressureEffect(IsPressed, known));
         return PressureVerdict.Accepted;

@@ -46,11 +46,8 @@ public sealed record VersionVector(IReadOnlyList<(NodeId Node, StateVersion Vers
     /// <summary>The newer version of each node from both vectors.</summary>
     public VersionVector Union(VersionVector other) => new(
     [
-        .. Both(this, other).Select(entry => (
-            entry.Node,
-            entry.Mine is { } mine && (entry.Theirs is not { } theirs || mine >= theirs)
-                ? mine
-                : entry.Theirs!.Value)).Take(EntriesMax),
+        .. Both(this, other).Select(entry => (entry.Node, PickNewer(entry.Mine, entry.Theirs)))
+            .Take(EntriesMax),
     ]);
 
     public static void Write(FieldWriter writer, VersionVector vector)
@@ -71,6 +68,13 @@ public sealed record VersionVector(IReadOnlyList<(NodeId Node, StateVersion Vers
         }
 
         return reader.Fault is null ? new VersionVector(entries) : null;
+    }
+
+    private static StateVersion PickNewer(StateVersion? mine, StateVersion? theirs)
+    {
+        var newer = theirs is null || mine >= theirs ? mine : theirs;
+        Invariant.Holds(newer is not null);
+        return newer.Value;
     }
 
     private static IEnumerable<(NodeId Node, StateVersion? Mine, StateVersion? Theirs)> Both(

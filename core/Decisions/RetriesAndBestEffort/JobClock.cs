@@ -57,9 +57,10 @@ internal sealed partial class JobClock(JobTimes job)
         // Nothing can be late yet, so this time keeps moving on.
         if (Job.Activity == JobActivity.Paused) return now + Job.Patience + BestEffortManager.CancelTerm;
         if (Job.IsCancelling) return EndOfStop(_cancelUntil ?? now + BestEffortManager.CancelTerm);
+        Invariant.Holds(_waitsUntil is not null);
         return Job.BestEffort is { } enough
-            ? Instant.Sooner(EndOfBestEffort(enough), EndOfCollecting(silentAfter))
-            : EndOfSlots(silentAfter);
+            ? Instant.Sooner(EndOfBestEffort(enough, _waitsUntil.Value), EndOfCollecting(silentAfter))
+            : EndOfSlots(_waitsUntil.Value, silentAfter);
     }
 
     private Instant EndOfCollecting(Duration silentAfter) => _enoughAt is not { } since
@@ -75,17 +76,17 @@ internal sealed partial class JobClock(JobTimes job)
             : term;
 
     /// <summary>The term counts from when enough datacenters have started.</summary>
-    private Instant EndOfBestEffort(EnoughDatacenters enough)
+    private Instant EndOfBestEffort(EnoughDatacenters enough, Instant waitsUntil)
     {
         var started = _slots.Take(enough.Of).Select(slot => slot?.StartedAt ?? Instant.Never)
             .Order().ElementAt(enough.MinDcs - 1);
-        return started == Instant.Never ? _waitsUntil!.Value : started + Job.Term;
+        return started == Instant.Never ? waitsUntil : started + Job.Term;
     }
 
     /// <summary>Each slot has its own deadline; the job ends with the last one.</summary>
-    private Instant EndOfSlots(Duration silentAfter)
+    private Instant EndOfSlots(Instant waitsUntil, Duration silentAfter)
     {
-        var (end, waitsUntil) = (Instant.Zero, _waitsUntil!.Value);
+        var end = Instant.Zero;
         for (var i = 0; i < _slots.Count; i++)
         {
             if (Job.Slots[i].Ran is not null) continue;

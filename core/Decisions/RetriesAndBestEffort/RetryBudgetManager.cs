@@ -49,7 +49,7 @@ public sealed partial class RetryBudgetManager(IRetryLedger ledger, Duration ask
 
     private void OnLeadWon(WallTime wall, Instant now)
     {
-        foreach (var next in ledger.WaitingRetries) BackOff(next, Waiting(next)!.Value, wall, now);
+        foreach (var next in ledger.WaitingRetries) BackOff(next, GetWaiting(next), wall, now);
     }
 
     private void OnAttemptFailed(RetryInput.AttemptFailed failed, Instant now, Outbox<RetryEffect> outbox)
@@ -57,7 +57,7 @@ public sealed partial class RetryBudgetManager(IRetryLedger ledger, Duration ask
         var next = failed.Attempt with { Attempt = failed.Attempt.Attempt + 1 };
         if (Waiting(next) is { } retry) BackOff(next, retry, failed.Wall, now);
         // The entry has ended the workflow, because the slot alone has used all that is allowed.
-        else TellExhausted(next, RetriesOf(next)!.Value.Budget.Decide(next.Workflow), outbox);
+        else TellExhausted(next, GetRetries(next).Budget.Decide(next.Workflow), outbox);
     }
 
     private RetryVerdict OnAnswered(RetryInput.Answered answered, Outbox<RetryEffect> outbox)
@@ -106,7 +106,7 @@ public sealed partial class RetryBudgetManager(IRetryLedger ledger, Duration ask
         // Look again later, whatever happens to this question or entry.
         _lookAt.Set(next, now + askInterval);
         if (_proposed.ContainsKey(next)) return;
-        var (budget, handovers, _) = RetriesOf(next)!.Value;
+        var (budget, handovers, _) = GetRetries(next);
         var decision = budget.Decide(next.Workflow);
         // Gates count retries by the attempt's number, and handovers are free.
         var counted = next with { Attempt = next.Attempt - handovers };
@@ -119,7 +119,7 @@ public sealed partial class RetryBudgetManager(IRetryLedger ledger, Duration ask
     {
         _proposed.Add(next, (decision, left));
         outbox.Emit(decision == RetryDecision.Granted
-            ? new RetryEffect.ProposeGrant(next, Waiting(next)!.Value.Cause, isCounted)
+            ? new RetryEffect.ProposeGrant(next, GetWaiting(next).Cause, isCounted)
             : new RetryEffect.ProposeDenial(next, decision));
     }
 
@@ -137,6 +137,22 @@ public sealed partial class RetryBudgetManager(IRetryLedger ledger, Duration ask
     {
         _lookAt.Remove(next);
         _asked.Remove(next);
+    }
+
+    /// <summary>The retries of a workflow that the ledger must have.</summary>
+    private WorkflowRetries GetRetries(AttemptKey next)
+    {
+        var retries = RetriesOf(next);
+        Invariant.Holds(retries is not null);
+        return retries.Value;
+    }
+
+    /// <summary>A retry that this step has found waiting.</summary>
+    private WaitingRetry GetWaiting(AttemptKey next)
+    {
+        var retry = Waiting(next);
+        Invariant.Holds(retry is not null);
+        return retry.Value;
     }
 
     private WorkflowRetries? RetriesOf(AttemptKey next) => ledger.RetriesOf(next.Slot, next.Workflow);

@@ -106,7 +106,7 @@ public sealed partial class LatencyComparisons(SloConfig config)
         if (!config.IsEnabled) return SloVerdict.Unknown;
         if (!_known.TryGetValue(datacenter, out var known)) _known.Add(datacenter, known = new Known(config));
         (known.Slo, known.HeardAt) = (slo, now);
-        Judge(datacenter, known, now);
+        Judge(datacenter, known, slo, now);
         known.Forget(now);
         known.Health.Observe(BlameOf(known, now) ?? default, now);
         var (before, after) = (known.ToldSlow, SlowTargets(known, now));
@@ -126,10 +126,10 @@ public sealed partial class LatencyComparisons(SloConfig config)
         return SloVerdict.Accepted;
     }
 
-    private void Judge(string datacenter, Known known, Instant now)
+    private void Judge(string datacenter, Known known, DatacenterSlo slo, Instant now)
     {
         var found = new SortedMap<string, (TargetStanding Standing, SlowRatios Ratios)>();
-        foreach (var latency in known.Slo!.Requests)
+        foreach (var latency in slo.Requests)
         {
             var target = RequestName.TargetOf(latency.Request);
             var judged = latency with { Target = known.Want(latency, now) };

@@ -40,9 +40,13 @@ public sealed record CertificateJson(
     }
 
     /// <summary>The first end among certificates that have a problem, in words.</summary>
-    internal static string Until(IEnumerable<CertificateJson> ending) =>
-        "valid until " + TimeFormat.TryParse("yyyy-MM-dd HH:mm 'UTC'")!
-            .Of(ending.Min(one => one.Problem == AuthorityEnds ? one.AuthorityEnd : one.End));
+    internal static string Until(IEnumerable<CertificateJson> ending)
+    {
+        var format = TimeFormat.TryParse("yyyy-MM-dd HH:mm 'UTC'");
+        Invariant.Holds(format is not null);
+        var end = ending.Min(one => one.Problem == AuthorityEnds ? one.AuthorityEnd : one.End);
+        return $"valid until {format.Of(end)}";
+    }
 
     // In milliseconds: an authority can last longer than the 292 years of a duration.
     private static long Between(WallTime from, WallTime to) => to.UnixMilliseconds - from.UnixMilliseconds;

@@ -13,7 +13,7 @@ public static class ClusterProblems
     private const string NoWorkers = "noWorkers";
     private const int NamedMax = 3;
 
-    private static readonly ImmutableArray<string> WorstFirst =
+    private static readonly ImmutableArray<string?> WorstFirst =
         [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
 
     /// <summary>Also completes the answer of an older gate, as far as it can.</summary>
@@ -32,14 +32,16 @@ public static class ClusterProblems
 
     /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
     public static IEnumerable<DatacenterJson> InOrder(ClusterJson cluster) => cluster.Datacenters
-        .OrderBy(one => one.IsProblem ? WorstFirst.IndexOf(one.State!) : int.MaxValue);
+        .OrderBy(one => one.IsProblem ? WorstFirst.IndexOf(one.State) : int.MaxValue);
 
     /// <summary>How many ledger groups there are, and how many have a leader. A gate without a quorum only
     /// believes that it leads.</summary>
     public static (int All, int Led) GroupsOf(ClusterJson cluster)
     {
+        // An older gate lists no nodes.
+        var nodes = cluster.Nodes ?? [];
         var groups = from gate in cluster.Replicas
-                     let isAlone = cluster.Nodes!.Any(n => n.Id == gate.Gate && n.State == NodeJson.NoQuorum)
+                     let isAlone = nodes.Any(n => n.Id == gate.Gate && n.State == NodeJson.NoQuorum)
                      from replica in gate.Groups
                      group replica.Fence is not null && !isAlone by replica.Group;
         return (groups.Count(), groups.Count(leads => leads.Contains(true)));
@@ -95,22 +97,29 @@ public static class ClusterProblems
         // First, because then the other problems may only be what this gate cannot see.
         var alone = nodes.FirstOrDefault(node => node.Id == cluster.Gate && node.State == NodeJson.NoQuorum);
         if (alone is not null) yield return Sentence("", "", [alone.Id], alone.State);
-        foreach (var same in InOrder(cluster).Where(one => one.IsProblem).GroupBy(one => one.State!))
+        foreach (var same in InOrder(cluster).Where(one => one.IsProblem).GroupBy(one => one.State))
+        {
+            Invariant.Holds(same.Key is not null);
             yield return Sentence("datacenter ", "datacenters", [.. same.Select(one => one.Name)], same.Key);
+        }
 
         // The managers of a datacenter that is gone are no news.
         var gone = cluster.Datacenters.Where(one => one.State == Gone).Select(one => one.Name).ToList();
         var troubled = nodes.Where(node => node.IsProblem && node != alone)
-            .Where(node => !gone.Contains(node.Datacenter!) && node.State != node.Certificate?.Problem);
+            .Where(node => node.Datacenter is null || !gone.Contains(node.Datacenter))
+            .Where(node => node.State != node.Certificate?.Problem);
         foreach (var same in troubled.GroupBy(node => (node.Role, node.State)))
             yield return Sentence("", $"{same.Key.Role}s", [.. same.Select(node => node.Id)], same.Key.State);
         var (groups, led) = GroupsOf(cluster);
         if (groups - led is var leaderless and > 0)
             yield return $"{leaderless} ledger {(leaderless == 1 ? "group has" : "groups have")} no leader";
-        var ending = nodes.Where(node => node.Certificate?.Problem is not null);
-        foreach (var same in ending.GroupBy(node => node.Certificate!.Problem!))
+        foreach (var same in nodes.GroupBy(node => node.Certificate?.Problem))
+        {
+            if (same.Key is null) continue;
+            var certificates = same.Select(node => node.Certificate).OfType<CertificateJson>();
             yield return Sentence("", "nodes", [.. same.Select(node => node.Id)], same.Key)
-                + $": {CertificateJson.Until(same.Select(node => node.Certificate!))}";
+                + $": {CertificateJson.Until(certificates)}";
+        }
     }
 
     private static string Sentence(string one, string many, IReadOnlyList<string> names, string state)

@@ -43,9 +43,9 @@ internal static class InputFields
         var kind = (InputKind)reader.Leading("kind of input");
         var input = kind switch
         {
-            InputKind.FileStored => new NodeInput.FileUsed(FileInput.Stored.Read(ref reader)!),
-            InputKind.FileLost => new NodeInput.FileUsed(FileInput.Lost.Read(ref reader)!),
-            InputKind.PieceRead => new NodeInput.FileUsed(FileInput.PieceRead.Read(ref reader)!),
+            InputKind.FileStored => Wrap(FileInput.Stored.Read(ref reader)),
+            InputKind.FileLost => Wrap(FileInput.Lost.Read(ref reader)),
+            InputKind.PieceRead => Wrap(FileInput.PieceRead.Read(ref reader)),
             InputKind.ClientRequested
                 when MessageCodec.ReadField(ref reader.At(1), "message") is Message.ClientCall call =>
                 new NodeInput.ClientRequested(call.CallId, call.Request),
@@ -53,5 +53,7 @@ internal static class InputFields
         };
         if (input is null) reader.Fail($"is of unknown kind {(int)kind}");
         return input;
+
+        static NodeInput? Wrap(FileInput? file) => file is null ? null : new NodeInput.FileUsed(file);
     }
 }

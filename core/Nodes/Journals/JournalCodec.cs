@@ -59,15 +59,8 @@ public static class JournalCodec
         var kind = reader.Leading("kind of entry");
         JournalEntry? entry = (Kind)kind switch
         {
-            Kind.Opened => new JournalEntry.Opened(
-                reader.At(1).Text("release", TextLengthMax),
-                reader.At(2).Node("node"),
-                reader.At(3).Choice("role", NodeRole.Worker),
-                reader.At(4).Text("datacenter", TextLengthMax),
-                reader.At(5).Nested("topology", ReadTopology)!,
-                reader.At(6).Text("config", TextLengthMax)),
-            Kind.Given => new JournalEntry.Given(
-                new Instant(reader.At(1).Number("now", 0)), reader.At(2).Nested("input", InputFields.Read)!),
+            Kind.Opened => ReadOpened(ref reader),
+            Kind.Given => ReadGiven(ref reader),
             Kind.Stepped => new JournalEntry.Stepped(
                 reader.At(1).Choice("verdict", NodeVerdict.Refused),
                 reader.At(2).Bits("effects"),
@@ -79,6 +72,24 @@ public static class JournalCodec
         if (entry is null) reader.Fail($"entry of unknown kind {kind}");
         fault = reader.Fault ?? "";
         return reader.Fault is null ? entry : null;
+    }
+
+    private static JournalEntry.Opened? ReadOpened(ref FieldReader reader)
+    {
+        var release = reader.At(1).Text("release", TextLengthMax);
+        var node = reader.At(2).Node("node");
+        var role = reader.At(3).Choice("role", NodeRole.Worker);
+        var datacenter = reader.At(4).Text("datacenter", TextLengthMax);
+        var topology = reader.At(5).Nested("topology", ReadTopology);
+        var config = reader.At(6).Text("config", TextLengthMax);
+        return topology is null ? null : new(release, node, role, datacenter, topology, config);
+    }
+
+    private static JournalEntry.Given? ReadGiven(ref FieldReader reader)
+    {
+        var now = new Instant(reader.At(1).Number("now", 0));
+        var input = reader.At(2).Nested("input", InputFields.Read);
+        return input is null ? null : new(now, input);
     }
 
     private static void Write(FieldWriter writer, Topology topology)

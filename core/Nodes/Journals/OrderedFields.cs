@@ -23,7 +23,8 @@ internal static class OrderedFields
     public static List<T> All<T>(this ref FieldReader reader, int field, string name, FieldsReader<T> read)
     {
         var list = new List<T>();
-        while (reader.Has(field)) list.Add(reader.Nested(name, read)!);
+        while (reader.Has(field))
+            if (reader.Nested(name, read) is { } element) list.Add(element);
         return list;
     }
 }

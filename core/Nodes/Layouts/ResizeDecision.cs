@@ -38,14 +38,14 @@ public sealed record ResizeDecision(string? Refusal, IReadOnlyList<LedgerMove> M
         foreach (var members in ledgers.Where(members => members.Any(given.Contains)))
         {
             var wanted = DataLayout.Of(topology, members[0]);
-            var own = found.Where(node => node.Record!.Layout.Datacenter == wanted.Datacenter).ToList();
-            var sources = own.FindAll(node => node.Record!.Layout.ChangesTo(wanted).Count > 0);
+            var own = found.Where(node => GetRecord(node).Layout.Datacenter == wanted.Datacenter).ToList();
+            var sources = own.FindAll(node => GetRecord(node).Layout.ChangesTo(wanted).Count > 0);
             if (own.Count == 0)
                 return Refused(
                     $"no directory has data of {Names(members)}; check where the directories are. If these "
                     + "nodes are of a new datacenter, run 'hyperscale init' for them first");
             if (sources.Count == 0) continue;
-            var move = new LedgerMove(sources[0].Record!.Layout, wanted, sources, new LedgerCopies());
+            var move = new LedgerMove(GetRecord(sources[0]).Layout, wanted, sources, new LedgerCopies());
             if ((Mixture(move, own) ?? LeftOut(move, topology, given) ?? TooFew(move)) is { } refusal)
                 return Refused(refusal);
             foreach (var source in sources) source.AddTo(move.Copies);
@@ -82,11 +82,12 @@ public sealed record ResizeDecision(string? Refusal, IReadOnlyList<LedgerMove> M
         if (own.Find(node => !node.IsUnused && !move.Sources.Contains(node)) is { } early)
             return $"{early.Place} has data of the new topology already, but {first.Place} has not. Move the "
                 + "directory away that does not have the cluster's jobs";
-        if (move.Sources.FirstOrDefault(one => one.Record!.Layout.ChangesTo(move.From).Count > 0) is { } odd)
+        var odd = move.Sources.FirstOrDefault(one => GetRecord(one).Layout.ChangesTo(move.From).Count > 0);
+        if (odd is not null)
             return $"{odd.Place} and {first.Place} were made for different topologies; move the outdated one "
                 + "away";
-        return move.Sources.Any(node => node.Record!.Origin == LayoutOrigin.Inherited)
-            && move.Sources.FirstOrDefault(node => node.Record!.Origin == LayoutOrigin.New) is { } added
+        return move.Sources.Any(node => GetRecord(node).Origin == LayoutOrigin.Inherited)
+            && move.Sources.FirstOrDefault(node => GetRecord(node).Origin == LayoutOrigin.New) is { } added
                 ? $"{added.Place} was made later than the others and never worked with them; move it away"
                 : null;
     }
@@ -117,6 +118,13 @@ public sealed record ResizeDecision(string? Refusal, IReadOnlyList<LedgerMove> M
         }
 
         return null;
+    }
+
+    /// <summary>The layout file of a directory that <see cref="Misfit"/> has accepted.</summary>
+    private static LayoutFile GetRecord(StoppedNode node)
+    {
+        Invariant.Holds(node.Record is not null);
+        return node.Record;
     }
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);

@@ -43,7 +43,7 @@ internal sealed partial class AttemptDispatch(
     {
         foreach (var attempt in context.Ledger.LoadedWorkers.SelectMany(context.Ledger.LiveOn))
         {
-            var workflow = context.Ledger.Find(attempt)!;
+            var workflow = context.Ledger[attempt];
             if (context.Ledger.SpecOf(attempt).MakesLoad) tracks.Unheard.Add(attempt);
             var reportedAt = context.InstantOf(workflow.Saved?.At ?? workflow.StartedAt);
             _tracks.Add(attempt, new AttemptTrack
@@ -77,7 +77,7 @@ internal sealed partial class AttemptDispatch(
     public NodeVerdict OnAttemptAccepted(NodeId from, Message.AttemptAccepted accepted)
     {
         if (!_tracks.TryGetValue(accepted.Attempt, out var track)) return NodeVerdict.Unknown;
-        if (context.Ledger.Find(accepted.Attempt)!.Worker != from) return NodeVerdict.Stale;
+        if (context.Ledger[accepted.Attempt].Worker != from) return NodeVerdict.Stale;
         if (track.IsAccepted) return NodeVerdict.Duplicate;
         track.IsAccepted = true;
         if (!NeedsSending(accepted.Attempt)) _sendAt.Remove(accepted.Attempt);
@@ -87,7 +87,7 @@ internal sealed partial class AttemptDispatch(
     public NodeVerdict OnAttemptRefused(NodeId from, Message.AttemptRefused refused)
     {
         if (!_tracks.TryGetValue(refused.Attempt, out var track)) return NodeVerdict.Unknown;
-        if (context.Ledger.Find(refused.Attempt)!.Worker != from) return NodeVerdict.Stale;
+        if (context.Ledger[refused.Attempt].Worker != from) return NodeVerdict.Stale;
         if (track.IsAccepted) return NodeVerdict.Stale;
         track.Refusal = refused.Reason;
         return NodeVerdict.Accepted;
@@ -96,7 +96,7 @@ internal sealed partial class AttemptDispatch(
     public NodeVerdict OnAttemptProgressed(NodeId from, Message.AttemptProgressed progressed)
     {
         if (!_tracks.TryGetValue(progressed.Attempt, out var track)) return NodeVerdict.Unknown;
-        if (context.Ledger.Find(progressed.Attempt)!.Worker != from) return NodeVerdict.Stale;
+        if (context.Ledger[progressed.Attempt].Worker != from) return NodeVerdict.Stale;
         // The end of an earlier bucket can arrive after the start of the next one.
         latencies.Take(progressed.Attempt, progressed.Revision, progressed.Earlier);
         latencies.Take(progressed.Attempt, progressed.Revision, progressed.Bucket);
@@ -114,7 +114,7 @@ internal sealed partial class AttemptDispatch(
     public NodeVerdict OnAttemptFinished(NodeId from, Message.AttemptFinished finished)
     {
         var attempt = finished.Attempt;
-        if (!context.Ledger.IsLive(attempt) || context.Ledger.Find(attempt)!.Worker != from)
+        if (!context.Ledger.IsLive(attempt) || context.Ledger[attempt].Worker != from)
         {
             // The outcome is decided, so the worker may forget it.
             context.Send(from, new Message.AttemptResultCommitted(attempt));
@@ -143,7 +143,7 @@ internal sealed partial class AttemptDispatch(
         foreach (var attempt in context.Ledger.LiveOn(worker))
         {
             if (_ending.ContainsKey(attempt)) continue;
-            if (context.Ledger.Find(attempt)!.Boot != heartbeat.Boot)
+            if (context.Ledger[attempt].Boot != heartbeat.Boot)
             {
                 End(attempt, AttemptState.Lost, "worker restarted");
                 continue;
@@ -211,7 +211,7 @@ internal sealed partial class AttemptDispatch(
         if (isAwaited) context.Send(ended.Worker, new Message.AttemptResultCommitted(ended.Attempt));
         if (verdict != DispatchVerdict.Accepted) return;
 
-        var slot = context.Ledger.Find(ended.Attempt.Slot)!;
+        var slot = context.Ledger[ended.Attempt.Slot];
         _tracks.Remove(ended.Attempt);
         _sendAt.Remove(ended.Attempt);
         workers.Use(ended.Worker, -slot.Spec.Workflows[ended.Attempt.Workflow].Cores);
@@ -220,7 +220,7 @@ internal sealed partial class AttemptDispatch(
         retries.OnAttemptEnded(slot, ended.Attempt, ended.Outcome);
         if (slot.MayMove) contacts.AskSoon(slot.Key);
         if (slot.Outcome is null) progress.Mark(slot.Key);
-        else outcomes.End(slot);
+        else outcomes.End(slot.Key, slot.Outcome);
     }
 
     /// <summary>Repeats the starts and stops that are due.</summary>
@@ -233,7 +233,7 @@ internal sealed partial class AttemptDispatch(
     public void Send(AttemptKey attempt)
     {
         if (_ending.ContainsKey(attempt) || !context.Ledger.IsLive(attempt) || !NeedsSending(attempt)) return;
-        var workflow = context.Ledger.Find(attempt)!;
+        var workflow = context.Ledger[attempt];
         var track = _tracks[attempt];
         if (!workers.Contains(workflow.Worker, workflow.Boot))
         {
@@ -242,7 +242,7 @@ internal sealed partial class AttemptDispatch(
         }
 
         _sendAt.Set(attempt, context.Now + context.Config.ResendInterval);
-        var slot = context.Ledger.Find(attempt.Slot)!;
+        var slot = context.Ledger[attempt.Slot];
         // The entry may be old, so the gates must still want the slot.
         var isHeldBack = slot.CancelReason is null && !contacts.IsWanted(slot.Key);
         if (isHeldBack != track.IsHeldBack) progress.Mark(slot.Key);
@@ -278,7 +278,7 @@ internal sealed partial class AttemptDispatch(
             Invariant.Holds(_tracks.ContainsKey(attempt));
             var isWatched = _ending.ContainsKey(attempt)
                 || _sendAt.TryGet(attempt, out _)
-                || watch.IsWatched(context.Ledger.Find(attempt)!.Worker);
+                || watch.IsWatched(context.Ledger[attempt].Worker);
             Invariant.Holds(isWatched);
         }
 
@@ -304,7 +304,7 @@ internal sealed partial class AttemptDispatch(
         var term = context.Config.DeadAfter;
         // The worker lives, so its lease goes on.
         track.LoadMax = null;
-        if (context.Ledger.Find(attempt.Slot)!.CancelReason is { } cancelled)
+        if (context.Ledger[attempt.Slot].CancelReason is { } cancelled)
             End(attempt, AttemptState.Cancelled, cancelled);
         // The worker may have accepted a repeated start after its refusal, so the outcome is unknown.
         else if (track.Refusal is { } refusal)
@@ -338,8 +338,8 @@ internal sealed partial class AttemptDispatch(
     /// <param name="isAwaited">Whether the outcome is the worker's, which waits for an answer.</param>
     private bool ProposeEnd(AttemptKey attempt, AttemptOutcome outcome, bool isAwaited)
     {
-        var worker = context.Ledger.Find(attempt)!.Worker;
-        var order = OrderOf(context.Ledger.Find(attempt.Slot)!, attempt.Workflow);
+        var worker = context.Ledger[attempt].Worker;
+        var order = OrderOf(context.Ledger[attempt.Slot], attempt.Workflow);
         var unknown = _tracks[attempt].UnknownOf(order, outcome, isTold: isAwaited, context.Now);
         outcome = WithNext(attempt, outcome with { Unknown = unknown });
         var backoff = retries.BackoffAfter(attempt, outcome);
@@ -357,7 +357,7 @@ internal sealed partial class AttemptDispatch(
         var isOver = outcome.State is AttemptState.Completed or AttemptState.Cancelled;
         var next = isOver || spec.Kind != WorkflowKind.Http
             ? null
-            : context.Ledger.Find(attempt)!.StartOf(spec).After(spec, outcome, _tracks[attempt].LoadMax);
+            : context.Ledger[attempt].StartOf(spec).After(spec, outcome, _tracks[attempt].LoadMax);
         if (spec.UniqueRows is not null && !outcome.IsUntouched && !context.AllKnowHandovers) next = null;
         return outcome with
         {
@@ -369,7 +369,7 @@ internal sealed partial class AttemptDispatch(
 
     /// <summary>Whether the worker has not answered a command about the attempt.</summary>
     private bool NeedsSending(AttemptKey attempt) =>
-        context.Ledger.Find(attempt.Slot)!.IsCancelling || !_tracks[attempt].IsAccepted;
+        context.Ledger[attempt.Slot].IsCancelling || !_tracks[attempt].IsAccepted;
 
     private bool IsGivenTo(AttemptKey attempt, NodeId worker, BootId boot) =>
         context.Ledger.Find(attempt) is { State: WorkflowState.Running } workflow

@@ -128,11 +128,11 @@ internal sealed partial class CorePlacement(
         foreach (var worker in ledger.LoadedWorkers.Where(workers.Contains))
             foreach (var attempt in ledger.LiveOn(worker))
                 yield return Of(
-                    attempt.Slot, attempt.Workflow, worker, now - (stamp - ledger.Find(attempt)!.StartedAt));
+                    attempt.Slot, attempt.Workflow, worker, now - (stamp - ledger[attempt].StartedAt));
 
         (ActiveDispatch, Duration) Of(SlotKey key, int workflow, NodeId worker, Instant at)
         {
-            var slot = ledger.Find(key)!;
+            var slot = ledger[key];
             var spec = slot.Spec.Workflows[workflow];
             return (
                 new ActiveDispatch(key.Job, workflow, worker, spec.Cores, at, spec.Duration, spec.Overtime),
@@ -165,7 +165,7 @@ internal sealed partial class CorePlacement(
     {
         _placeable.CheckInvariants();
         foreach (var ready in _placeable.InOrder)
-            Invariant.Holds(DispatchLedger.ReadyOf(context.Ledger.Find(ready.Slot)!).Contains(ready));
+            Invariant.Holds(DispatchLedger.ReadyOf(context.Ledger[ready.Slot]).Contains(ready));
         foreach (var ready in context.Ledger.Ready)
             if (isWanted(ready.Slot))
                 Invariant.Holds(_placeable.Contains(ready) != pauses.IsPaused(ready.Key));
@@ -183,7 +183,7 @@ internal sealed partial class CorePlacement(
                 _offered.Add(slot.Key, ([], false));
         foreach (var ready in _placeable.InOrder.Where(one => !starts.Placings.ContainsKey(one.Key)))
         {
-            if (starts.SpareWorkerFor(context.Ledger.Find(ready.Slot)!) is not { } worker) continue;
+            if (starts.SpareWorkerFor(context.Ledger[ready.Slot]) is not { } worker) continue;
             Start(ready.Slot, ready.Attempt, [new Seat(worker, starts.NeedOf(ready.Key))]);
             // It may have taken a core that is held or kept for others.
             _isDue = true;

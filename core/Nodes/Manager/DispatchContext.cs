@@ -16,6 +16,10 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     [field: NotInFingerprint("a setting")]
     public required Topology Topology { get; init; }
 
+    /// <summary>All managers of the datacenter.</summary>
+    [field: NotInFingerprint("a setting")]
+    public required IReadOnlyList<NodeId> Managers { get; init; }
+
     public required ManagerConfig Config { get; init; }
 
     public BootId Boot => replicas.Boot;
@@ -55,16 +59,16 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
 
     /// <summary>Whether every manager applies handovers, and retries of workflows with unique
     /// rows.</summary>
-    public bool AllKnowHandovers => Topology.Datacenter(Datacenter)!.Managers
-        .All(manager => manager == self || releases.KnowsHandovers(manager));
+    public bool AllKnowHandovers =>
+        Managers.All(manager => manager == self || releases.KnowsHandovers(manager));
 
     /// <summary>Whether every manager can read the saved numbers of a running attempt.</summary>
-    public bool AllKnowSavedNumbers => Topology.Datacenter(Datacenter)!.Managers
-        .All(manager => manager == self || releases.KnowsSavedNumbers(manager));
+    public bool AllKnowSavedNumbers =>
+        Managers.All(manager => manager == self || releases.KnowsSavedNumbers(manager));
 
     /// <summary>Whether every manager lets after steps run beside the cores of a worker.</summary>
-    public bool AllKnowSpareCore => Topology.Datacenter(Datacenter)!.Managers
-        .All(manager => manager == self || releases.KnowsSpareCore(manager, ifUnheard: false));
+    public bool AllKnowSpareCore =>
+        Managers.All(manager => manager == self || releases.KnowsSpareCore(manager, ifUnheard: false));
 
     /// <summary>Why the log takes no further slots; null if it does.</summary>
     public string? WhyLogIsFull => replicas.WhyFull(ManagerNode.DispatchGroup);

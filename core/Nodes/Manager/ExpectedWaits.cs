@@ -31,7 +31,7 @@ internal sealed partial class ExpectedWaits(
 
     /// <summary>Workflows of started slots that wait for cores, without those being placed.</summary>
     public int Queued => context.Ledger.Ready.Count - pauses.Count - starts.Placings.Keys.Count(attempt =>
-        context.Ledger.Find(attempt.Slot)!.Workflows[attempt.Workflow].State == WorkflowState.Ready);
+        context.Ledger[attempt.Slot].Workflows[attempt.Workflow].State == WorkflowState.Ready);
 
     /// <summary>What the gates are told about running and waiting work.</summary>
     /// <param name="kept">Idle cores that a new job would not get.</param>

@@ -33,7 +33,7 @@ public sealed partial class ManagerNode
     private NodeVerdict OnPeerStop(Message.CancelSlot cancel) =>
         _primary?.Stop(cancel.Slot, cancel.Reason) ?? NodeVerdict.Misdirected;
 
-    private bool IsManager(NodeId node) => _topology.Datacenter(_datacenter)!.Managers.Contains(node);
+    private bool IsManager(NodeId node) => _managers.Contains(node);
 
     private void NoteHeard(NodeId manager)
     {

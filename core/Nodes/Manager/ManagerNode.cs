@@ -23,6 +23,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     public const int DispatchGroup = 0;
 
     private readonly Topology _topology;
+    [NotInFingerprint("a setting")]
+    private readonly IReadOnlyList<NodeId> _managers;
     private readonly string _datacenter;
     private readonly ManagerConfig _config;
     private readonly NodeReplicas _replicas;
@@ -48,14 +50,15 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
 
     public ManagerNode(NodeId id, string datacenter, Topology topology, ManagerConfig config)
     {
-        Invariant.Holds(topology.Datacenter(datacenter) is not null);
+        var managers = topology.Datacenter(datacenter)?.Managers;
+        Invariant.Holds(managers is not null);
         // A step handles everything that is due, so it must set timers for later.
         Invariant.Holds(config.ResendInterval > Duration.Zero && config.HeartbeatInterval > Duration.Zero);
         Id = id;
         _datacenter = datacenter;
         _topology = topology;
         _config = config;
-        var managers = topology.Datacenter(datacenter)!.Managers;
+        _managers = managers;
         var replicas = new LedgerReplicas(
             id, [(DispatchGroup, managers)], config.ReplicaTimes, config.ReplicaLimits)
         {
@@ -292,7 +295,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _replicas.Tick(_turn);
         _files.Tick(_turn);
         _primary?.Tick();
-        if (Leads) _reach.GiveWay(_primary!, _replicas, _turn);
+        if (_primary is not null) _reach.GiveWay(_primary, _replicas, _turn);
         return NodeVerdict.Accepted;
     }
 
@@ -364,6 +367,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         {
             Datacenter = _datacenter,
             Topology = _topology,
+            Managers = _managers,
             Config = _config,
             Ledger = Ledger,
             GatheredAt = turn.Now + _config.GatherTerm,

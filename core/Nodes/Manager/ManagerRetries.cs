@@ -24,7 +24,7 @@ internal sealed partial class ManagerRetries(
     /// <summary>The entry that ends an attempt holds the backoff, so that every manager knows it.</summary>
     public Duration BackoffAfter(AttemptKey attempt, AttemptOutcome outcome) =>
         outcome.NextIn(context.Ledger.SpecOf(attempt), isCancelled: false) == NextAttempt.Retry
-            ? RetryBackoff.Draw(attempt.Attempt - context.Ledger.Find(attempt)!.Handovers, rng)
+            ? RetryBackoff.Draw(attempt.Attempt - context.Ledger[attempt].Handovers, rng)
             : default;
 
     public void OnAttemptEnded(SlotRecord slot, AttemptKey ended, AttemptOutcome outcome)
@@ -83,7 +83,7 @@ internal sealed partial class ManagerRetries(
                 context.Tell(new TelemetryEvent.RetryBudgetExhausted(denied, ReasonNames.Of(decision)));
                 return true;
             case RetryEffect.ReportFailure(var key):
-                if (context.Ledger.Find(key) is { Outcome: not null } ended) outcomes.End(ended);
+                if (context.Ledger.Find(key) is { Outcome: { } outcome }) outcomes.End(key, outcome);
                 else progress.Mark(key);
                 return true;
             default:
@@ -93,11 +93,11 @@ internal sealed partial class ManagerRetries(
 
     private void Ask(AttemptKey counted)
     {
-        var slot = context.Ledger.Find(counted.Slot)!;
+        var slot = context.Ledger[counted.Slot];
         // A new leader cannot yet say what the part lacks, and a move may be better. It asks again.
         if (slot.MayMove && context.IsGathering) return;
 
-        context.Send(context.Ledger.GateOf(slot.Key.Job)!.Value, new Message.RetryAsked(counted)
+        context.Send(context.Ledger.GateOf(slot.Key.Job), new Message.RetryAsked(counted)
         {
             HasNoWorker = !lacks.HasWorkerFor(slot, counted.Workflow),
             Lack = lacks.Of(slot),

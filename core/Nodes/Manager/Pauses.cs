@@ -62,7 +62,7 @@ internal sealed partial class Pauses(DispatchContext context)
     {
         foreach (var paused in _known)
         {
-            var workflow = context.Ledger.Find(paused.Slot)!.Workflows[paused.Workflow];
+            var workflow = context.Ledger[paused.Slot].Workflows[paused.Workflow];
             Invariant.Holds(workflow.State == WorkflowState.Ready);
         }
     }

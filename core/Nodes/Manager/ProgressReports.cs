@@ -27,13 +27,13 @@ internal sealed class ProgressReports(
     /// <summary>Sends the report of a slot that has started and not ended.</summary>
     public void Send(SlotKey key)
     {
-        var slot = context.Ledger.Find(key)!;
+        var slot = context.Ledger[key];
         // Workflows that were stopped would look like failed ones, and keep the part from moving.
         if (slot is { MayMove: true, IsCancelling: true }) return;
         var workflows = Enumerable.Range(0, slot.Workflows.Count).Select(i => ProgressOf(slot, i)).ToList();
         var progressed = new Message.SlotProgressed(
             key, context.Boot, nextRevision(), PooledParts.Of(slot.Spec, workflows));
-        context.Send(context.Ledger.GateOf(key.Job)!.Value, progressed with { View = context.Fence });
+        context.Send(context.Ledger.GateOf(key.Job), progressed with { View = context.Fence });
     }
 
     private WorkflowProgress ProgressOf(SlotRecord slot, int index)
@@ -120,7 +120,8 @@ internal sealed class ProgressReports(
             WaitReason.Cores when !lacks.HasWorkerFor(slot, index) =>
                 $"no worker of {context.Datacenter} can take it; it needs {need}",
             WaitReason.Cores => $"queued for {need}",
-            WaitReason.Backoff => $"backing off before attempt {next}: {workflow.Failure!.Reason}",
+            WaitReason.Backoff when workflow.Failure is { } failure =>
+                $"backing off before attempt {next}: {failure.Reason}",
             WaitReason.RetryBudget => $"attempt {next} waits for the gates to allow a retry",
             WaitReason.Contact when workflow.State == WorkflowState.Running =>
                 $"attempt {workflow.Attempts} on {workflow.Worker} {WithoutContact}",

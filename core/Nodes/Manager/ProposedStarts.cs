@@ -49,7 +49,7 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     /// </summary>
     public bool Overloads(NodeId worker, BootId boot, int cores)
     {
-        var given = context.Ledger.LiveOn(worker).Where(live => context.Ledger.Find(live)!.Boot == boot)
+        var given = context.Ledger.LiveOn(worker).Where(live => context.Ledger[live].Boot == boot)
             .Concat(_placing.Where(p => p.Value.Worker == worker && p.Value.Boot == boot).Select(p => p.Key))
             .Select(context.Ledger.SpecOf).ToList();
         return given.Sum(spec => spec.Cores) > cores + (given.Exists(spec => spec.IsAfter) ? 1 : 0);
@@ -95,7 +95,7 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     /// again goes on alone, and shares a worker with another part only if no other one has room.</summary>
     public CoreNeed NeedOf(AttemptKey ready)
     {
-        var slot = context.Ledger.Find(ready.Slot)!;
+        var slot = context.Ledger[ready.Slot];
         var need = WithoutTooOld(slot, slot.Needs.All[ready.Workflow]);
         if (ready.Attempt == 1) return need;
 

@@ -24,7 +24,7 @@ internal sealed partial class ReservationAnswers(
         var lost = _toldHeld.Where(key => !placement.HasCores(key)).ToList();
         foreach (var key in lost.Concat(placement.WithCores.Where(key => !_toldHeld.Contains(key))))
             if (context.Ledger.Find(key) is { IsReserved: true })
-                Owe(key, context.Ledger.GateOf(key.Job)!.Value);
+                Owe(key, context.Ledger.GateOf(key.Job));
         _toldHeld.ExceptWith(lost);
         lost.ForEach(waits.Forget);
     }

@@ -140,7 +140,7 @@ internal sealed partial class SlotCommands(
         }
 
         if (context.Ledger.Find(started.Slot) is { } slot) AnswerStarted(started.Gate, slot);
-        else Refuse(started.Gate, started.Slot, context.Ledger.ClosedBecause(started.Slot)!);
+        else RefuseClosed(started.Gate, started.Slot);
         progress.Mark(started.Slot);
     }
 
@@ -171,7 +171,7 @@ internal sealed partial class SlotCommands(
         if (context.Ledger.Find(slot) is not { Outcome: null, CancelReason: null })
             return NodeVerdict.Duplicate;
         var cancel = new Message.CancelSlot(slot, context.Ledger.FenceOf(slot.Job), reason);
-        return OnCancelSlot(context.Ledger.GateOf(slot.Job)!.Value, cancel);
+        return OnCancelSlot(context.Ledger.GateOf(slot.Job), cancel);
     }
 
     public void OnSlotCancelled(DispatchCommand.SlotCancelled cancelled, DispatchVerdict verdict)
@@ -180,7 +180,7 @@ internal sealed partial class SlotCommands(
         if (verdict == DispatchVerdict.StaleFence) return;
         if (context.Ledger.Find(cancelled.Slot) is not { } slot)
         {
-            Refuse(cancelled.Gate, cancelled.Slot, context.Ledger.ClosedBecause(cancelled.Slot)!);
+            RefuseClosed(cancelled.Gate, cancelled.Slot);
             return;
         }
 
@@ -188,7 +188,7 @@ internal sealed partial class SlotCommands(
         if (slot.Outcome is not null)
         {
             _expireAt.Remove(cancelled.Slot);
-            if (verdict == DispatchVerdict.Accepted) outcomes.End(slot);
+            if (verdict == DispatchVerdict.Accepted) outcomes.End(slot.Key, slot.Outcome);
             else outcomes.Send(cancelled.Slot);
             return;
         }
@@ -237,8 +237,7 @@ internal sealed partial class SlotCommands(
         _expireAt.Remove(expired.Slot);
         if (context.Ledger.Find(expired.Slot) is null) contacts.End(expired.Slot);
         if (verdict != DispatchVerdict.Accepted) return;
-        if (context.Ledger.GateOf(expired.Slot.Job) is { } gate)
-            Refuse(gate, expired.Slot, context.Ledger.ClosedBecause(expired.Slot)!);
+        RefuseClosed(context.Ledger.GateOf(expired.Slot.Job), expired.Slot);
     }
 
     public void CheckInvariants()
@@ -251,7 +250,7 @@ internal sealed partial class SlotCommands(
     private void AnswerReserved(NodeId gate, SlotKey slot)
     {
         if (context.Ledger.Find(slot) is not null) answers.Owe(slot, gate);
-        else Refuse(gate, slot, context.Ledger.ClosedBecause(slot)!);
+        else RefuseClosed(gate, slot);
     }
 
     private void AnswerStarted(NodeId gate, SlotRecord slot)
@@ -259,6 +258,14 @@ internal sealed partial class SlotCommands(
         // A new leader may ask for the start of a slot that has ended.
         if (slot.Outcome is null) context.Send(gate, new Message.SlotStarted(slot.Key));
         else outcomes.Send(slot.Key);
+    }
+
+    /// <summary>Refuses a slot that the entry just applied has closed, or has found closed.</summary>
+    private void RefuseClosed(NodeId gate, SlotKey slot)
+    {
+        var reason = context.Ledger.ClosedBecause(slot);
+        Invariant.Holds(reason is not null);
+        Refuse(gate, slot, reason);
     }
 
     private NodeVerdict Refuse(NodeId gate, SlotKey slot, string reason)

@@ -90,7 +90,7 @@ internal sealed partial class SlotContacts(
     /// question, which tells its bound.</summary>
     public void Cover(AttemptKey attempt)
     {
-        if (tracks.All[attempt].KnownAt is not null || !context.Ledger.Find(attempt.Slot)!.MayMove) return;
+        if (tracks.All[attempt].KnownAt is not null || !context.Ledger[attempt.Slot].MayMove) return;
         tracks.All[attempt].KnownAt = context.Now;
         AskSoon(attempt.Slot);
     }
@@ -155,7 +155,8 @@ internal sealed partial class SlotContacts(
         }
         else if (wasWanted)
         {
-            placement.Prolong(wanted.Slot, contact.WantedUntil!.Value);
+            Invariant.Holds(contact.WantedUntil is not null);
+            placement.Prolong(wanted.Slot, contact.WantedUntil.Value);
         }
         else
         {
@@ -190,7 +191,7 @@ internal sealed partial class SlotContacts(
         }
 
         IReadOnlyList<NodeId> gates = contact.IsAnswered
-            ? [context.Ledger.GateOf(slot.Job)!.Value]
+            ? [context.Ledger.GateOf(slot.Job)]
             : context.Topology.ReplicasOfGroup(slot.Job.Group);
         contact.Ask(context.Now);
         var question = new Message.SlotHeld(slot, context.Boot, context.Now.Nanoseconds)
@@ -206,7 +207,7 @@ internal sealed partial class SlotContacts(
         if (isWaiting || !contact.IsWanted(context.Now)) progress.Mark(slot);
         // The gate may have missed that the cores are held.
         if (held.IsReserved && placement.HasCores(slot))
-            answers.Owe(slot, context.Ledger.GateOf(slot.Job)!.Value);
+            answers.Owe(slot, context.Ledger.GateOf(slot.Job));
     }
 
     private Duration? LimitOf(SlotKey slot) =>

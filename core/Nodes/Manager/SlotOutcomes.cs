@@ -25,17 +25,17 @@ internal sealed partial class SlotOutcomes(
     }
 
     /// <summary>The slot has just ended.</summary>
-    public void End(SlotRecord slot)
+    public void End(SlotKey key, SlotOutcome outcome)
     {
-        context.Tell(new TelemetryEvent.SlotEnded(slot.Key, context.Datacenter, slot.Outcome!.State));
-        progress.End(slot.Key);
-        contacts.End(slot.Key);
-        Send(slot.Key);
+        context.Tell(new TelemetryEvent.SlotEnded(key, context.Datacenter, outcome.State));
+        progress.End(key);
+        contacts.End(key);
+        Send(key);
     }
 
     /// <summary>Sends a slot's outcome to the gate that last commanded the job.</summary>
     public void Send(SlotKey key) =>
-        Send(key, [context.Ledger.GateOf(key.Job)!.Value], context.Config.ResendInterval);
+        Send(key, [context.Ledger.GateOf(key.Job)], context.Config.ResendInterval);
 
     /// <summary>Sends the outcomes that are due to all gates of their groups, because the gate that commanded
     /// the job may no longer lead.</summary>

@@ -32,13 +32,14 @@ public sealed partial class WorkerNode : INode, IServingNode
 
     public WorkerNode(NodeId id, string datacenter, Topology topology, WorkerConfig config)
     {
-        Invariant.Holds(topology.Datacenter(datacenter) is not null);
+        var home = topology.Datacenter(datacenter);
+        Invariant.Holds(home is not null);
         // A step handles everything that is due, so it must set timers for later.
         Invariant.Holds(config.ResendInterval > Duration.Zero && config.HeartbeatInterval > Duration.Zero);
         Id = id;
         _config = config;
         _budget = new WorkerBudget(config.Cores, config.Resources);
-        _datacenter = topology.Datacenter(datacenter)!;
+        _datacenter = home;
         _lease = new WorkerLease(_datacenter.Managers[0], config);
         _finished = new FinishedAttempts(id, config, _lease);
         _running = new RunningAttempts(id, config, _lease, _finished);
@@ -270,7 +271,7 @@ public sealed partial class WorkerNode : INode, IServingNode
         if (sampled.Node is not { } node) return NodeVerdict.Accepted;
         if (!_budget.Observe(node, WorkloadsUse())) return NodeVerdict.Stale;
         turn.Tell(new TelemetryEvent.ResourcesReported(
-            ReportNow()!, _running.Workloads.Sum(workload => workload.Guard?.Metrics.ProcessCount ?? 0),
+            CreateReport(), _running.Workloads.Sum(workload => workload.Guard?.Metrics.ProcessCount ?? 0),
             sampled.Enforcer));
         if ((_budget.OverBudget is null) == (_toldOver is null)) return NodeVerdict.Accepted;
         _toldOver = _budget.OverBudget;
@@ -324,7 +325,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             .ToList();
         var message = new Message.WorkerHeartbeat(_lease.Boot, sequence, _config.Cores, inventory)
         {
-            Resources = ReportNow(),
+            Resources = _budget.IsKnown ? CreateReport() : null,
             Draining = _drain.Told,
             Release = _config.Release,
             Certificate = _certificate,
@@ -342,9 +343,8 @@ public sealed partial class WorkerNode : INode, IServingNode
         };
 
     /// <summary>What managers are told; null before the first measurement.</summary>
-    private WorkerResourceReport? ReportNow() => _budget.IsKnown
-        ? new(_config.Cores, _budget.Usage, _budget.MemoryTotalBytes, _budget.OverBudget)
-        : null;
+    private WorkerResourceReport CreateReport() =>
+        new(_config.Cores, _budget.Usage, _budget.MemoryTotalBytes, _budget.OverBudget);
 
     private ResourceUsage WorkloadsUse() => _running.Workloads
         .Select(workload => workload.Guard is { } guard ? UsageOf(guard.Metrics) : default)

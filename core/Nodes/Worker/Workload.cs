@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
@@ -72,6 +73,10 @@ internal sealed partial class Workload(
         }
         : Reported;
 
+    /// <summary>Whether its guard has stopped it.</summary>
+    [MemberNotNullWhen(true, nameof(Guard))]
+    private bool IsStoppedByGuard => Cause == StopCause.Guarded;
+
     /// <summary>A heartbeat's answer says how long its slot may still run without a gate.</summary>
     /// <param name="askedAt">When that heartbeat was sent.</param>
     public void TakeTerm(Duration left, Instant askedAt, Instant answeredAt)
@@ -116,9 +121,9 @@ internal sealed partial class Workload(
     /// same work after that.</summary>
     public void Hasten(Turn turn)
     {
-        if (Cause != StopCause.Guarded) return;
-        Show(new GuardInput.Hasten(turn.Now + _config.StopGrace), turn);
-        stopAt.Set(Attempt, Guard!.NextDeadline);
+        if (!IsStoppedByGuard) return;
+        Show(Guard, new GuardInput.Hasten(turn.Now + _config.StopGrace), turn);
+        stopAt.Set(Attempt, Guard.NextDeadline);
     }
 
     public void OnStopDue(Turn turn)
@@ -129,10 +134,10 @@ internal sealed partial class Workload(
             return;
         }
 
-        if (Cause == StopCause.Guarded)
+        if (IsStoppedByGuard)
         {
-            Show(new GuardInput.Tick(), turn);
-            stopAt.Set(Attempt, Guard!.NextDeadline);
+            Show(Guard, new GuardInput.Tick(), turn);
+            stopAt.Set(Attempt, Guard.NextDeadline);
             return;
         }
 
@@ -143,7 +148,8 @@ internal sealed partial class Workload(
 
     public void OnSampled(GuardInput.Sampled sampled, Turn turn)
     {
-        if (Cause is null or StopCause.Guarded) Show(sampled, turn);
+        if (Guard is null) return;
+        if (Cause is null or StopCause.Guarded) Show(Guard, sampled, turn);
     }
 
     /// <param name="enforcer">How the host throttles workloads.</param>
@@ -151,8 +157,10 @@ internal sealed partial class Workload(
     {
         // The lease may have been renewed since, but the manager may already have moved the work.
         if (exited.IsOutOfLease) Cause ??= StopCause.LeaseExpired;
-        if (Guard is not null) ShowEnd(exited.End, turn);
-        var kill = Cause == StopCause.Guarded ? Guard!.Evidence! with { Enforcer = enforcer } : null;
+        if (Guard is not null) ShowEnd(Guard, exited.End, turn);
+        var kill = IsStoppedByGuard && Guard.Evidence is { } evidence
+            ? evidence with { Enforcer = enforcer }
+            : null;
         if (kill is not null) turn.Tell(new TelemetryEvent.ResourceKilled(Attempt, Spec.Name, kill));
         stopAt.Remove(Attempt);
         return OutcomeOf(exited, kill);
@@ -168,29 +176,29 @@ internal sealed partial class Workload(
         Invariant.Holds(Guard?.Evidence is null || Cause == StopCause.Guarded);
     }
 
-    private void Show(GuardInput input, Turn turn)
+    private void Show(ResourceGuard guard, GuardInput input, Turn turn)
     {
         _fromGuard.Clear();
-        Guard!.Step(input, turn.Now, _fromGuard);
-        foreach (var effect in _fromGuard) Route(effect, turn);
+        guard.Step(input, turn.Now, _fromGuard);
+        foreach (var effect in _fromGuard) Route(guard, effect, turn);
     }
 
-    private void ShowEnd(TreeEnd? end, Turn turn)
+    private void ShowEnd(ResourceGuard guard, TreeEnd? end, Turn turn)
     {
         // It was already stopping for another reason.
         if (Cause is not (null or StopCause.Guarded) && end is { } known)
             end = known with { KilledAtLimit = 0, Eviction = null };
-        Show(new GuardInput.Exited(end), turn);
-        if (Guard!.Evidence is not null) Cause ??= StopCause.Guarded;
+        Show(guard, new GuardInput.Exited(end), turn);
+        if (guard.Evidence is not null) Cause ??= StopCause.Guarded;
     }
 
-    private void Route(GuardEffect effect, Turn turn)
+    private void Route(ResourceGuard guard, GuardEffect effect, Turn turn)
     {
         switch (effect)
         {
             case GuardEffect.ChangeLevel change:
                 turn.Tell(new TelemetryEvent.GuardLevelChanged(
-                    Attempt, change.Dimension, change.From, change.To, Guard!.Metrics));
+                    Attempt, change.Dimension, change.From, change.To, guard.Metrics));
                 break;
             case GuardEffect.Throttle throttle:
                 Throttle(throttle.Order, turn);
@@ -206,7 +214,7 @@ internal sealed partial class Workload(
                 break;
             case GuardEffect.Terminate:
                 Stop(StopCause.Guarded, "", turn);
-                stopAt.Set(Attempt, Guard!.NextDeadline);
+                stopAt.Set(Attempt, guard.NextDeadline);
                 break;
             case GuardEffect.Kill:
                 turn.Outbox.Emit(new NodeEffect.StopWorkload(Attempt, WorkloadSignal.Kill));
@@ -232,8 +240,8 @@ internal sealed partial class Workload(
             StopCause.LeaseExpired => (AttemptState.Lost, WithFault("lease expired", exited.Fault)),
             StopCause.Shutdown => (AttemptState.Lost, WithFault("worker shut down", exited.Fault)),
             StopCause.HandedOver => (AttemptState.Lost, WithFault(HandoverReason, exited.Fault)),
-            StopCause.Guarded =>
-                (AttemptState.KilledByGuard, WithFault(ReasonOf(kill!, exited), exited.Fault)),
+            StopCause.Guarded when kill is not null =>
+                (AttemptState.KilledByGuard, WithFault(ReasonOf(kill, exited), exited.Fault)),
             StopCause.Hung => (AttemptState.Failed, WithFault(
                 $"hung: stopped after its duration of {Spec.SendingTime} and timeout of {Spec.Timeout}",
                 exited.Fault)),

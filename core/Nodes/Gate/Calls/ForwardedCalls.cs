@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
@@ -36,16 +37,16 @@ internal sealed partial class ForwardedCalls
     }
 
     /// <summary>Takes the call that this gate answered; false if no such call is open.</summary>
-    public bool TryTake(long callId, NodeId gate, out ForwardedCall call)
+    public bool TryTake(long callId, NodeId gate, [NotNullWhen(true)] out ForwardedCall? call)
     {
-        if (!_calls.TryGetValue(callId, out call!) || call.To != gate) return false;
+        if (!_calls.TryGetValue(callId, out call) || call.To != gate) return false;
         Remove(call);
         return true;
     }
 
-    public bool TryPop(Instant now, out ForwardedCall call)
+    public bool TryPop(Instant now, [NotNullWhen(true)] out ForwardedCall? call)
     {
-        call = null!;
+        call = null;
         if (!_deadlines.TryPop(now, out var callId)) return false;
         call = _calls[callId];
         Remove(call);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
@@ -48,10 +49,10 @@ internal sealed partial class PostponedRequests(Duration retryInterval)
     }
 
     /// <summary>Takes the next request that has waited as long as it may.</summary>
-    public bool TryPop(Instant now, out Asked request)
+    public bool TryPop(Instant now, [NotNullWhen(true)] out Asked? request)
     {
-        request = null!;
-        if (!_deadlines.TryPop(now, out var number) || !_requests.Remove(number, out request!)) return false;
+        request = null;
+        if (!_deadlines.TryPop(now, out var number) || !_requests.Remove(number, out request)) return false;
         if (_requests.Count == 0) _retryAt = Instant.Never;
         return true;
     }

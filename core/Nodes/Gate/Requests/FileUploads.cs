@@ -91,9 +91,8 @@ internal sealed partial class FileUploads(
     private NodeVerdict Await(Caller caller, FileId file, Turn turn)
     {
         if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
-        var isNew = !_uploads.TryGetValue(file, out var upload);
-        if (isNew) _uploads.Add(file, upload = new Upload());
-        upload!.Callers.Add(caller);
+        var isNew = _uploads.TryAdd(file, new Upload());
+        _uploads[file].Callers.Add(caller);
         if (isNew && files.Has(file, turn.Now)) Offer(file, turn);
         return NodeVerdict.Accepted;
     }
@@ -123,9 +122,10 @@ internal sealed partial class FileUploads(
 
     private void End(FileId file, ClientResponse response, Turn turn)
     {
-        _uploads.Remove(file, out var upload);
+        var upload = _uploads[file];
+        _uploads.Remove(file);
         _offerAt.Remove(file);
-        foreach (var caller in upload!.Callers) turn.Answer(caller, response);
+        foreach (var caller in upload.Callers) turn.Answer(caller, response);
     }
 
     private sealed class Upload

@@ -19,7 +19,7 @@ internal sealed record ArchiveFile(
         var writer = new FieldWriter();
         foreach (var job in jobs) writer.Nested(1, job.ToSummary(), JobSummary.Write);
         return new ArchiveFile(
-            id, [.. jobs.Select(job => job.Id.Op)], jobs.Max(job => job.Ended!.Value), writer.ToArray());
+            id, [.. jobs.Select(job => job.Id.Op)], jobs.Max(job => job.GetEndTime()), writer.ToArray());
     }
 
     public bool Has(long op) => op >= Ops[0] && op <= Ops[^1] && Array.BinarySearch(Ops, op) >= 0;

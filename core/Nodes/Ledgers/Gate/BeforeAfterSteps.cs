@@ -49,8 +49,9 @@ internal static class BeforeAfterSteps
             entry.Op);
     }
 
-    public static LedgerJob WithoutAfter(LedgerJob job, string reason, GroupEntry entry) =>
-        job.With(job.Once! with { After = Skipped(job.Once.After, reason) }, entry.Op);
+    public static LedgerJob WithoutAfter(
+        LedgerJob job, LedgerBeforeAfter once, string reason, GroupEntry entry) =>
+        job.With(once with { After = Skipped(once.After, reason) }, entry.Op);
 
     private static BeforeAfterStatus? Skipped(BeforeAfterStatus? steps, string reason) =>
         steps is { IsOpen: true }

@@ -95,7 +95,8 @@ internal static class GroupInvariants
         Invariant.Holds(live.Count == group.Jobs.Values.Count(job => !job.IsEnded && job.Key is not null));
         foreach (var entry in live)
         {
-            var job = group.Jobs[entry.Job!.Value];
+            Invariant.Holds(entry.Job is not null);
+            var job = group.Jobs[entry.Job.Value];
             Invariant.Holds(job.Key == entry.Key);
             // Nothing may run before the client gets its answer.
             Invariant.Holds(entry.Status != IdempotencyStatus.Pending || job.State != JobState.Running);
@@ -112,5 +113,6 @@ internal static class GroupInvariants
             pair.First.Id < pair.Second.Id && pair.First.Submitted <= pair.Second.Submitted);
 
     private static bool IsLive(IdempotencyEntry entry, LedgerGroup group) =>
-        group.Jobs.TryGetValue(entry.Job!.Value, out var job) && !job.IsEnded && job.Key == entry.Key;
+        entry.Job is { } id && group.Jobs.TryGetValue(id, out var job)
+        && !job.IsEnded && job.Key == entry.Key;
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -53,15 +54,17 @@ internal sealed class JobAdmission(
         if (job.IsHeld || !(job.AwaitsBefore || job.AwaitsAfter)) return JobVerdict.Conflict;
 
         var (id, spec) = (entry.NewJob, job.Spec);
+        var steps = job.AwaitsBefore ? spec.Before : spec.After;
+        Invariant.Holds(steps is not null);
         var stored = specs.Store(new JobSpec(
             spec.Name, spec.Datacenters.AnyOne(), spec.RetryBudget, spec.RetryBudgetPerWorkflow,
-            BestEffort: null, Slo: null, [], [job.AwaitsBefore ? spec.Before! : spec.After!]));
+            BestEffort: null, Slo: null, [], [steps]));
         var terms = sharedTerms.Of(job.Terms with { MinDcs = 1, Deadline = null });
         entry.Group.Put(new LedgerJob(
             id, stored, entry.Stamp, JobState.Accepted, JobReasons.Unplaced, null, null, entry.Op,
             stored.Bytes.Length, [LedgerSlot.Fresh(0, entry.Stamp)], Key: null, terms)
         { Since = entry.Stamp, Parent = job.Id });
-        var running = job.Once!.With(new BeforeAfterStatus(BeforeAfterState.Running, ""), id);
+        var running = job.Once.With(new BeforeAfterStatus(BeforeAfterState.Running, ""), id);
         var reason = job.AwaitsBefore ? JobReasons.BeforeRuns : JobReasons.AfterRuns;
         entry.Group.Put(job.With(running, entry.Op) with { Reason = reason });
         return JobVerdict.Applied;

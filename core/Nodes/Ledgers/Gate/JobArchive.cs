@@ -44,7 +44,8 @@ public sealed class JobArchive
         {
             var (oldest, at) = heads.First();
             heads.Remove(oldest);
-            var archive = _groups[oldest.Group].Archive!;
+            var archive = _groups[oldest.Group].Archive;
+            Invariant.Holds(archive is not null);
             var freed = archive.OldestFirst[at].Id.Bytes;
             kept.TryAdd(oldest.Group, archive.Bytes);
             kept[oldest.Group] -= freed;
@@ -71,13 +72,14 @@ public sealed class JobArchive
         _groups.TryGetValue(group, out var state)
         && (state.Archive is null
             || state.Archive.CountExpired(limits, stamp) > 0
-            || (state.Ended.TryPeek(out var id) && limits.Covers(state.Jobs[id].Ended!.Value, stamp)));
+            || (state.Ended.TryPeek(out var id) && limits.Covers(state.Jobs[id].GetEndTime(), stamp)));
 
     /// <summary>How many jobs the entry would delete, by cause.</summary>
     public (int ByAge, int BySize) CountExpiring(int group, JobCommand.JobsExpired limits, WallTime stamp)
     {
         if (!_groups.TryGetValue(group, out var state) || !IsExpiryDue(group, limits, stamp)) return (0, 0);
-        var (byAge, bySize) = (state.Ended.Count(id => limits.Covers(state.Jobs[id].Ended!.Value, stamp)), 0);
+        var byAge = state.Ended.Count(id => limits.Covers(state.Jobs[id].GetEndTime(), stamp));
+        var bySize = 0;
         foreach (var file in state.Archive?.OldestFirst.Take(state.Archive.CountExpired(limits, stamp)) ?? [])
         {
             if (limits.Covers(file.Ended, stamp)) byAge += file.Ops.Length;
@@ -166,7 +168,7 @@ public sealed class JobArchive
         state.Archive ??= new ArchiveIndex();
         state.Archive.RemoveOldest(state.Archive.CountExpired(limits, entry.Stamp));
         state.Archive.ChangedOp = entry.Op;
-        state.RemoveEnded(job => limits.Covers(job.Ended!.Value, entry.Stamp));
+        state.RemoveEnded(job => limits.Covers(job.GetEndTime(), entry.Stamp));
         return JobVerdict.Applied;
     }
 

@@ -81,8 +81,9 @@ public static partial class JobCommandCodec
         }
 
         reader.Require(1, "spec");
-        if (reader.Fault is not null) return null;
-        var created = CreatedOf(spec ?? stored!.Spec, reserved, terms, isNew);
+        spec ??= stored?.Spec;
+        if (reader.Fault is not null || spec is null) return null;
+        var created = CreatedOf(spec, reserved, terms, isNew);
         return created with { Stored = stored, Datacenters = datacenters, Owner = owner, Notes = notes };
     }
 }

@@ -16,7 +16,7 @@ internal sealed class JobCompletion(SpecCache specs)
 
         // The earlier cluster may have ended the job and cleaned up.
         if (cancel.SkipsAfter && job is { IsHeld: true, OwesAfter: true })
-            job = BeforeAfterSteps.WithoutAfter(job, JobReasons.Restored, entry);
+            job = BeforeAfterSteps.WithoutAfter(job, job.Once, JobReasons.Restored, entry);
         Settle(
             job.In(JobState.Cancelling, job.Reason, entry.Stamp) with
             {
@@ -79,7 +79,7 @@ internal sealed class JobCompletion(SpecCache specs)
         Invariant.Holds(!job.IsEnded);
         if (job.Parent is not null)
         {
-            EndChild(job, reason, entry);
+            EndChild(job, entry.Group.Jobs[job.Parent.Value], reason, entry);
             return;
         }
 
@@ -97,7 +97,7 @@ internal sealed class JobCompletion(SpecCache specs)
         var open = job.Slots.Where(slot => slot.IsOpen).Select(slot => slot.Datacenter).ToList();
         var why = job.Crossed ?? "cancelled on request";
         if (job.OwesAfter || job.Once?.Child is not null)
-            SettleOnce(job, open, entry, isDeadlineReached);
+            SettleOnce(job, job.Once, open, entry, isDeadlineReached);
         else if (job.Once?.Verdict is { } verdict)
             End(job, verdict.State, verdict.Reason, entry);
         else if (open.Count == 0)
@@ -121,32 +121,33 @@ internal sealed class JobCompletion(SpecCache specs)
 
         var unreported = job.Slots.Where(slot => slot.Outcome is null).Select(slot => slot.Slot);
         var verdict = new LoadVerdict(state, JobLimits.Clip(reason), [.. unreported]);
-        var once = job.Once! with { Verdict = verdict };
+        var once = job.Once with { Verdict = verdict };
         Settle(job.With(once, entry.Op).In(JobState.Cancelling, reason, entry.Stamp), entry, false);
     }
 
     /// <summary>Settles a stopping job that has steps to run or to wait for.</summary>
     /// <param name="open">The datacenters that have not stopped.</param>
-    private void SettleOnce(LedgerJob job, List<string> open, GroupEntry entry, bool isDeadlineReached)
+    private void SettleOnce(
+        LedgerJob job, LedgerBeforeAfter once, List<string> open, GroupEntry entry, bool isDeadlineReached)
     {
         var unconfirmed = $"{string.Join(", ", open)} did not confirm the end of the load";
-        if (job.Once!.Child is not null && job.AwaitsBefore)
+        if (once.Child is not null && job.AwaitsBefore)
             entry.Group.Put(job with { Reason = "waiting for its before steps to stop" });
-        else if (job.Once.Child is not null || open.Count == 0)
+        else if (once.Child is not null || open.Count == 0)
             entry.Group.Put(job with { Reason = JobReasons.AfterRuns });
         else if (!isDeadlineReached)
             entry.Group.Put(job with { Reason = JobReasons.WaitingFor(open) });
         else
-            Settle(BeforeAfterSteps.WithoutAfter(job, unconfirmed, entry), entry, true);
+            Settle(BeforeAfterSteps.WithoutAfter(job, once, unconfirmed, entry), entry, true);
     }
 
     /// <summary>Drops a child, and gives its result to the parent.</summary>
-    private void EndChild(LedgerJob child, string reason, GroupEntry entry)
+    private void EndChild(LedgerJob child, LedgerJob parent, string reason, GroupEntry entry)
     {
-        var parent = entry.Group.Jobs[child.Parent!.Value];
+        Invariant.Holds(parent.Once is not null);
         entry.Group.Remove(child.Id);
         var (status, given) = BeforeAfterSteps.ResultOf(child, reason, parent.AwaitsBefore);
-        var once = parent.Once!.With(status, child: null);
+        var once = parent.Once.With(status, child: null);
         if (!parent.AwaitsBefore)
         {
             Settle(parent.With(once, entry.Op), entry, isDeadlineReached: true);

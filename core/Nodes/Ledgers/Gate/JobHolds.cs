@@ -52,7 +52,7 @@ internal sealed class JobHolds(JobCompletion completion)
         }
 
         return job.AwaitsAfter
-            ? BeforeAfterSteps.WithoutAfter(job, JobReasons.Restored, entry)
+            ? BeforeAfterSteps.WithoutAfter(job, job.Once, JobReasons.Restored, entry)
             : job;
     }
 }

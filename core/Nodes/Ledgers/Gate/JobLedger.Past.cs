@@ -68,7 +68,7 @@ internal static class BudgetShares
 {
     public static JobVerdict OnBudgetShare(JobCommand.BudgetShare share, GroupEntry entry)
     {
-        if (RunningSlots.Locate(share.Slot, entry, out var job, out var slot) is { } fault)
+        if (!RunningSlots.TryLocate(share.Slot, entry, out var job, out var slot, out var fault))
             return fault;
         if (share.Revision <= slot.ShareRevision) return JobVerdict.Duplicate;
         if (share.Revision != slot.ShareRevision + 1) return JobVerdict.Conflict;

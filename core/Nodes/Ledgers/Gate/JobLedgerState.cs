@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
@@ -69,12 +70,15 @@ public sealed record LedgerJob(
     public JobId? Parent { get; init; }
 
     /// <summary>Whether its slots must wait for its <c>before</c> steps.</summary>
+    [MemberNotNullWhen(true, nameof(Once))]
     public bool AwaitsBefore => Once?.Before is { IsOpen: true };
 
     /// <summary>Whether it must not end before its <c>after</c> steps are over.</summary>
+    [MemberNotNullWhen(true, nameof(Once))]
     public bool OwesAfter => Once is { HasBegun: true, After.IsOpen: true };
 
     /// <summary>Whether its load is over or being stopped, and its <c>after</c> steps follow.</summary>
+    [MemberNotNullWhen(true, nameof(Once))]
     public bool AwaitsAfter => IsCancelling && OwesAfter;
 
     /// <summary>The state that clients see. A job that stops its slots only to run its <c>after</c> steps was
@@ -160,6 +164,13 @@ public sealed record LedgerJob(
             Owner = Owner,
             IsHeld = IsHeld,
         };
+    }
+
+    /// <summary>When the job ended. It must have ended.</summary>
+    internal WallTime GetEndTime()
+    {
+        Invariant.Holds(Ended is not null);
+        return Ended.Value;
     }
 
     internal LedgerJob With(LedgerSlot slot, long op)

@@ -47,20 +47,24 @@ internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTot
 
     public bool TryGet(JobId id, [NotNullWhen(true)] out LedgerJob? job) => Jobs.TryGetValue(id, out job);
 
-    /// <summary>Finds the slot of a key; returns a verdict if the key is invalid or outdated. An entry is
-    /// judged here and not by its proposer, because others may be committed before it.</summary>
-    public JobVerdict? Locate(SlotKey key, out LedgerJob job, out LedgerSlot slot)
+    /// <summary>Finds the slot of a key; false, with a fault, if the key is invalid or outdated. An entry
+    /// is judged here and not by its proposer, because others may be committed before it.</summary>
+    public bool TryLocate(
+        SlotKey key, [NotNullWhen(true)] out LedgerJob? job,
+        [NotNullWhen(true)] out LedgerSlot? slot, out JobVerdict fault)
     {
-        slot = null!;
-        if (!TryGet(key.Job, out job!)) return JobVerdict.UnknownJob;
-        if (job.Slot(key.Slot) is not { } found) return JobVerdict.UnknownSlot;
-        slot = found;
-        return key.Epoch < slot.Epoch ? JobVerdict.Stale : null;
+        slot = TryGet(key.Job, out job) ? job.Slot(key.Slot) : null;
+        fault = default;
+        if (job is null) fault = JobVerdict.UnknownJob;
+        else if (slot is null) fault = JobVerdict.UnknownSlot;
+        else if (key.Epoch < slot.Epoch) fault = JobVerdict.Stale;
+        else return true;
+        return false;
     }
 
     /// <summary>Whether the job has a key, and its client has no answer yet.</summary>
     public bool IsKeyPending(LedgerJob job) =>
-        job.Key is { } key && Keys.Look(key).Entry!.Status == IdempotencyStatus.Pending;
+        job.Key is { } key && Keys.Look(key).Entry is { Status: IdempotencyStatus.Pending };
 
     public void CommitKey(LedgerJob job, WallTime stamp)
     {
@@ -83,7 +87,7 @@ internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTot
     public void PutEnded(LedgerJob job)
     {
         Put(job);
-        if (job.Key is { } key) Keys.End(key, job.Id, job.Ended!.Value);
+        if (job.Key is { } key) Keys.End(key, job.Id, job.GetEndTime());
         // A job that fits into no file is kept only until the next one ends.
         if (Archive is not null && EndedBytes > JobArchive.JobBytesMax) RemoveEnded(JobArchive.IsTooLarge);
         Ended.Enqueue(job.Id);
@@ -94,9 +98,10 @@ internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTot
     /// <summary>Removes a job that is not in <see cref="Ended"/>.</summary>
     public void Remove(JobId id)
     {
-        Jobs.Remove(id, out var job);
+        var job = Jobs[id];
+        Jobs.Remove(id);
         totals.Replace(job, null);
-        if (job!.IsEnded) EndedBytes -= job.Bytes;
+        if (job.IsEnded) EndedBytes -= job.Bytes;
     }
 
     public void RemoveEnded(Func<LedgerJob, bool> isRemoved)

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
@@ -27,10 +28,11 @@ internal static class LedgerJobEnding
         {
             List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
             var judgement = JobJudgement.Of(status, job.State == JobState.Completed ? runs : []);
+            Invariant.Holds(judgement.Conclusion is not null);
             var latencies =
                 runs.Aggregate(LatencyHistogram.Empty, (all, run) => all.Merge(run.Stats.Latency));
             return new JobEnding(
-                judgement.Conclusion!.Value,
+                judgement.Conclusion.Value,
                 runs.Sum(run => run.Stats.Requests),
                 runs.Sum(run => run.Stats.Errors))
             {

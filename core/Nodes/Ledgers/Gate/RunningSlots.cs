@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel.Ids;
 
@@ -9,7 +10,7 @@ internal static class RunningSlots
     public static JobVerdict OnRetryCounted(JobCommand.RetryCounted counted, GroupEntry entry)
     {
         var next = counted.Attempt;
-        if (Locate(next.Slot, entry, out var job, out _) is { } fault) return fault;
+        if (!TryLocate(next.Slot, entry, out var job, out _, out var fault)) return fault;
         if (next.Workflow < 0 || next.Workflow >= job.Spec.Workflows.Count) return JobVerdict.Conflict;
         var decision = job.Retries.Decide(next);
         if (decision == RetryDecision.Granted) return JobVerdict.Duplicate;
@@ -19,10 +20,22 @@ internal static class RunningSlots
         return JobVerdict.Applied;
     }
 
-    /// <summary>Finds a running slot; returns a verdict for any other.</summary>
-    public static JobVerdict? Locate(SlotKey key, GroupEntry entry, out LedgerJob job, out LedgerSlot slot)
+    /// <summary>Finds a running slot; false, with a fault, for any other.</summary>
+    public static bool TryLocate(
+        SlotKey key, GroupEntry entry, [NotNullWhen(true)] out LedgerJob? job,
+        [NotNullWhen(true)] out LedgerSlot? slot, out JobVerdict fault)
     {
-        if (entry.Group.Locate(key, out job, out slot) is { } fault) return fault;
+        if (!entry.Group.TryLocate(key, out job, out slot, out fault)) return false;
+        if (WhyNotRunning(key, job, slot) is not { } verdict) return true;
+        fault = verdict;
+        return false;
+    }
+
+    public static JobVerdict? Locate(SlotKey key, GroupEntry entry, out LedgerJob job, out LedgerSlot slot) =>
+        TryLocate(key, entry, out job!, out slot!, out var fault) ? null : fault;
+
+    private static JobVerdict? WhyNotRunning(SlotKey key, LedgerJob job, LedgerSlot slot)
+    {
         if (key.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Ids;
@@ -11,7 +12,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
     public static JobVerdict OnSlotAssigned(JobCommand.SlotAssigned assigned, GroupEntry entry)
     {
         var key = assigned.Slot;
-        if (entry.Group.Locate(key, out var job, out var slot) is { } fault) return fault;
+        if (!entry.Group.TryLocate(key, out var job, out var slot, out var fault)) return fault;
         if (key.Epoch == slot.Epoch && slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
         if (key.Epoch == slot.Epoch)
             return slot.Datacenter == assigned.Datacenter ? JobVerdict.Duplicate : JobVerdict.Conflict;
@@ -30,7 +31,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
 
     public static JobVerdict OnSlotWaiting(JobCommand.SlotWaiting waiting, GroupEntry entry)
     {
-        if (LocateReserved(waiting.Slot, entry, out var job, out _) is { } fault) return fault;
+        if (!TryLocateReserved(waiting.Slot, entry, out var job, out _, out var fault)) return fault;
         if (!entry.Group.IsKeyPending(job)) return JobVerdict.Duplicate;
 
         // The job has its place in a queue, so the client gets its answer now.
@@ -41,7 +42,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
 
     public static JobVerdict OnSlotMoved(JobCommand.SlotMoved moved, GroupEntry entry)
     {
-        if (LocateReserved(moved.Slot, entry, out var job, out var slot) is { } fault) return fault;
+        if (!TryLocateReserved(moved.Slot, entry, out var job, out var slot, out var fault)) return fault;
         if (slot.Epoch >= JobLimits.EpochMax || moved.Datacenter.Length == 0) return JobVerdict.Conflict;
         if (job.RivalsOf(slot).Any(one => one.Datacenter == moved.Datacenter)) return JobVerdict.Conflict;
 
@@ -52,7 +53,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
 
     public static JobVerdict OnSlotStarting(JobCommand.SlotStarting starting, GroupEntry entry)
     {
-        if (LocateReserved(starting.Slot, entry, out var job, out var slot) is { } fault) return fault;
+        if (!TryLocateReserved(starting.Slot, entry, out var job, out var slot, out var fault)) return fault;
 
         if (job.Once is { HasBegun: false } once) job = job.With(once with { HasBegun = true }, entry.Op);
         entry.Group.Put(job.With(slot.In(SlotStage.Starting, entry.Stamp), entry.Op)
@@ -64,7 +65,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
 
     public JobVerdict OnSlotReleased(JobCommand.SlotReleased released, GroupEntry entry)
     {
-        if (entry.Group.Locate(released.Slot, out var job, out var slot) is { } fault) return fault;
+        if (!entry.Group.TryLocate(released.Slot, out var job, out var slot, out var fault)) return fault;
         if (released.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Duplicate;
         if (!slot.IsOpen) return JobVerdict.Conflict;
@@ -82,7 +83,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
 
     public JobVerdict OnSlotReported(JobCommand.SlotReported reported, GroupEntry entry)
     {
-        if (entry.Group.Locate(reported.Slot, out var job, out var slot) is { } fault) return fault;
+        if (!entry.Group.TryLocate(reported.Slot, out var job, out var slot, out var fault)) return fault;
         if (reported.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
         if (slot.Stage == SlotStage.Lost) return LostSlots.OnReported(job, slot, reported.Outcome, entry);
@@ -103,11 +104,19 @@ internal sealed class SlotTransitions(JobCompletion completion)
         return JobVerdict.Applied;
     }
 
-    /// <summary>Finds a slot that was never started; returns a verdict for any other.</summary>
-    private static JobVerdict? LocateReserved(
-        SlotKey key, GroupEntry entry, out LedgerJob job, out LedgerSlot slot)
+    /// <summary>Finds a slot that was never started; false, with a fault, for any other.</summary>
+    private static bool TryLocateReserved(
+        SlotKey key, GroupEntry entry, [NotNullWhen(true)] out LedgerJob? job,
+        [NotNullWhen(true)] out LedgerSlot? slot, out JobVerdict fault)
     {
-        if (entry.Group.Locate(key, out job, out slot) is { } fault) return fault;
+        if (!entry.Group.TryLocate(key, out job, out slot, out fault)) return false;
+        if (WhyNotReserved(key, job, slot) is not { } verdict) return true;
+        fault = verdict;
+        return false;
+    }
+
+    private static JobVerdict? WhyNotReserved(SlotKey key, LedgerJob job, LedgerSlot slot)
+    {
         if (key.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
         if (slot.Stage != SlotStage.Assigned) return JobVerdict.Duplicate;

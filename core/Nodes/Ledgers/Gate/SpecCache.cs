@@ -30,7 +30,7 @@ public sealed class SpecCache
         var inner = new FieldReader(bytes);
         var spec = JobFields.ReadJobSpec(ref inner);
         reader.Leave(inner, "spec");
-        return reader.Fault is null ? Add(spec!, bytes, digest) : null;
+        return reader.Fault is null && spec is not null ? Add(spec, bytes, digest) : null;
     }
 
     internal StoredSpec Store(JobSpec spec)

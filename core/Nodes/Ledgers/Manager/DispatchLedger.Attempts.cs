@@ -48,7 +48,7 @@ public sealed partial class DispatchLedger
         {
             var earlier = EarlierAttempt.Of(workflow.Attempts, workflow.Worker.Name, failure);
             workflow.Earlier = EarlierAttempt.Append(
-                workflow.Earlier, earlier with { Gap = GapOf(workflow, stamp) });
+                workflow.Earlier, earlier with { Gap = GapOf(workflow, failure, stamp) });
             workflow.Failure = null;
         }
 
@@ -63,9 +63,9 @@ public sealed partial class DispatchLedger
     }
 
     /// <summary>The time since the failed attempt started, less the load that it has made.</summary>
-    private static Duration GapOf(WorkflowRecord workflow, WallTime stamp)
+    private static Duration GapOf(WorkflowRecord workflow, AttemptOutcome failure, WallTime stamp)
     {
-        if (workflow.Failure!.Next?.Place is not { } place) return Duration.Zero;
+        if (failure.Next?.Place is not { } place) return Duration.Zero;
         var from = workflow.Earlier is [.., { Next.Place: { } earlier }] ? earlier : Duration.Zero;
         var gap = Duration.Longer(stamp - workflow.StartedAt - (place - from), Duration.Zero);
         return Duration.Shorter(gap, new Duration(JobLimits.NanosecondsMax));
@@ -208,7 +208,8 @@ public sealed partial class DispatchLedger
 
     private static string Explain(SlotRecord slot, int failed)
     {
-        var outcome = slot.Workflows[failed].Outcome!;
+        var outcome = slot.Workflows[failed].Outcome;
+        Invariant.Holds(outcome is not null);
         var what = outcome.State switch
         {
             AttemptState.Failed => "failed",

@@ -9,17 +9,20 @@ public sealed partial class DispatchLedger
     /// <summary>Why the job cannot be dispatched here: it was here, or another job with its key is. Null if
     /// it can.</summary>
     private (DispatchVerdict Verdict, string Reason)? WhyNotDispatched(
-        WallTime stamp, DispatchCommand.SlotReserved reserved) =>
-        (IsKeyKeptByEndedJob(reserved)
+        WallTime stamp, DispatchCommand.SlotReserved reserved)
+    {
+        var standing = IsKeyKeptByEndedJob(reserved)
             ? DispatchStanding.KeyTaken
-            : _keys.CheckOrReserve(reserved.Key, reserved.Slot.Job, stamp, reserved.HasMoved)) switch
-        {
-            DispatchStanding.Reserved or DispatchStanding.Held => null,
-            DispatchStanding.Over => (DispatchVerdict.Gone, "the job has already ended here"),
-            DispatchStanding.KeyTaken =>
-                (DispatchVerdict.KeyTaken,
-                    $"its key belongs to job {_keys.GetByKey(reserved.Key!.Value)!.Job}, which is here"),
-        };
+            : _keys.CheckOrReserve(reserved.Key, reserved.Slot.Job, stamp, reserved.HasMoved);
+        if (standing is DispatchStanding.Reserved or DispatchStanding.Held) return null;
+        if (standing == DispatchStanding.Over)
+            return (DispatchVerdict.Gone, "the job has already ended here");
+
+        var holder = reserved.Key is { } key ? _keys.GetByKey(key) : null;
+        Invariant.Holds(standing == DispatchStanding.KeyTaken);
+        Invariant.Holds(holder is not null);
+        return (DispatchVerdict.KeyTaken, $"its key belongs to job {holder.Job}, which is here");
+    }
 
     /// <summary>Releases a slot. The job is released with its last slot.</summary>
     private void LetGo(JobId job, string reason, WallTime stamp)

@@ -26,9 +26,7 @@ public sealed partial class DispatchLedger : IRetryLedger
     {
         if (Find(slot) is not { } found || found.Workflows.ElementAtOrDefault(workflow) is not { } its)
             return null;
-        return new WorkflowRetries(found.Budget, its.Handovers, its.State == WorkflowState.Retrying
-            ? new WaitingRetry(its.Attempts + 1, its.RetryAt, its.Failure!.Reason)
-            : null);
+        return new WorkflowRetries(found.Budget, its.Handovers, its.FindWaitingRetry());
     }
 
     private DispatchVerdict OnRetryGranted(WallTime stamp, DispatchCommand.RetryGranted granted)
@@ -102,7 +100,8 @@ public sealed partial class DispatchLedger : IRetryLedger
     /// <summary>Ends the workflow with the outcome of its last attempt.</summary>
     private static void EndRetrying(WorkflowRecord workflow, bool isExhausted)
     {
-        var outcome = workflow.Failure!;
+        var outcome = workflow.Failure;
+        Invariant.Holds(outcome is not null);
         workflow.State = WorkflowState.Ended;
         workflow.Outcome = isExhausted
             ? outcome with { Reason = JobLimits.Clip(outcome.Reason + AttemptOutcome.NoRetriesLeft) }

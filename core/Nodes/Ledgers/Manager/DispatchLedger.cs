@@ -58,6 +58,12 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
     /// <summary>Workers with at least one live attempt.</summary>
     public IReadOnlyCollection<NodeId> LoadedWorkers => _loads.Keys;
 
+    /// <summary>A slot that the ledger must have. Use <c>Find</c> for a key from a message.</summary>
+    public SlotRecord this[SlotKey slot] => _slots[slot];
+
+    /// <summary>The workflow of a live attempt. Use <c>Find</c> for a key from a message.</summary>
+    public WorkflowRecord this[AttemptKey attempt] => Find(attempt) ?? throw new UnreachableException();
+
     public SlotRecord? Find(SlotKey slot) => _slots.GetValueOrDefault(slot);
 
     /// <summary>The workflow with this newest attempt; null if there is none.</summary>
@@ -85,8 +91,8 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
     /// <summary>The highest known fence of a job; lower than any real fence if none is known.</summary>
     public long FenceOf(JobId job) => _jobs.TryGetValue(job, out var record) ? record.Fence : long.MinValue;
 
-    /// <summary>The gate that last commanded the job with its highest fence.</summary>
-    public NodeId? GateOf(JobId job) => _jobs.TryGetValue(job, out var record) ? record.Gate : null;
+    /// <summary>The gate that last commanded the job with its highest fence. The job must be known.</summary>
+    public NodeId GateOf(JobId job) => _jobs[job].Gate;
 
     /// <summary>Why this epoch can never start; null if it is held or can still be reserved.</summary>
     public string? ClosedBecause(SlotKey slot)
@@ -183,7 +189,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
 
         _reserved.Remove(slot.Turn);
         slot.StartedAt = stamp;
-        PlaceOf(started.Slot)!.EverStarted = true;
+        _jobs[slot.Key.Job].Places[slot.Key.Slot].EverStarted = true;
         _keys.Commit(started.Slot.Job, stamp);
         for (var i = 0; i < slot.Workflows.Count; i++)
             if (slot.Spec.Workflows[i].IsFirst) MakeReady(slot, i, stamp);
@@ -271,7 +277,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
     /// <summary>Releases a held slot and closes its epoch.</summary>
     private void Release(SlotRecord slot, string reason, WallTime stamp)
     {
-        var place = PlaceOf(slot.Key)!;
+        var place = _jobs[slot.Key.Job].Places[slot.Key.Slot];
         Invariant.Holds(place.Held == slot);
         Drop(slot);
         place.Held = null;

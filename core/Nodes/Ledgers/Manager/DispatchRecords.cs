@@ -112,6 +112,14 @@ public sealed partial class WorkflowRecord
             : ResumePoint.Start;
     }
 
+    /// <summary>The retry that waits for its grant; null if there is none.</summary>
+    internal WaitingRetry? FindWaitingRetry()
+    {
+        if (State != WorkflowState.Retrying) return null;
+        Invariant.Holds(Failure is not null);
+        return new WaitingRetry(Attempts + 1, RetryAt, Failure.Reason);
+    }
+
     private static long BytesOf(AttemptOutcome? outcome) =>
         outcome is null ? 0 : JobFields.Measure(outcome, JobFields.Write).Bytes;
 }
