@@ -29,9 +29,7 @@ public sealed partial class ManagerResourceGossip(NodeId self, IReadOnlyList<Nod
         switch (input)
         {
             case GossipInput.Started started: OnStarted(started, now); break;
-            case GossipInput.WorkerReported(var worker, var sequence, var report):
-                _workers.Observe(worker, new StateVersion(0, sequence), report, now);
-                break;
+            case GossipInput.WorkerReported reported: return OnWorkerReported(reported, now);
             case GossipInput.Gossiped gossiped: return OnGossiped(gossiped, now);
             case GossipInput.HeartbeatDue: OnHeartbeatDue(now, outbox); break;
             case GossipInput.Tick: OnTick(now, outbox); break;
@@ -51,6 +49,17 @@ public sealed partial class ManagerResourceGossip(NodeId self, IReadOnlyList<Nod
     {
         _version = new StateVersion(started.Boot.Starts, 0);
         _rounds.Start(self, started.Boot, started.Seed, now);
+    }
+
+    private GossipVerdict OnWorkerReported(GossipInput.WorkerReported reported, Instant now)
+    {
+        var (worker, sequence, report) = reported;
+        return _workers.Observe(worker, new StateVersion(0, sequence), report, now) switch
+        {
+            TrackerVerdict.Accepted => GossipVerdict.Accepted,
+            TrackerVerdict.Stale or TrackerVerdict.Expired => GossipVerdict.Stale,
+            TrackerVerdict.Overloaded => GossipVerdict.Overloaded,
+        };
     }
 
     private GossipVerdict OnGossiped(GossipInput.Gossiped gossiped, Instant now)

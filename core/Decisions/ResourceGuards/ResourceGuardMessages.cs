@@ -104,11 +104,14 @@ public enum GossipVerdict : byte
 {
     Accepted,
 
-    /// <summary>No view is newer than the known one.</summary>
+    /// <summary>No view or report is newer than the known one.</summary>
     Stale,
 
     /// <summary>The sender is no manager of this datacenter.</summary>
     Unknown,
+
+    /// <summary>The report is dropped, because too many workers are known.</summary>
+    Overloaded,
 }
 
 // ---- The resources of a datacenter, at a gate: DatacenterPressure

@@ -31,25 +31,30 @@ internal sealed partial class DatacenterResources(NodeId self, IReadOnlyList<Nod
             GossipVerdict.Accepted => NodeVerdict.Accepted,
             GossipVerdict.Stale => NodeVerdict.Stale,
             GossipVerdict.Unknown => NodeVerdict.Unknown,
+            GossipVerdict.Overloaded => NodeVerdict.Overloaded,
         };
 
     public void Tick(Reach reach, Turn turn)
     {
         Step(new GossipInput.Tick(), turn.Now);
-        if (_effects.Effects is not [GossipEffect.Gossip(var peers, var views)]) return;
-        var message = new Message.ResourcesGossiped(views)
+        foreach (var gossip in _effects.Effects.OfType<GossipEffect.Gossip>())
         {
-            WorkersHeard = reach.Workers,
-            ReachesGates = reach.HasGates,
-        };
-        foreach (var peer in peers) turn.Send(peer, message);
+            var message = new Message.ResourcesGossiped(gossip.Views)
+            {
+                WorkersHeard = reach.Workers,
+                ReachesGates = reach.HasGates,
+            };
+            foreach (var peer in gossip.Peers) turn.Send(peer, message);
+        }
     }
 
     /// <summary>What a heartbeat tells the gates; null if nothing is known yet.</summary>
     public ClusterResources? Now(Instant now)
     {
         Step(new GossipInput.HeartbeatDue(), now);
-        return _effects.Effects is [GossipEffect.TellGates(var resources)] ? resources : null;
+        foreach (var effect in _effects)
+            if (effect is GossipEffect.TellGates(var resources)) return resources;
+        return null;
     }
 
     public void CheckInvariants() => _machine.CheckInvariants();
