@@ -49,6 +49,8 @@ public sealed partial record DatacenterChoice(
     /// <summary>How many times the target gets the load of the job file.</summary>
     public int Copies => IsTotal ? 1 : Count;
 
+    public bool Allows(string datacenter) => Only.Count == 0 || Only.Contains(datacenter);
+
     /// <summary>For work that needs one of the allowed datacenters.</summary>
     public DatacenterChoice AnyOne() => new(1, Preferred, Only);
 

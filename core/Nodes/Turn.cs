@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>The time and the outbox of one step.</summary>
 /// <remarks>Messages sent here depend only on committed entries, so they need not wait for the
 /// disk.</remarks>
-internal readonly record struct Turn(Instant Now, Outbox<NodeEffect> Outbox)
+public readonly record struct Turn(Instant Now, Outbox<NodeEffect> Outbox)
 {
     public void Send(NodeId to, Message message) =>
         Outbox.Emit(new NodeEffect.Send(to, message, Barrier.None));

@@ -37,7 +37,11 @@ public abstract partial record Message
     public sealed record CancelSlot(
         [Field(1)] SlotKey Slot,
         [Field(2)] long Fence,
-        [Field(3, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : Message, ISlotCommand;
+        [Field(3, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : Message, ISlotCommand
+    {
+        [Field(4)]
+        public CancelCause Cause { get; init; }
+    }
 
     /// <summary>The slot's result is committed in the job's ledger. The manager may forget it.</summary>
     public sealed record SlotResultCommitted(

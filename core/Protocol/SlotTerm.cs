@@ -11,9 +11,4 @@ namespace Hyperscale.Det.Protocol;
 [Encoded]
 public readonly partial record struct SlotTerm(
     [Field(1)] SlotKey Slot,
-    [Field(2, Max = JobLimits.NanosecondsMax, IsClipped = true)] Duration Left)
-{
-    /// <summary>Why the slot was stopped, for the job's result.</summary>
-    public static string ReasonOf(string datacenter) =>
-        $"{datacenter} stopped the load, because it reached no gate within the time of stopWithoutGate";
-}
+    [Field(2, Max = JobLimits.NanosecondsMax, IsClipped = true)] Duration Left);

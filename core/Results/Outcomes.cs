@@ -36,11 +36,6 @@ public sealed partial record AttemptOutcome(
     [Field(4)] AttemptStats Stats,
     [Field(5, Presence.Optional, Max = JobLimits.OutputBytesMax)] ReadOnlyMemory<byte> Output)
 {
-    internal const string NoRetriesLeft = "; no retries left";
-
-    /// <summary>Whether its workflow has ended for lack of a retry.</summary>
-    internal bool IsExhausted => Reason.EndsWith(NoRetriesLeft, StringComparison.Ordinal);
-
     /// <summary>The outcome with a shorter output.</summary>
     public AttemptOutcome WithOutputWithin(int bytesMax) =>
         Output.Length <= bytesMax ? this : this with { Output = Output[^bytesMax..] };
@@ -73,6 +68,10 @@ public sealed partial record AttemptOutcome(
     [Field(11, Max = JobLimits.NanosecondsMax, IsClipped = true)]
     public Duration Unknown { get; init; }
 
+    /// <summary>Whether its workflow has ended for lack of a retry.</summary>
+    [Field(12)]
+    public bool IsExhausted { get; init; }
+
     /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
     /// submission wants that. Not if a load tool has made its load, or if nobody knows which of its
     /// unique rows are left.</summary>
@@ -82,6 +81,18 @@ public sealed partial record AttemptOutcome(
     /// <inheritdoc cref="EndedAttempt"/>
     public NextAttempt NextIn(WorkflowSpec workflow, bool isCancelled) =>
         new EndedAttempt(MayBeRetried(workflow), IsHandedOver, isCancelled).Next;
+
+    internal WorkflowEnd End => State switch
+    {
+        AttemptState.Completed => WorkflowEnd.Completed,
+        AttemptState.Cancelled => WorkflowEnd.Cancelled,
+        AttemptState.Lost => WorkflowEnd.Lost,
+        AttemptState.Failed or AttemptState.KilledByGuard => WorkflowEnd.Failed,
+    };
+
+    /// <summary>What <see cref="RetryOrMove"/> needs to know of a workflow's last attempt.</summary>
+    internal EndedWorkflow Describe(WorkflowSpec workflow) =>
+        new(End, MayBeRetried(workflow), IsExhausted, IsHandedOver);
 
     /// <summary>The outcome of an attempt that no other follows, with the reason for that if it is a special
     /// one.</summary>
@@ -93,6 +104,9 @@ public sealed partial record AttemptOutcome(
                     $"{Reason}; not tried again, because it would use rows of {workflow.UniqueRows} twice"),
             }
             : this;
+
+    private AttemptOutcome AfterRead(ref FieldReader _) =>
+        CauseTexts.SaysExhausted(Reason) ? this with { IsExhausted = true } : this;
 
     // Steps that run once may change the target, so only a loss is a reason to repeat them.
     private bool IsRetriedIn(WorkflowSpec workflow) =>
@@ -241,6 +255,9 @@ public sealed partial record SlotOutcome(
     [Field(4, Max = JobLimits.RetryBudgetMax)]
     public int RetriesGranted { get; init; }
 
+    [Field(5)]
+    public CancelCause Cause { get; init; }
+
     /// <summary>The outcome with outputs within a limit. If they exceed it, each keeps only its
     /// end.</summary>
     public SlotOutcome WithOutputsWithin(int bytesMax) => WithOutputShare(OutputShare([this], bytesMax));
@@ -288,13 +305,17 @@ public sealed partial record SlotOutcome(
         return total <= bytesMax ? JobLimits.OutputBytesMax : bytesMax / count;
     }
 
-    private void AfterRead(ref FieldReader reader)
+    private SlotOutcome AfterRead(ref FieldReader reader)
     {
         for (var i = 1; i < Workflows.Count; i++)
         {
             if (Workflows[i - 1].Workflow >= Workflows[i].Workflow)
                 reader.Fail($"workflows[{i}] is out of order");
         }
+
+        // A failure may quote such a sentence.
+        if (State != SlotState.Cancelled) return this;
+        return this with { Cause = CauseTexts.ReadCause(Cause, Reason) };
     }
 }
 

@@ -19,4 +19,8 @@ public sealed partial record WorkflowProgress
     /// <summary>Whether it has ended because it was lost, in a part that may move.</summary>
     [Field(22)]
     public bool IsLost { get; init; }
+
+    /// <summary>Whether it has ended without completing. Only then does an ended workflow have a reason.
+    /// </summary>
+    internal bool HasFailed => Phase == WorkflowPhase.Ended && Reason.Length > 0;
 }

@@ -41,6 +41,7 @@ public static class AllCheckers
         new NoDispatchAfterEnd(),
         new NoStartAfterEnd(),
         new JobRouting(),
+        new MovesToLiving(),
         new BoundedQueues(),
         new OneAnswer(),
         new NodeInvariants(),

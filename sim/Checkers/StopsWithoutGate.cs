@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
@@ -26,7 +27,7 @@ public sealed class StopsWithoutGate()
     {
         if (message is not Message.AttemptFinished finished) return;
         Require(
-            finished.Outcome.Reason != SlotTerm.ReasonOf(host.Place.Datacenter)
+            finished.Outcome.Reason != CauseTexts.DescribeNoGate(host.Place.Datacenter)
                 || IsHit(
                     Harm.Nodes | Harm.Settings, FirstAsked(finished.Attempt.Slot.Job), host.Place.Datacenter),
             $"{finished.Attempt} is stopped for lack of a gate, and all gates are well");

@@ -96,12 +96,8 @@ public interface ISpilloverView
     /// <summary>The job's slots that wait, and have no entry on its way.</summary>
     IEnumerable<QueuedSlot> QueuedOf(JobId job, Instant now);
 
-    /// <summary>The datacenters that the slot may use, best first.</summary>
-    IReadOnlyList<string> RankingFor(QueuedSlot slot, Instant now);
-
-    /// <summary>Whether the job allows the datacenter, has no other slot there, and fits its
-    /// workers.</summary>
-    bool MayUse(QueuedSlot slot, string datacenter, Instant now);
+    /// <summary>The datacenters that the slot may move to, best first.</summary>
+    IEnumerable<string> ListEligible(QueuedSlot slot, Instant now);
 
     /// <summary>What <see cref="GateCapacity.MayLeave"/> says of the move.</summary>
     bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now);

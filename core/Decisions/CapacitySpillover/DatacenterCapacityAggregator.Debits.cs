@@ -13,7 +13,7 @@ public sealed partial class DatacenterCapacityAggregator
     private readonly SortedMap<NodeId, List<Debit>> _debits = [];
     [NotInFingerprint("follows from _byId")]
     private readonly LaneTable<DatacenterName, long> _debited = new(lanes: 1);
-    private readonly LaneTable<SlotPlace, (Debit Debit, int Cores)> _dispatches = new(lanes: 1);
+    private readonly LaneTable<SlotId, (Debit Debit, int Cores)> _dispatches = new(lanes: 1);
     private readonly SortedMap<NodeId, (long Incarnation, long Revision)> _told = [];
     private readonly DeadlineQueue<long> _debitDeadlines = new();
     private readonly SortedMap<long, Debit> _byId = [];
@@ -35,7 +35,7 @@ public sealed partial class DatacenterCapacityAggregator
         TakeBack(job, slot);
         if (_dispatches.Count == DispatchesMax) _dispatches.Remove(_dispatches.OldestIn(0));
         var debit = OwnDebit(datacenter, manager);
-        _dispatches.Add(new SlotPlace(job, slot), (debit, cores), 0);
+        _dispatches.Add(new SlotId(job, slot), (debit, cores), 0);
         Add(debit, cores);
         _debitDeadlines.Set(debit.Id, now + config.StalenessThreshold);
         _revision++;
@@ -45,7 +45,7 @@ public sealed partial class DatacenterCapacityAggregator
     /// nodes keep their order.</summary>
     public void Admitted(JobId job, int slot, Instant now)
     {
-        var at = _dispatches.Find(new SlotPlace(job, slot));
+        var at = _dispatches.Find(new SlotId(job, slot));
         if (at < 0) return;
         var (debit, cores) = _dispatches.ValueAt(at);
         var manager = _managers.Find(debit.Share.Manager);
@@ -70,7 +70,7 @@ public sealed partial class DatacenterCapacityAggregator
     /// <summary>The datacenter refused or lost the slot. Removes its debit.</summary>
     public void TakeBack(JobId job, int slot)
     {
-        var at = _dispatches.Find(new SlotPlace(job, slot));
+        var at = _dispatches.Find(new SlotId(job, slot));
         if (at < 0) return;
         var (debit, cores) = _dispatches.ValueAt(at);
         _dispatches.Remove(at);

@@ -26,7 +26,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
     private readonly SortedMap<NodeId, (IReadOnlyList<CoreBid> Bids, Instant Until)> _bids = [];
 
     // The datacenter of each slot that this gate has bid for and not moved yet.
-    private readonly SortedMap<SlotPlace, string> _own = [];
+    private readonly SortedMap<SlotId, string> _own = [];
 
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
@@ -110,7 +110,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
             rooms.RemoveAll(room => room.IsUsedUp);
             if (rooms.Count == 0) break;
             var fitting = rooms.FindAll(room => room.Fits(waiting.Id, now));
-            if (fitting.Count > 0) moves.AddRange(MovesOf(waiting.Id, fitting, now));
+            if (fitting.Count > 0) moves.AddRange(ChooseMoves(waiting.Id, fitting, now));
         }
 
         return moves;
@@ -118,19 +118,25 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     /// <summary>The slot that waits longest moves first, to the best datacenter. If the job needs it and it
     /// stays, no move of another slot lets the job start sooner.</summary>
-    private IEnumerable<Move> MovesOf(JobId job, List<IDraftRoom> rooms, Instant now)
+    private IEnumerable<Move> ChooseMoves(JobId job, List<IDraftRoom> rooms, Instant now)
     {
         var staying = 0;
         foreach (var slot in gate.QueuedOf(job, now).OrderByDescending(one => one.CoresAt))
         {
-            var open = rooms.FindAll(room => MayGo(slot, room, now));
-            if (open.Count == 0 && ++staying > slot.Spare) break;
-            if (open.Count == 0) continue;
-            var ranking = open.Count == 1 ? [] : gate.RankingFor(slot, now);
-            var best = open.MinBy(room => ranking.TakeWhile(name => name != room.Name).Count())!;
+            var best = ChooseRoom(slot, rooms, now);
+            if (best is null && ++staying > slot.Spare) break;
+            if (best is null) continue;
             rooms.Remove(best);
-            yield return new Move(new SlotPlace(job, slot.Slot), best.Name, best.Take(job, now));
+            yield return new Move(new SlotId(job, slot.Slot), best.Name, best.Take(job, now));
         }
+    }
+
+    private IDraftRoom? ChooseRoom(QueuedSlot slot, List<IDraftRoom> rooms, Instant now)
+    {
+        var open = rooms.FindAll(room => MayGo(slot, room, now));
+        if (open.Count == 0) return null;
+        return gate.ListEligible(slot, now).SelectMany(name => open.Where(room => room.Name == name))
+            .FirstOrDefault();
     }
 
     private bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now)
@@ -138,10 +144,9 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
         if (to.Name == slot.Datacenter) return false;
         // After a refusal or a lost race only news of the datacenter is worth another try.
         if (to.At <= slot.MovedAt) return false;
-        if (!gate.MayUse(slot, to.Name, now)) return false;
         var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
         return gate.MayLeave(slot, to, slot.Waited + left, now);
     }
 
-    private sealed record Move(SlotPlace Place, string To, IReadOnlyList<CoreBid> Bids);
+    private sealed record Move(SlotId Place, string To, IReadOnlyList<CoreBid> Bids);
 }

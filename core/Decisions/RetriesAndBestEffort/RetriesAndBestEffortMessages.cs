@@ -95,11 +95,11 @@ public abstract record BudgetInput
         /// <summary>Whether no worker could take the attempt.</summary>
         public bool HasNoWorker { get; init; }
 
-        public MovablePart Part { get; init; }
+        public RunningPart Part { get; init; }
     }
 
-    /// <summary>The manager of a running slot cannot run all of its part.</summary>
-    public sealed record Lacking(NodeId Manager, SlotKey Slot, MovablePart Part) : BudgetInput;
+    /// <summary>A manager asks whether its slot may go on, and says what its part lacks.</summary>
+    public sealed record Held(NodeId Manager, SlotKey Slot, RunningPart Part) : BudgetInput;
 
     /// <summary>The entry that counts the retry is committed, whether it found one left or not.</summary>
     public sealed record Committed(AttemptKey Next) : BudgetInput;
@@ -127,10 +127,13 @@ public abstract record BudgetEffect
 
 public enum BudgetVerdict : byte
 {
-    Accepted,
+    /// <summary>The entry that counts the retry is proposed.</summary>
+    Counting,
 
-    /// <summary>Nothing new is proposed: the retry is counted and granted, or its entry is on its
-    /// way.</summary>
+    /// <summary>The retry has just been counted, and the manager gets it.</summary>
+    Granted,
+
+    /// <summary>The question is a repeat: its retry was granted before, or its entry is on its way.</summary>
     Duplicate,
 
     Denied,
@@ -141,30 +144,15 @@ public enum BudgetVerdict : byte
     /// <summary>The part moves in place of a retry or a wait.</summary>
     Moving,
 
+    /// <summary>The part goes on in its datacenter.</summary>
+    Staying,
+
+    /// <summary>Open questions are forgotten. Their managers ask again.</summary>
+    Dropped,
+
     /// <summary>The slot or its job has ended before the retry was counted, so nobody is answered.</summary>
     Late,
 }
-
-/// <summary>What the datacenter of a part that may move lacks for its load. If several apply, the later one
-/// counts.</summary>
-public enum PartLack : byte
-{
-    None,
-
-    /// <summary>Lost load has free cores here, and needs a retry.</summary>
-    Retry,
-
-    /// <summary>Lost load has no free cores here, or no worker can take a workflow, or the datacenter is
-    /// about to stop.</summary>
-    Cores,
-
-    /// <summary>Lost load gets no further attempt here, or nothing of the part runs or can go on.</summary>
-    Everything,
-}
-
-/// <summary>The default stands for a part that lacks nothing, or cannot move.</summary>
-/// <param name="HasRoomElsewhere">Whether another datacenter has free cores for it.</param>
-public readonly record struct MovablePart(PartLack Lack, bool HasRoomElsewhere);
 
 /// <summary>What a <see cref="RetryBudgetGate"/> reads of the gates' ledger.</summary>
 public interface IBudgetLedger

@@ -4,8 +4,8 @@ using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 
-/// <summary>Decides where lost load goes on: with a retry in its datacenter, or with its whole part in
-/// another one (AD-44).</summary>
+/// <summary>Grants the retries of a job within its budget, or stops the part if <see cref="RetryOrMove"/>
+/// says so (AD-44).</summary>
 /// <remarks>A grant leaves only after a committed entry has counted it. Every answer comes from
 /// <see cref="CountedRetries"/>, so any later leader gives the same one.</remarks>
 [Fingerprinted]
@@ -28,7 +28,7 @@ public sealed partial class RetryBudgetGate(IBudgetLedger ledger)
     public BudgetVerdict Step(BudgetInput input, Instant now, Outbox<BudgetEffect> outbox) => input switch
     {
         BudgetInput.Asked asked => OnAsked(asked, outbox),
-        BudgetInput.Lacking lacking => OnLacking(lacking, outbox),
+        BudgetInput.Held held => OnHeld(held, outbox),
         BudgetInput.Committed committed => OnCommitted(committed.Next, outbox),
         BudgetInput.NotProposed refused => Forget(next => next == refused.Next),
         BudgetInput.LeadLost lost => Forget(next => next.Slot.Job.Group == lost.Group),
@@ -45,24 +45,26 @@ public sealed partial class RetryBudgetGate(IBudgetLedger ledger)
         if (ledger.RetriesOf(next.Slot.Job) is not { } retries) return BudgetVerdict.Late;
 
         var decision = retries.Decide(next);
-        if (decision == RetryDecision.Granted) return Answer(manager, next, outbox);
-        // A move brings back all lost workflows for one retry, so the last one is kept for that.
-        var isLast = asked.Part.Lack != PartLack.None && retries.Left - ProposedFor(next.Slot.Job) <= 1;
-        if (isLast || IsLost(asked.Part)) return StopPart(manager, next.Slot, outbox);
+        if (decision == RetryDecision.Granted)
+        {
+            Answer(manager, next, outbox);
+            return BudgetVerdict.Duplicate;
+        }
+
+        var isLast = retries.Left - ProposedFor(next.Slot.Job) <= 1;
+        if (RetryOrMove.MustStop(asked.Part, isLast)) return StopPart(manager, next.Slot, outbox);
         if (decision is not null) return Answer(manager, next, outbox);
         if (asked.HasNoWorker) return BudgetVerdict.Waiting;
 
         _askers.Add(next, manager);
         outbox.Emit(new BudgetEffect.ProposeCount(next));
-        return BudgetVerdict.Accepted;
+        return BudgetVerdict.Counting;
     }
 
-    private static BudgetVerdict OnLacking(BudgetInput.Lacking lacking, Outbox<BudgetEffect> outbox) =>
-        IsLost(lacking.Part) ? StopPart(lacking.Manager, lacking.Slot, outbox) : BudgetVerdict.Accepted;
-
-    /// <summary>A part that still makes some load stops only for a place where it can make all.</summary>
-    private static bool IsLost(MovablePart part) =>
-        part is { Lack: PartLack.Everything } or { Lack: PartLack.Cores, HasRoomElsewhere: true };
+    private static BudgetVerdict OnHeld(BudgetInput.Held held, Outbox<BudgetEffect> outbox) =>
+        RetryOrMove.MustStop(held.Part, wantsLastRetry: false)
+            ? StopPart(held.Manager, held.Slot, outbox)
+            : BudgetVerdict.Staying;
 
     private static BudgetVerdict StopPart(NodeId manager, SlotKey slot, Outbox<BudgetEffect> outbox)
     {
@@ -78,12 +80,12 @@ public sealed partial class RetryBudgetGate(IBudgetLedger ledger)
         var retries = ledger.RetriesOf(next.Slot.Job);
         if (retries?.Decide(next) is not { } decision) return BudgetVerdict.Late;
         outbox.Emit(new BudgetEffect.Answer(manager, next, decision, retries.Left));
-        return decision == RetryDecision.Granted ? BudgetVerdict.Duplicate : BudgetVerdict.Denied;
+        return decision == RetryDecision.Granted ? BudgetVerdict.Granted : BudgetVerdict.Denied;
     }
 
     private BudgetVerdict Forget(Func<AttemptKey, bool> isGone)
     {
         foreach (var next in _askers.Keys.Where(isGone).ToList()) _askers.Remove(next);
-        return BudgetVerdict.Accepted;
+        return BudgetVerdict.Dropped;
     }
 }

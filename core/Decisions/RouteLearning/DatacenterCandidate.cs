@@ -34,6 +34,9 @@ public sealed record DatacenterCandidate(
 
     public HealthSignals Signals { get; init; } = HealthSignals.Healthy;
 
+    /// <summary>Whether its leader is heard, and has found its workers.</summary>
+    public bool IsReady => !IsHealthStale && HealthReason != HealthReason.Gathering;
+
     public bool HasCoresFor(RoutingRequest request) =>
         Capacity.IsFresh && Capacity.AvailableCores >= request.CoresRequired;
 }

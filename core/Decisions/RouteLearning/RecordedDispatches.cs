@@ -20,8 +20,8 @@ public sealed partial class RecordedDispatches
     /// <summary>How many dispatches are kept; the oldest are dropped.</summary>
     public const int DispatchesMax = 200_000;
 
-    private readonly LaneTable<SlotPlace, RecordedDispatch> _dispatches = new(lanes: 1);
-    private readonly DeadlineQueue<SlotPlace> _deadlines = new();
+    private readonly LaneTable<SlotId, RecordedDispatch> _dispatches = new(lanes: 1);
+    private readonly DeadlineQueue<SlotId> _deadlines = new();
     private long _sequence;
 
     public int Count => _dispatches.Count;
@@ -31,7 +31,7 @@ public sealed partial class RecordedDispatches
     /// <param name="deadline">The job's deadline.</param>
     public void Sent(JobId job, int slot, DatacenterName datacenter, Instant deadline, Instant now)
     {
-        var key = new SlotPlace(job, slot);
+        var key = new SlotId(job, slot);
         var at = _dispatches.Find(key);
         if (at >= 0 && _dispatches.ValueAt(at).Datacenter == datacenter) return;
         if (at >= 0) Remove(at);
@@ -44,7 +44,7 @@ public sealed partial class RecordedDispatches
     /// <param name="held">How long the datacenter had the slot, by its own clock.</param>
     public void Finished(JobId job, int slot, DatacenterName datacenter, Duration held, Instant now)
     {
-        var at = _dispatches.Find(new SlotPlace(job, slot));
+        var at = _dispatches.Find(new SlotId(job, slot));
         if (at < 0 || _dispatches.ValueAt(at) is not { Added: null } sent) return;
         if (sent.Datacenter != datacenter) return;
         _dispatches.ValueAt(at) = sent with { Added = Duration.Longer(Duration.Zero, now - sent.At - held) };
@@ -54,7 +54,7 @@ public sealed partial class RecordedDispatches
     public bool TryEnd(JobId job, int slot, DatacenterName datacenter, out RecordedDispatch dispatch)
     {
         dispatch = default;
-        var at = _dispatches.Find(new SlotPlace(job, slot));
+        var at = _dispatches.Find(new SlotId(job, slot));
         if (at < 0 || _dispatches.ValueAt(at).Datacenter != datacenter) return false;
         dispatch = _dispatches.ValueAt(at);
         Remove(at);
@@ -64,7 +64,7 @@ public sealed partial class RecordedDispatches
     /// <summary>Drops a dispatch that nothing can be learned from.</summary>
     public void Forget(JobId job, int slot)
     {
-        var at = _dispatches.Find(new SlotPlace(job, slot));
+        var at = _dispatches.Find(new SlotId(job, slot));
         if (at >= 0) Remove(at);
     }
 

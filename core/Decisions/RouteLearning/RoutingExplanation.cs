@@ -78,8 +78,9 @@ public static class RoutingExplanation
     public static IReadOnlyList<RoutingAlternative> Alternatives(RoutingDecision decision)
     {
         var alternatives = new List<RoutingAlternative>();
-        for (var i = decision.PrimaryCount; i < decision.Ranking.Count; i++)
-            alternatives.Add(AlternativeOf(decision, decision.Ranking[i], decision.ToBeat!.Value));
+        if (decision.ToBeat is { } toBeat)
+            foreach (var fallback in decision.Ranking.Skip(decision.PrimaryCount))
+                alternatives.Add(AlternativeOf(decision, fallback, toBeat));
         foreach (var excluded in decision.Excluded)
         {
             alternatives.Add(

@@ -77,9 +77,9 @@ internal sealed class GateLedger(
 
     private void ApplyToJob(LogEntry entry, JobCommand command, Turn turn)
     {
-        var id = command is JobCommand.JobCreated
-            ? new JobId(entry.Group, entry.Op)
-            : AppliedEntry.JobOf(command)!.Value;
+        var named = AppliedEntry.JobOf(command);
+        Invariant.Holds(named is not null || command is JobCommand.JobCreated);
+        var id = named ?? new JobId(entry.Group, entry.Op);
         jobs.TryGet(id, out var before);
         var relative = before is null ? null : jobs.ChildOf(before) ?? jobs.RootOf(before);
         var verdict = jobs.Apply(entry.Group, entry.Op, entry.Stamp, command);

@@ -23,7 +23,7 @@ public sealed partial class GateNode : IServingNode
             .ToLookup(job => job.IsEnded);
         var shown = jobs[false].Concat(jobs[true].Reverse()).Take(ShownLoads.JobsMax).ToList();
         return new(
-            wall, [.. shown.Select(job => _slots.Works.GaugesOf(job, now))],
+            wall, [.. shown.Select(job => _slots.Works.GetGauges(job, now))],
             jobs.Sum(same => same.Count()) - shown.Count);
     }
 

@@ -11,6 +11,7 @@ using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Gate.Requests;
 using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Gate.Statuses;
 using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
@@ -60,17 +61,17 @@ public sealed partial class GateNode : IReplicaNode
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
-        _slots = new GateSlots(id, topology, config, Ledger, _replicas, _board, _routing, _releases);
+        _slots = new GateSlots(topology, config, Ledger, _replicas, _board, _routing, _releases);
         _releases.Hear(id, ProtocolVersion.Current.Minor);
         _reach = new GateReach(topology, config, Ledger, _replicas, _board, _releases);
         _archive = new GateArchive(id, topology, config, Ledger, _replicas, _releases);
-        _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => _submissions!.ProposedJobs);
+        _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
         var (works, deadlines) = (_slots.Works, _slots.Deadlines);
         var statuses = new JobStatuses(
             Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing);
-        var placement = new JobPlacement(config, _releases, _board, _routing);
+        var placement = new JobPlacement(config, _releases, _slots.Eligibility, _routing);
         _submissions = new GateSubmissions(
             id, topology, config, Ledger, _replicas, _load, _forwarding, _files.OfJobs,
             placement, statuses);
@@ -123,6 +124,8 @@ public sealed partial class GateNode : IReplicaNode
     private int Waiters =>
         _ofJobs.Waiters + _forwarding.Count + _submissions.Waiters + _files.Waiters + _archive.Waiters;
 
+    private int ProposedJobs => _submissions.ProposedJobs;
+
     /// <summary>The fence of commands about the jobs of a group; 0 while this gate does not lead
     /// it.</summary>
     public long FenceOf(int group) => _replicas.FenceOf(group);
@@ -141,7 +144,8 @@ public sealed partial class GateNode : IReplicaNode
     /// known.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
 
-    public HealthSignals SignalsOf(string datacenter, Instant now) => _routing.SignalsOf(datacenter, now);
+    public HealthSignals SignalsOf(string datacenter, Instant now) =>
+        _routing.SignalsOf(_topology.Datacenters.Single(one => one.Name == datacenter), now);
 
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>
@@ -152,7 +156,7 @@ public sealed partial class GateNode : IReplicaNode
     public NodeVerdict Step(NodeInput input, Instant now, Outbox<NodeEffect> outbox)
     {
         var turn = new Turn(now, outbox);
-        if (_replicas.Fault is not null) return RefuseAll(input, turn);
+        if (_replicas.Fault is { } unreadable) return RefuseAll(input, unreadable, turn);
         var verdict = input switch
         {
             NodeInput.Started started => OnStarted(started, turn),
@@ -188,15 +192,11 @@ public sealed partial class GateNode : IReplicaNode
         Message.ClientAnswer answer => _requests.OnAnswer(from, answer, turn),
         Message.ManagerHeartbeat heartbeat => OnManagerHeartbeat(from, heartbeat, turn),
         Message.DebitsTold told => OnDebitsTold(from, told, turn),
-        Message.SlotReserved reserved => _slots.Reports.OnSlotReserved(from, reserved, turn),
-        Message.SlotRefused refused => _slots.Reports.OnSlotRefused(from, refused, turn),
-        Message.SlotDeferred deferred => _slots.Reports.OnSlotDeferred(from, deferred, turn),
-        Message.SlotStarted started => _slots.Reports.OnSlotStarted(from, started, turn),
-        Message.SlotProgressed progressed => _slots.Reports.OnSlotProgressed(from, progressed, turn),
-        Message.SlotFinished finished => _slots.Reports.OnSlotFinished(from, finished, turn),
-        Message.RetryAsked asked => _slots.Reports.OnRetryAsked(from, asked, turn),
-        Message.SlotHeld held => _slots.Reports.OnSlotHeld(from, held, turn),
-        Message.NotPrimary notPrimary => _slots.Reports.OnNotPrimary(from, notPrimary, turn),
+        Message.SlotReserved or Message.SlotDeferred or Message.NotPrimary or Message.SlotStarted
+            or Message.SlotRefused or Message.SlotFinished => OnCommandAnswered(from, message, turn),
+        Message.SlotProgressed progressed => _slots.Progress.OnSlotProgressed(from, progressed, turn),
+        Message.RetryAsked asked => _slots.Progress.OnRetryAsked(from, asked, turn),
+        Message.SlotHeld held => _slots.Questions.OnSlotHeld(from, held, turn),
         Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
             OnReplication(from, message, turn),
         Message.Membership membership => _membership.Receive(from, membership, turn),
@@ -242,9 +242,26 @@ public sealed partial class GateNode : IReplicaNode
 
     private NodeVerdict OnManagerHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
-        var verdict = _slots.Reports.OnHeartbeat(from, heartbeat, turn);
-        if (verdict == NodeVerdict.Accepted) _releases.Hear(from, heartbeat.Minor);
+        var verdict = _routing.OnHeartbeat(from, heartbeat, turn);
+        if (verdict != NodeVerdict.Accepted) return verdict;
+        if (heartbeat.IsPrimary) _slots.OnLeaderHeard(heartbeat.Datacenter, turn);
+        _releases.Hear(from, heartbeat.Minor);
         return verdict;
+    }
+
+    private NodeVerdict OnCommandAnswered(NodeId from, Message answer, Turn turn)
+    {
+        _routing.OnAnswered(from, turn.Now);
+        return answer switch
+        {
+            Message.SlotReserved reserved => _slots.Answers.OnSlotReserved(from, reserved, turn),
+            Message.SlotDeferred deferred => _slots.Answers.OnSlotDeferred(from, deferred, turn),
+            Message.NotPrimary notPrimary => _slots.Answers.OnNotPrimary(from, notPrimary, turn),
+            Message.SlotStarted started => _slots.Progress.OnSlotStarted(from, started, turn),
+            Message.SlotRefused refused => _slots.Results.OnSlotRefused(from, refused, turn),
+            Message.SlotFinished finished => _slots.Results.OnSlotFinished(from, finished, turn),
+            _ => throw new UnreachableException($"unhandled {answer}"),
+        };
     }
 
     private NodeVerdict OnPeerLost(NodeId peer, Turn turn)
@@ -292,7 +309,7 @@ public sealed partial class GateNode : IReplicaNode
         _forwarding.FireDue(turn);
         _files.FireDue(turn);
         _archive.FireDue(turn);
-        TellDebits(turn);
+        _routing.FireDue(turn);
         _requests.TakeUpPostponed(turn);
         _replicas.Settle(_ledger, turn);
         _ofJobs.AnswerWatches(turn);
@@ -300,15 +317,8 @@ public sealed partial class GateNode : IReplicaNode
         _replicas.TakeSnapshot(_ledger, turn);
     }
 
-    private void TellDebits(Turn turn)
-    {
-        if (_routing.TakeDebits(turn.Now) is not { } told) return;
-        foreach (var gate in _topology.Gates)
-            if (gate != Id) turn.Send(gate, told);
-    }
-
     /// <summary>A gate that cannot read its log does not know its jobs, so it refuses everything.</summary>
-    private NodeVerdict RefuseAll(NodeInput input, Turn turn)
+    private static NodeVerdict RefuseAll(NodeInput input, string fault, Turn turn)
     {
         var caller = input switch
         {
@@ -317,7 +327,7 @@ public sealed partial class GateNode : IReplicaNode
                 new Caller(received.From, call.CallId),
             _ => (Caller?)null,
         };
-        if (caller is { } waiting) turn.TurnAway(waiting, _replicas.Fault!);
+        if (caller is { } waiting) turn.TurnAway(waiting, fault);
         if (input is NodeInput.StopAsked) turn.Outbox.Emit(new NodeEffect.AllowStop());
         return NodeVerdict.Refused;
     }
@@ -330,7 +340,7 @@ public sealed partial class GateNode : IReplicaNode
         _membership.CheckInvariants();
         Ledger.CheckInvariants();
         _routing.CheckInvariants();
-        _slots.CheckInvariants(_replicas.Led);
+        _slots.CheckInvariants();
         _load.CheckInvariants();
         _forwarding.CheckInvariants();
         _submissions.CheckInvariants();

@@ -49,8 +49,8 @@ internal sealed class JobEnds(
         if (before?.Parent is not null && after is null && command is not JobCommand.SlotReported)
             LearnFromEnd(before, isTimeout: command is JobCommand.DeadlineReached, turn.Now);
 
-        if (JobArchive.IsTooLarge(after) && !JobArchive.IsTooLarge(before))
-            turn.Tell(new TelemetryEvent.ResultTooLarge(after!.Id, after.Bytes, JobArchive.JobBytesMax));
+        if (after is not null && JobArchive.IsTooLarge(after) && !JobArchive.IsTooLarge(before))
+            turn.Tell(new TelemetryEvent.ResultTooLarge(after.Id, after.Bytes, JobArchive.JobBytesMax));
 
         // A datacenter that confirms a cancellation is not late.
         if (command is JobCommand.SlotReported { Outcome.State: not SlotState.Cancelled } late

@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
@@ -116,7 +118,7 @@ internal sealed partial class DispatchPrimary
         while (_pauses.TryTakeEnded(out var slot)) OnPauseEnded(slot);
         _contacts.AskDue();
         while (_contacts.TryTakeAbandoned(out var slot))
-            _slots.Stop(slot, SlotTerm.ReasonOf(Context.Datacenter));
+            _slots.Stop(slot, CauseTexts.DescribeNoGate(Context.Datacenter), CancelCause.NoGate);
         _outcomes.SendDue();
         while (_progress.TryTake(out var slot)) _reports.Send(slot);
     }
@@ -143,7 +145,7 @@ internal sealed partial class DispatchPrimary
     }
 
     /// <inheritdoc cref="SlotCommands.Stop"/>
-    public NodeVerdict Stop(SlotKey slot, string reason) => _slots.Stop(slot, reason);
+    public NodeVerdict Stop(SlotKey slot, string reason) => _slots.Stop(slot, reason, CancelCause.Other);
 
     public NodeVerdict OnWorkerMessage(NodeId from, Message message) => message switch
     {

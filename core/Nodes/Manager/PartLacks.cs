@@ -6,8 +6,8 @@ using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>Tells the gates what keeps the load of a started slot from running here. They decide what follows
-/// (<see cref="RetryBudgetGate"/>).</summary>
+/// <summary>Collects the facts from which <see cref="RetryOrMove"/> finds what a started part lacks here.
+/// </summary>
 internal sealed class PartLacks(
     DispatchContext context, ProposedStarts starts, CorePlacement placement, AttemptTracks tracks,
     Pauses pauses)
@@ -16,37 +16,26 @@ internal sealed class PartLacks(
     public bool HasWorkerFor(SlotRecord slot, int workflow) =>
         placement.Left.Idle().Fits(NeedOf(slot, workflow));
 
-    /// <summary>Only a part that may move lacks anything. It stays where a workflow has failed.</summary>
-    public PartLack Of(SlotRecord slot)
-    {
-        if (slot is not { MayMove: true, IsStarted: true } || context.IsGathering) return PartLack.None;
-        if (slot.Workflows.Any(
-            one => one.Outcome?.State is not (null or AttemptState.Completed or AttemptState.Lost)))
-            return PartLack.None;
+    /// <summary>Only a part that may move lacks anything. A new leader must find its workers first.</summary>
+    public PartLack Of(SlotRecord slot) => slot is { MayMove: true, IsStarted: true } && !context.IsGathering
+        ? RetryOrMove.FindLack([.. slot.Workflows.Select((_, i) => Describe(slot, i))], context.IsLeaving)
+        : PartLack.None;
 
-        var isIdle = slot.Workflows.All(one => one.State != WorkflowState.Running)
-            && !starts.Placings.Keys.Any(placing => placing.Slot == slot.Key);
-        return Enumerable.Range(0, slot.Workflows.Count).Select(index => Of(slot, index, isIdle))
-            .Append(context.IsLeaving ? PartLack.Cores : PartLack.None).Max();
-    }
-
-    /// <param name="isIdle">Whether nothing of the slot runs, so that its stop costs no load.</param>
-    private PartLack Of(SlotRecord slot, int index, bool isIdle)
+    private LocalWorkflow Describe(SlotRecord slot, int index)
     {
         var workflow = slot.Workflows[index];
-        if (workflow.Outcome?.State == AttemptState.Lost) return PartLack.Everything;
-        if (workflow.State is not (WorkflowState.Ready or WorkflowState.Retrying)) return PartLack.None;
-
         var next = new AttemptKey(slot.Key, index, workflow.Attempts + 1);
-        if (starts.Placings.ContainsKey(next) || pauses.IsPaused(next)) return PartLack.None;
-        if (!HasWorkerFor(slot, index)) return isIdle ? PartLack.Everything : PartLack.Cores;
-        if (workflow.Failure?.State != AttemptState.Lost) return PartLack.None;
-
-        // The gates know how far its load had come, and this manager does not.
-        if (isIdle && tracks.Unheard.Contains(next with { Attempt = workflow.Attempts }))
-            return PartLack.Everything;
-        if (!placement.Left.Fits(NeedOf(slot, index))) return PartLack.Cores;
-        return workflow.State == WorkflowState.Retrying ? PartLack.Retry : PartLack.None;
+        if (workflow.Outcome is not null) return new LocalWorkflow.Ended(workflow.Outcome.End);
+        if (workflow.State == WorkflowState.Running || starts.Placings.ContainsKey(next))
+            return new LocalWorkflow.Running();
+        if (workflow.State is not (WorkflowState.Ready or WorkflowState.Retrying) || pauses.IsPaused(next))
+            return new LocalWorkflow.Resting();
+        return new LocalWorkflow.Due(
+            HasWorkerFor(slot, index),
+            HasCores: placement.Left.Fits(NeedOf(slot, index)),
+            NeedsRetry: workflow.State == WorkflowState.Retrying,
+            WasLost: workflow.Failure?.State == AttemptState.Lost,
+            WasUnheard: tracks.Unheard.Contains(next with { Attempt = workflow.Attempts }));
     }
 
     private CoreNeed[] NeedOf(SlotRecord slot, int workflow) =>

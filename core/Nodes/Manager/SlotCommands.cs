@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -158,7 +159,8 @@ internal sealed partial class SlotCommands(
         if (isKnownFence && context.Ledger.ClosedBecause(cancel.Slot) is { } closed)
             return Refuse(from, cancel.Slot, closed);
 
-        var command = new DispatchCommand.SlotCancelled(cancel.Slot, cancel.Fence, from, cancel.Reason);
+        var command =
+            new DispatchCommand.SlotCancelled(cancel.Slot, cancel.Fence, from, cancel.Reason, cancel.Cause);
         if (!context.Propose(command)) return NodeVerdict.Overloaded;
         _cancelling.Add(cancel.Slot, cancel.Fence);
         return NodeVerdict.Accepted;
@@ -166,11 +168,11 @@ internal sealed partial class SlotCommands(
 
     /// <summary>Cancels a running slot without a gate's command. The gate learns why from its
     /// outcome.</summary>
-    public NodeVerdict Stop(SlotKey slot, string reason)
+    public NodeVerdict Stop(SlotKey slot, string reason, CancelCause cause)
     {
         if (context.Ledger.Find(slot) is not { Outcome: null, CancelReason: null })
             return NodeVerdict.Duplicate;
-        var cancel = new Message.CancelSlot(slot, context.Ledger.FenceOf(slot.Job), reason);
+        var cancel = new Message.CancelSlot(slot, context.Ledger.FenceOf(slot.Job), reason) { Cause = cause };
         return OnCancelSlot(context.Ledger.GateOf(slot.Job), cancel);
     }
 

@@ -178,7 +178,8 @@ internal sealed partial class RunningAttempts(
         foreach (var workload in _workloads.Values)
         {
             var cause = workload.MayMove ? StopCause.LeaseExpired : StopCause.Cancelled;
-            if (workload.AbandonedAt <= turn.Now) workload.Stop(cause, SlotTerm.ReasonOf(datacenter), turn);
+            if (workload.AbandonedAt <= turn.Now)
+                workload.Stop(cause, CauseTexts.DescribeNoGate(datacenter), turn);
         }
     }
 

@@ -150,7 +150,8 @@ internal static class MessageGens
             JobGens.SlotKey,
             Counter,
             JobGens.Reason,
-            (slot, fence, reason) => new Message.CancelSlot(slot, fence, reason)),
+            Gen.Enum<CancelCause>(),
+            (slot, fence, reason, cause) => new Message.CancelSlot(slot, fence, reason) { Cause = cause }),
         Gen.Select(JobGens.SlotKey, Counter, (slot, fence) => new Message.SlotResultCommitted(slot, fence)));
 
     private static readonly Gen<Message> OfManagers = Gen.OneOf<Message>(

@@ -97,10 +97,15 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
 
     /// <summary>A manager named the primary. It may be wrong, so the primary's own next heartbeat replaces
     /// this.</summary>
-    public void OnPrimaryTold(DatacenterTopology datacenter, NodeId primary, long view)
+    /// <returns>Whether commands now go to another manager.</returns>
+    public bool OnPrimaryTold(string name, NodeId primary, long view)
     {
+        var datacenter = topology.Datacenter(name);
+        if (datacenter is null) return false;
         var heard = HeardOf(datacenter);
+        var before = heard.Primary;
         if (view > heard.ViewTold && datacenter.Managers.Contains(primary)) heard.Suppose(primary, view);
+        return heard.Primary != before;
     }
 
     /// <summary>The manager to send the datacenter's commands to.</summary>
@@ -125,10 +130,15 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
             : new(name, false, false, 0, 0);
 
     /// <summary>The datacenters that have told of idle cores.</summary>
-    internal IEnumerable<DatacenterRoom> Rooms(Instant now) => _heard.Values
-        .Where(heard => heard.Heartbeat is { Capacity: not null } && now - heard.At <= staleness)
-        .Select(heard => heard.Room ??= new DatacenterRoom(heard.Heartbeat!, heard.At))
-        .Where(room => room.Idle > 0);
+    internal IEnumerable<DatacenterRoom> Rooms(Instant now)
+    {
+        foreach (var heard in _heard.Values)
+        {
+            if (heard.Heartbeat?.Capacity is null || now - heard.At > staleness) continue;
+            heard.Room ??= new DatacenterRoom(heard.Heartbeat, heard.At);
+            if (heard.Room.Idle > 0) yield return heard.Room;
+        }
+    }
 
     public IReadOnlyList<DatacenterView> Views(Instant now) =>
         [.. topology.Datacenters.Select(datacenter => View(datacenter.Name, now))];

@@ -5,8 +5,8 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
-/// <summary>A job with a reserved slot that waits for cores.</summary>
-internal sealed record WaitingJob(WallTime Submitted, JobSpec Spec, JobNeeds Needs);
+/// <summary>What a job asks of a datacenter.</summary>
+internal sealed record JobDemand(WallTime Submitted, DatacenterChoice Datacenters, JobNeeds Needs);
 
 /// <summary>The idle cores of a datacenter by its last heartbeat, less what this gate moved there.</summary>
 [Fingerprinted]
@@ -55,12 +55,12 @@ internal sealed partial class DatacenterRoom
         _told.Sizes is { } sizes ? FreeCores.BeginningOf(job, sizes.Each()) : job.First;
 
     /// <summary>Whether the manager would give the job its cores at once.</summary>
-    public bool Fits(WaitingJob job, Instant now)
+    public bool Fits(JobDemand job, Instant now)
     {
         var needs = BeginningOf(job.Needs);
         var mayUseKept = MayUseKept(needs, job.Submitted, now);
         if (CoreAsk.CoresOf(needs) > Left || !_free.Fits(needs, mayUseKept)) return false;
-        if (job.Spec.Datacenters.Count == 1) return true;
+        if (job.Datacenters.Count == 1) return true;
         var left = _free.Copy();
         foreach (var older in _told.Offered.Where(bid => bid.Submitted <= job.Submitted))
             left.TryTake([CoreNeed.Of(older)]);

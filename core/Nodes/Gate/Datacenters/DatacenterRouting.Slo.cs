@@ -9,17 +9,6 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 /// <content>Latencies of jobs and what they say about datacenters.</content>
 public sealed partial class DatacenterRouting
 {
-    /// <summary>Takes the latencies of a heartbeat. Returns events for targets that became slow for the
-    /// datacenter, or recovered.</summary>
-    public IEnumerable<TelemetryEvent> TakeLatencies(Message.ManagerHeartbeat heartbeat, Instant now)
-    {
-        if (!heartbeat.IsPrimary || heartbeat.Slo is not { } slo) return [];
-        var findings = new Outbox<TargetFinding>();
-        _slo.Step(new SloInput.Reported(heartbeat.Datacenter, slo), now, findings);
-        return findings.Effects.Select(finding =>
-            new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));
-    }
-
     /// <summary>What is known of a datacenter's latencies; null if nothing is, or it is too old.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _slo.ViewOf(datacenter, now);
 
@@ -41,11 +30,20 @@ public sealed partial class DatacenterRouting
         return lines;
     }
 
+    /// <summary>Tells operators of targets that became slow for the datacenter, or recovered.</summary>
+    private void RecordLatencies(Message.ManagerHeartbeat heartbeat, Turn turn)
+    {
+        if (!heartbeat.IsPrimary || heartbeat.Slo is not { } slo) return;
+        var findings = new Outbox<TargetFinding>();
+        _slo.Step(new SloInput.Reported(heartbeat.Datacenter, slo), turn.Now, findings);
+        foreach (var finding in findings)
+            turn.Tell(new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));
+    }
+
     /// <summary>Names of the requests that workflows send.</summary>
     private static IEnumerable<string> RequestsOf(IReadOnlyList<WorkflowSpec> workflows) =>
-        from workflow in workflows
-        where workflow.Http is not null
-        select RequestName.Of(workflow.Http!.Method, workflow.Http.Url);
+        workflows.Select(workflow => workflow.Http).OfType<HttpSpec>()
+            .Select(request => RequestName.Of(request.Method, request.Url));
 
     private static string Describe(RequestLatency latency) => string.Create(
         CultureInfo.InvariantCulture,

@@ -58,22 +58,22 @@ public sealed partial class DatacenterRouting
     }
 
     /// <summary>The health signals of a datacenter now. Changes nothing.</summary>
-    public HealthSignals SignalsOf(string datacenter, Instant now)
+    public HealthSignals SignalsOf(DatacenterTopology datacenter, Instant now)
     {
         var anyJob = new RoutingRequest(1, 1, [], []);
-        return CandidateOf(_topology.Datacenter(datacenter)!, anyJob, isPreview: true, now).Signals;
+        return CandidateOf(datacenter, anyJob, isPreview: true, now).Signals;
     }
 
     /// <summary>Cores that gates have dispatched there, and that no heartbeat shows yet.</summary>
     public long DebitedIn(string datacenter, Instant now) => _capacity.DebitedIn(_names[datacenter], now);
 
     /// <inheritdoc cref="GateCapacity.MayLeave"/>
-    public bool MayLeave(JobSpec spec, string from, string to, int cores, Duration wait, Instant now)
+    public bool MayLeave(DatacenterChoice job, string from, string to, int cores, Duration wait, Instant now)
     {
         return _capacity.MayLeave(PlaceOf(from), PlaceOf(to), cores, wait, now);
 
-        SpilloverPlace PlaceOf(string name) => new(
-            _names[name], spec.Datacenters.Preferred.Contains(name), RttMsOf(_topology.Datacenter(name)!));
+        SpilloverPlace PlaceOf(string name) =>
+            new(DatacenterName.Of(name), job.Preferred.Contains(name), PredictRttMs(name));
     }
 
     private RoutingView ViewOf(RoutingRequest request, bool isPreview, Instant now)
@@ -101,10 +101,10 @@ public sealed partial class DatacenterRouting
             name,
             capacity with { Health = verdict.Health },
             verdict.Reason,
-            !heard.IsFresh || !_board.IsAnyHeardSince(datacenter, now - SilenceMax),
+            !heard.IsFresh || IsSilent(datacenter.Name, now),
             datacenter.Managers.Count,
             datacenter.Managers.Count(manager => _routes.IsShut(manager, _board.HeardAt(manager), now)),
-            RttMsOf(datacenter))
+            PredictRttMs(datacenter.Name))
         {
             SloLevel = slo?.Level,
             SlowTargets = slo?.SlowTargets ?? [],
@@ -121,29 +121,28 @@ public sealed partial class DatacenterRouting
     /// <remarks>Its last heartbeat may have crossed the question, so that one counts only until two more are
     /// missing.</remarks>
     public bool MayAnswer(string name, Instant askedAt, Instant now) =>
-        _board.IsAnyHeardSince(_topology.Datacenter(name)!, Instant.Later(askedAt, now - SilenceMax))
+        _topology.Datacenter(name) is { } datacenter
+        && _board.IsAnyHeardSince(datacenter, Instant.Later(askedAt, now - SilenceMax))
         && _board.SilenceOf(name, now) < SlotContact.SilentAfter;
 
-    /// <summary>Whether a datacenter is silent, or has no workers.</summary>
+    /// <summary>Whether a datacenter is silent, has no workers, or was removed from the cluster.</summary>
     public bool IsGone(string name, Instant now) => _board.View(name, now) is { IsFresh: true } view
         ? view is { Workers: 0, IsGathering: false }
-        : !IsAwaited(_topology.Datacenter(name)!, now);
+        : _topology.Datacenter(name) is not { } datacenter || !IsAwaited(datacenter, now);
 
     /// <summary>A gate that has not listened for long enough takes nobody for dead.</summary>
     private bool IsAwaited(DatacenterTopology datacenter, Instant now) =>
         now - _startedAt < _config.ManagerStaleness && !_board.Knows(datacenter);
 
-    /// <summary>Takes the resources of a heartbeat. Returns an event if the datacenter came under high
-    /// pressure or recovered.</summary>
-    public TelemetryEvent.DatacenterPressed? TakePressure(
-        NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
+    /// <summary>Tells operators if the datacenter came under high pressure, or recovered.</summary>
+    private void RecordPressure(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
-        if (heartbeat.Resources is not { } told) return null;
+        if (heartbeat.Resources is not { } told) return;
         var effects = new Outbox<PressureEffect>();
-        _pressures[heartbeat.Datacenter].Step(new PressureInput(from, told), now, effects);
-        return effects.Effects is [var (isPressed, known)]
-            ? new(heartbeat.Datacenter, isPressed, known.CpuPressure, known.MemoryPressure)
-            : null;
+        _pressures[heartbeat.Datacenter].Step(new PressureInput(from, told), turn.Now, effects);
+        foreach (var (isPressed, known) in effects)
+            turn.Tell(new TelemetryEvent.DatacenterPressed(
+                heartbeat.Datacenter, isPressed, known.CpuPressure, known.MemoryPressure));
     }
 
     /// <summary>What is known of a datacenter's resources; null if nothing is.</summary>
@@ -151,8 +150,9 @@ public sealed partial class DatacenterRouting
 
     /// <summary>Upper confidence bound of the round trip that the coordinates predict, in
     /// milliseconds.</summary>
-    private double RttMsOf(DatacenterTopology datacenter)
+    private double PredictRttMs(string name)
     {
+        if (_topology.Datacenter(name) is not { } datacenter) return DatacenterCandidate.AbsentRttMs;
         var manager = _board.ManagerFor(datacenter, silences: 0);
         return _places.TryGetValue(manager, out var place) && _vivaldi.Samples > 0
             ? _vivaldi.Own.RttTo(place).UcbMs

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RouteLearning;
@@ -31,12 +32,15 @@ public sealed partial class DatacenterRouting
 
     // Network coordinates of managers.
     private readonly SortedMap<NodeId, NetworkCoordinate> _places = [];
+    private NodeId _self;
     private Vivaldi _vivaldi;
     private Instant _startedAt;
 
     public DatacenterRouting(Topology topology, GateConfig config, DatacenterBoard board)
     {
-        (_topology, _config, _board) = (topology, config, board);
+        _topology = topology;
+        _config = config;
+        _board = board;
         foreach (var datacenter in topology.Datacenters)
         {
             _names.Add(datacenter.Name, DatacenterName.Of(datacenter.Name));
@@ -57,51 +61,45 @@ public sealed partial class DatacenterRouting
 
     public void Start(NodeId self, BootId boot, ulong seed, Instant now)
     {
-        (_startedAt, _vivaldi) = (now, new Vivaldi(self, seed));
+        _self = self;
+        _startedAt = now;
+        _vivaldi = new Vivaldi(self, seed);
         Step(new CapacityInput.Started(self, boot.Starts), now);
     }
 
-    /// <summary>Whether the heartbeat is of a manager that does not hear this gate. Such a link counts as
-    /// cut.</summary>
-    public bool IsOneWay(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now) =>
-        _topology.Datacenter(heartbeat.Datacenter)?.Managers.Contains(from) == true
-        && _links.IsOneWay(from, heartbeat.MissesEcho, now);
-
-    public Message.HeartbeatEchoed EchoOf(Message.ManagerHeartbeat heartbeat) =>
-        new(heartbeat.Boot, heartbeat.Version, _vivaldi.Own);
-
-    /// <summary>Takes a heartbeat that the board accepted, and returns the echo.</summary>
-    public Message.HeartbeatEchoed OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
+    public NodeVerdict OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
-        if (heartbeat.Coordinate is { IsValid: true } place)
+        if (IsOneWay(from, heartbeat, turn.Now))
         {
-            _places[from] = place;
-            if (heartbeat.Rtt is { } rtt) _vivaldi.Observe(from, place, rtt);
+            // The echo finds out when the link works again.
+            Echo(from, heartbeat, turn);
+            return NodeVerdict.Stale;
         }
 
-        if (heartbeat.IsPrimary)
-        {
-            var report = new ManagerCapacity(
-                from, _names[heartbeat.Datacenter], heartbeat.View, heartbeat.Boot.Starts, heartbeat.Version,
-                heartbeat.CoresTotal, heartbeat.CoresFree, heartbeat.Capacity);
-            Step(new CapacityInput.Reported(report), now);
-        }
+        var verdict = _board.OnHeartbeat(from, heartbeat, turn.Now);
+        if (verdict == NodeVerdict.Unknown) return turn.Ignore(from, heartbeat, verdict);
+        if (verdict != NodeVerdict.Accepted) return verdict;
 
-        return EchoOf(heartbeat);
+        RecordPlaceAndCores(from, heartbeat, turn.Now);
+        Echo(from, heartbeat, turn);
+        RecordPressure(from, heartbeat, turn);
+        RecordLatencies(heartbeat, turn);
+        return verdict;
     }
 
     /// <summary>Routes a new job.</summary>
-    /// <param name="decayed">Datacenters whose observations have become too old.</param>
-    public RoutingDecision Route(JobSpec spec, Instant now, out IReadOnlyList<string> decayed)
+    public RoutingDecision Route(JobSpec spec, Turn turn)
     {
         var request = RequestOf(spec);
-        Step(new RouteInput.Submitted(request, ViewOf(request, isPreview: false, now)), now);
-        decayed = _effects.Count == 1
-            ? []
-            : [.. _effects.Effects.OfType<RouteEffect.TellForgotten>().Select(told => told.Datacenter)];
-        var decision = ((RouteEffect.Place)_effects.Effects[^1]).Decision;
+        Step(new RouteInput.Submitted(request, ViewOf(request, isPreview: false, turn.Now)), turn.Now);
+        var decision = CarryOutRouteEffects(turn);
+        Invariant.Holds(decision is not null);
         foreach (var detour in decision.Detours)
-            _slo.Step(new SloInput.SentElsewhere(detour.Left, request.Targets, request.HasSlo), now, new());
+        {
+            var sent = new SloInput.SentElsewhere(detour.Left, request.Targets, request.HasSlo);
+            _slo.Step(sent, turn.Now, new());
+        }
+
         return decision;
     }
 
@@ -147,15 +145,12 @@ public sealed partial class DatacenterRouting
     public void OnFinished(JobId job, int slot, string datacenter, Duration held, Instant now) =>
         Step(new RouteInput.Finished(Sent(job, slot, datacenter), held), now);
 
-    /// <summary>The slot's result is committed. Returns what was learned from it, if anything.</summary>
-    public TelemetryEvent? OnReported(JobId job, int slot, string datacenter, SlotState state, Instant now)
+    /// <summary>The slot's result is committed.</summary>
+    public void OnReported(JobId job, int slot, string datacenter, SlotState state, Turn turn)
     {
-        Step(new CapacityInput.Released(job, slot), now);
-        Step(new RouteInput.Reported(Sent(job, slot, datacenter), state == SlotState.Completed), now);
-        if (_effects.Effects is not [RouteEffect.TellLearned(var name)]) return null;
-        var (latency, samples) = _routes.EstimateOf(name, RttMsOf(_topology.Datacenter(datacenter)!), now);
-        return new TelemetryEvent.LatencyObserved(
-            datacenter, latency.ObservedMs, latency.BlendedMs, latency.Confidence, samples);
+        Step(new CapacityInput.Released(job, slot), turn.Now);
+        Step(new RouteInput.Reported(Sent(job, slot, datacenter), state == SlotState.Completed), turn.Now);
+        CarryOutRouteEffects(turn);
     }
 
     /// <summary>The job ended without a result of the slot.</summary>
@@ -171,12 +166,14 @@ public sealed partial class DatacenterRouting
     public bool Merge(DebitReport debits, Instant now) =>
         Step(new CapacityInput.DebitsHeard(debits), now) == CapacityVerdict.Accepted;
 
-    /// <summary>What to tell the other gates now; null if nothing is new.</summary>
-    public Message.DebitsTold? TakeDebits(Instant now) =>
-        NextDeadline > now ? null : DebitsAfter(new CapacityInput.Tick(), now);
+    /// <summary>Tells the other gates of new debits.</summary>
+    public void FireDue(Turn turn)
+    {
+        if (NextDeadline <= turn.Now) SendDebits(new CapacityInput.Tick(), [], turn);
+    }
 
-    /// <summary>This gate's debits, to be sent with its bids.</summary>
-    public Message.DebitsTold Debits(Instant now) => DebitsAfter(new CapacityInput.Bidding(), now);
+    public void SendBids(IReadOnlyList<CoreBid> bids, Turn turn) =>
+        SendDebits(new CapacityInput.Bidding(), bids, turn);
 
     public void CheckInvariants()
     {
@@ -190,10 +187,64 @@ public sealed partial class DatacenterRouting
     private SentSlot Sent(JobId job, int slot, string datacenter) =>
         new(job, slot, _names.TryGetValue(datacenter, out var name) ? name : null);
 
-    private Message.DebitsTold DebitsAfter(CapacityInput input, Instant now)
+    /// <summary>Whether the heartbeat is of a manager that does not hear this gate. Such a link counts as
+    /// cut.</summary>
+    private bool IsOneWay(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now) =>
+        _topology.Datacenter(heartbeat.Datacenter)?.Managers.Contains(from) == true
+        && _links.IsOneWay(from, heartbeat.MissesEcho, now);
+
+    private void Echo(NodeId manager, Message.ManagerHeartbeat heartbeat, Turn turn) =>
+        turn.Send(manager, new Message.HeartbeatEchoed(heartbeat.Boot, heartbeat.Version, _vivaldi.Own));
+
+    private void RecordPlaceAndCores(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
     {
-        Step(input, now);
-        return new Message.DebitsTold(_debits[0].Debits);
+        if (heartbeat.Coordinate is { IsValid: true } place)
+        {
+            _places[from] = place;
+            if (heartbeat.Rtt is { } rtt) _vivaldi.Observe(from, place, rtt);
+        }
+
+        if (heartbeat.IsPrimary)
+        {
+            var report = new ManagerCapacity(
+                from, _names[heartbeat.Datacenter], heartbeat.View, heartbeat.Boot.Starts, heartbeat.Version,
+                heartbeat.CoresTotal, heartbeat.CoresFree, heartbeat.Capacity);
+            Step(new CapacityInput.Reported(report), now);
+        }
+    }
+
+    private void SendDebits(CapacityInput input, IReadOnlyList<CoreBid> bids, Turn turn)
+    {
+        Step(input, turn.Now);
+        foreach (var effect in _debits)
+        {
+            var told = new Message.DebitsTold(effect.Debits) { Bids = bids };
+            foreach (var gate in _topology.Gates.Where(gate => gate != _self)) turn.Send(gate, told);
+        }
+    }
+
+    /// <summary>Returns where a job is to be placed; null if the last step has routed none.</summary>
+    private RoutingDecision? CarryOutRouteEffects(Turn turn)
+    {
+        RoutingDecision? decision = null;
+        foreach (var effect in _effects)
+        {
+            switch (effect)
+            {
+                case RouteEffect.Place place: decision = place.Decision; break;
+                case RouteEffect.TellForgotten(var datacenter):
+                    turn.Tell(new TelemetryEvent.ObservationsDecayed(datacenter));
+                    break;
+                case RouteEffect.TellLearned(var name):
+                    var (latency, samples) = _routes.EstimateOf(name, PredictRttMs(name.Text), turn.Now);
+                    turn.Tell(new TelemetryEvent.LatencyObserved(
+                        name.Text, latency.ObservedMs, latency.BlendedMs, latency.Confidence, samples));
+                    break;
+                default: throw new UnreachableException($"unhandled {effect}");
+            }
+        }
+
+        return decision;
     }
 
     private CapacityVerdict Step(CapacityInput input, Instant now)

@@ -116,7 +116,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
     /// <summary>Null if it has no known end.</summary>
     private Duration? WaitIn(string name) =>
-        LacksCores(name) ? CandidateOf(name)!.Capacity.EstimatedWait : Duration.Zero;
+        LacksCores(name) ? CandidateOf(name)?.Capacity.EstimatedWait : Duration.Zero;
 
     private bool LacksCores(string name) =>
         CandidateOf(name) is { Capacity.IsFresh: true } there && !there.HasCoresFor(decision.Request);

@@ -5,6 +5,7 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Gate.Statuses;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
@@ -82,13 +83,11 @@ internal sealed partial class JobRequests(
     public void ConcludeCancel(JobId id, Turn turn)
     {
         if (works.Find(id) is not { } work) return;
-        work.IsCancelProposed = false;
         _cancelCallers -= work.CancelCallers.Count;
         ClientResponse response = jobs.TryGet(work.CancelledJob, out var job)
-            ? new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now))
+            ? new ClientResponse.CancelAccepted(statuses.GetStatus(job, turn.Now))
             : new ClientResponse.NotFound(work.CancelledJob);
         foreach (var caller in work.CancelCallers) turn.Answer(caller, response);
-        work.CancelCallers.Clear();
     }
 
     /// <summary>Another gate leads the job's group: it is asked for the cancellation.</summary>
@@ -112,7 +111,7 @@ internal sealed partial class JobRequests(
         _watches.CheckInvariants();
         Invariant.Holds(_cancelCallers == works.All.Sum(work => work.CancelCallers.Count));
         foreach (var work in works.All)
-            Invariant.Holds(work.IsCancelProposed || work.CancelCallers.Count == 0);
+            Invariant.Holds(work.IsProposed(JobEntry.Cancel) || work.CancelCallers.Count == 0);
     }
 
     private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
@@ -127,7 +126,7 @@ internal sealed partial class JobRequests(
 
     private NodeVerdict OnGetJob(Caller caller, LedgerJob job, Turn turn)
     {
-        turn.Answer(caller, new ClientResponse.Status(statuses.StatusOf(job, turn.Now)));
+        turn.Answer(caller, new ClientResponse.Status(statuses.GetStatus(job, turn.Now)));
         return NodeVerdict.Accepted;
     }
 
@@ -140,7 +139,7 @@ internal sealed partial class JobRequests(
     private NodeVerdict OnWatchJob(Caller caller, LedgerJob job, long afterRevision, Turn turn)
     {
         // Watching ends with the job, so answer at once.
-        if (job.IsEnded || statuses.RevisionOf(job, turn.Now) != afterRevision)
+        if (job.IsEnded || statuses.GetRevision(job, turn.Now) != afterRevision)
             return OnGetJob(caller, job, turn);
         if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
 
@@ -152,11 +151,9 @@ internal sealed partial class JobRequests(
     private NodeVerdict OnResumeJob(Caller caller, LedgerJob job, Turn turn)
     {
         if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
-        var work = works.Of(job);
-        if (!work.IsResumeProposed && !works.Propose(job.Id, new JobCommand.JobResumed(job.Id), turn))
+        if (!works.ProposeOnce(job, JobEntry.Resume, new JobCommand.JobResumed(job.Id), turn))
             return turn.TurnAway(caller, Refusals.SlowDisk);
 
-        work.IsResumeProposed = true;
         _watches.Add(caller, job.Id, turn.Now + config.WatchDeadline);
         return NodeVerdict.Accepted;
     }
@@ -166,23 +163,23 @@ internal sealed partial class JobRequests(
         var after = statuses.AfterWithoutWorker(job, turn.Now);
         if (after is null && (job.IsEnded || job.IsCancelling))
         {
-            turn.Answer(asked, new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now)));
+            turn.Answer(asked, new ClientResponse.CancelAccepted(statuses.GetStatus(job, turn.Now)));
             return NodeVerdict.Duplicate;
         }
 
         if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
-        var (id, work) = ((after ?? job).Id, works.Of(after ?? job));
+        var target = after ?? job;
+        var id = target.Id;
         var cancel = new JobCommand.CancelRequested(id)
         {
             SkipsAfter = job is { IsHeld: true, OwesAfter: true }
                 && releases.KnowLastingFaults(topology.ReplicasOfGroup(id.Group), ifUnheard: true),
         };
-        if (!work.IsCancelProposed && !works.Propose(id, cancel, turn))
+        if (!works.ProposeOnce(target, JobEntry.Cancel, cancel, turn))
             return turn.TurnAway(asked, Refusals.SlowDisk);
 
-        (work.IsCancelProposed, work.CancelledJob) = (true, job.Id);
-        deadlines.Take(new DeadlineInput.CancelProposed(id), turn.Now);
-        work.CancelCallers.Add(asked.Caller);
+        deadlines.Step(new DeadlineInput.CancelProposed(id), turn.Now);
+        works.GetOrAdd(target).AddCancelCaller(asked.Caller, job.Id);
         _cancelCallers++;
         return NodeVerdict.Accepted;
     }
@@ -199,7 +196,7 @@ internal sealed partial class JobRequests(
         if (replicas.HasLease(job.Group, turn.Now))
         {
             turn.Answer(caller, jobs.TryGet(job, out var found)
-                ? new ClientResponse.Status(statuses.StatusOf(found, turn.Now))
+                ? new ClientResponse.Status(statuses.GetStatus(found, turn.Now))
                 : new ClientResponse.NotFound(job));
             return;
         }

@@ -90,7 +90,7 @@ internal sealed partial class GateReach(
         var reached = topology.Datacenters.Select(one => one.Name).Except(misses).ToList();
         var slots = jobs.In(group).Where(job => !job.IsEnded).Sum(job => job.Slots.Count(slot =>
             slot.Stage == SlotStage.Unassigned
-                ? reached.Exists(name => SlotPlacement.IsEligible(SlotPlacement.Routed(job, slot), name))
+                ? reached.Exists(SlotEligibility.GetChoice(job, slot).Allows)
                 : slot.IsOpen && reached.Contains(slot.Datacenter)));
         return (slots, reached.Count);
     }

@@ -7,135 +7,150 @@ using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
-/// <summary>The slots of a gate: it connects the parts that have datacenters run them, and tells those parts
-/// what a committed entry or a change of leader means for them.</summary>
+/// <summary>Connects the parts for slots, and gives each message and entry to its part.</summary>
 [Fingerprinted]
 internal sealed partial class GateSlots
 {
     [NotInFingerprint("the gate covers it")]
     private readonly JobLedger _jobs;
+
+    [NotInFingerprint("the gate covers it")]
+    private readonly NodeReplicas _replicas;
+
     private readonly JobWithdrawals _withdrawals;
     private readonly JobRetries _retries;
     private readonly SlotMoves _moves;
     private readonly SlotLosses _losses;
-    [NotInFingerprint("has no state")]
+    private readonly LedJobs _led;
+    private readonly SlotSender _sender;
     private readonly SlotDriver _driver;
+    private readonly SlotCommits _commits;
 
     public GateSlots(
-        NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas,
-        DatacenterBoard board, DatacenterRouting routing, PeerReleases releases)
+        Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas, DatacenterBoard board,
+        DatacenterRouting routing, PeerReleases releases)
     {
         _jobs = jobs;
+        _replicas = replicas;
         Works = new JobWorks(config, replicas);
+        Eligibility = new SlotEligibility(Works, board, routing);
         var clocks = new BestEffortManager(config.BestEffort, config.ResendInterval, SlotContact.SilentAfter);
         LoadEnds = new LoadEnds(replicas, clocks);
         _withdrawals = new JobWithdrawals(config, jobs, replicas, Works);
         Deadlines = new JobDeadlines(clocks, config, jobs, replicas, Works, LoadEnds, _withdrawals, routing);
-        _losses = new SlotLosses(topology, config, jobs, replicas, Works, board, routing, releases);
-        _retries = new JobRetries(jobs, replicas, Works, _losses);
-        _moves = new SlotMoves(id, topology, jobs, replicas, Works, _withdrawals, board, routing);
+        _retries = new JobRetries(topology, jobs, replicas, Works, board, Eligibility, releases);
+        var view =
+            new SpilloverView(topology, jobs, replicas, Works, _withdrawals, Eligibility, board, routing);
+        _moves = new SlotMoves(view, jobs, Works, Eligibility, board, routing);
+        _led = new LedJobs(config, jobs, Works, Deadlines, _withdrawals, _retries, _moves);
+
+        _losses = new SlotLosses(topology, config, jobs, replicas, Works, releases);
+        _sender = new SlotSender(topology, config, jobs, replicas, Works, Deadlines, board, routing);
+        var placer = new SlotPlacer(config, jobs, replicas, Works, _withdrawals, Eligibility);
+        var reservations = new SlotReservations(jobs, Works, _withdrawals, _moves, _sender, routing);
         var starts = new SlotStarts(config, Works, routing);
-        _driver = new SlotDriver(
-            topology, config, jobs, replicas, Works, Deadlines, _withdrawals, _retries, _moves, starts,
-            _losses, board, routing);
-        Reports = new ManagerReports(
-            topology, config, jobs, replicas, Works, Deadlines, _retries, _moves, starts, _driver, board,
-            routing, new ThresholdWatch(replicas, Works, Deadlines), _losses, releases);
+        _driver = new SlotDriver(jobs, Works, _led, placer, reservations, starts, _sender, _losses);
+
+        var lookup = new SlotLookup(topology, jobs, replicas, Works, _led);
+        var thresholds = new ThresholdWatch(replicas, Works, Deadlines);
+        Answers = new SlotAnswers(lookup, _driver, _sender, routing);
+        Progress = new SlotProgress(lookup, Works, Deadlines, _retries, _losses, thresholds);
+        Questions = new SlotQuestions(replicas, lookup, Deadlines, _retries, _losses, starts, _driver);
+        Results = new SlotResults(topology, lookup, Works, _losses, routing, releases);
+        _commits = new SlotCommits(topology, replicas, Works, Results, Questions, board, routing);
     }
 
     public JobWorks Works { get; }
 
     public JobDeadlines Deadlines { get; }
 
+    public SlotEligibility Eligibility { get; }
+
     public LoadEnds LoadEnds { get; }
 
-    [field: NotInFingerprint("has no state")]
-    public ManagerReports Reports { get; }
+    public SlotAnswers Answers { get; }
+
+    public SlotProgress Progress { get; }
+
+    public SlotQuestions Questions { get; }
+
+    public SlotResults Results { get; }
 
     public Instant NextDeadline => Instant.Sooner(
-        Instant.Sooner(_driver.NextDeadline, _losses.NextDeadline),
+        Instant.Sooner(Works.Timers.NextDeadline, Instant.Sooner(_moves.NextDeadline, _losses.NextDeadline)),
         Instant.Sooner(Deadlines.NextDeadline, _withdrawals.NextDeadline));
 
     /// <summary>Entries that are not committed yet.</summary>
     public int Proposed =>
         Works.All.Sum(work => work.Proposed) + Deadlines.Proposed + _withdrawals.Proposed + _retries.Proposed;
 
-    /// <summary>This gate now leads the group. A job that has ended is taken over too while a datacenter may
-    /// still hold cores for it.</summary>
-    public void Lead(int group, Instant now)
-    {
-        foreach (var job in _jobs.In(group))
-            if (!job.IsEnded || job.Slots.Any(slot => slot.IsOpen)) _driver.Inherit(job, now);
-    }
+    /// <summary>This gate now leads the group.</summary>
+    public void Lead(int group, Instant now) => _led.Inherit(group, now);
 
-    /// <summary>Another gate leads the group. Returns the work that this one leaves undone.</summary>
-    public List<JobWork> Leave(int group, Turn turn)
-    {
-        _retries.Step(new BudgetInput.LeadLost(group), turn);
-        return [.. Works.Jobs.Where(id => id.Group == group).ToList()
-            .Select(id => _driver.Release(id, turn.Now))];
-    }
+    /// <inheritdoc cref="LedJobs.Release"/>
+    public List<JobWork> Leave(int group, Turn turn) => _led.Release(group, turn);
 
     /// <summary>The part that proposed the entry stops waiting for it, whatever its verdict.</summary>
     public void Conclude(AppliedEntry applied, Turn turn)
     {
-        var (id, command, verdict, before, after) = applied;
-        switch (applied.IsIndirect ? null : command)
+        var id = applied.Job;
+        switch (applied.IsIndirect ? null : applied.Command)
         {
-            case JobCommand.SlotAssigned assigned:
-                if (verdict == JobVerdict.Applied)
-                    turn.Tell(new TelemetryEvent.SlotAssigned(assigned.Slot, assigned.Datacenter));
-                Works.EndProposal(assigned.Slot);
-                break;
-            case JobCommand.SlotWaiting or JobCommand.SlotStarting:
-                Works.EndProposal(applied.Slot!.Value);
-                break;
-            case JobCommand.SlotMoved moved: _moves.ConcludeMove(moved, verdict, before, turn); break;
-            case JobCommand.SlotReleased gone: _driver.ConcludeRelease(gone, verdict, before, turn); break;
-            case JobCommand.SlotReported report: Reports.ConcludeReport(report, verdict, before, turn); break;
-            case JobCommand.SlotSaved saved: Reports.ConcludeSaving(saved.Slot, turn); break;
-            case JobCommand.SlotLost lost: _losses.ConcludeLoss(lost.Slot, verdict, before, turn); break;
             case JobCommand.RetryCounted counted:
                 _retries.Step(new BudgetInput.Committed(counted.Attempt), turn);
                 break;
+            case IAboutSlot about: _commits.OnCommitted(about.Slot, applied, turn); break;
             case JobCommand.DeadlineReached or JobCommand.OnceStarted:
-                Deadlines.Take(new DeadlineInput.DeadlineCommitted(id), turn.Now);
+                Deadlines.Step(new DeadlineInput.DeadlineCommitted(id), turn.Now);
                 break;
             case JobCommand.CancelRequested:
-                Deadlines.Take(new DeadlineInput.CancelCommitted(id), turn.Now);
+                Works.Find(id)?.OnCommitted(JobEntry.Cancel);
+                Deadlines.Step(new DeadlineInput.CancelCommitted(id), turn.Now);
                 break;
-            case JobCommand.JobUnplaceable: Works.Find(id)?.IsUnplaceableProposed = false; break;
+            case JobCommand.JobUnplaceable: Works.Find(id)?.OnCommitted(JobEntry.Unplaceable); break;
+            case JobCommand.JobResumed: Works.Find(id)?.OnCommitted(JobEntry.Resume); break;
             case JobCommand.JobWithdrawn:
-                _withdrawals.Take(new WithdrawalInput.Committed(id), turn.Now);
+                _withdrawals.Step(new WithdrawalInput.Committed(id), turn.Now);
                 break;
-            case JobCommand.JobResumed: Works.Find(id)?.IsResumeProposed = false; break;
             default: break;
         }
 
-        if (applied.HasChanged) Works.NoteEntry(id, after);
-        if (after is { IsEnded: true }) LoadEnds.Follow(after, Works.Find(id), turn.Now);
+        if (applied.HasChanged) Works.NoteEntry(id, applied.After, turn.Now);
+        if (applied.After is { IsEnded: true } ended) LoadEnds.Update(ended, Works.Find(id), turn.Now);
     }
 
     /// <summary>Takes the next step of the entry's slot, or of all slots if the whole job changed.</summary>
     public void Drive(AppliedEntry applied, Turn turn)
     {
-        if (applied.After is not { } job)
+        var job = applied.After;
+        if (job is null)
         {
-            Deadlines.Take(new DeadlineInput.Ended(applied.Job), turn.Now);
-            _driver.Forget(applied.Job, turn.Now);
+            Deadlines.Step(new DeadlineInput.Ended(applied.Job), turn.Now);
+            _led.DropIfDone(applied.Job, turn.Now);
+            return;
         }
-        else if (applied.Slot is { } slot && !job.IsEnded && !job.AwaitsAfter)
+
+        _led.Update(job, turn.Now);
+        if (applied.Slot is not { } changed || job.IsEnded || job.AwaitsAfter)
         {
-            Deadlines.Follow(job, turn.Now);
-            _withdrawals.Follow(job, turn.Now);
-            _driver.Drive(new SlotPlace(job.Id, slot.Slot), turn);
-            if (applied.Command is JobCommand.SlotLost) _driver.Drive(new(job.Id, job.Slots.Count - 1), turn);
+            foreach (var slot in job.Slots) _driver.Drive(new SlotId(job.Id, slot.Slot), turn);
+            return;
         }
-        else _driver.Resume(job, turn);
+
+        _driver.Drive(new SlotId(job.Id, changed.Slot), turn);
+        if (applied.Command is JobCommand.SlotLost)
+            _driver.Drive(new SlotId(job.Id, job.Slots.Count - 1), turn);
     }
 
-    /// <inheritdoc cref="SlotDriver.OnPeerLost"/>
-    public void OnPeerLost(NodeId peer, Turn turn) => _driver.OnPeerLost(peer, turn);
+    /// <summary>The heartbeat of a datacenter's leader has come.</summary>
+    public void OnLeaderHeard(string datacenter, Turn turn)
+    {
+        _sender.OnHeard(datacenter, turn.Now);
+        _moves.OnCoresReported(datacenter, turn);
+    }
+
+    /// <inheritdoc cref="SlotSender.OnPeerLost"/>
+    public void OnPeerLost(NodeId peer, Turn turn) => _sender.OnPeerLost(peer, turn.Now);
 
     /// <summary>Another gate wants cores for its waiting slots.</summary>
     public void OnBids(NodeId gate, IReadOnlyList<CoreBid> bids, Instant now) =>
@@ -143,20 +158,28 @@ internal sealed partial class GateSlots
 
     public void FireDue(Turn turn)
     {
-        _driver.FireDue(turn);
+        foreach (var slot in Works.Timers.PopDue(turn.Now))
+        {
+            // An inherited slot may still have its timer after the lead has passed on.
+            if (!_replicas.Leads(slot.Job.Group)) continue;
+            if (_jobs.TryGet(slot.Job, out var job)) _led.Adopt(job, turn.Now);
+            _driver.Drive(slot, turn);
+        }
+
+        _moves.FireDue(turn);
         _losses.FireDue(turn);
         Deadlines.FireDue(turn);
         _withdrawals.FireDue(turn);
     }
 
-    /// <param name="led">The groups that this gate leads.</param>
-    public void CheckInvariants(IEnumerable<int> led)
+    public void CheckInvariants()
     {
         Works.CheckInvariants();
         Deadlines.CheckInvariants();
         _withdrawals.CheckInvariants();
         _retries.CheckInvariants();
         _moves.CheckInvariants();
-        foreach (var job in led.SelectMany(_jobs.In).Where(job => !job.IsEnded)) _driver.CheckInvariants(job);
+        foreach (var job in _replicas.Led.SelectMany(_jobs.In).Where(job => !job.IsEnded))
+            _led.CheckInvariants(job);
     }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
@@ -31,35 +30,27 @@ internal sealed partial class JobDeadlines(
     public bool IsExpiring(JobId job) => _machine.IsExpiring(job);
 
     /// <inheritdoc cref="BestEffortManager.ClockOf"/>
-    public SlotClock? ClockOf(SlotKey slot) => _machine.ClockOf(slot);
+    public SlotClock? FindClock(SlotKey slot) => _machine.ClockOf(slot);
 
     /// <summary>Takes an input that has no effects.</summary>
-    public void Take(DeadlineInput input, Instant now) => _machine.Step(input, now, _effects);
+    public void Step(DeadlineInput input, Instant now) => _machine.Step(input, now, _effects);
 
     /// <summary>The job's state has changed.</summary>
-    public void Follow(LedgerJob job, Instant now) =>
-        Take(job.IsEnded
+    public void Update(LedgerJob job, Instant now) =>
+        Step(job.IsEnded
             ? new DeadlineInput.Ended(job.Id)
-            : new DeadlineInput.Changed(TimesOf(job, now)), now);
-
-    /// <summary>Sets the timers of a job of an earlier leader, when the gate first comes to it.</summary>
-    public void Adopt(LedgerJob job, Instant now)
-    {
-        if (Watches(job.Id)) return;
-        Follow(job, now);
-        withdrawals.Follow(job, now);
-    }
+            : new DeadlineInput.Changed(GetTimes(job, now)), now);
 
     /// <summary>When the job's deadline is, as known now.</summary>
-    public Instant EndOf(LedgerJob job, Instant now)
+    public Instant GetEnd(LedgerJob job, Instant now)
     {
-        Take(new DeadlineInput.Needed(TimesOf(job, now)), now);
+        Step(new DeadlineInput.Needed(GetTimes(job, now)), now);
         return _machine.EndOf(job.Id, now);
     }
 
     /// <summary>When the job ends at the latest, as far as this gate can tell.</summary>
-    public WallTime At(LedgerJob job, Instant now) =>
-        job.Ended ?? (replicas.Clock.At(now) + (EndOf(job, now) - now));
+    public WallTime GetWallEnd(LedgerJob job, Instant now) =>
+        job.Ended ?? (replicas.Clock.At(now) + (GetEnd(job, now) - now));
 
     public void FireDue(Turn turn)
     {
@@ -88,9 +79,10 @@ internal sealed partial class JobDeadlines(
     private static bool AreStepsDue(LedgerJob job) => job is { Once.Child: null, IsHeld: false }
         && (job.AwaitsBefore || (job.AwaitsAfter && !job.Slots.Any(slot => slot.IsOpen)));
 
-    private JobTimes TimesOf(LedgerJob job, Instant now)
+    private JobTimes GetTimes(LedgerJob job, Instant now)
     {
-        var (spec, since) = (job.Spec, job.ResumedAt ?? job.Submitted);
+        var spec = job.Spec;
+        var since = job.ResumedAt ?? job.Submitted;
         var slots = new SlotTimes[job.Slots.Count];
         foreach (var slot in job.Slots)
         {
@@ -103,7 +95,7 @@ internal sealed partial class JobDeadlines(
             : job.Once?.Child is not null || (job.IsHeld && !job.IsCancelling) ? JobActivity.Paused
             : JobActivity.Load;
         var maxWait = job.Terms.MaxWait ?? config.Capacity.JobMaxWait;
-        var term = works.Of(job).Term ??= JobDeadline.Of(spec, job.Terms, config.DefaultDeadlineAllowance);
+        var term = works.GetOrAdd(job).GetTerm(job, config);
         return new JobTimes(
             job.Id, activity, maxWait, since, replicas.Clock.Since(since, now), term,
             job.Terms.Deadline is null ? null : new(job.Terms.MinDcs, spec.Datacenters.Count), slots)
@@ -112,22 +104,22 @@ internal sealed partial class JobDeadlines(
             IsRestored = job.IsRestored,
             IsCancelling = job.IsCancelling,
             IsCollecting = job.HasEnoughResults,
-            LoadLeft = job.AwaitsAfter ? LoadLeftOf(job, now) + Rounding : null,
+            LoadLeft = job.AwaitsAfter ? GetLoadLeft(job, now) + Rounding : null,
             IsWatched = spec.BestEffort is { Enabled: true },
         };
     }
 
-    private Duration? LoadLeftOf(LedgerJob job, Instant now) =>
-        job.Slots.Max(slot => loadEnds.LeftOf(job, slot, works.Of(job, slot), now));
+    private Duration? GetLoadLeft(LedgerJob job, Instant now) =>
+        job.Slots.Max(slot => loadEnds.GetTimeLeft(job, slot, works.GetSlot(job, slot.Slot).Life, now));
 
     /// <summary>A job with steps to run goes on to them, once no silent datacenter can send load.</summary>
     private void ProposeDeadline(LedgerJob job, Turn turn)
     {
-        var startsSteps = AreStepsDue(job) || (job.AwaitsAfter && LoadLeftOf(job, turn.Now) is null);
+        var startsSteps = AreStepsDue(job) || (job.AwaitsAfter && GetLoadLeft(job, turn.Now) is null);
         JobCommand command =
             startsSteps ? new JobCommand.OnceStarted(job.Id) : new JobCommand.DeadlineReached(job.Id);
         if (!TrySaveNumbers(job, turn) || !works.Propose(job.Id, command, turn))
-            Take(new DeadlineInput.NotProposed(job.Id), turn.Now);
+            Step(new DeadlineInput.NotProposed(job.Id), turn.Now);
     }
 
     /// <summary>A job may complete without some datacenters, but not without the numbers that they have
@@ -136,12 +128,11 @@ internal sealed partial class JobDeadlines(
     {
         if (!job.Terms.JudgesByCounts || job.IsCancelling || job.BestEffort.Completed < job.Terms.MinDcs)
             return true;
-        foreach (var slot in job.Slots.Where(slot => slot.Stage == SlotStage.Starting))
+        foreach (var slot in works.GetSlots(job))
         {
-            var work = works.Of(job, slot);
-            if (work.Proposed != SlotProposal.None || work.Workflows.Count == 0) continue;
-            var saved = new JobCommand.SlotSaved(slot.KeyIn(job.Id), [], LastNumbers.Newest(job, slot, work));
-            if (!works.Propose(SlotProposal.Save, job, slot, saved, turn)) return false;
+            if (slot.Life.Proposed is not null || slot.Life.Workflows.Count == 0) continue;
+            var saved = new JobCommand.SlotSaved(slot.Key, [], LastNumbers.GetNewest(slot));
+            if (!works.Propose(slot, saved, turn)) return false;
         }
         return true;
     }
@@ -149,27 +140,26 @@ internal sealed partial class JobDeadlines(
     private void GiveUp(LedgerJob job, Duration waited, Turn turn)
     {
         var limit = $"within {waited}, the longest that the job may wait";
-        List<string> causes = [.. job.Slots.Select(slot => CauseOf(job, slot, turn.Now)).OfType<string>()];
+        List<string> causes =
+            [.. job.Slots.Select(slot => ExplainWait(job, slot, turn.Now)).OfType<string>()];
         var reason = causes is []
             ? $"no free cores {limit}"
             : $"no start {limit}: {string.Join("; ", causes)}";
         if (withdrawals.TryWithdraw(job.Id, reason, turn)) return;
-        var work = works.Of(job);
-        work.IsUnplaceableProposed = work.IsUnplaceableProposed
-            || works.Propose(job.Id, new JobCommand.JobUnplaceable(job.Id, reason), turn);
+        works.ProposeOnce(job, JobEntry.Unplaceable, new JobCommand.JobUnplaceable(job.Id, reason), turn);
     }
 
     /// <summary>Why a slot has not started; null if it only waits for its turn.</summary>
-    private string? CauseOf(LedgerJob job, LedgerSlot slot, Instant now)
+    private string? ExplainWait(LedgerJob job, LedgerSlot slot, Instant now)
     {
-        var datacenter = slot.Datacenter != "" ? slot.Datacenter : SlotPlacement.HomeOf(job, slot);
+        var datacenter = slot.Datacenter != "" ? slot.Datacenter : SlotEligibility.FindHome(job, slot);
         if (datacenter is not null && routing.IsSilent(datacenter, now))
             return $"{datacenter} does not answer";
 
-        return works.Of(job, slot).Phase switch
+        return works.GetSlot(job, slot.Slot).Life.Phase switch
         {
-            Phase.Holding => null,
-            Phase.Queued queued =>
+            LifePhase.Holding => null,
+            LifePhase.Queued queued =>
                 queued.CoresAt == Instant.Never ? $"no worker of {datacenter} can take it" : null,
             _ when slot.Refusals is [.., var last] => $"{last.Datacenter} refused it: {last.Reason}",
             _ => datacenter is null ? "no datacenter is left for it" : $"{datacenter} does not answer",

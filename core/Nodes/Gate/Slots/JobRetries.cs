@@ -1,15 +1,19 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Steps the <see cref="RetryBudgetGate"/>, and carries out its effects.</summary>
 [Fingerprinted]
 internal sealed partial class JobRetries(
-    JobLedger jobs, NodeReplicas replicas, JobWorks works, SlotLosses losses)
+    Topology topology, JobLedger jobs, NodeReplicas replicas, JobWorks works, DatacenterBoard board,
+    SlotEligibility eligibility, PeerReleases releases)
 {
     private readonly RetryBudgetGate _machine = new(jobs);
     private readonly Outbox<BudgetEffect> _effects = new();
@@ -19,17 +23,31 @@ internal sealed partial class JobRetries(
     /// <inheritdoc cref="RetryBudgetGate.ProposedFor"/>
     public int ProposedFor(JobId job) => _machine.ProposedFor(job);
 
-    public NodeVerdict Step(BudgetInput input, Turn turn)
+    public NodeVerdict OnAsked(NodeId manager, Message.RetryAsked asked, LedSlot slot, Turn turn)
     {
-        _effects.Clear();
-        var verdict = _machine.Step(input, turn.Now, _effects) switch
+        var input = new BudgetInput.Asked(manager, asked.Attempt)
         {
-            BudgetVerdict.Accepted => NodeVerdict.Accepted,
+            HasNoWorker = asked.HasNoWorker,
+            Part = DescribePart(slot, asked.Lack, turn.Now),
+        };
+        return Step(input, turn) switch
+        {
+            BudgetVerdict.Counting or BudgetVerdict.Granted or BudgetVerdict.Staying => NodeVerdict.Accepted,
             BudgetVerdict.Duplicate => NodeVerdict.Duplicate,
             BudgetVerdict.Denied => NodeVerdict.Refused,
             BudgetVerdict.Waiting or BudgetVerdict.Moving => NodeVerdict.Unready,
             BudgetVerdict.Late => NodeVerdict.Stale,
+            BudgetVerdict.Dropped => NodeVerdict.Overloaded,
         };
+    }
+
+    public BudgetVerdict OnHeld(NodeId manager, PartLack lack, LedSlot slot, Turn turn) =>
+        Step(new BudgetInput.Held(manager, slot.Key, DescribePart(slot, lack, turn.Now)), turn);
+
+    public BudgetVerdict Step(BudgetInput input, Turn turn)
+    {
+        _effects.Clear();
+        var verdict = _machine.Step(input, turn.Now, _effects);
         foreach (var effect in _effects)
         {
             switch (effect)
@@ -39,12 +57,12 @@ internal sealed partial class JobRetries(
                     turn.Send(manager, new Message.RetryAnswered(next, fence, decision, left));
                     break;
                 case BudgetEffect.StopPart(var manager, var slot):
-                    losses.Stop(manager, slot, turn);
+                    StopPart(manager, slot, turn);
                     break;
                 case BudgetEffect.ProposeCount(var next):
-                    if (works.Propose(next.Slot.Job, new JobCommand.RetryCounted(next), turn)) break;
-                    _machine.Step(new BudgetInput.NotProposed(next), turn.Now, _effects);
-                    return NodeVerdict.Overloaded;
+                    if (!works.Propose(next.Slot.Job, new JobCommand.RetryCounted(next), turn))
+                        verdict = _machine.Step(new BudgetInput.NotProposed(next), turn.Now, _effects);
+                    break;
                 default:
                     throw new UnreachableException($"unhandled {effect}");
             }
@@ -54,4 +72,26 @@ internal sealed partial class JobRetries(
     }
 
     public void CheckInvariants() => _machine.CheckInvariants();
+
+    private RunningPart DescribePart(LedSlot slot, PartLack lack, Instant now)
+    {
+        // A manager before protocol 4.12 says it only with its heartbeat.
+        if (board.View(slot.Datacenter, now) is { IsFresh: true, IsGathering: false, Workers: 0 })
+            lack = PartLack.Everything;
+        return lack == PartLack.None
+            ? default
+            : new RunningPart(lack, eligibility.HasRoomElsewhere(slot, now), slot.FindObstacle());
+    }
+
+    /// <summary>An older gate may get the outcome, and it moves only a part that has stopped for lack of a
+    /// gate.</summary>
+    private void StopPart(NodeId manager, SlotKey slot, Turn turn)
+    {
+        var datacenter = jobs[slot.Job].Slots[slot.Slot].Datacenter;
+        var fence = replicas.FenceOf(slot.Job.Group);
+        var allKnow = releases.KnowLastingFaults(topology.ReplicasOfGroup(slot.Job.Group), ifUnheard: true);
+        var cause = allKnow ? CancelCause.PartMoves : CancelCause.NoGate;
+        var reason = allKnow ? CauseTexts.DescribeMove(datacenter) : CauseTexts.DescribeNoGate(datacenter);
+        turn.Send(manager, new Message.CancelSlot(slot, fence, reason) { Cause = cause });
+    }
 }

@@ -26,12 +26,12 @@ internal sealed partial class JobWithdrawals(
     public bool Watches(JobId job) => _machine.Watches(job);
 
     /// <summary>Takes an input that has no effects.</summary>
-    public void Take(WithdrawalInput input, Instant now) => _machine.Step(input, now, _effects);
+    public void Step(WithdrawalInput input, Instant now) => _machine.Step(input, now, _effects);
 
     /// <summary>The job's state has changed.</summary>
-    public void Follow(LedgerJob job, Instant now)
+    public void Update(LedgerJob job, Instant now)
     {
-        if (job.Key is not null) Take(new WithdrawalInput.Changed(job.Id), now);
+        if (job.Key is not null) Step(new WithdrawalInput.Changed(job.Id), now);
     }
 
     /// <summary>No datacenter takes the job. True if its withdrawal is on its way.</summary>
@@ -55,7 +55,7 @@ internal sealed partial class JobWithdrawals(
         var verdict = _machine.Step(input, turn.Now, _effects);
         foreach (var (job, reason) in _effects)
             if (!works.Propose(job, new JobCommand.JobWithdrawn(job, JobLimits.Clip(reason)), turn))
-                Take(new WithdrawalInput.NotProposed(job), turn.Now);
+                Step(new WithdrawalInput.NotProposed(job), turn.Now);
         _effects.Clear();
         return verdict;
     }
@@ -70,7 +70,7 @@ internal sealed partial class JobWithdrawals(
                 works.Find(job)?.Slots.Any(IsAboutToSettle) == true)
             : null;
 
-        private static bool IsAboutToSettle(SlotWork slot) =>
-            slot.Proposed is SlotProposal.Start or SlotProposal.Wait;
+        private static bool IsAboutToSettle(SlotLife slot) =>
+            slot.Proposed?.Kind is SlotEntry.Start or SlotEntry.Wait;
     }
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -11,74 +12,92 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 [Fingerprinted]
 internal sealed partial class JobWork
 {
-    [NotInFingerprint("follows from the job's workflows")]
+    private readonly List<SlotLife> _slots;
+    private readonly List<JobEntry> _proposed = [];
+    private readonly List<Caller> _cancelCallers = [];
+    private Instant? _cancelsUntil;
+    private Instant _thresholdsDueAt;
+
+    // These are computed once, because a job's workflows never change.
+    [NotInFingerprint("follows from the job")]
     private JobShape? _shape;
-    [NotInFingerprint("follows from the job's workflows")]
-    private JobNeeds? _needs;
 
-    public IReadOnlyList<SlotWork> Slots { get; private set; } = [];
+    [NotInFingerprint("follows from the job")]
+    private JobDemand? _demand;
 
-    /// <summary>What it needs of a datacenter; null unless a slot of it has waited for cores.</summary>
-    [field: NotInFingerprint("follows from the job")]
-    public WaitingJob? Waiting { get; set; }
+    [NotInFingerprint("follows from the job")]
+    private Duration? _term;
 
-    /// <summary>How long it may run; null until it is computed.</summary>
-    [field: NotInFingerprint("follows from the job")]
-    public Duration? Term { get; set; }
+    public JobWork(LedgerJob job) => _slots = [.. job.Slots.Select(slot => new SlotLife(slot))];
 
-    /// <summary>Until when to tell datacenters that the job has ended.</summary>
-    public Instant? WithdrawUntil { get; set; }
-
-    /// <summary>A cancellation is proposed and not committed.</summary>
-    public bool IsCancelProposed { get; set; }
-
-    /// <summary>The job that was asked to be cancelled: this one, or the one whose steps it runs.</summary>
-    public JobId CancelledJob { get; set; }
-
-    /// <summary>When to look again whether its thresholds can still hold.</summary>
-    public Instant JudgeAfter { get; set; }
-
-    /// <summary>An entry that ends the job without a datacenter is proposed and not committed.</summary>
-    public bool IsUnplaceableProposed { get; set; }
-
-    /// <summary>The end of its hold is proposed and not committed.</summary>
-    public bool IsResumeProposed { get; set; }
-
-    /// <summary>Counts visible changes that are not in the ledger.</summary>
-    public long Changes { get; set; }
+    public IReadOnlyList<SlotLife> Slots => _slots;
 
     /// <summary>Callers that wait for the cancellation to be committed.</summary>
-    public List<Caller> CancelCallers { get; } = [];
+    public IReadOnlyList<Caller> CancelCallers => _cancelCallers;
 
-    /// <summary>How many of these entries are proposed and not committed.</summary>
-    public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None)
-        + (IsCancelProposed ? 1 : 0) + (IsUnplaceableProposed ? 1 : 0) + (IsResumeProposed ? 1 : 0);
+    /// <summary>The job that they asked to cancel: this one, or the one whose steps it runs.</summary>
+    public JobId CancelledJob { get; private set; }
 
-    /// <summary>Takes the slots and their phases from the ledger.</summary>
-    public void Follow(LedgerJob job)
+    /// <summary>Counts visible changes that are not in the ledger.</summary>
+    public long Changes { get; private set; }
+
+    /// <summary>How many of its own and its slots' entries are proposed and not committed.</summary>
+    public int Proposed => _proposed.Count + _slots.Count(slot => slot.Proposed is not null);
+
+    public JobShape GetShape(LedgerJob job) => _shape ??= JobShape.Of(job.Spec.Workflows);
+
+    public JobDemand GetDemand(LedgerJob job) =>
+        _demand ??= new JobDemand(job.Submitted, job.Spec.Datacenters, new JobNeeds(job.Spec.Workflows));
+
+    /// <summary>How long the job may run.</summary>
+    public Duration GetTerm(LedgerJob job, GateConfig config) =>
+        _term ??= JobDeadline.Of(job.Spec, job.Terms, config.DefaultDeadlineAllowance);
+
+    /// <summary>A committed entry has changed the job.</summary>
+    public void OnStored(LedgerJob job, Instant now)
     {
-        if (Slots.Count < job.Slots.Count)
-            Slots = job.Slots.Select(slot => Slots.ElementAtOrDefault(slot.Slot) ?? new SlotWork()).ToArray();
-        foreach (var slot in job.Slots) Slots[slot.Slot].Follow(slot);
+        foreach (var slot in job.Slots)
+        {
+            if (slot.Slot < _slots.Count) _slots[slot.Slot].OnStored(slot, now);
+            else _slots.Add(new SlotLife(slot));
+        }
     }
 
-    /// <inheritdoc cref="ShapeOf"/>
-    public JobNeeds NeedsOf(JobSpec spec) => _needs ??= new JobNeeds(spec.Workflows);
+    public bool IsProposed(JobEntry entry) => _proposed.Contains(entry);
 
-    /// <summary>Computed once, because a job's workflows never change.</summary>
-    public JobShape ShapeOf(JobSpec spec) => _shape ??= JobShape.Of(spec.Workflows);
-
-    /// <summary>Datacenters that the job's other slots have or are about to have.</summary>
-    public SortedKeys<string> UsedByOthers(LedgerJob job, int slot)
+    public void OnProposed(JobEntry entry)
     {
-        var used = new SortedKeys<string>();
-        foreach (var other in job.RivalsOf(job.Slots[slot]))
-        {
-            if (other.Slot == slot) continue;
-            used.Add(SlotPlacement.HomeOf(job, other) ?? other.Datacenter);
-            used.Add(Slots[other.Slot].ProposedDatacenter);
-        }
+        Invariant.Holds(!IsProposed(entry));
+        _proposed.Add(entry);
+    }
 
-        return used;
+    public void OnCommitted(JobEntry entry)
+    {
+        _proposed.Remove(entry);
+        if (entry == JobEntry.Cancel) _cancelCallers.Clear();
+    }
+
+    public void AddCancelCaller(Caller caller, JobId asked)
+    {
+        Invariant.Holds(IsProposed(JobEntry.Cancel));
+        _cancelCallers.Add(caller);
+        CancelledJob = asked;
+    }
+
+    public void CountChange() => Changes++;
+
+    /// <summary>Begins to tell datacenters that the job has ended, if it has not yet. Returns when to give
+    /// up.</summary>
+    public Instant BeginCancelTerm(Instant now) => _cancelsUntil ??= now + BestEffortManager.CancelTerm;
+
+    /// <summary>False if the last check of its thresholds began within the interval.</summary>
+    public bool TryBeginThresholdCheck(Duration interval, Instant now)
+    {
+        if (now < _thresholdsDueAt) return false;
+        _thresholdsDueAt = now + interval;
+        return true;
     }
 }
+
+/// <summary>Entries about a whole job. At most one of each kind is on its way.</summary>
+internal enum JobEntry : byte { Cancel, Unplaceable, Resume }

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 
@@ -25,27 +24,32 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     /// <summary>Jobs with a change that is not told to those who watch them.</summary>
     public IReadOnlyCollection<JobId> Changed => _changed;
 
+    /// <summary>The life of a slot that has a command or an entry on its way.</summary>
+    public SlotLife this[SlotId slot] => _works[slot.Job].Slots[slot.Slot];
+
     /// <summary>The work on a job, begun now if there was none.</summary>
-    public JobWork Of(LedgerJob job)
+    public JobWork GetOrAdd(LedgerJob job)
     {
         if (_works.TryGetValue(job.Id, out var work)) return work;
-        _works.Add(job.Id, work = new JobWork());
-        work.Follow(job);
+        work = new JobWork(job);
+        _works.Add(job.Id, work);
         return work;
     }
 
-    /// <inheritdoc cref="Of(LedgerJob)"/>
-    public SlotWork Of(LedgerJob job, LedgerSlot slot) => Of(job).Slots[slot.Slot];
+    /// <summary>The slot with its life. It begins the work on the job if there was none.</summary>
+    public LedSlot GetSlot(LedgerJob job, int slot) => new(job, job.Slots[slot], GetOrAdd(job).Slots[slot]);
+
+    public IEnumerable<LedSlot> GetSlots(LedgerJob job) => job.Slots.Select(slot => GetSlot(job, slot.Slot));
 
     /// <summary>The work on a job; null if there is none.</summary>
     public JobWork? Find(JobId job) => _works.GetValueOrDefault(job);
 
     /// <summary>A status that has only the state of the job and its newest numbers.</summary>
-    public JobStatus NumbersOf(LedgerJob job) =>
+    public JobStatus GetNumbers(LedgerJob job) =>
         job.ToNumbers(slot => Find(job.Id)?.Slots[slot.Slot].Workflows ?? []);
 
     /// <summary>The same for dashboards. Nobody knows how many users a silent datacenter has.</summary>
-    public JobStatus GaugesOf(LedgerJob job, Instant now) =>
+    public JobStatus GetGauges(LedgerJob job, Instant now) =>
         job.ToNumbers(slot => Find(job.Id)?.Slots[slot.Slot] switch
     {
         null => [],
@@ -60,7 +64,7 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     public JobWork Release(JobId job)
     {
         Invariant.Holds(_works.Remove(job, out var work));
-        for (var slot = 0; slot < work.Slots.Count; slot++) Timers.Remove(new SlotPlace(job, slot));
+        for (var slot = 0; slot < work.Slots.Count; slot++) Timers.Remove(new SlotId(job, slot));
         _changed.Remove(job);
         return work;
     }
@@ -77,41 +81,40 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
 
     /// <summary>Proposes an entry about a slot. The slot has no other one, and its timer stops until this one
     /// is committed.</summary>
-    public bool Propose(SlotProposal kind, LedgerJob job, LedgerSlot slot, JobCommand command, Turn turn)
+    /// <param name="reporter">The manager whose result the entry stores.</param>
+    public bool Propose(LedSlot slot, JobCommand command, Turn turn, NodeId? reporter = null)
     {
-        var work = Of(job, slot);
-        Invariant.Holds(work.Proposed == SlotProposal.None);
-        Invariant.Holds(command is IAboutSlot about && about.Slot == slot.KeyIn(job.Id));
-        if (!Propose(job.Id, command, turn)) return false;
-        work.Proposed = kind;
-        Timers.Remove(new SlotPlace(job.Id, slot.Slot));
+        var epoch = command is JobCommand.SlotAssigned ? slot.Key.Epoch + 1 : slot.Key.Epoch;
+        Invariant.Holds((command as IAboutSlot)?.Slot == slot.Key with { Epoch = epoch });
+        if (!Propose(slot.Job.Id, command, turn)) return false;
+        slot.Life.OnProposed(SlotProposal.From(command, reporter));
+        Timers.Remove(slot.Id);
         return true;
     }
 
-    /// <summary>The entry about the slot is committed. Returns the slot's work; null if the job has
-    /// none.</summary>
-    public SlotWork? EndProposal(SlotKey key)
+    /// <summary>Proposes an entry unless one of its kind is on its way. True if one is now.</summary>
+    public bool ProposeOnce(LedgerJob job, JobEntry kind, JobCommand command, Turn turn)
     {
-        if (Find(key.Job)?.Slots[key.Slot] is not { } slot) return null;
-        slot.Proposed = SlotProposal.None;
-        slot.ProposedDatacenter = "";
-        return slot;
+        var work = GetOrAdd(job);
+        if (work.IsProposed(kind)) return true;
+        if (!Propose(job.Id, command, turn)) return false;
+        work.OnProposed(kind);
+        return true;
     }
 
     /// <summary>The ledger's state of the job changed.</summary>
     /// <param name="after">Null if the job is gone.</param>
-    public void NoteEntry(JobId job, LedgerJob? after)
+    public void NoteEntry(JobId job, LedgerJob? after, Instant now)
     {
         _changed.Add(job);
-        if (after is not null) Find(job)?.Follow(after);
+        if (after is not null) Find(job)?.OnStored(after, now);
     }
 
     /// <summary>Something visible changed that is not in the ledger.</summary>
-    public NodeVerdict NoteChange(JobId job)
+    public void NoteChange(JobId job)
     {
-        _works[job].Changes++;
+        _works[job].CountChange();
         _changed.Add(job);
-        return NodeVerdict.Accepted;
     }
 
     public void ClearChanged() => _changed.Clear();

@@ -12,8 +12,10 @@ internal static class LastNumbers
     public const string Reason = "the datacenter could no longer run its part";
 
     /// <summary>The newest report as an outcome, or else what the ledger has.</summary>
-    public static SlotOutcome Newest(LedgerJob job, LedgerSlot slot, SlotWork work) =>
-        work.Workflows.Count == 0 && slot.Saved?.Numbers is { } saved ? saved : Of(job, slot, work.Workflows);
+    public static SlotOutcome GetNewest(LedSlot slot) =>
+        slot.Life.Workflows.Count == 0 && slot.Stored.Saved?.Numbers is { } saved
+            ? saved
+            : ToOutcome(slot, slot.Life.Workflows);
 
     /// <summary>Whether each workflow of a report has begun all its load.</summary>
     public static bool HasEndedLoad(LedgerJob job, LedgerSlot slot, IReadOnlyList<WorkflowProgress> report)
@@ -28,50 +30,56 @@ internal static class LastNumbers
         });
     }
 
-    /// <summary>Remembers the last report if the next one knows less of a workflow.</summary>
-    public static void KeepFuller(SlotWork work, IReadOnlyList<WorkflowProgress> next)
+    /// <summary>The earlier report to keep. The last one is kept if the next knows less of a workflow.
+    /// </summary>
+    public static SlotReport? ChooseFuller(LifePhase.Running known, IReadOnlyList<WorkflowProgress> next)
     {
-        var falls = work.Workflows.Zip(next).Any(pair => Exceeds([pair.First.Stats], [pair.Second.Stats]));
-        var kept = work.Fuller?.Workflows ?? [];
-        if (falls && !Exceeds(kept.Select(one => one.Stats), work.Workflows.Select(one => one.Stats)))
-            work.Fuller = new EarlierReport(work.Workflows, work.ReportedAt);
+        var last = known.Newest?.Workflows ?? [];
+        var kept = known.Fuller?.Workflows ?? [];
+        var falls = last.Zip(next).Any(pair => Exceeds([pair.First.Stats], [pair.Second.Stats]));
+        return falls && !Exceeds(kept.Select(one => one.Stats), last.Select(one => one.Stats))
+            ? known.Newest
+            : known.Fuller;
     }
 
     /// <summary>The outcome of a slot that is lost now.</summary>
     /// <param name="sinceSaved">The age of the ledger's numbers.</param>
-    public static SlotOutcome IfLost(
-        LedgerJob job, LedgerSlot slot, SlotWork work, Instant now, Duration sinceSaved)
+    public static SlotOutcome EstimateAtLoss(LedSlot slot, Instant now, Duration sinceSaved)
     {
-        var numbers = After(job, slot, slot.Saved?.Numbers ?? Of(job, slot, []), sinceSaved);
-        if (work.Fuller is var (earlier, at))
-            numbers = Fuller(job, numbers, After(job, slot, Of(job, slot, earlier), now - at));
-        return work.Workflows.Count == 0
-            ? numbers
-            : Fuller(job, numbers, After(job, slot, Of(job, slot, work.Workflows), now - work.ReportedAt));
+        var numbers = AddUnknown(slot, slot.Stored.Saved?.Numbers ?? ToOutcome(slot, []), sinceSaved);
+        if (slot.Life.Phase is not LifePhase.Running running) return numbers;
+        foreach (var report in new[] { running.Fuller, running.Newest })
+        {
+            if (report is null || report.Workflows.Count == 0) continue;
+            var reported = AddUnknown(slot, ToOutcome(slot, report.Workflows), now - report.At);
+            numbers = Merge(slot.Job, numbers, reported);
+        }
+
+        return numbers;
     }
 
-    /// <summary>The outcome of a slot that its datacenter has stopped. A failure that waited for its retry
-    /// counts as a loss, because the part's next slot is that retry.</summary>
-    public static SlotOutcome AtStop(LedgerJob job, SlotOutcome known, SlotOutcome told)
+    /// <summary>The outcome of a slot that its datacenter has stopped.</summary>
+    public static SlotOutcome MergeAtStop(LedgerJob job, SlotOutcome known, SlotOutcome told)
     {
         var results = told.Workflows.Select(result =>
-            result.Outcome.MayBeRetried(job.Spec.Workflows[result.Workflow]) && !result.Outcome.IsExhausted
+            result.Outcome.Describe(job.Spec.Workflows[result.Workflow]).CountsAsLost
                 ? result with { Outcome = result.Outcome with { State = AttemptState.Lost } }
                 : result);
-        told = told with { State = SlotState.Cancelled, Reason = Reason, Workflows = [.. results] };
-        return LostSlots.WhyStays(job, told) is null ? Fuller(job, known, told) : told;
+        var stopped = new SlotOutcome(SlotState.Cancelled, Reason, [.. results]);
+        return Merge(job, known, stopped with { RetriesGranted = told.RetriesGranted });
     }
 
     /// <summary>The outcome that comes after a part has moved. A datacenter that stood still has dropped the
     /// load of that time, but the next slot has made it. So that time and its drops do not count.</summary>
-    public static SlotOutcome Late(SlotOutcome known, SlotOutcome late)
+    public static SlotOutcome TrimLate(SlotOutcome known, SlotOutcome late)
     {
         return late with { Workflows = [.. late.Workflows.Select(WithoutDrops)] };
 
         WorkflowResult WithoutDrops(WorkflowResult result)
         {
             var before = known.Workflows.FirstOrDefault(one => one.Workflow == result.Workflow)?.Stats;
-            var (all, last) = (result.Stats, result.Outcome.Stats);
+            var all = result.Stats;
+            var last = result.Outcome.Stats;
             var drops = Math.Min(all.Dropped - (before?.Dropped ?? 0), last.Dropped);
             if (drops <= 0) return result;
 
@@ -83,17 +91,17 @@ internal static class LastNumbers
     }
 
     // The first worker of a workflow carries the steps of all, so they stay together.
-    private static SlotOutcome Fuller(LedgerJob job, SlotOutcome older, SlotOutcome newer)
+    private static SlotOutcome Merge(LedgerJob job, SlotOutcome older, SlotOutcome newer)
     {
         var workflows = job.Spec.Workflows;
         var results =
             from first in workflows.Where(one => one.Part.Index == 0)
-            let both = (Older: Of(older, first.Name), Newer: Of(newer, first.Name))
+            let both = (Older: FindParts(older, first.Name), Newer: FindParts(newer, first.Name))
             from result in IsFuller(both.Older, both.Newer) ? both.Older : both.Newer
             select result;
         return newer with { Workflows = [.. results] };
 
-        List<WorkflowResult> Of(SlotOutcome outcome, string name) =>
+        List<WorkflowResult> FindParts(SlotOutcome outcome, string name) =>
             [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == name)];
     }
 
@@ -106,24 +114,24 @@ internal static class LastNumbers
     // A slow load can run for long without a request.
     private static bool Exceeds(IEnumerable<AttemptStats> some, IEnumerable<AttemptStats> others)
     {
-        return SizeOf(some).CompareTo(SizeOf(others)) > 0;
+        return Measure(some).CompareTo(Measure(others)) > 0;
 
-        static (long Requests, long Milliseconds) SizeOf(IEnumerable<AttemptStats> parts) =>
+        static (long Requests, long Milliseconds) Measure(IEnumerable<AttemptStats> parts) =>
             (parts.Sum(one => one.Requests), parts.Sum(one => one.Ran.Milliseconds));
     }
 
     /// <summary>All time since the numbers is unknown load, for each workflow that may have run.</summary>
-    private static SlotOutcome After(LedgerJob job, LedgerSlot slot, SlotOutcome numbers, Duration silence)
+    private static SlotOutcome AddUnknown(LedSlot slot, SlotOutcome numbers, Duration silence)
     {
-        if (slot.Saved is not { } saved) return numbers;
+        if (slot.Stored.Saved is not { } saved) return numbers;
 
         var results = new List<WorkflowResult>();
-        foreach (var (index, order) in job.WorkflowsOf(slot).Index())
+        foreach (var (index, order) in slot.Job.WorkflowsOf(slot.Stored).Index())
         {
             if (order.IsDone || saved.Bounds.All(bound => bound.Workflow != index)) continue;
 
             var result = numbers.Workflows.FirstOrDefault(one => one.Workflow == index)
-                ?? ResultOf(new WorkflowProgress(index, WorkflowPhase.Running, "", AttemptStats.None));
+                ?? ToResult(new WorkflowProgress(index, WorkflowPhase.Running, "", AttemptStats.None));
             var left = order.Duration - (order.Resumes ? ResumePoint.Reached(order, result.Stats) : default);
             var more = result.Outcome.State == AttemptState.Lost && order.MakesLoad
                 ? Duration.Longer(Duration.Shorter(silence, left), Duration.Zero)
@@ -135,20 +143,23 @@ internal static class LastNumbers
         return numbers with { Workflows = results };
     }
 
-    private static SlotOutcome Of(LedgerJob job, LedgerSlot slot, IReadOnlyList<WorkflowProgress> report)
+    private static SlotOutcome ToOutcome(LedSlot slot, IReadOnlyList<WorkflowProgress> report)
     {
+        var share = slot.Job.Retries.ShareOf(slot.Stored.Slot);
         var tried = report.Where(one => one.Attempt > 0).DistinctBy(one => one.Workflow);
-        return new(SlotState.Cancelled, Reason, [.. tried.OrderBy(one => one.Workflow).Select(ResultOf)])
+        return new(SlotState.Cancelled, Reason, [.. tried.OrderBy(one => one.Workflow).Select(ToResult)])
         {
-            RetriesGranted = Math.Min(job.Retries.ShareOf(slot.Slot), report.Sum(one => one.RetriesGranted)),
+            RetriesGranted = Math.Min(share, report.Sum(one => one.RetriesGranted)),
         };
     }
 
     // A report has the sum of all attempts.
-    private static WorkflowResult ResultOf(WorkflowProgress told)
+    private static WorkflowResult ToResult(WorkflowProgress told)
     {
-        var (state, reason) = told.Phase != WorkflowPhase.Ended || told.IsLost ? (AttemptState.Lost, Reason)
-            : (told.Reason == "" ? AttemptState.Completed : AttemptState.Failed, told.Reason);
+        var isLost = told.Phase != WorkflowPhase.Ended || told.IsLost;
+        var ownEnd = told.HasFailed ? AttemptState.Failed : AttemptState.Completed;
+        var state = isLost ? AttemptState.Lost : ownEnd;
+        var reason = isLost ? Reason : told.Reason;
         var stats = told.Stats with { IsLast = false, Users = null };
         var outcome = new AttemptOutcome(state, reason, null, stats, default) { Unknown = told.Unknown };
         return new WorkflowResult(told.Workflow, Attempts: 1, told.Worker, outcome);

@@ -23,13 +23,14 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
     private readonly SortedMap<SlotKey, (Instant? HeardAt, Instant Until)> _ofEndedJobs = [];
 
     /// <summary>The ledger's state of an ended job changed.</summary>
-    public void Follow(LedgerJob job, JobWork? work, Instant now)
+    public void Update(LedgerJob job, JobWork? work, Instant now)
     {
         foreach (var slot in job.Slots)
         {
-            var (key, its) = (slot.KeyIn(job.Id), work?.Slots[slot.Slot]);
+            var key = slot.KeyIn(job.Id);
+            var life = work?.Slots[slot.Slot];
             if (slot.Stage != SlotStage.Starting) _ofEndedJobs.Remove(key);
-            else _ofEndedJobs.TryAdd(key, (SilentSince(key, its), EndOf(job, slot, its, now)));
+            else _ofEndedJobs.TryAdd(key, (SilentSince(key, life), EstimateEnd(job, slot, life, now)));
         }
 
         // The one that ends first is the least missed.
@@ -38,46 +39,46 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
     }
 
     /// <summary>How long the datacenter of a started slot has been silent; null if it is not.</summary>
-    public Duration? SilenceOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    public Duration? GetSilence(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
         if (slot.Stage != SlotStage.Starting) return null;
         var since = _ofEndedJobs.TryGetValue(slot.KeyIn(job.Id), out var kept)
             ? kept.HeardAt
-            : SilentSince(slot.KeyIn(job.Id), work);
+            : SilentSince(slot.KeyIn(job.Id), life);
         return since is { } at && now - at >= SlotContact.SilentAfter ? now - at : null;
     }
 
     /// <inheritdoc cref="SlotStatus.LoadUntil"/>
-    public WallTime? UntilOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now) =>
-        LeftOf(job, slot, work, now) is { } left ? replicas.Clock.At(now) + left : null;
+    public WallTime? GetWallEnd(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now) =>
+        GetTimeLeft(job, slot, life, now) is { } left ? replicas.Clock.At(now) + left : null;
 
     /// <summary>The same as a time from now.</summary>
-    public Duration? LeftOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    public Duration? GetTimeLeft(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
         if (slot.Stage != SlotStage.Starting) return null;
-        if (!job.IsEnded && !job.IsCancelling && SilenceOf(job, slot, work, now) is null) return null;
+        if (!job.IsEnded && !job.IsCancelling && GetSilence(job, slot, life, now) is null) return null;
 
         var until = _ofEndedJobs.TryGetValue(slot.KeyIn(job.Id), out var kept)
             ? kept.Until
-            : EndOf(job, slot, work, now);
+            : EstimateEnd(job, slot, life, now);
         return until > now ? until - now : null;
     }
 
-    private Instant EndOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    private Instant EstimateEnd(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
         // Until a start is confirmed, the gate keeps sending it, and any copy may arrive.
-        var contact = work is { Phase: Phase.Running } ? work.HeardAt
-            : (job.CancelledAt ?? job.Ended) is { } over ? InstantOf(over, now)
-            : job.IsCancelling ? InstantOf(job.Since, now)
+        var contact = life is { Phase: LifePhase.Running } ? life.HeardAt
+            : (job.CancelledAt ?? job.Ended) is { } over ? ToInstant(over, now)
+            : job.IsCancelling ? ToInstant(job.Since, now)
             : now;
         var end = contact;
         foreach (var (index, workflow) in job.Spec.Workflows.Index())
         {
-            var told = work?.Workflows.FirstOrDefault(progress => progress.Workflow == index);
+            var told = life?.Workflows.FirstOrDefault(progress => progress.Workflow == index);
             if (told?.Phase == WorkflowPhase.Ended) continue;
             var begin = told is not null
                 && !job.Retries.MayHoldMore(slot.KeyIn(job.Id), index, told.RetriesGranted)
-                ? BeginOf(told, workflow, contact, now)
+                ? EstimateBegin(told, workflow, contact, now)
                 : null;
             var latest = begin ?? (contact + SlotContact.Term);
             end = Instant.Later(end, latest + workflow.Duration + workflow.Overtime);
@@ -88,12 +89,12 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
 
     /// <summary>The latest moment from which the duration of a running attempt counts; null if the report
     /// does not tell.</summary>
-    private Instant? BeginOf(WorkflowProgress told, WorkflowSpec workflow, Instant contact, Instant now)
+    private Instant? EstimateBegin(WorkflowProgress told, WorkflowSpec workflow, Instant contact, Instant now)
     {
         if (told is not { Phase: WorkflowPhase.Running, Started: { } started }) return null;
         if (workflow.RestartsOnRetry) return null;
         // An attempt begins when its files have arrived.
-        var begin = workflow.Files.Count == 0 ? InstantOf(started, now) - (told.RetriedFrom ?? default)
+        var begin = workflow.Files.Count == 0 ? ToInstant(started, now) - (told.RetriedFrom ?? default)
             : told.Attempt == 1 && told.Stats.Ran > Duration.Zero ? contact - told.Stats.Ran
             : (Instant?)null;
         // A worker that stops hands the rest of its load over, which delays the end.
@@ -101,10 +102,10 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
     }
 
     /// <summary>Since when this gate has heard nothing of a started slot; null before its start.</summary>
-    private Instant? SilentSince(SlotKey slot, SlotWork? work) =>
-        work is not null && deadlines.ClockOf(slot) is { } clock
-            ? Instant.Later(work.HeardAt, clock.HeardAt)
+    private Instant? SilentSince(SlotKey slot, SlotLife? life) =>
+        life is not null && deadlines.ClockOf(slot) is { } clock
+            ? Instant.Later(life.HeardAt, clock.HeardAt)
             : null;
 
-    private Instant InstantOf(WallTime stamp, Instant now) => now - replicas.Clock.Since(stamp, now);
+    private Instant ToInstant(WallTime stamp, Instant now) => now - replicas.Clock.Since(stamp, now);
 }

@@ -9,65 +9,65 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 [Fingerprinted]
 internal sealed partial class SlotTimers(GateConfig config)
 {
-    private readonly DeadlineQueue<SlotPlace> _due = new();
-    private readonly ArrivalTable<SlotPlace, NodeId> _askedOf = new();
+    private readonly DeadlineQueue<SlotId> _due = new();
+    private readonly ArrivalTable<SlotId, NodeId> _askedOf = new();
     [NotInFingerprint("follows from _askedOf and _due")]
-    private readonly SortedMap<NodeId, ArrivalTable<SlotPlace, Instant>> _asked = [];
+    private readonly SortedMap<NodeId, ArrivalTable<SlotId, Instant>> _asked = [];
     private Instant _pausedUntil;
 
     public Instant NextDeadline => Instant.Later(_due.NextDeadline, _pausedUntil);
 
-    public bool Has(SlotPlace place) => _due.TryGet(place, out _);
+    public bool Has(SlotId slot) => _due.TryGet(slot, out _);
 
     /// <summary>Looks at the slot again at this time.</summary>
-    public void Wait(SlotPlace place, Instant until)
+    public void Wait(SlotId slot, Instant until)
     {
-        Remove(place);
-        _due.Set(place, until);
+        Remove(slot);
+        _due.Set(slot, until);
     }
 
     /// <summary>A command was sent to this manager. Without an answer it is sent again at this
     /// time.</summary>
-    public void Ask(SlotPlace place, NodeId manager, Instant again)
+    public void Ask(SlotId slot, NodeId manager, Instant again)
     {
-        Wait(place, again);
-        _askedOf.Add(place, manager);
-        if (!_asked.TryGetValue(manager, out var places)) _asked.Add(manager, places = new());
-        places.Add(place, again);
+        Wait(slot, again);
+        _askedOf.Add(slot, manager);
+        if (!_asked.TryGetValue(manager, out var slots)) _asked.Add(manager, slots = new());
+        slots.Add(slot, again);
     }
 
-    public void Remove(SlotPlace place)
+    public void Remove(SlotId slot)
     {
-        _due.Remove(place);
-        if (!_askedOf.Remove(place, out var manager)) return;
-        _asked[manager].Remove(place);
+        _due.Remove(slot);
+        if (!_askedOf.Remove(slot, out var manager)) return;
+        _asked[manager].Remove(slot);
         if (_asked[manager].Count == 0) _asked.Remove(manager);
     }
 
     /// <summary>Takes the next slots whose time has come.</summary>
-    public IEnumerable<SlotPlace> TakeDue(Instant now)
+    public IEnumerable<SlotId> PopDue(Instant now)
     {
         if (now < NextDeadline) yield break;
-        for (var taken = 0; taken < config.ResumedAtOnce && _due.TryPop(now, out var place); taken++)
+        for (var taken = 0; taken < config.ResumedAtOnce && _due.TryPop(now, out var slot); taken++)
         {
-            Remove(place);
-            yield return place;
+            Remove(slot);
+            yield return slot;
         }
 
         if (_due.NextDeadline <= now) _pausedUntil = now + config.ResumeInterval;
     }
 
     /// <summary>The slots whose command to this manager is unanswered.</summary>
-    public IReadOnlyList<SlotPlace> AskedOf(NodeId manager) =>
-        _asked.TryGetValue(manager, out var places) ? [.. places.Keys] : [];
+    public IReadOnlyList<SlotId> ListUnanswered(NodeId manager) =>
+        _asked.TryGetValue(manager, out var slots) ? [.. slots.Keys] : [];
 
     public void CheckInvariants()
     {
-        Invariant.Holds(_askedOf.Count == _asked.Values.Sum(places => places.Count));
-        foreach (var (place, manager) in _askedOf.Entries)
+        Invariant.Holds(_askedOf.Count == _asked.Values.Sum(slots => slots.Count));
+        foreach (var (slot, manager) in _askedOf.Entries)
         {
-            Invariant.Holds(_due.TryGet(place, out _));
-            Invariant.Holds(_asked[manager].ContainsKey(place));
+            Invariant.Holds(_due.TryGet(slot, out _));
+            Invariant.Holds(_asked[manager].ContainsKey(slot));
         }
     }
 }

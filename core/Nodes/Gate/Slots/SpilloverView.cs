@@ -10,45 +10,42 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// heard of.</summary>
 internal sealed class SpilloverView(
     Topology topology, JobLedger jobs, NodeReplicas replicas, JobWorks works, JobWithdrawals withdrawals,
-    DatacenterBoard board, DatacenterRouting routing) : ISpilloverView
+    SlotEligibility eligibility, DatacenterBoard board, DatacenterRouting routing) : ISpilloverView
 {
     public bool LeadsAll => replicas.Led.Count == topology.LedgerGroups;
 
     public bool HasIdleCores(Instant now) => board.Rooms(now).Any();
 
     public List<IDraftRoom> DraftRooms(Instant now) =>
-        [.. board.Rooms(now).Select(room => new Draft(room.Draft(routing.DebitedIn(room.Name, now)), works))];
+        [.. board.Rooms(now).Select(room => new Draft(room.Draft(routing.DebitedIn(room.Name, now)), this))];
 
     public IEnumerable<QueuedSlot> QueuedOf(JobId job, Instant now)
     {
         if (!jobs.TryGet(job, out var found) || withdrawals.IsWithdrawing(job)) yield break;
         var spare = found.Slots.Count - found.Terms.MinDcs;
         var waited = replicas.Clock.Since(found.Submitted, now);
-        foreach (var slot in found.Slots)
-            if (works.Of(found, slot) is { Phase: Phase.Queued queued, Proposed: SlotProposal.None } work)
+        foreach (var slot in works.GetSlots(found))
+            if (slot.Life is { Phase: LifePhase.Queued queued, Proposed: null })
                 yield return new QueuedSlot(
-                    job, slot.Slot, slot.Datacenter, waited, queued.CoresAt, work.MovedAt, spare);
+                    job, slot.Stored.Slot, slot.Datacenter, waited, queued.CoresAt, slot.Life.MovedAt, spare);
     }
 
-    public IReadOnlyList<string> RankingFor(QueuedSlot slot, Instant now)
+    public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now) =>
+        eligibility.ListForSlot(works.GetSlot(jobs[slot.Job], slot.Slot), now)
+            .ForMoves.Select(one => one.Name);
+
+    public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now)
     {
-        var job = jobs[slot.Job];
-        return routing.DecisionFor(
-            SlotPlacement.Routed(job, job.Slots[slot.Slot]), works.Of(job).ShapeOf(job.Spec), now).Order;
+        var demand = GetDemand(jobs[slot.Job]);
+        var cores = ((Draft)to).CountCores(demand);
+        return routing.MayLeave(demand.Datacenters, slot.Datacenter, to.Name, cores, wait, now);
     }
 
-    public bool MayUse(QueuedSlot slot, string datacenter, Instant now)
-    {
-        var job = jobs[slot.Job];
-        return !works.Of(job).UsedByOthers(job, slot.Slot).Contains(datacenter)
-            && SlotPlacement.IsEligible(SlotPlacement.Routed(job, job.Slots[slot.Slot]), datacenter)
-            && !SlotPlacement.IsTooSmall(board.View(datacenter, now), job.Spec);
-    }
+    private JobDemand GetDemand(LedgerJob job) => works.GetOrAdd(job).GetDemand(job);
 
-    public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now) => routing.MayLeave(
-        jobs[slot.Job].Spec, slot.Datacenter, to.Name, ((Draft)to).CoresFor(slot.Job), wait, now);
+    private JobDemand? FindDemand(JobId id) => jobs.TryGet(id, out var job) ? GetDemand(job) : null;
 
-    private sealed class Draft(DatacenterRoom room, JobWorks works) : IDraftRoom
+    private sealed class Draft(DatacenterRoom room, SpilloverView view) : IDraftRoom
     {
         public string Name => room.Name;
 
@@ -56,20 +53,20 @@ internal sealed class SpilloverView(
 
         public bool IsUsedUp => room.Left <= 0;
 
-        public int CoresFor(JobId job) => (int)CoreAsk.CoresOf(room.BeginningOf(Of(job).Needs));
+        public int CountCores(JobDemand job) => (int)CoreAsk.CoresOf(room.BeginningOf(job.Needs));
 
+        // Allows only saves time: many jobs may wait beside a datacenter that they cannot use.
         public bool Fits(JobId job, Instant now) =>
-            Of(job) is var waiting && SlotPlacement.IsEligible(waiting.Spec, Name) && room.Fits(waiting, now);
+            view.FindDemand(job) is { } demand && demand.Datacenters.Allows(Name) && room.Fits(demand, now);
 
         public IReadOnlyList<CoreBid> Take(JobId job, Instant now)
         {
-            var (submitted, needs) = (Of(job).Submitted, room.BeginningOf(Of(job).Needs));
-            room.Take(needs, submitted, now);
-            return [.. needs.Select(need => need.BidIn(Name, submitted))];
+            if (view.FindDemand(job) is not { } demand) return [];
+            var needs = room.BeginningOf(demand.Needs);
+            room.Take(needs, demand.Submitted, now);
+            return [.. needs.Select(need => need.BidIn(Name, demand.Submitted))];
         }
 
         public void Take(CoreBid bid, Instant now) => room.Take([CoreNeed.Of(bid)], bid.Submitted, now);
-
-        private WaitingJob Of(JobId job) => works.Find(job)!.Waiting!;
     }
 }

@@ -16,14 +16,13 @@ internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works, JobD
     public void OnProgress(LedgerJob job, Turn turn)
     {
         if (job.State != JobState.Running || !job.Spec.Thresholds.Any(threshold => threshold.Abort)) return;
-        var work = works.Of(job);
-        if (work.IsCancelProposed || turn.Now < work.JudgeAfter) return;
-        work.JudgeAfter = turn.Now + Interval;
-        if (LostThreshold.In(works.NumbersOf(job)) is not { } lost) return;
+        var work = works.GetOrAdd(job);
+        if (work.IsProposed(JobEntry.Cancel) || !work.TryBeginThresholdCheck(Interval, turn.Now)) return;
+        if (LostThreshold.In(works.GetNumbers(job)) is not { } lost) return;
         var text = LostThreshold.Describe(lost, replicas.Clock.At(turn.Now) - job.Since);
+        var cancel = new JobCommand.CancelRequested(job.Id) { Crossed = text };
         // If the log has no room, the next progress tries again.
-        work.IsCancelProposed =
-            works.Propose(job.Id, new JobCommand.CancelRequested(job.Id) { Crossed = text }, turn);
-        if (work.IsCancelProposed) deadlines.Take(new DeadlineInput.CancelProposed(job.Id), turn.Now);
+        if (works.ProposeOnce(job, JobEntry.Cancel, cancel, turn))
+            deadlines.Step(new DeadlineInput.CancelProposed(job.Id), turn.Now);
     }
 }

@@ -16,10 +16,9 @@ namespace Hyperscale.Det.Nodes.Gate.Submissions;
 internal sealed record PlacedJob(
     byte[]? Entry, IReadOnlyList<JobFault> Faults, RoutingDecision Decision);
 
-/// <summary>Chooses datacenters for new jobs. The gate that accepts a job does this once. If a datacenter
-/// refuses a slot, the slot goes to the next one in the ranking of that time.</summary>
+/// <summary>Chooses datacenters for new jobs. The gate that accepts a job does this once.</summary>
 internal sealed class JobPlacement(
-    GateConfig config, PeerReleases releases, DatacenterBoard board, DatacenterRouting routing)
+    GateConfig config, PeerReleases releases, SlotEligibility eligibility, DatacenterRouting routing)
 {
     /// <summary>Routes a new job and makes the entry that creates it. Null if the caller got an answer
     /// already, because no datacenter can take the job.</summary>
@@ -30,16 +29,14 @@ internal sealed class JobPlacement(
     {
         var spec = releases.ForAll(submit.Spec);
         var terms = releases.ForAll(config.TermsOf(spec));
-        var views = board.Views(turn.Now);
         refusal = NodeVerdict.Accepted;
-        if (SlotPlacement.TooLarge(spec, terms.MinDcs, views) is { } fault)
+        if (eligibility.FindSizeFault(spec, terms.MinDcs, turn.Now) is { } fault)
         {
             refusal = turn.RefuseJob(asked, spec, [fault]);
             return null;
         }
 
-        var decision = routing.Route(spec, turn.Now, out var decayed);
-        foreach (var datacenter in decayed) turn.Tell(new TelemetryEvent.ObservationsDecayed(datacenter));
+        var decision = routing.Route(spec, turn);
         if (decision.Outcome == RoutingOutcome.Failed)
         {
             TellRouted(spec, decision, [], turn);
@@ -49,7 +46,7 @@ internal sealed class JobPlacement(
         }
 
         // The datacenters are part of the entry, so they can be asked as soon as it is committed.
-        var places = spec.Before is null ? SlotPlacement.ChooseFirst(spec, views, decision.Order) : [];
+        var places = spec.Before is null ? ChooseFirst(spec, decision, turn.Now) : [];
         var created = new JobCommand.JobCreated(spec, key, terms)
         {
             Datacenters = places,
@@ -62,13 +59,10 @@ internal sealed class JobPlacement(
     /// <summary>What <see cref="Place"/> would do at this gate. Changes nothing.</summary>
     public ClientResponse Preview(NodeId self, JobSpec spec, Instant now)
     {
-        var views = board.Views(now);
-        if (SlotPlacement.TooLarge(spec, config.TermsOf(spec).MinDcs, views) is { } fault)
+        if (eligibility.FindSizeFault(spec, config.TermsOf(spec).MinDcs, now) is { } fault)
             return new ClientResponse.Invalid([fault]);
         var decision = routing.Preview(DatacenterRouting.RequestOf(spec), now);
-        var places = decision.Outcome == RoutingOutcome.Failed
-            ? []
-            : SlotPlacement.ChooseFirst(spec, views, decision.Order);
+        var places = decision.Outcome == RoutingOutcome.Failed ? [] : ChooseFirst(spec, decision, now);
         return new ClientResponse.Routed(RoutingReport.Of(decision))
         {
             Choices = [new GateChoice(self.Name, places)],
@@ -91,6 +85,9 @@ internal sealed class JobPlacement(
         for (var slot = 0; slot < created.Datacenters.Count; slot++)
             turn.Tell(new TelemetryEvent.SlotAssigned(new SlotKey(id, slot, 1), created.Datacenters[slot]));
     }
+
+    private IReadOnlyList<string> ChooseFirst(JobSpec spec, RoutingDecision decision, Instant now) =>
+        eligibility.ListForNewJob(spec, decision, now).ChooseFirst(spec.Datacenters.Named);
 
     private static void TellRouted(
         JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places, Turn turn) =>

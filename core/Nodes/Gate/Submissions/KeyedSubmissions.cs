@@ -4,7 +4,7 @@ using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Calls;
-using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Gate.Statuses;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.JobCodec;

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
@@ -20,7 +19,7 @@ public static class SubmissionCheck
         AddUnknown("preferred", choice.Preferred, known, faults);
         foreach (var name in choice.Named.Where(name => !known.Contains(name)))
             faults.Add(Unknown($"shares.{name}", name, known));
-        var eligible = known.Where(name => SlotPlacement.IsEligible(spec, name)).ToList();
+        var eligible = known.Where(choice.Allows).ToList();
         // If all are unknown, that is the fault, and not their number.
         if (choice.Count < 1 || (choice.Count > eligible.Count && eligible.Count > 0))
             faults.Add(new JobFault(

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
@@ -20,7 +21,7 @@ internal static class LostSlots
 {
     public static JobVerdict OnSlotSaved(JobCommand.SlotSaved saved, GroupEntry entry)
     {
-        if (RunningSlots.Locate(saved.Slot, entry, out var job, out var slot) is { } fault)
+        if (!RunningSlots.TryLocate(saved.Slot, entry, out var job, out var slot, out var fault))
             return fault;
 
         var known = slot.Saved ?? new SavedSlot([], null, entry.Stamp);
@@ -32,9 +33,9 @@ internal static class LostSlots
 
     public static JobVerdict OnSlotLost(JobCommand.SlotLost lost, GroupEntry entry)
     {
-        if (RunningSlots.Locate(lost.Slot, entry, out var job, out var slot) is { } fault)
+        if (!RunningSlots.TryLocate(lost.Slot, entry, out var job, out var slot, out var fault))
             return fault;
-        if (WhyStays(job, lost.Outcome) is not null) return JobVerdict.Conflict;
+        if (FindObstacle(job, lost.Outcome) != MoveObstacle.None) return JobVerdict.Conflict;
 
         var rests = job.WorkflowsOf(slot).Select((order, index) => RestOf(slot, order, index, lost.Outcome));
         var next = LedgerSlot.Fresh(job.Slots.Count, entry.Stamp) with
@@ -53,7 +54,9 @@ internal static class LostSlots
     /// less than it had reported.</summary>
     public static JobVerdict OnReported(LedgerJob job, LedgerSlot slot, SlotOutcome late, GroupEntry entry)
     {
-        var (known, workflows) = (slot.Outcome!, job.Spec.Workflows);
+        var known = slot.Outcome;
+        Invariant.Holds(known is not null);
+        var workflows = job.Spec.Workflows;
         if (late.Workflows.Any(result => result.Workflow >= workflows.Count)) return JobVerdict.Conflict;
         // The first worker of a workflow carries the steps of all, so they stay together.
         var results = workflows.Where(one => one.Part.Index == 0)
@@ -66,17 +69,12 @@ internal static class LostSlots
             [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == first.Name)];
     }
 
-    /// <summary>Why the part of a slot with these numbers cannot move; null if it can.</summary>
-    public static string? WhyStays(LedgerJob job, SlotOutcome? numbers)
-    {
-        if (!job.Spec.Datacenters.MovesOnLoss) return "the job does not ask for it";
-        if (job.Retries.Left == 0) return "no retries are left";
-        if (job.Slots.Count == JobLimits.DatacentersMax) return $"the job has had {job.Slots.Count} slots";
-        var states = numbers?.Workflows.Select(result => result.Outcome.State) ?? [];
-        return states.Any(state => state is AttemptState.Failed or AttemptState.KilledByGuard)
-            ? "a workflow has failed there"
-            : null;
-    }
+    /// <summary>What keeps the part of a slot with these numbers from moving.</summary>
+    public static MoveObstacle FindObstacle(LedgerJob job, SlotOutcome numbers) => RetryOrMove.FindObstacle(
+        job.Spec.Datacenters.MovesOnLoss,
+        job.Retries.Left,
+        slotsLeft: JobLimits.DatacentersMax - job.Slots.Count,
+        numbers.Workflows.Select(result => result.Outcome.End));
 
     private static List<WorkflowResult> Fuller(List<WorkflowResult> known, List<WorkflowResult> late)
     {

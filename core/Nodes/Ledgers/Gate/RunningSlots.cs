@@ -31,9 +31,6 @@ internal static class RunningSlots
         return false;
     }
 
-    public static JobVerdict? Locate(SlotKey key, GroupEntry entry, out LedgerJob job, out LedgerSlot slot) =>
-        TryLocate(key, entry, out job!, out slot!, out var fault) ? null : fault;
-
     private static JobVerdict? WhyNotRunning(SlotKey key, LedgerJob job, LedgerSlot slot)
     {
         if (key.Epoch > slot.Epoch) return JobVerdict.Conflict;

@@ -52,7 +52,12 @@ public abstract partial record DispatchCommand
         [Field(2)] SlotKey Slot,
         [Field(3, Min = long.MinValue)] long Fence,
         [Field(4)] NodeId Gate,
-        [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : DispatchCommand;
+        [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
+        [Field(23, Presence.Optional)] CancelCause Cause = CancelCause.Other) : DispatchCommand
+    {
+        internal SlotCancelled AfterRead(ref FieldReader _) =>
+            this with { Cause = CauseTexts.ReadCause(Cause, Reason) };
+    }
 
     /// <summary>The reservation was not started in time.</summary>
     public sealed record ReservationExpired([Field(2)] SlotKey Slot) : DispatchCommand;
@@ -106,10 +111,15 @@ public abstract partial record DispatchCommand
         [Field(19, Presence.Optional)] bool IsCounted = false) : DispatchCommand;
 
     /// <summary>Denies the attempt; the workflow has failed.</summary>
+    /// <param name="Reason">The code of the budget that is used up; empty if the job allows no retries.
+    /// </param>
     public sealed record RetryDenied(
         [Field(7)] AttemptKey Attempt,
         [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true, After = 7)] string Reason)
-        : DispatchCommand;
+        : DispatchCommand
+    {
+        public bool IsExhausted => Reason != ReasonNames.Of(RetryDecision.NoRetries);
+    }
 
     /// <summary>Forgets old keys of jobs that were dispatched here.</summary>
     public sealed record KeysExpired([Field(12)] KeyRetention Retention) : DispatchCommand;

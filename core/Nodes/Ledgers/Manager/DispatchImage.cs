@@ -43,12 +43,14 @@ internal sealed partial record SlotImage(
     [Field(7)] int? FirstFailure,
     [Field(8, CountMax = int.MaxValue)] IReadOnlyList<WorkflowImage> Workflows,
     [Field(9)] BudgetImage? Budget,
-    [Field(10, Min = long.MinValue)] WallTime? Submitted)
+    [Field(10, Min = long.MinValue)] WallTime? Submitted,
+    [Field(11, Presence.Optional)] CancelCause CancelCause)
 {
     public static SlotImage Of(SlotRecord slot) => new(
         slot.Key.Epoch, slot.ReservedAt, slot.ReservedSequence, slot.Spec, slot.StartedAt, slot.CancelReason,
         slot.FirstFailure, [.. slot.Workflows.Select(WorkflowImage.Of)],
-        new BudgetImage(slot.Budget.Share, IsFinal: false, slot.Budget.ConsumedByWorkflow), slot.Submitted);
+        new BudgetImage(slot.Budget.Share, IsFinal: false, slot.Budget.ConsumedByWorkflow), slot.Submitted,
+        slot.CancelCause);
 
     public SlotRecord ToRecord(JobId job, int slot)
     {
@@ -56,6 +58,7 @@ internal sealed partial record SlotImage(
         {
             StartedAt = StartedAt,
             CancelReason = CancelReason,
+            CancelCause = CauseTexts.ReadCause(CancelCause, CancelReason),
             FirstFailure = FirstFailure,
             Submitted = Submitted,
         };

@@ -202,7 +202,7 @@ public sealed partial class DispatchLedger
             { FirstFailure: { } first } => new SlotOutcome(SlotState.Failed, Explain(slot, first), results),
             _ => new SlotOutcome(SlotState.Completed, "every workflow completed", results),
         };
-        slot.Outcome = slot.Outcome with { RetriesGranted = slot.Budget.Consumed };
+        slot.Outcome = slot.Outcome with { RetriesGranted = slot.Budget.Consumed, Cause = slot.CancelCause };
         slot.EraseSecrets();
     }
 

@@ -48,7 +48,7 @@ public sealed partial class DispatchLedger : IRetryLedger
         if (IsOvertakenByShare(slot, denied)) return DispatchVerdict.Overtaken;
 
         var workflow = slot.Workflows[denied.Attempt.Workflow];
-        EndRetrying(workflow, isExhausted: denied.Reason.Length > 0);
+        EndRetrying(workflow, denied.IsExhausted);
         Fail(slot, denied.Attempt.Workflow);
         Conclude(slot);
         CountBytes(slot);
@@ -103,9 +103,8 @@ public sealed partial class DispatchLedger : IRetryLedger
         var outcome = workflow.Failure;
         Invariant.Holds(outcome is not null);
         workflow.State = WorkflowState.Ended;
-        workflow.Outcome = isExhausted
-            ? outcome with { Reason = JobLimits.Clip(outcome.Reason + AttemptOutcome.NoRetriesLeft) }
-            : outcome;
+        var reason = JobLimits.Clip(outcome.Reason + CauseTexts.NoRetriesLeft);
+        workflow.Outcome = isExhausted ? outcome with { Reason = reason, IsExhausted = true } : outcome;
         workflow.Failure = null;
         workflow.WaitingSince = default;
         workflow.RetryAt = default;

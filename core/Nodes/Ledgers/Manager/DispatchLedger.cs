@@ -210,6 +210,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
 
         _reserved.Remove(slot.Turn);
         slot.CancelReason = JobLimits.Clip(cancelled.Reason);
+        slot.CancelCause = cancelled.Cause;
         foreach (var workflow in slot.Workflows)
         {
             if (workflow.State == WorkflowState.Retrying) Skip(workflow);

@@ -180,6 +180,8 @@ public sealed partial class SlotRecord
 
     public string? CancelReason { get; internal set; }
 
+    public CancelCause CancelCause { get; internal set; }
+
     /// <summary>The workflow that failed first; null if none failed.</summary>
     public int? FirstFailure { get; internal set; }
 

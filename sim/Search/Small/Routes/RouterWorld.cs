@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -33,7 +34,6 @@ internal sealed class RouterWorld : SmallWorld
     private static readonly NodeId Gate = NodeId.Of("gate");
 
     private readonly List<ModelDatacenter> _datacenters;
-    private readonly DatacenterBoard _board;
     private readonly DatacenterRouting _routing;
     private readonly LearnedOverheads _learned;
     private readonly (int Slowness, DatacenterHealth Health) _ailment;
@@ -54,8 +54,8 @@ internal sealed class RouterWorld : SmallWorld
             (16, DatacenterHealth.Degraded), (24, DatacenterHealth.Unhealthy),
         ]);
         var topology = new Topology("small", [Gate], [.. _datacenters.Select(one => one.Topology)], 1);
-        _board = new DatacenterBoard(topology, GateConfig.Default.ManagerStaleness);
-        _routing = new DatacenterRouting(topology, GateConfig.Default, _board);
+        var board = new DatacenterBoard(topology, GateConfig.Default.ManagerStaleness);
+        _routing = new DatacenterRouting(topology, GateConfig.Default, board);
         _routing.Start(Gate, new BootId(1), seed, _now);
         _learned = new LearnedOverheads(rules);
         Offer("a job comes", 60, dice => Submit(DrawJob(dice), dice.Chance(1, 8)));
@@ -148,7 +148,7 @@ internal sealed class RouterWorld : SmallWorld
         void Expect(Duration after, DatacenterHealth right)
         {
             Pass(after);
-            var seen = _routing.Route(JobOf(1, Second, null, [], []).ToSpec(), _now, out _).View.Datacenters;
+            var seen = _routing.Route(JobOf(1, Second, null, [], []).ToSpec(), NewTurn()).View.Datacenters;
             foreach (var (name, health) in seen.Select(one => (one.Name.Text, one.Signals.LatencyHealth)))
             {
                 Rules.Require(
@@ -184,7 +184,7 @@ internal sealed class RouterWorld : SmallWorld
         // So the gate knows all that it can know.
         _now += Duration.FromMilliseconds(1);
         Heartbeats();
-        var decision = _routing.Route(spec, _now, out _);
+        var decision = _routing.Route(spec, NewTurn());
         var chosen = _datacenters.Find(one => decision.Primaries.Contains(one.Name));
         var scores = decision.Ranking.Select(one => $"{one.Datacenter} {one.Bucket} {one.Score:0.#}");
         Rules.Trace?.Write($"    {_now} {decision.Reason}: {string.Join(", ", scores)}\n");
@@ -259,9 +259,14 @@ internal sealed class RouterWorld : SmallWorld
         datacenter.Jobs.Remove(job);
         _routing.OnFinished(job.Id, 0, datacenter.Name, _now - job.Sent - job.Overhead, _now);
         var state = job.Fails ? SlotState.Failed : SlotState.Completed;
-        var learned = _routing.OnReported(job.Id, 0, datacenter.Name, state, _now);
+        var turn = NewTurn();
+        _routing.OnReported(job.Id, 0, datacenter.Name, state, turn);
+        var learned = turn.Outbox.Effects.OfType<NodeEffect.Emit>().Select(told => told.Event)
+            .OfType<TelemetryEvent.LatencyObserved>().SingleOrDefault();
         _learned.OnResult(datacenter.Name, job, learned, _now);
     }
+
+    private Turn NewTurn() => new(_now, new Outbox<NodeEffect>());
 
     private void Heartbeats()
     {
@@ -269,11 +274,15 @@ internal sealed class RouterWorld : SmallWorld
         {
             one.StartWhatFits(_now);
             if (one.SilentSince is not null) continue;
-            var heartbeat = one.Heartbeat(_now);
-            _board.OnHeartbeat(one.Manager, heartbeat, _now);
-            one.OnEchoed(Gate, _routing.OnHeartbeat(one.Manager, heartbeat, _now));
-            foreach (var told in _routing.TakeLatencies(heartbeat, _now))
-                if (told is TelemetryEvent.TargetJudged(var name, _, true)) JudgeBlame(name);
+            var turn = NewTurn();
+            _routing.OnHeartbeat(one.Manager, one.Heartbeat(_now), turn);
+            foreach (var effect in turn.Outbox)
+            {
+                if (effect is NodeEffect.Send { Message: Message.HeartbeatEchoed echo })
+                    one.OnEchoed(Gate, echo);
+                if (effect is NodeEffect.Emit { Event: TelemetryEvent.TargetJudged(var name, _, true) })
+                    JudgeBlame(name);
+            }
         }
 
         _routing.CheckInvariants();

@@ -71,7 +71,7 @@ public sealed class DatacenterRoutingTests
         Hear("west", West, at: 9);
 
         Assert.Equal([DatacenterHealth.Healthy, DatacenterHealth.Healthy], Buckets(at: 9));
-        Assert.Equal([DatacenterHealth.Healthy, DatacenterHealth.Degraded], Buckets(at: 10));
+        Assert.Equal([DatacenterHealth.Healthy, DatacenterHealth.Degraded], Buckets(at: 11));
     }
 
     [Fact]
@@ -152,15 +152,15 @@ public sealed class DatacenterRoutingTests
 
     private void Press(
         NodeId manager, VersionVector versions, double cpu, double deviation, int at, int overBudget = 0) =>
-        _routing.TakePressure(
+        _routing.OnHeartbeat(
             manager,
             new Message.ManagerHeartbeat(
-                manager.Name.Split('/')[0], new BootId(1), ++_version, true, 0, 1, 4, 4, 4, 0)
+                manager.Name.Split('/')[0], new BootId(1), ++_version, false, 0, 1, 4, 4, 4, 0)
             {
                 Resources = new ClusterResources(
                     versions, 2, overBudget, 4, new ResourceUsage(cpu, deviation, 0, 0), 1_000_000),
             },
-            At(at));
+            new Turn(At(at), new()));
 
     private static CircuitState StateAfter(int seconds)
     {
@@ -204,8 +204,7 @@ public sealed class DatacenterRoutingTests
             {
                 Capacity = isPrimary && !isGathering ? HeartbeatCapacity.Of(16, [], [], At(at)) : null,
             };
-            Assert.Equal(NodeVerdict.Accepted, _board.OnHeartbeat(manager, heartbeat, At(at)));
-            _routing.OnHeartbeat(manager, heartbeat, At(at));
+            Assert.Equal(NodeVerdict.Accepted, _routing.OnHeartbeat(manager, heartbeat, new(At(at), new())));
         }
     }
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -60,6 +61,7 @@ public sealed class GateFallbackTests
             datacenter, new BootId(1), ++_beat, IsPrimary: true, View: 1, Workers: 1, 4, coresFree,
             LargestWorkerCores: 4, QueuedWorkflows: 0)
         {
+            Capacity = HeartbeatCapacity.Of(coresFree, [], [], _bench.Now),
             Minor = ProtocolVersion.Current.Minor,
         });
 }

@@ -120,9 +120,10 @@ public sealed class GateRoomTests
         var key = _bench.Reserve(_bench.Submit(Specs.Job()), 0, East);
         _bench.Pass(Duration.FromMilliseconds(10));
         _bench.Heartbeat("east", East);
-        _bench.Heartbeat("west", West, coresFree: 0);
 
-        _bench.Pass(Duration.FromSeconds(15));
+        _bench.Pass(Duration.FromSeconds(7));
+        _bench.Heartbeat("west", West, coresFree: 0);
+        _bench.Pass(Duration.FromSeconds(8));
 
         Assert.Equal("west", PlaceOf(key));
     }

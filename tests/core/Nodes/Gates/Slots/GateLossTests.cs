@@ -1,6 +1,8 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -71,5 +73,48 @@ public sealed class GateLossTests
 
         var kept = Status.Slots[0].Outcome!.Workflows[0].Stats;
         Assert.Equal((50, 2, Reported.Ran), (kept.Requests, kept.Dropped, kept.Ran));
+    }
+
+    [Theory]
+    [InlineData("any words", CancelCause.PartMoves, true)]
+    [InlineData("any words", CancelCause.NoGate, true)]
+    [InlineData("an operator stopped the load", CancelCause.Other, false)]
+    // Older managers send only these sentences.
+    [InlineData("east coast could not run its part of the load", CancelCause.Other, true)]
+    [InlineData(
+        "east stopped the load, because it reached no gate within the time of stopWithoutGate",
+        CancelCause.Other, true)]
+    public void The_cause_of_a_stop_decides_whether_the_part_moves(
+        string reason, CancelCause cause, bool moves)
+    {
+        ReceiveAsBytes(new SlotOutcome(SlotState.Cancelled, reason, []) { Cause = cause });
+
+        Assert.Equal(moves, Status.Slots[^1].Moved is not null);
+    }
+
+    [Theory]
+    [InlineData("exit code 1", false, true)]
+    [InlineData("exit code 1", true, false)]
+    [InlineData("exit code 1; no retries left", false, false)]
+    public void A_workflow_without_retries_keeps_its_part_in_place(
+        string reason, bool isExhausted, bool moves)
+    {
+        var failed = new AttemptOutcome(AttemptState.Failed, reason, 1, Reported, default)
+        {
+            IsExhausted = isExhausted,
+        };
+        var stopped = new SlotOutcome(SlotState.Cancelled, "", [new(0, 1, "w", failed)]);
+
+        ReceiveAsBytes(stopped with { Cause = CancelCause.NoGate });
+
+        Assert.Equal(moves, Status.Slots[^1].Moved is not null);
+    }
+
+    private void ReceiveAsBytes(SlotOutcome outcome)
+    {
+        var writer = new FieldWriter();
+        SlotOutcome.Write(writer, outcome);
+        var reader = new FieldReader(writer.Written);
+        _bench.Receive(GateBench.East, new Message.SlotFinished(_key, SlotOutcome.Read(ref reader)!));
     }
 }

@@ -14,7 +14,7 @@ public sealed class GateMovingTests
     private static readonly NodeId West = GateBench.West;
     private static readonly Duration Minute = Duration.FromMinutes(1);
 
-    private readonly GateBench _bench = new();
+    private readonly GateBench _bench = new(GateBench.OneManagerEach);
 
     [Fact]
     public void A_waiting_slot_is_not_started_and_goes_to_the_datacenter_that_has_cores()
@@ -214,8 +214,13 @@ public sealed class GateMovingTests
         Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
 
         // Waited and expected together are more than the operator lets a job wait.
-        _bench.Pass(_bench.Config.Capacity.MaxWait);
-        _bench.Receive(East, new Message.SlotHeld(key, new BootId(1), 1));
+        for (var question = 1; question <= 7; question++)
+        {
+            _bench.Pass(Duration.FromSeconds(9));
+            _bench.Receive(East, new Message.SlotHeld(key, new BootId(1), question));
+            Report("east", East, free: 0);
+        }
+
         Report("west", West, free: 1);
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
     }

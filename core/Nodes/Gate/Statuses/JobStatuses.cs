@@ -1,14 +1,16 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Nodes.Gate.Slots;
+namespace Hyperscale.Det.Nodes.Gate.Statuses;
 
 /// <summary>Builds the status of jobs from the ledger and the managers' reports. Changes nothing.</summary>
 internal sealed class JobStatuses(
@@ -22,16 +24,16 @@ internal sealed class JobStatuses(
 {
     private static readonly Duration AfterStartsWithin = Duration.FromSeconds(2);
 
-    public JobStatus StatusOf(LedgerJob job, Instant now)
+    public JobStatus GetStatus(LedgerJob job, Instant now)
     {
         var work = works.Find(job.Id);
-        var after = StatusOf(job, job.Once?.After, now);
+        var after = GetStatus(job, job.Once?.After, now);
         var waits = after?.State == BeforeAfterState.Waiting
-            && job.Once!.After!.State == BeforeAfterState.Running;
+            && job.Once?.After?.State == BeforeAfterState.Running;
         var reason = waits ? "waiting to run its after steps" : job.Reason;
         return new JobStatus(
-            job.Id, job.Spec, job.ShownState, reason, RevisionOf(job, now), job.Submitted, job.Ended,
-            [.. job.Slots.Select(slot => StatusOf(job, slot, work?.Slots[slot.Slot], now))])
+            job.Id, job.Spec, job.ShownState, reason, GetRevision(job, now), job.Submitted, job.Ended,
+            [.. job.Slots.Select(slot => GetStatus(job, slot, work?.Slots[slot.Slot], now))])
         {
             Since = job.Since,
             Owner = job.Owner,
@@ -41,20 +43,20 @@ internal sealed class JobStatuses(
             NeedsProof = job.Terms.NeedsProof,
             JudgesByCounts = job.Terms.JudgesByCounts,
             IsAborted = job.Crossed is not null,
-            Before = StatusOf(job, job.Once?.Before, now),
+            Before = GetStatus(job, job.Once?.Before, now),
             After = after,
-            Decisions = DecisionsOf(job, work),
-            Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
+            Decisions = ListDecisions(job, work),
+            Slo = routing.SloLines(job.Spec, ListDatacenters(job), now),
         };
     }
 
     /// <summary>The retries that a slot has used, as far as they are known.</summary>
-    public static int RetriesOf(LedgerJob job, LedgerSlot slot, SlotWork? work)
+    public static int RetriesOf(LedgerJob job, LedgerSlot slot, SlotLife? life)
     {
         var share = job.Retries.ShareOf(slot.Slot);
         // A slot that was closed after its job's end keeps only the part of its share that it used.
         var granted = slot.Outcome?.RetriesGranted
-            ?? (slot.Stage == SlotStage.Closed ? share : work?.Workflows.Sum(one => one.RetriesGranted) ?? 0);
+            ?? (slot.Stage == SlotStage.Closed ? share : life?.Workflows.Sum(one => one.RetriesGranted) ?? 0);
         // The move of its part took one.
         if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
         return Math.Min(granted, share);
@@ -62,12 +64,12 @@ internal sealed class JobStatuses(
 
     /// <summary>Changes whenever something visible changes. It has 52 bits, so that every JSON reader keeps
     /// it exactly.</summary>
-    public long RevisionOf(LedgerJob job, Instant now)
+    public long GetRevision(LedgerJob job, Instant now)
     {
         var hash = default(Fingerprint);
         job.Id.AddTo(ref hash);
         hash.Add(job.ChangedOp);
-        if (jobs.ChildOf(job) is { } child) hash.Add(RevisionOf(child, now));
+        if (jobs.ChildOf(job) is { } child) hash.Add(GetRevision(child, now));
         if (!job.IsEnded && works.Find(job.Id) is { } work)
         {
             // Changes outside the ledger are counted anew after each restart.
@@ -75,7 +77,7 @@ internal sealed class JobStatuses(
             hash.Add(work.Changes);
             // A silent datacenter sends nothing that would change it.
             foreach (var slot in job.Slots)
-                if (loadEnds.SilenceOf(job, slot, work.Slots[slot.Slot], now) is { } silence)
+                if (loadEnds.GetSilence(job, slot, work.Slots[slot.Slot], now) is { } silence)
                     hash.Add(silence.Milliseconds / SlotContact.AskInterval.Milliseconds);
         }
 
@@ -87,7 +89,7 @@ internal sealed class JobStatuses(
     {
         if (!jobs.TryGet(id, out var job)) return [];
         var notes = job.Terms.NotesOn(job.Spec);
-        return WaitOf(job, now) is { } wait ? [.. notes, new JobNote("$.datacenters", wait)] : notes;
+        return DescribeWait(job, now) is { } wait ? [.. notes, new JobNote("$.datacenters", wait)] : notes;
     }
 
     /// <summary>The child that has the job's <c>after</c> steps, if these find no worker. A cancel ends only
@@ -99,40 +101,42 @@ internal sealed class JobStatuses(
         var (slot, work) = (child.Slots[0], works.Find(child.Id)?.Slots[0]);
         // A datacenter that expects a core has workers.
         var waits = IsOutOfContact(work, now)
-            || (PhaseOf(child, slot, work) != SlotPhase.Running && ExpectedAt(work) is null);
+            || (GetPhase(child, slot, work) != SlotPhase.Running && ExpectedAt(work) is null);
         return waits && replicas.Clock.Since(child.Submitted, now) >= AfterStartsWithin ? child : null;
     }
 
     /// <summary>Steps that run are as far as the job's child is.</summary>
-    private BeforeAfterStatus? StatusOf(LedgerJob job, BeforeAfterStatus? steps, Instant now)
+    private BeforeAfterStatus? GetStatus(LedgerJob job, BeforeAfterStatus? steps, Instant now)
     {
         if (steps?.State != BeforeAfterState.Running || jobs.ChildOf(job) is not { } child) return steps;
         var slot = child.Slots[0];
-        var (phase, reason) = PhaseOf(child, slot, works.Find(child.Id)?.Slots[0], now);
-        var state = phase == SlotPhase.Running ? BeforeAfterState.Running : BeforeAfterState.Waiting;
-        return new BeforeAfterStatus(state, reason == "running" ? "" : JobLimits.Clip(reason))
+        var life = works.Find(child.Id)?.Slots[0];
+        var isRunning = GetPhase(child, slot, life) == SlotPhase.Running;
+        var state = isRunning ? BeforeAfterState.Running : BeforeAfterState.Waiting;
+        return new BeforeAfterStatus(state, JobLimits.Clip(Explain(child, slot, life, now) ?? ""))
         {
             Datacenter = slot.Datacenter.Length > 0 ? slot.Datacenter : null,
         };
     }
 
     /// <summary>Why the job does not start at once; null if it does, or nothing is known.</summary>
-    private string? WaitOf(LedgerJob job, Instant now)
+    private string? DescribeWait(LedgerJob job, Instant now)
     {
         var work = works.Find(job.Id);
         string? reasons = null;
         for (var slot = 0; slot < job.Slots.Count; slot++)
         {
-            if (PhaseOf(job, job.Slots[slot], work?.Slots[slot]) != SlotPhase.Queued) continue;
-            var reason = PhaseOf(job, job.Slots[slot], work?.Slots[slot], now).Reason;
-            if (work?.Slots[slot].Phase is Phase.Holding) reason = $"{job.Slots[slot].Datacenter} {reason}";
+            if (GetPhase(job, job.Slots[slot], work?.Slots[slot]) != SlotPhase.Queued) continue;
+            var reason = Explain(job, job.Slots[slot], work?.Slots[slot], now);
+            if (work?.Slots[slot].Phase is LifePhase.Holding)
+                reason = $"{job.Slots[slot].Datacenter} {reason}";
             reasons = reasons is null ? reason : $"{reasons}; {reason}";
         }
 
         return reasons is null ? null : JobLimits.Clip(reasons);
     }
 
-    private static IReadOnlyList<DecisionNote> DecisionsOf(LedgerJob job, JobWork? work)
+    private static IReadOnlyList<DecisionNote> ListDecisions(LedgerJob job, JobWork? work)
     {
         var used = job.Slots.Sum(slot => RetriesOf(job, slot, work?.Slots[slot.Slot]));
         var (all, each) = (job.Terms.RetryBudget, job.Terms.RetryBudgetPerWorkflow);
@@ -146,22 +150,23 @@ internal sealed class JobStatuses(
         return used == 0 ? notes : [.. notes, new(DecisionNote.Retries, text)];
     }
 
-    private static IEnumerable<string> DatacentersOf(LedgerJob job) => job.Slots
+    private static IEnumerable<string> ListDatacenters(LedgerJob job) => job.Slots
         .Select(slot => slot.Datacenter).Where(name => name.Length > 0).Distinct(StringComparer.Ordinal);
 
-    private SlotStatus StatusOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    private SlotStatus GetStatus(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
-        var (phase, reason) = PhaseOf(job, slot, work, now);
+        var phase = GetPhase(job, slot, life);
+        var reason = Explain(job, slot, life, now) ?? "running";
         var workflows = slot.Outcome is { } outcome
             ? [.. outcome.Workflows.Select(result => result.ToProgress())]
-            : job.IsEnded ? job.GetKeptNumbers(slot) : work?.Workflows ?? [];
-        var silence = loadEnds.SilenceOf(job, slot, work, now);
+            : job.IsEnded ? job.GetKeptNumbers(slot) : life?.Workflows ?? [];
+        var silence = loadEnds.GetSilence(job, slot, life, now);
         return new SlotStatus(slot.Slot, slot.Datacenter, phase, reason, slot.Outcome, workflows)
         {
-            Wait = WaitOf(job, slot, phase, work, now),
+            Wait = GetWait(job, slot, phase, life, now),
             Moved = slot.Moved,
             SilentFor = silence,
-            LoadUntil = loadEnds.UntilOf(job, slot, work, now),
+            LoadUntil = loadEnds.GetWallEnd(job, slot, life, now),
             IsUnheard = workflows.Count == 0 && (job.LacksNumbersOf(slot)
                 ? job.IsEnded || job.IsCancelling || silence is not null || IsInherited(slot.KeyIn(job.Id))
                 : job.IsRestored && slot.Stage == SlotStage.Unassigned),
@@ -170,18 +175,19 @@ internal sealed class JobStatuses(
         };
     }
 
-    private Wait? WaitOf(LedgerJob job, LedgerSlot slot, SlotPhase phase, SlotWork? work, Instant now)
+    private Wait? GetWait(LedgerJob job, LedgerSlot slot, SlotPhase phase, SlotLife? life, Instant now)
     {
         if (job.IsEnded || slot.Outcome is not null) return null;
         if (job.AwaitsBefore) return new Wait(WaitReason.Dependencies, slot.Since);
         if (job.IsCancelling && slot.IsOpen)
-            return new Wait(WaitReason.Stop, job.Since, deadlines.At(job, now));
-        if (IsOutOfContact(work, now))
+            return new Wait(WaitReason.Stop, job.Since, deadlines.GetWallEnd(job, now));
+        if (IsOutOfContact(life, now))
         {
-            var until = Instant.Sooner(
-                SlotLosses.MovesAt(job, slot, work) ?? Instant.Never, deadlines.EndOf(job, now));
+            var moves = new LedSlot(job, slot, life).FindObstacle() == MoveObstacle.None;
+            var movesAt = moves ? life.StoppedAt : null;
+            var until = Instant.Sooner(movesAt ?? Instant.Never, deadlines.GetEnd(job, now));
             var wall = replicas.Clock.At(now);
-            return new Wait(WaitReason.Contact, wall + (work.HeardAt - now), wall + (until - now));
+            return new Wait(WaitReason.Contact, wall + (life.HeardAt - now), wall + (until - now));
         }
 
         return phase switch
@@ -189,107 +195,107 @@ internal sealed class JobStatuses(
             SlotPhase.Unassigned => new Wait(WaitReason.Datacenter, slot.Since),
             SlotPhase.Reserving => new Wait(WaitReason.Reservation, slot.Since),
             SlotPhase.Starting => new Wait(WaitReason.Start, slot.Since),
-            SlotPhase.Queued when work!.Workflows.Count == 0 =>
-                new Wait(WaitReason.Cores, slot.Since, CoresAt(work, now)),
+            SlotPhase.Queued when life is { Workflows.Count: 0 } =>
+                new Wait(WaitReason.Cores, slot.Since, CoresAt(life, now)),
             SlotPhase.Queued or SlotPhase.Running or SlotPhase.Reported => null,
             _ => throw new UnreachableException($"unhandled {phase}"),
         };
     }
 
-    private WallTime? CoresAt(SlotWork work, Instant now) =>
-        ExpectedAt(work) is { } at ? replicas.Clock.At(now) + (at - now) : null;
+    private WallTime? CoresAt(SlotLife life, Instant now) =>
+        ExpectedAt(life) is { } at ? replicas.Clock.At(now) + (at - now) : null;
 
-    private static Instant? ExpectedAt(SlotWork? work) =>
-        work?.Phase is Phase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
+    private static Instant? ExpectedAt(SlotLife? life) =>
+        life?.Phase is LifePhase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
 
-    private SlotPhase PhaseOf(LedgerJob job, LedgerSlot slot, SlotWork? work) =>
+    private SlotPhase GetPhase(LedgerJob job, LedgerSlot slot, SlotLife? life) =>
         slot.Stage switch
         {
             SlotStage.Unassigned => SlotPhase.Unassigned,
-            SlotStage.Assigned => work?.Phase switch
+            SlotStage.Assigned => life?.Phase switch
             {
-                Phase.Holding when !OthersOf(job, slot).Any() => SlotPhase.Starting,
-                Phase.Holding or Phase.Queued => SlotPhase.Queued,
+                LifePhase.Holding when !ListUnready(job, slot).Any() => SlotPhase.Starting,
+                LifePhase.Holding or LifePhase.Queued => SlotPhase.Queued,
                 _ => SlotPhase.Reserving,
             },
-            SlotStage.Starting when work?.Phase is not Phase.Running => SlotPhase.Starting,
-            SlotStage.Starting => IsQueued(work) ? SlotPhase.Queued : SlotPhase.Running,
+            SlotStage.Starting when life?.Phase is not LifePhase.Running => SlotPhase.Starting,
+            SlotStage.Starting => IsQueued(life) ? SlotPhase.Queued : SlotPhase.Running,
             SlotStage.Reported or SlotStage.Closed or SlotStage.Lost => SlotPhase.Reported,
             _ => throw new UnreachableException($"unhandled {slot.Stage}"),
         };
 
-    private (SlotPhase Phase, string Reason) PhaseOf(
-        LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    /// <summary>Why the slot waits or has ended; null if it simply runs.</summary>
+    private string? Explain(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
-        var phase = PhaseOf(job, slot, work);
-        if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
-        if (job.IsEnded) return (phase, "the job ended before a result came");
-        if (job.IsHeld) return (phase, "held after a restore");
-        if (job.AwaitsBefore) return (phase, "waiting for the job's before steps");
-        if (job.AwaitsAfter && !slot.IsOpen) return (phase, "its load will not start");
-        if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
-        if (IsOutOfContact(work, now))
-            return (phase, $"{slot.Datacenter} does not answer; "
-                + (SlotLosses.Outlook(job, slot, work) ?? "it starts no new work until a gate reaches it"));
-        return (phase, phase switch
+        if (slot.Outcome is { } outcome) return outcome.Reason;
+        if (job.IsEnded) return "the job ended before a result came";
+        if (job.IsHeld) return "held after a restore";
+        if (job.AwaitsBefore) return "waiting for the job's before steps";
+        if (job.AwaitsAfter && !slot.IsOpen) return "its load will not start";
+        if (job.IsCancelling && slot.IsOpen) return $"waiting for {slot.Datacenter} to stop";
+        if (IsOutOfContact(life, now))
+            return $"{slot.Datacenter} does not answer; {DescribeOutlook(new LedSlot(job, slot, life))}";
+
+        var workflows = life?.Workflows ?? [];
+        return GetPhase(job, slot, life) switch
         {
             SlotPhase.Unassigned =>
-                $"waiting for a datacenter{Detail((work?.Phase as Phase.Unplaced)?.Reason)}",
+                $"waiting for a datacenter{Detail((life?.Phase as LifePhase.Unplaced)?.Reason)}",
             SlotPhase.Reserving => $"waiting for {slot.Datacenter} to reserve cores{Silence(slot, now)}",
             SlotPhase.Starting => $"waiting for {slot.Datacenter} to start{Silence(slot, now)}",
-            SlotPhase.Queued when IsHeldBack(work!) =>
+            SlotPhase.Queued when workflows.Any(workflow => workflow.Wait?.For == WaitReason.Contact) =>
                 $"{slot.Datacenter} waits for a gate to confirm that the job continues",
             SlotPhase.Queued when board.View(slot.Datacenter, now) is { IsFresh: true, Workers: 0 } =>
                 $"{slot.Datacenter} has no workers",
-            SlotPhase.Queued when work!.Phase is Phase.Holding =>
-                $"has its cores; waits to start together with {string.Join(" and ", OthersOf(job, slot))}",
-            SlotPhase.Queued => WaitingFor(job, slot, work!, now),
-            SlotPhase.Running => RunningFor(work!),
+            SlotPhase.Queued when life?.Phase is LifePhase.Holding =>
+                $"has its cores; waits to start together with {string.Join(" and ", ListUnready(job, slot))}",
+            SlotPhase.Queued => DescribeQueue(job, slot, life, now),
+            SlotPhase.Running when workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running) => null,
+            SlotPhase.Running => workflows.FirstOrDefault(one => one.Phase == WorkflowPhase.Retrying)?.Reason,
             SlotPhase.Reported => "",
-            _ => throw new UnreachableException($"unhandled {phase}"),
-        });
+        };
     }
 
+    /// <summary>What happens to the part of a silent slot.</summary>
+    private static string DescribeOutlook(LedSlot slot) => slot.FindObstacle() switch
+    {
+        MoveObstacle.None => "its part moves when its load has surely stopped",
+        MoveObstacle.NotWanted => "it starts no new work until a gate reaches it",
+        MoveObstacle.NoRetries => "its part cannot move, because no retries are left",
+        MoveObstacle.NoSlots => $"its part cannot move, because the job has had {slot.Job.Slots.Count} slots",
+        MoveObstacle.WorkflowFailed => "its part cannot move, because a workflow has failed there",
+    };
+
     /// <summary>The slots that have no cores yet.</summary>
-    private IEnumerable<string> OthersOf(LedgerJob job, LedgerSlot slot) => job.RivalsOf(slot)
+    private IEnumerable<string> ListUnready(LedgerJob job, LedgerSlot slot) => job.RivalsOf(slot)
         .Where(other => other != slot && other.Stage <= SlotStage.Assigned)
-        .Where(other => works.Of(job, other).Phase is not Phase.Holding)
+        .Where(other => works.GetSlot(job, other.Slot).Life.Phase is not LifePhase.Holding)
         .Select(other => other.Datacenter.Length > 0 ? other.Datacenter : "a datacenter not yet chosen");
 
     /// <summary>Whether the slot runs in a datacenter that has fallen silent.</summary>
-    private static bool IsOutOfContact([NotNullWhen(true)] SlotWork? work, Instant now) =>
-        work is { Phase: Phase.Running } && work.IsSilent(now);
+    private static bool IsOutOfContact([NotNullWhen(true)] SlotLife? life, Instant now) =>
+        life is { Phase: LifePhase.Running } && life.IsSilent(now);
 
     /// <summary>Whether an earlier leader started the slot, and so got its reports.</summary>
-    private bool IsInherited(SlotKey slot) => deadlines.ClockOf(slot) is not { IsOwn: true };
+    private bool IsInherited(SlotKey slot) => deadlines.FindClock(slot) is not { IsOwn: true };
 
-    private static bool IsQueued(SlotWork work) => work.Workflows.Count > 0
-        && work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);
-
-    private static bool IsHeldBack(SlotWork work) =>
-        work.Workflows.Any(workflow => workflow.Wait?.For == WaitReason.Contact);
-
-    // If anything runs, say so; else say why the next attempt waits.
-    private static string RunningFor(SlotWork work) =>
-        work.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running)
-            ? "running"
-            : work.Workflows.FirstOrDefault(workflow => workflow.Phase == WorkflowPhase.Retrying)?.Reason
-                ?? "running";
+    private static bool IsQueued(SlotLife life) => life.Workflows.Count > 0
+        && life.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);
 
     private static string Detail(string? waiting) => string.IsNullOrEmpty(waiting) ? "" : $": {waiting}";
 
     /// <summary>What a reserved slot waits for: cores, workflows ahead, expected time.</summary>
-    private string WaitingFor(LedgerJob job, LedgerSlot slot, SlotWork work, Instant now)
+    private string DescribeQueue(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
-        if (work.Phase is not Phase.Queued queued) return $"waiting for free cores in {slot.Datacenter}";
-        var cores = CoreAsk.CoresOf(works.Of(job).NeedsOf(job.Spec).First);
+        if (life?.Phase is not LifePhase.Queued queued) return $"waiting for free cores in {slot.Datacenter}";
+        var cores = CoreAsk.CoresOf(works.GetOrAdd(job).GetDemand(job).Needs.First);
         var ahead = queued.Ahead switch
         {
             0 => "",
             1 => ", 1 workflow is ahead",
             _ => $", {queued.Ahead} workflows are ahead",
         };
-        var wait = ExpectedAt(work) is not { } at ? "; no worker can take it"
+        var wait = ExpectedAt(life) is not { } at ? "; no worker can take it"
             : at <= now ? ", expected soon"
             : $", expected in {Duration.FromSeconds(((at - now).Milliseconds + 999) / 1000)}";
         var needed = cores == 1 ? "1 free core" : $"{cores} free cores";

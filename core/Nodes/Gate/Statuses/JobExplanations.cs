@@ -2,10 +2,11 @@ using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Nodes.Gate.Slots;
+namespace Hyperscale.Det.Nodes.Gate.Statuses;
 
 /// <summary>Explains what a job waits for, and why it went where it is.</summary>
 internal sealed class JobExplanations(
@@ -19,11 +20,11 @@ internal sealed class JobExplanations(
     {
         var work = works.Find(job.Id);
         return new JobExplanation(
-            statuses.StatusOf(job, now),
+            statuses.GetStatus(job, now),
             job.Terms,
             job.Completion,
             job.IsEnded ? "" : CompletesWhen(job, now),
-            deadlines.At(job, now),
+            deadlines.GetWallEnd(job, now),
             [.. job.Slots.Select(slot => Explain(job, slot, work?.Slots[slot.Slot], now))])
         {
             Routing = routing.DecisionOf(job.Id) is { } decision ? LinesOf(decision, job) : [],
@@ -37,15 +38,15 @@ internal sealed class JobExplanations(
             .Where(note => !job.Notes.Contains(note)).Select(note => note.ToLine()),
     ];
 
-    private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
-        var told = work?.Workflows ?? [];
+        var told = life?.Workflows ?? [];
         return new SlotExplanation(
             slot.Slot,
             slot.Epoch,
             job.Retries.ShareOf(slot.Slot),
-            JobStatuses.RetriesOf(job, slot, work),
-            slot.Stage != SlotStage.Starting || (told.Count > 0 && !work!.IsSilent(now)),
+            JobStatuses.RetriesOf(job, slot, life),
+            slot.Stage != SlotStage.Starting || (told.Count > 0 && life?.IsSilent(now) == false),
             slot.Outcome is { } outcome
                 ? [.. outcome.Workflows.SelectMany(GrantsOf)]
                 : [.. told.SelectMany(GrantsOf)],

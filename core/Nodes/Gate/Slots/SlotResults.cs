@@ -1,0 +1,73 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>Stores a datacenter's last word on a slot: a refusal or a result.</summary>
+internal sealed class SlotResults(
+    Topology topology, SlotLookup lookup, JobWorks works, SlotLosses losses, DatacenterRouting routing,
+    PeerReleases releases)
+{
+    public NodeVerdict OnSlotRefused(NodeId from, Message.SlotRefused refused, Turn turn)
+    {
+        if (lookup.FindOrReject(from, refused, refused.Slot, turn, out var slot) is { } rejection)
+            return rejection;
+        if (slot.Life.Proposed is not null) return NodeVerdict.Duplicate;
+        // The slot did start, so the refusal is outdated, or the manager contradicts itself.
+        var hasStarted = slot.Life.Phase is LifePhase.Running || slot.Stored.Saved is not null;
+        if (slot.Life.Phase is LifePhase.Lost || (hasStarted && !slot.IsUnwanted))
+            return turn.Ignore(from, refused, NodeVerdict.Stale);
+
+        var isProposed = works.Propose(slot, new JobCommand.SlotReleased(slot.Key, refused.Reason), turn);
+        return isProposed ? NodeVerdict.Accepted : NodeVerdict.Overloaded;
+    }
+
+    public NodeVerdict OnSlotFinished(NodeId from, Message.SlotFinished finished, Turn turn)
+    {
+        var key = finished.Slot;
+        if (lookup.FindOrReject(from, finished, key, turn, out var slot) is { } rejection)
+        {
+            // The result is known or no longer needed.
+            if (rejection is NodeVerdict.Duplicate or NodeVerdict.Stale) lookup.Acknowledge(from, key, turn);
+            return rejection;
+        }
+
+        var outcome = finished.Outcome;
+        if (outcome.Workflows.Any(result => result.Workflow >= slot.Job.Spec.Workflows.Count))
+            return turn.Ignore(from, finished, NodeVerdict.Refused);
+        if (slot.Life.Proposed is not null) return NodeVerdict.Duplicate;
+        // The outcome is stored after the move, when the manager sends it again.
+        if (losses.TryMoveEnded(slot, outcome, turn.Now)) return NodeVerdict.Unready;
+        if (!works.Propose(slot, CreateEntry(slot, outcome), turn, from)) return NodeVerdict.Overloaded;
+
+        routing.OnFinished(key.Job, key.Slot, slot.Datacenter, finished.Held, turn.Now);
+        return NodeVerdict.Accepted;
+    }
+
+    /// <summary>The result is committed, whether the job had a use for it or not.</summary>
+    public void Acknowledge(NodeId reporter, SlotKey slot, JobVerdict verdict, Turn turn)
+    {
+        lookup.Acknowledge(reporter, slot, turn);
+        if (verdict != JobVerdict.Applied)
+            turn.Tell(new TelemetryEvent.Ignored(reporter, "SlotFinished", verdict.ToString()));
+    }
+
+    private JobCommand CreateEntry(LedSlot slot, SlotOutcome outcome)
+    {
+        // Before the start there is no result: the datacenter gave the reservation up.
+        if (slot.Stored.Stage == SlotStage.Assigned && !slot.IsUnwanted)
+            return new JobCommand.SlotReleased(slot.Key, outcome.Reason);
+        if (slot.Stored.Outcome is { } atLoss) outcome = LastNumbers.TrimLate(atLoss, outcome);
+        return new JobCommand.SlotReported(slot.Key, outcome) { JoinsCancelled = MayJoin(slot.Job) };
+    }
+
+    /// <summary>Whether the outcome may join the job after its end as cancelled. That end may be in the log
+    /// before it. A gate of an older release would drop the outcome, and then differ from the
+    /// others.</summary>
+    private bool MayJoin(LedgerJob job) =>
+        job.CancelledAt is not null && topology.ReplicasOfGroup(job.Id.Group).All(releases.JoinsLateNumbers);
+}

@@ -1,0 +1,138 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>Tells datacenters to reserve, start and cancel slots, until they answer.</summary>
+internal sealed class SlotSender(
+    Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works,
+    JobDeadlines deadlines, DatacenterBoard board, DatacenterRouting routing)
+{
+    /// <summary>Why a datacenter is told to cancel a slot of the job.</summary>
+    public static string DescribeCancellation(LedgerJob job)
+    {
+        if (job.IsEnded) return JobLimits.Clip($"the job has ended: {job.Reason}");
+        if (job.Once?.Verdict is { } verdict) return JobLimits.Clip($"the load has ended: {verdict.Reason}");
+        return job.Crossed is null ? "the job was cancelled" : "a threshold was crossed";
+    }
+
+    public void Reserve(LedSlot slot, Turn turn) => Send(slot, SlotCommand.Reserve, turn);
+
+    /// <summary>Starts the slot only with the lease: another gate may lead the group and have ended the
+    /// job.</summary>
+    public void Start(LedSlot slot, Turn turn)
+    {
+        if (replicas.HasLease(slot.Group, turn.Now)) Send(slot, SlotCommand.Start, turn);
+        else works.Timers.Wait(slot.Id, turn.Now + config.ResendInterval);
+    }
+
+    /// <summary>After the job's end, the gate tries only for a limited time.</summary>
+    public void Cancel(LedSlot slot, Turn turn)
+    {
+        if (slot.Job.IsEnded && turn.Now >= works.GetOrAdd(slot.Job).BeginCancelTerm(turn.Now)) return;
+        Send(slot, SlotCommand.Cancel, turn);
+    }
+
+    /// <summary>The connection to a manager broke: sends again what it did not answer.</summary>
+    public void OnPeerLost(NodeId peer, Instant now)
+    {
+        foreach (var slot in works.Timers.ListUnanswered(peer)) Resend(slot, now);
+    }
+
+    /// <summary>A datacenter is heard: sends again what it has not answered for long.</summary>
+    public void OnHeard(string datacenter, Instant now)
+    {
+        var managers = topology.Datacenter(datacenter)?.Managers ?? [];
+        foreach (var slot in managers.SelectMany(works.Timers.ListUnanswered))
+            if (works[slot].Sent > 2) Resend(slot, now);
+    }
+
+    /// <summary>The asked manager does not lead. True if it has named a leader that is new to this gate.
+    /// </summary>
+    public bool TryRedirect(LedSlot slot, Message.NotPrimary told, Instant now)
+    {
+        slot.Life.OnSendExcused();
+        if (board.OnPrimaryTold(slot.Datacenter, told.Primary, told.View)) return true;
+
+        // The primary did not answer, but the datacenter is alive: ask again soon.
+        if (works.Timers.Has(slot.Id)) works.Timers.Wait(slot.Id, now + config.ResendInterval);
+        return false;
+    }
+
+    private void Resend(SlotId slot, Instant now)
+    {
+        works[slot].OnSendExcused();
+        works.Timers.Wait(slot, now);
+    }
+
+    private void Send(LedSlot slot, SlotCommand command, Turn turn)
+    {
+        var isCancel = command == SlotCommand.Cancel;
+        Invariant.Holds(isCancel == slot.IsUnwanted);
+        var datacenter = topology.Datacenter(slot.Datacenter);
+        if (datacenter is null)
+        {
+            // The datacenter was removed from the configuration, so it is as good as silent.
+            works.Timers.Wait(slot.Id, turn.Now + PlacementBackoff.Max);
+            return;
+        }
+
+        var silences = slot.Life.CountUnanswered(command);
+        var manager = board.ManagerFor(datacenter, silences);
+        // The answer to a cancellation is the result, which comes only when all workloads have ended.
+        if (silences > 0 && !isCancel) routing.OnUnanswered(slot.Life.Asked, turn.Now);
+        else if (command == SlotCommand.Reserve)
+            routing.OnDispatched(CreateDispatch(slot.Job, slot.Stored, turn.Now), datacenter, turn.Now);
+
+        slot.Life.OnSent(command, manager);
+        var fence = replicas.FenceOf(slot.Group);
+        turn.Send(manager, command switch
+        {
+            SlotCommand.Reserve => CreateReservation(slot.Job, slot.Stored, fence),
+            SlotCommand.Start => new Message.StartSlot(slot.Key, fence),
+            SlotCommand.Cancel => new Message.CancelSlot(slot.Key, fence, DescribeCancellation(slot.Job)),
+        });
+        works.Timers.Ask(slot.Id, manager, turn.Now + config.ResendAfter(slot.Life.Sent));
+    }
+
+    private SlotDispatch CreateDispatch(LedgerJob job, LedgerSlot slot, Instant now)
+    {
+        var shape =
+            slot.Moved is null ? works.GetOrAdd(job).GetShape(job) : JobShape.Of(job.WorkflowsOf(slot));
+        return new SlotDispatch(job.Id, slot.Slot, shape, deadlines.GetEnd(job, now));
+    }
+
+    private Message.ReserveSlot CreateReservation(LedgerJob job, LedgerSlot slot, long fence)
+    {
+        var terms = job.Terms;
+        RetryShare? share = terms.RetryBudget == 0
+            ? null
+            : new RetryShare(terms.RetryBudget, terms.RetryBudgetPerWorkflow, job.Retries.ShareOf(slot.Slot));
+        return new Message.ReserveSlot(slot.KeyIn(job.Id), fence, CreateSpec(job, slot), job.Key, share)
+        {
+            Submitted = jobs.RootOf(job).Submitted,
+        };
+    }
+
+    /// <summary>Datacenters get no terms, so the spec carries the limit that applies. Of the job's
+    /// <c>before</c> and <c>after</c> steps they get only the values.</summary>
+    private JobSpec CreateSpec(LedgerJob job, LedgerSlot slot)
+    {
+        var isPlain = job is { Once: null, Parent: null, Spec.Datacenters.HasParts: false };
+        if (isPlain && job.Spec.StopWithoutGate == job.Terms.StopWithoutGate) return job.Spec;
+        return job.Spec with
+        {
+            StopWithoutGate = job.Terms.StopWithoutGate,
+            // A part that has moved waits for no other.
+            Datacenters = slot.Moved is null ? job.Spec.Datacenters : job.Spec.Datacenters.AnyOne(),
+            Workflows = job.WorkflowsOf(slot),
+            Before = null,
+            After = null,
+            Given = jobs.GivenTo(job),
+        };
+    }
+}
