@@ -38,11 +38,11 @@ public sealed class CoreReferencesTests
     [Fact]
     public void Shell_and_simulator_do_not_know_each_other()
     {
-        var shell = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "hyperscale.dll"));
+        var shell = ShellAssemblies.All.SelectMany(assembly => assembly.GetReferencedAssemblies());
         var sim = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "hyperscale-sim.dll"));
 
-        Assert.DoesNotContain("hyperscale-sim", ReferencedMembers.Assemblies(shell));
-        Assert.DoesNotContain("hyperscale", ReferencedMembers.Assemblies(sim));
+        Assert.DoesNotContain("hyperscale-sim", shell.Select(used => used.Name));
+        Assert.DoesNotContain(ReferencedMembers.Assemblies(sim), ShellAssemblies.IsInProgram);
     }
 
     [Theory]

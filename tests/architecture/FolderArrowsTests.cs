@@ -44,7 +44,7 @@ public sealed partial class FolderArrowsTests
 
         Assert.DoesNotContain(
             generator.GetCustomAttributes<InternalsVisibleToAttribute>(),
-            friend => friend.AssemblyName == "hyperscale");
+            friend => ShellAssemblies.IsInProgram(friend.AssemblyName));
         Assert.Equal(
             [
                 "BeforeAfterIteration", "DataTable", "HttpLoadCommand", "RequestRules", "ResponseQueries",
@@ -64,9 +64,9 @@ public sealed partial class FolderArrowsTests
 
     [Fact]
     public void The_load_generator_uses_neither_the_web_server_nor_hosting() => Rule.IsKept(
-        from library in ShellAssemblies.Libraries
+        from library in ShellAssemblies.LoadLibraries
         from used in library.GetReferencedAssemblies()
-        where ServerAssembly().IsMatch(used.Name!)
+        where ServerAssembly().IsMatch(used.Name!) || ShellAssemblies.IsInProgram(used.Name!)
         select $"{library.GetName().Name} uses {used.Name}");
 
     [Fact]
@@ -162,6 +162,6 @@ public sealed partial class FolderArrowsTests
     [GeneratedRegex(@"""/(proc|sys)\b|RawSocketOption")]
     private static partial Regex LinuxOnly();
 
-    [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)|^hyperscale$")]
+    [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)")]
     private static partial Regex ServerAssembly();
 }

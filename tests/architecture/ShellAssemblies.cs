@@ -5,7 +5,17 @@ namespace Hyperscale.Det.Tests.Architecture;
 /// <summary>The compiled projects below <c>shell</c>.</summary>
 internal static class ShellAssemblies
 {
-    public static readonly IReadOnlyList<Assembly> Libraries =
+    /// <summary>The command line and the libraries that run a node.</summary>
+    public static readonly IReadOnlyList<Assembly> Program =
+    [
+        Assembly.Load("hyperscale"),
+        Assembly.Load("Hyperscale.Det.Node"),
+        Assembly.Load("Hyperscale.Det.Workloads"),
+        Assembly.Load("Hyperscale.Det.Io"),
+    ];
+
+    /// <summary>The libraries that a load process needs.</summary>
+    public static readonly IReadOnlyList<Assembly> LoadLibraries =
     [
         Assembly.Load("Hyperscale.Det.LoadGenerator"),
         Assembly.Load("Hyperscale.Det.WorkloadPipe"),
@@ -13,5 +23,7 @@ internal static class ShellAssemblies
     ];
 
     public static readonly IReadOnlyList<Assembly> All =
-        [typeof(Shell.Cli.CliProgram).Assembly, typeof(Testing.LoadTest).Assembly, .. Libraries];
+        [.. Program, typeof(Testing.LoadTest).Assembly, .. LoadLibraries];
+
+    public static bool IsInProgram(string name) => Program.Any(assembly => assembly.GetName().Name == name);
 }
