@@ -23,10 +23,14 @@ public static class CauseTexts
     internal static CancelCause ReadCause(CancelCause decoded, string? reason)
     {
         if (decoded != CancelCause.Other || reason is null) return decoded;
+        // Other reasons may quote these sentences after a colon.
+        if (reason.Contains(": ", StringComparison.Ordinal)) return CancelCause.Other;
         if (reason.EndsWith(PartMoves, StringComparison.Ordinal)) return CancelCause.PartMoves;
         return reason.EndsWith(NoGate, StringComparison.Ordinal) ? CancelCause.NoGate : CancelCause.Other;
     }
 
-    internal static bool SaysExhausted(string reason) =>
-        reason.EndsWith(NoRetriesLeft, StringComparison.Ordinal);
+    /// <summary>A cancelled attempt only quotes why its job has ended.</summary>
+    internal static bool SaysExhausted(AttemptOutcome outcome) =>
+        outcome.State != AttemptState.Cancelled
+        && outcome.Reason.EndsWith(NoRetriesLeft, StringComparison.Ordinal);
 }

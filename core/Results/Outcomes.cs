@@ -106,7 +106,7 @@ public sealed partial record AttemptOutcome(
             : this;
 
     private AttemptOutcome AfterRead(ref FieldReader _) =>
-        CauseTexts.SaysExhausted(Reason) ? this with { IsExhausted = true } : this;
+        CauseTexts.SaysExhausted(this) ? this with { IsExhausted = true } : this;
 
     // Steps that run once may change the target, so only a loss is a reason to repeat them.
     private bool IsRetriedIn(WorkflowSpec workflow) =>
@@ -313,8 +313,6 @@ public sealed partial record SlotOutcome(
                 reader.Fail($"workflows[{i}] is out of order");
         }
 
-        // A failure may quote such a sentence.
-        if (State != SlotState.Cancelled) return this;
         return this with { Cause = CauseTexts.ReadCause(Cause, Reason) };
     }
 }

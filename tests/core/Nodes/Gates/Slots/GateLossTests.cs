@@ -79,6 +79,7 @@ public sealed class GateLossTests
     [InlineData("any words", CancelCause.PartMoves, true)]
     [InlineData("any words", CancelCause.NoGate, true)]
     [InlineData("an operator stopped the load", CancelCause.Other, false)]
+    [InlineData("the load has ended: west could not run its part of the load", CancelCause.Other, false)]
     // Older managers send only these sentences.
     [InlineData("east coast could not run its part of the load", CancelCause.Other, true)]
     [InlineData(
