@@ -33,4 +33,9 @@ public static class CauseTexts
     internal static bool SaysExhausted(AttemptOutcome outcome) =>
         outcome.State != AttemptState.Cancelled
         && outcome.Reason.EndsWith(NoRetriesLeft, StringComparison.Ordinal);
+
+    /// <summary>An older manager says only with an empty reason that an ended workflow has completed.
+    /// </summary>
+    internal static bool HasCompleted(WorkflowProgress ended) =>
+        ended.HasCompleted ?? ended.Reason.Length == 0;
 }

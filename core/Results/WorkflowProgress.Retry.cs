@@ -20,7 +20,8 @@ public sealed partial record WorkflowProgress
     [Field(22)]
     public bool IsLost { get; init; }
 
-    /// <summary>Whether it has ended without completing. Only then does an ended workflow have a reason.
+    /// <summary>Whether its last attempt has completed; null before its end, and from older managers.
     /// </summary>
-    internal bool HasFailed => Phase == WorkflowPhase.Ended && Reason.Length > 0;
+    [Field(23)]
+    public bool? HasCompleted { get; init; }
 }

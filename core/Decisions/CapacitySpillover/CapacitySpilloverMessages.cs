@@ -88,6 +88,9 @@ public interface ISpilloverView
     /// <summary>Whether no other gate leads jobs.</summary>
     bool LeadsAll { get; }
 
+    /// <summary>Whether the operator lets jobs leave full datacenters.</summary>
+    bool IsEnabled { get; }
+
     bool HasIdleCores(Instant now);
 
     /// <summary>The datacenters with idle cores, less the debits. They are copies to try moves on.</summary>

@@ -27,14 +27,13 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
     /// <inheritdoc cref="DatacenterCapacityAggregator.DebitedIn"/>
     public long DebitedIn(DatacenterName datacenter, Instant now) => _cores.DebitedIn(datacenter, now);
 
-    /// <summary>Whether a waiting slot may move to another datacenter that has cores for it. If the job
+    /// <summary>Whether a waiting slot may move to idle cores that the router ranks lower. If the job
     /// prefers only the first one, the shorter wait must be worth it.</summary>
     /// <param name="wait">Time waited so far plus the expected wait.</param>
     public bool MayLeave(SpilloverPlace from, SpilloverPlace to, int cores, Duration wait, Instant now)
     {
-        if (!config.IsSpilloverEnabled) return false;
         if (!from.IsPreferred || to.IsPreferred) return true;
-        // Only cores and distance count here; health was judged when the job was routed.
+        // Only cores and distance count here; the list of eligible datacenters has judged health.
         var home = View(from.Name, cores, now, isKept: false);
         var full = home with { AvailableCores = 0, EstimatedWait = wait, IsFresh = true };
         SpilloverCandidate other = new(View(to.Name, cores, now, isKept: false), to.RttMs);

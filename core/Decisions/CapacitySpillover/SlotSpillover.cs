@@ -97,7 +97,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
     /// nothing.</summary>
     private List<Move> Choose(SortedKeys<(WallTime Submitted, JobId Id)> queue, Instant now)
     {
-        if (queue.Count == 0) return [];
+        if (queue.Count == 0 || !gate.IsEnabled) return [];
         List<Move> moves = [];
         var rooms = gate.DraftRooms(now);
         var bids = _bids.Values.Where(other => now < other.Until).SelectMany(other => other.Bids)
@@ -133,20 +133,25 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     private IDraftRoom? ChooseRoom(QueuedSlot slot, List<IDraftRoom> rooms, Instant now)
     {
-        var open = rooms.FindAll(room => MayGo(slot, room, now));
+        var open = rooms.FindAll(room => IsWorthATry(slot, room));
         if (open.Count == 0) return null;
-        return gate.ListEligible(slot, now).SelectMany(name => open.Where(room => room.Name == name))
-            .FirstOrDefault();
+        var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
+        // A new job would go to those that rank above the slot's own datacenter.
+        var ranksHigher = true;
+        foreach (var name in gate.ListEligible(slot, now))
+        {
+            if (name == slot.Datacenter) ranksHigher = false;
+            var to = open.Find(room => room.Name == name);
+            if (to is not null && (ranksHigher || gate.MayLeave(slot, to, slot.Waited + left, now)))
+                return to;
+        }
+
+        return null;
     }
 
-    private bool MayGo(QueuedSlot slot, IDraftRoom to, Instant now)
-    {
-        if (to.Name == slot.Datacenter) return false;
-        // After a refusal or a lost race only news of the datacenter is worth another try.
-        if (to.At <= slot.MovedAt) return false;
-        var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
-        return gate.MayLeave(slot, to, slot.Waited + left, now);
-    }
+    // After a refusal or a lost race only news of the datacenter is worth another try.
+    private static bool IsWorthATry(QueuedSlot slot, IDraftRoom to) =>
+        to.Name != slot.Datacenter && !(to.At <= slot.MovedAt);
 
     private sealed record Move(SlotId Place, string To, IReadOnlyList<CoreBid> Bids);
 }

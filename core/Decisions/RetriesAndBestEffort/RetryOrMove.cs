@@ -17,6 +17,11 @@ public static class RetryOrMove
             .Append(isLeaving ? PartLack.Cores : PartLack.None).Max();
     }
 
+    /// <summary>At the gate: a datacenter without workers lacks everything, whatever its manager says.
+    /// Managers before protocol 4.12 say nothing.</summary>
+    public static PartLack CorrectLack(PartLack told, bool hasWorkers) =>
+        hasWorkers ? told : PartLack.Everything;
+
     /// <summary>At the gate and in its ledger: what keeps a part from moving. The part of a silent datacenter
     /// moves if nothing does.</summary>
     public static MoveObstacle FindObstacle(

@@ -20,6 +20,8 @@ public sealed partial class DatacenterRouting
     /// counts.</summary>
     public Duration SilenceMax => _config.Capacity.HeartbeatInterval * 2;
 
+    public bool IsSpilloverEnabled => _config.Capacity.IsSpilloverEnabled;
+
     /// <summary>Keeps the routing decision of a job.</summary>
     public void Remember(JobId job, RoutingDecision decision)
     {

@@ -75,12 +75,10 @@ internal sealed partial class JobRetries(
 
     private RunningPart DescribePart(LedSlot slot, PartLack lack, Instant now)
     {
-        // A manager before protocol 4.12 says it only with its heartbeat.
-        if (board.View(slot.Datacenter, now) is { IsFresh: true, IsGathering: false, Workers: 0 })
-            lack = PartLack.Everything;
-        return lack == PartLack.None
-            ? default
-            : new RunningPart(lack, eligibility.HasRoomElsewhere(slot, now), slot.FindObstacle());
+        var isEmpty = board.View(slot.Datacenter, now) is { IsFresh: true, IsGathering: false, Workers: 0 };
+        lack = RetryOrMove.CorrectLack(lack, hasWorkers: !isEmpty);
+        if (lack == PartLack.None || slot.Term is null) return default;
+        return new RunningPart(lack, eligibility.HasRoomElsewhere(slot, now), slot.FindObstacle());
     }
 
     /// <summary>An older gate may get the outcome, and it moves only a part that has stopped for lack of a

@@ -17,6 +17,7 @@ internal sealed class SlotCommits(
     /// <summary>The slot's life still has the phase from before the entry.</summary>
     public void OnCommitted(SlotKey key, AppliedEntry applied, Turn turn)
     {
+        // Entries of earlier leaders are applied before this gate leads, so this one is its own.
         var life = works[new SlotId(key.Job, key.Slot)];
         var proposal = life.OnCommitted();
         if (proposal.Reporter is { } reporter) results.Acknowledge(reporter, key, applied.Verdict, turn);

@@ -34,8 +34,12 @@ internal sealed class SlotEligibility(JobWorks works, DatacenterBoard board, Dat
         List(job, job.Spec.Datacenters, taken: [], refusals: [], now);
 
     /// <summary>For a slot that has no datacenter, or may stay in its own.</summary>
-    public EligibleDatacenters ListForSlot(LedSlot slot, Instant now) =>
-        List(slot.Job, GetChoice(slot.Job, slot.Stored), ListTaken(slot), slot.Stored.Refusals, now);
+    public EligibleDatacenters ListForSlot(LedSlot slot, Instant now)
+    {
+        // A datacenter that has the slot now no longer refuses it.
+        var refusals = slot.Stored.Refusals.Where(refusal => refusal.Datacenter != slot.Datacenter).ToList();
+        return List(slot.Job, GetChoice(slot.Job, slot.Stored), ListTaken(slot), refusals, now);
+    }
 
     /// <summary>For a slot that must leave its datacenter.</summary>
     /// <param name="forgetsRefusals">Whether the slot's refusals are too old to count.</param>

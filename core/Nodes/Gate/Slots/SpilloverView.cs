@@ -14,6 +14,8 @@ internal sealed class SpilloverView(
 {
     public bool LeadsAll => replicas.Led.Count == topology.LedgerGroups;
 
+    public bool IsEnabled => routing.IsSpilloverEnabled;
+
     public bool HasIdleCores(Instant now) => board.Rooms(now).Any();
 
     public List<IDraftRoom> DraftRooms(Instant now) =>

@@ -209,6 +209,8 @@ public sealed class GateMovingTests
     [Fact]
     public void A_job_stays_in_a_datacenter_that_it_prefers_until_leaving_is_worth_it()
     {
+        // Its free core is kept for an older job, which a new job would not know either.
+        Report("east", East, free: 1);
         var key = Waiting(Specs.Job(preferred: ["east"]), Duration.FromSeconds(20));
         Report("west", West, free: 1);
         Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
@@ -218,11 +220,23 @@ public sealed class GateMovingTests
         {
             _bench.Pass(Duration.FromSeconds(9));
             _bench.Receive(East, new Message.SlotHeld(key, new BootId(1), question));
-            Report("east", East, free: 0);
+            Report("east", East, free: 1);
         }
 
         Report("west", West, free: 1);
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
+    }
+
+    [Fact]
+    public void A_waiting_job_leaves_a_full_datacenter_that_it_prefers_as_a_new_one_would()
+    {
+        Report("east", East, free: 0);
+        var key = Waiting(Specs.Job(preferred: ["east"]), Duration.FromSeconds(20));
+
+        Report("west", West, free: 2);
+
+        Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
+        Assert.Equal("west", _bench.Job(_bench.Submit(Specs.Job(preferred: ["east"]))).Slots[0].Datacenter);
     }
 
     [Fact]
