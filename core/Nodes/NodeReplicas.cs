@@ -42,6 +42,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     // The groups that this node leads, with the view. The view is the fence of its commands.
     private readonly SortedMap<int, long> _led = [];
+    private readonly DiskWatch _disk = new();
+    private bool _lacksRoom;
     private bool _isSnapshotStoring;
     private bool _isLeadershipNews;
     private Instant? _inQuorumAt;
@@ -59,7 +61,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <inheritdoc cref="Message.ReplicaHeartbeat.Misses"/>
     public IReadOnlyList<string> Misses { get; set; } = [];
 
-    public Instant NextDeadline => _replicas.NextDeadline;
+    public Instant NextDeadline => Instant.Sooner(_replicas.NextDeadline, _disk.NextDeadline);
 
     /// <summary>This node's replicas, one for each of its groups.</summary>
     public IReadOnlyCollection<VsrReplica> Groups => _replicas.Groups;
@@ -105,13 +107,23 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
         return _replicas.HasSpace(group) ? null : string.Join("", DiskAdvice);
     }
 
-    /// <summary>The nodes whose disks are full, as far as this one knows.</summary>
+    /// <summary>The nodes whose disks are full or hang, as far as this one knows.</summary>
     public IEnumerable<NodeId> FullDisks => _replicas.FullDisks;
 
-    /// <summary>Which disks are full and what to do: one sentence or none.</summary>
-    public IEnumerable<string> DiskAdvice => _replicas.FullDisks.Any()
-        ? [$"the disk of {string.Join(", ", _replicas.FullDisks)} is full; free some space on it"]
-        : [];
+    /// <summary>Whether its own disk hangs. For the ledgers that is the same as a full one.</summary>
+    public bool DiskHangs => _disk.Hangs;
+
+    /// <inheritdoc cref="LedgerReplicas.WaitsForDisks"/>
+    public bool WaitsForDisks(int group) => _replicas.WaitsForDisks(group);
+
+    /// <summary>Which disks store nothing and what to do: one sentence or none.</summary>
+    public IEnumerable<string> DiskAdvice => FullDisks.ToList() switch
+    {
+        [] => [],
+        [var self] when _lacksRoom => [$"the disk of {self} is full; free some space on it"],
+        [var self] when DiskHangs => [$"the disk of {self} hangs; check its device"],
+        var nodes => [$"the disk of {string.Join(", ", nodes)} is full or hangs; check it"],
+    };
 
     /// <summary>The index of the next entry that this node proposes.</summary>
     public long NextOp(int group) => _replicas.NextOp(group);
@@ -185,8 +197,11 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
         return NodeVerdict.Accepted;
     }
 
-    public NodeVerdict OnDiskSpaceChanged(NodeInput.DiskSpaceChanged disk, Turn turn) =>
-        ReplicaTraffic.VerdictOf(Step(new ReplicaInput.DiskSpaceChanged(disk.IsFull), turn));
+    public NodeVerdict OnDiskSpaceChanged(NodeInput.DiskSpaceChanged disk, Turn turn)
+    {
+        _lacksRoom = disk.IsFull;
+        return ReplicaTraffic.VerdictOf(ReportDisk(turn));
+    }
 
     /// <summary>The node wants to lead nothing, or takes that back.</summary>
     public void Drain(bool isDraining, Turn turn) => Step(new ReplicaInput.DrainChanged(isDraining), turn);
@@ -235,6 +250,12 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
         // Applying an entry may propose others, which are added to this list.
         for (var i = 0; i < _effects.Count; i++) Route(_effects[i], state, turn);
         _effects.Clear();
+
+        var isWaiting = _replicas.AppendedLsn > _replicas.PersistedLsn && !_lacksRoom;
+        if (!_disk.Observe(_replicas.PersistedLsn, isWaiting, turn.Now)) return;
+        turn.Tell(new TelemetryEvent.DiskHangChanged(DiskHangs));
+        ReportDisk(turn);
+        Settle(state, turn);
     }
 
     /// <summary>Saves the state, if enough was written since the last time. The log before that is no longer
@@ -257,6 +278,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     }
 
     private ReplicaVerdict Step(ReplicaInput input, Turn turn) => _replicas.Step(input, turn.Now, _effects);
+
+    private ReplicaVerdict ReportDisk(Turn turn) =>
+        Step(new ReplicaInput.DiskSpaceChanged(_lacksRoom || DiskHangs), turn);
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {

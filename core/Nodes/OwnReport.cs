@@ -27,7 +27,8 @@ internal sealed class OwnReport(
             : drain.Told is { } rest ? (NodeState.Draining, rest)
             : health?.WorstPressure >= Pressure.High ? (NodeState.Pressed, null)
             : (NodeState.Up, (string?)null);
-        var (trouble, detail) = state > NodeState.Pressed ? default
+        var (trouble, detail) = replicas.DiskHangs ? (NodeReport.DiskHangs, note)
+            : state > NodeState.Pressed ? default
             : cutOff is not null ? (NodeReport.CutOff, cutOff)
             : replicas.Clock.ErrorAt(now) is { } error ? (NodeReport.WrongClock, Told(error))
             : default((string?, string?));

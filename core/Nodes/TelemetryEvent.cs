@@ -140,6 +140,9 @@ public abstract record TelemetryEvent
     /// <summary>The ledgers are too large for a snapshot, so the log grows.</summary>
     public sealed record SnapshotTooLarge(long StateBytes, long BytesMax) : TelemetryEvent;
 
+    /// <summary>The node's disk has stopped confirming records, or goes on.</summary>
+    public sealed record DiskHangChanged(bool Hangs) : TelemetryEvent;
+
     /// <summary>A guard's level changed for one resource.</summary>
     public sealed record GuardLevelChanged(
         AttemptKey Attempt, GuardDimension Dimension, GuardLevel From, GuardLevel To, ResourceMetrics Metrics)

@@ -39,7 +39,7 @@ public abstract partial record Message
     /// <summary>Shows that the sender is alive, for all groups that two nodes share.</summary>
     public sealed record ReplicaHeartbeat([Field(1)] long Sequence) : Message
     {
-        /// <summary>Whether the sender's disk is full, so that it acknowledges nothing.</summary>
+        /// <summary>Whether the sender's disk is full or hangs, so that it acknowledges nothing.</summary>
         [Field(2)]
         public bool IsDiskFull { get; init; }
 

@@ -15,6 +15,12 @@ public sealed partial record NodeReport(
     /// another one hears.</summary>
     public const string CutOff = "cutOff";
 
+    /// <summary>Its disk has stopped confirming what the log writes.</summary>
+    public const string DiskHangs = "diskHangs";
+
+    /// <summary>Work fails on a worker, and succeeds on others.</summary>
+    public const string Failing = "failing";
+
     public const int ReleaseLengthMax = 64;
 
     public const int NoteLengthMax = 256;
@@ -56,9 +62,8 @@ public sealed partial record NodeReport(
     [Field(12, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)]
     public Duration? Age { get; init; }
 
-    /// <summary>A state that replaces <see cref="NodeState.Up"/>: <see cref="WrongClock"/> or
-    /// <see cref="CutOff"/>. It is a text, because older gates cannot read a new <see cref="NodeState"/>.
-    /// </summary>
+    /// <summary>A state that replaces <see cref="State"/>, such as <see cref="WrongClock"/>. It is a text,
+    /// because older gates cannot read a new <see cref="NodeState"/>.</summary>
     [Field(13, Max = ReleaseLengthMax)]
     public string? Trouble { get; init; }
 

@@ -26,6 +26,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "A certificate or a CA expires soon. 'hyperscale status --cluster' says which." }
+      - alert: HyperscaleDiskBlocked
+        expr: hyperscale_disk_blocked == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: "The disk of {{ $labels.node }} is full or hangs." }
       - alert: HyperscaleJobsWait
         expr: sum(hyperscale_jobs_waiting) > 0
         for: 15m

@@ -60,6 +60,14 @@ public static class AllCheckers
         .. OfCoverage(),
     ];
 
+    /// <summary>The rules that need not have seen a ledger's first entries.</summary>
+    internal static Checker[] CreateForRebuilt() =>
+    [
+        new AttemptOnce(), new FilesFirst(), new OnePrimary(), new OneLease(), new SnapshotsWhole(),
+        new MessagesWhole(), new MovesToLiving(), new BoundedQueues(), new OneAnswer(), new NodeInvariants(),
+        new Liveness(), new Convergence(),
+    ];
+
     private static Checker[] OfSubmissions() =>
         [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals()];
 
@@ -100,7 +108,10 @@ public static class AllCheckers
     ];
 
     private static Checker[] OfLastingFaults() =>
-        [new LoadGoesOn(), new UsefulRetries(), new TrueReasons(), new NumbersStay()];
+    [
+        new LoadGoesOn(), new UsefulRetries(), new TrueReasons(), new NumbersStay(), new HungDisks(),
+        new BrokenWorkers(),
+    ];
 
     private static Checker[] OfCoverage() =>
         [new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations()];

@@ -49,10 +49,13 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
 
     /// <summary>Checks the routing decision of a new job.</summary>
     /// <param name="places">The datacenters of its first slots.</param>
-    public void Judge(JobId job, JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places)
+    /// <param name="known">What the gate's file says; null for the whole cluster.</param>
+    public void Judge(
+        JobId job, JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places,
+        Topology? known = null)
     {
         JudgeRequest(job, spec, decision);
-        JudgeRanking(job, spec, decision);
+        JudgeRanking(job, spec, decision, known ?? World.Topology);
         foreach (var place in places) JudgePlace(job, spec, decision, place, places);
         Require(places.Distinct().Count() == places.Count && places.Count <= spec.Datacenters.Count,
             $"{job} wants {spec.Datacenters.Count} datacenters and gets {string.Join(", ", places)}");
@@ -64,7 +67,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     {
         if (job is not { } id || host.Node is not GateNode gate) return;
         if (gate.RoutingOf(id) is { } decision && gate.Ledger.TryGet(id, out var found))
-            Judge(id, found.Spec, decision, places);
+            Judge(id, found.Spec, decision, places, host.Topology);
     }
 
     private void JudgeRequest(JobId job, JobSpec spec, RoutingDecision decision)
@@ -77,10 +80,10 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
             + $"for {asked.Count} of [{string.Join(", ", asked.Only)}]");
     }
 
-    private void JudgeRanking(JobId job, JobSpec spec, RoutingDecision decision)
+    private void JudgeRanking(JobId job, JobSpec spec, RoutingDecision decision, Topology topology)
     {
         var ranked = decision.Ranking.Select(score => score.Datacenter).ToList();
-        var known = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name);
+        var known = topology.Datacenters.Select(datacenter => datacenter.Name);
         var judged = ranked.Concat(decision.Excluded.Select(excluded => excluded.Datacenter));
         Require(judged.Order(StringComparer.Ordinal).SequenceEqual(known.Order(StringComparer.Ordinal)),
             $"for {job} {string.Join(", ", judged)} are ranked or excluded; there are "

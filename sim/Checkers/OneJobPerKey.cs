@@ -161,7 +161,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     }
 
     private Duration TtlOf(KeyHistory history) =>
-        ByFastestGate(history.Job is null ? Config.RejectedTtl : Config.CommittedTtl);
+        ByFastestGate(history is { Job: null } or { Answer.Job: null } ? Config.RejectedTtl : Config.CommittedTtl);
 
     /// <summary>Whether a ledger may have forgotten an expired key. It remembers the expiry for the time to
     /// live once more, and for good if the key has a sequence.</summary>

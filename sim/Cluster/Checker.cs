@@ -81,6 +81,12 @@ public abstract class Checker(string name, CheckerViews views)
         World.Faults.Hits.Between(harm, from, until ?? World.Now, datacenter).FirstOrDefault() is { } hit
         && Excuse((hit.Harm & Harm.Clocks) == Harm.None ? Probe.ExcusedByFault : Probe.ExcusedByClock);
 
+    /// <summary>Whether a fault of another family has hit since then. That counts as an excuse.</summary>
+    private protected bool IsHitBesides(FaultFamily family, Instant from, string? datacenter = null) =>
+        World.Faults.Hits.Between(Harm.Any, from, World.Now, datacenter)
+            .Any(hit => hit.Fault?.Family != family)
+        && Excuse(Probe.ExcusedByFault);
+
     /// <summary>How much of the time since then such faults have taken. A rule adds it to its
     /// bound.</summary>
     private protected Duration HitFor(Harm harm, Instant from, string? datacenter = null)

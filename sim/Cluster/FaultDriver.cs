@@ -83,7 +83,7 @@ public sealed class FaultDriver
         if (fault.IsLasting) Lasting.Begin(fault);
         switch (fault)
         {
-            case PlannedFault.StaysDown:
+            case PlannedFault.StaysDown or PlannedFault.HalfBroken:
                 break;
             case PlannedFault.Partition partition:
                 _world.Coverage.Fired(fault.Family);

@@ -126,6 +126,8 @@ internal sealed class FaultHits(World world)
             or PlannedFault.StaysDown { How: Outage.Frozen };
         var hit = new Hit(stalls ? Harm.Nodes | Harm.Stalls : Harm.Nodes, at, until, HomesOf(fault), fault);
         yield return hit;
+        if (fault is PlannedFault.HalfBroken { Defect: Defect.NoProgram or Defect.NoRoom or Defect.NoRoute })
+            yield return hit with { Harm = Harm.Workloads };
         // Nobody sets a clock right again.
         if (fault is PlannedFault.WallJump)
             yield return hit with { Harm = Harm.WallClocks, Until = Instant.Never };

@@ -27,9 +27,18 @@ internal sealed class LastingFaults(World world)
     public bool Has(SimHost host) =>
         _active.Exists(fault => fault is PlannedFault.StaysDown down && down.Node == host.Id.Name);
 
+    /// <summary>Null unless the node's machine is half broken.</summary>
+    public Defect? FindDefect(SimHost host)
+    {
+        foreach (var fault in _active)
+            if (fault is PlannedFault.HalfBroken half && half.Node == host.Id.Name) return half.Defect;
+        return null;
+    }
+
     public void Begin(PlannedFault fault)
     {
-        world.Coverage.Fired(FaultFamily.StaysDown);
+        world.Coverage.Fired(
+            fault is PlannedFault.HalfBroken ? FaultFamily.HalfBroken : FaultFamily.StaysDown);
         _active.Add(fault);
         if (fault is PlannedFault.StaysDown down) Keep(down, life: -1, since: world.Now);
     }

@@ -29,7 +29,7 @@ public sealed partial class SimHost
     /// <summary>Whether this node has all its data on disk. Only then may another node that shares its
     /// ledgers lose its disk.</summary>
     public bool IsWhole => State == HostState.Running && !IsDiskLost
-        && _log is not null && _gate!.DurableLsn == _gate.AppendedLsn;
+        && _log is not null && Gate!.DurableLsn == Gate.AppendedLsn;
 
     /// <summary>Whether lost data was not restored yet.</summary>
     public bool IsDiskLost => Replicas.Any(replica =>
@@ -61,6 +61,30 @@ public sealed partial class SimHost
     }
 
     internal SimDirectory Directory => _directory;
+
+    /// <summary>Gives the node the directory of an earlier cluster, before its first start.</summary>
+    internal void Inherit(SimDirectory directory)
+    {
+        _directory = directory;
+        _hasDiskEver = true;
+    }
+
+    /// <summary>Writes a new log before its first start, as <c>restore</c> and <c>resize</c> do.</summary>
+    internal void WriteLog(IEnumerable<ReadOnlyMemory<byte>> records)
+    {
+        var options = WalOptions.Default with { SegmentBytes = _world.Plan.Options.Disk.SegmentBytes };
+        var opening = WriteAheadLog.Open(options, DiskStart(), []);
+        var commands = new Outbox<DiskCommand>();
+        foreach (var command in opening.Plan) _directory.Execute(command);
+        foreach (var record in records)
+        {
+            commands.Clear();
+            opening.Log!.Append([new WalRecord(WalRecordKind.LogEntry, record)], commands);
+            foreach (var command in commands) _directory.Execute(command);
+        }
+
+        _hasDiskEver = true;
+    }
 
     internal IEnumerable<VsrReplica> Replicas => (_node as IReplicaNode)?.Replicas ?? [];
 

@@ -27,6 +27,12 @@ public sealed partial class SimHost
     /// <summary>Whether nobody starts its process.</summary>
     public bool StaysDown { get; internal set; }
 
+    /// <summary>What its node file said when its last process started; null before the first.</summary>
+    public Topology? Topology { get; private set; }
+
+    /// <summary>Whether its machine is half broken in this way.</summary>
+    public bool Has(Defect defect) => _world.Faults.Lasting.FindDefect(this) == defect;
+
     private long AppliedOps => Replicas.Sum(replica => replica.Commit);
 
     internal void BeginFault(PlannedFault.OfNode fault)

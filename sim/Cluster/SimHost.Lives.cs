@@ -121,6 +121,8 @@ public sealed partial class SimHost
         SlowBy = Duration.Zero;
         DiskStall = Duration.Zero;
         SetClockRate(1000);
+        // Its operator has put every datacenter back into its file.
+        if (IsRunning && Topology != _world.Topology) End(CrashExtent.Process, Duration.Zero);
         if (State == HostState.Down && !StaysDown) Start();
     }
 
@@ -182,6 +184,7 @@ public sealed partial class SimHost
             _world.Scheduler, Place.Index, Life, _directory, _world.Plan.Options.Disk, latencySeed, this)
         {
             Stall = DiskStall,
+            Hangs = () => Has(Defect.HungDisk),
         };
         Refusal = null;
         if (_wrongId is { } wrong) OpenAs(wrong);
@@ -212,8 +215,9 @@ public sealed partial class SimHost
         State = HostState.Running;
         Boot = boot;
         Clock.Restart(_world.Now);
+        Topology = _world.GetNodeFileTopology(Place);
         _node = _world.CreateNode(Place, Build);
-        _gate = new DurabilityGate(recovered.LastLsn);
+        _process = new NodeProcess(_node, recovered.LastLsn);
         _busyUntil = _world.Now;
         _world.Checks.OnStarted(this, recovered);
         var seed = Rng.Mix(_seed ^ ((ulong)Life << 16));
@@ -245,7 +249,7 @@ public sealed partial class SimHost
         }
 
         if (crash.Point == CrashPoint.BetweenEffects) Coverage.Sometimes(Probe.CrashBetweenEffects);
-        if (_gate is { HeldCount: > 0 }) Coverage.Sometimes(Probe.CrashWithEffectsHeldBack);
+        if (Gate is { HeldCount: > 0 }) Coverage.Sometimes(Probe.CrashWithEffectsHeldBack);
         End(crash.Extent, crash.Restart);
     }
 
@@ -260,7 +264,7 @@ public sealed partial class SimHost
         _log?.Kill();
         _log = null;
         _node = null;
-        _gate = null;
+        _process = null;
         _mailbox.Clear();
         _isInBatch = false;
         _isRunScheduled = false;
@@ -292,7 +296,7 @@ public sealed partial class SimHost
 
     private void ArmTimer()
     {
-        var due = Clock.WorldAt(_node!.NextDeadline);
+        var due = Clock.WorldAt(_process!.NextDeadline);
         if (due == Instant.Never || due >= _timerAt) return;
         var lateness = (long)(Rng.Mix(_seed ^ ((ulong)_timer << 20)) % TimerLatenessNanoseconds);
         _timerAt = due;

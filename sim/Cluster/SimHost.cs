@@ -23,7 +23,7 @@ public sealed partial class SimHost : ISimLogOwner
     private readonly HostOptions _options;
     private readonly ulong _seed;
     private INode? _node;
-    private DurabilityGate? _gate;
+    private NodeProcess? _process;
     private SimLog? _log;
     private SimDirectory _directory = new();
     private Instant _busyUntil = Instant.Zero;
@@ -74,9 +74,12 @@ public sealed partial class SimHost : ISimLogOwner
 
     public bool IsRunning => State == HostState.Running;
 
+    /// <summary>Whether its process only waits for its disk before it ends.</summary>
+    public bool IsStopping => _process is { IsStopping: true };
+
     public INode? Node => _node;
 
-    public DurabilityGate? Gate => _gate;
+    public DurabilityGate? Gate => _process?.Gate;
 
     public SimLog? Log => _log;
 
@@ -152,40 +155,31 @@ public sealed partial class SimHost : ISimLogOwner
         _isInBatch = false;
         _busyUntil = Instant.Later(_busyUntil, _world.Now + _options.BatchCost + SlowBy);
         if (_mailbox.Count > 0) ScheduleRun();
-        CrashIfArmedFor(CrashPoint.WithEffectsHeld, _gate!.HeldCount > 0);
+        if (_process!.MayEnd) _world.Scheduler.After(Duration.Zero, new StopDue(this, Life));
+        CrashIfArmedFor(CrashPoint.WithEffectsHeld, Gate!.HeldCount > 0);
     }
 
     private void Take(NodeInput input)
     {
-        switch (input)
-        {
-            case NodeInput.Tick:
-                if (_node!.NextDeadline > LocalNow && Strike<PlannedFault.EarlyTimers>() is null) return;
-                break;
-            case NodeInput.Durable durable:
-                _gate!.OnDurable(durable.Lsn);
-                var life = Life;
-                while (life == Life && _gate.TryRelease(out var released)) CarryOut(released);
-                if (life != Life) return;
-                break;
-            default:
-                break;
-        }
-
+        var isEarly = input is NodeInput.Tick && !IsStopping;
+        if (!_process!.Admit(input, LocalNow) && (!isEarly || Strike<PlannedFault.EarlyTimers>() is null))
+            return;
+        var life = Life;
+        while (life == Life && _process.Gate.TryRelease(out var released)) CarryOut(released);
+        if (life != Life) return;
         Step(input is NodeInput.Tick ? new NodeInput.Tick(Clock.WallAt(_world.Now)) : input);
     }
 
     private void Step(NodeInput input)
     {
         var life = Life;
-        _outbox.Clear();
         long? applied = _armed is { Point: CrashPoint.AfterApply } ? AppliedOps : null;
         NodeVerdict verdict;
         try
         {
             Stepping?.Invoke(input);
             if (IsOtherBuild && HasNewFields(input)) throw new UnreadableMessageException("an unknown field");
-            verdict = _node!.Step(input, LocalNow, _outbox);
+            verdict = _process!.Step(input, LocalNow, _outbox);
         }
         catch (UnreadableMessageException) when (input is NodeInput.Received received && HasNewerClients)
         {
@@ -195,19 +189,19 @@ public sealed partial class SimHost : ISimLogOwner
         }
 
         _world.Checks.OnStep(this, input, verdict, _outbox);
-        if (++_steps % _options.InvariantsEvery == 0 || input is NodeInput.Started) _node.CheckInvariants();
+        if (++_steps % _options.InvariantsEvery == 0) _node!.CheckInvariants();
         if (applied is not null) CrashIfArmedFor(CrashPoint.AfterApply, AppliedOps > applied);
         for (var i = 0; i < _outbox.Count; i++)
         {
             if (i == _outbox.Count / 2) CrashIfArmedFor(CrashPoint.BetweenEffects, _outbox.Count > 1);
             if (life != Life) return;
-            if (_gate!.Offer(_outbox[i])) CarryOut(_outbox[i]);
+            if (Gate!.Offer(_outbox[i])) CarryOut(_outbox[i]);
         }
 
         if (life != Life) return;
-        HeldCountMax = Math.Max(HeldCountMax, _gate!.HeldCount);
+        HeldCountMax = Math.Max(HeldCountMax, Gate!.HeldCount);
         if (_armed is { Point: >= CrashPoint.RetryGranted })
-            CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node, input, verdict, _outbox));
+            CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node!, input, verdict, _outbox));
     }
 
     // A real gate gets a job file, and refuses a field that it does not know.
@@ -261,7 +255,8 @@ public sealed partial class SimHost : ISimLogOwner
                 UseFile(use.Order);
                 break;
             case NodeEffect.AllowStop:
-                _world.Scheduler.After(Duration.Zero, new StopDue(this, Life));
+                Post(new NodeInput.Shutdown());
+                _world.Scheduler.After(NodeProcess.FlushWithin, new StopDue(this, Life));
                 break;
             default:
                 throw new UnreachableException($"unhandled {effect}");
@@ -270,7 +265,7 @@ public sealed partial class SimHost : ISimLogOwner
 
     private void UseFile(FileEffect order)
     {
-        var told = Files.Execute(order, IsDiskFull);
+        var told = Files.Execute(order, IsDiskFull || Has(Defect.NoRoom));
         if (told is FileInput.PieceRead read && Strike<PlannedFault.ReadError>() is not null)
         {
             // Some disks report the error, and others return wrong bytes.

@@ -39,7 +39,7 @@ public sealed class World : INetworkEnds
         Topology = WorldNames.Configured(plan.Topology);
         Places = NodePlace.Of(plan.Topology);
         Scheduler = new Scheduler(plan.Seed, Places.Count);
-        _createNode = createNode ?? (place => place.CreateNode(Topology, OptionsOf(place)));
+        _createNode = createNode ?? (place => place.CreateNode(GetNodeFileTopology(place), OptionsOf(place)));
         foreach (var place in Places) _placeOf.Add(place.Id.Name, place.Index);
         Network = new SimNetwork(
             Scheduler, plan, [.. Places.Select(place => place.Id)], [.. Places.Select(place => place.Site)],
@@ -56,7 +56,7 @@ public sealed class World : INetworkEnds
     /// <summary>It grows with each fault that Coyote injects.</summary>
     public Plan Plan { get; internal set; }
 
-    public Topology Topology { get; }
+    public Topology Topology { get; internal set; }
 
     public IReadOnlyList<NodePlace> Places { get; }
 
@@ -172,6 +172,16 @@ public sealed class World : INetworkEnds
     internal INode CreateNode(NodePlace place, string? build) => build is null
         ? _createNode(place)
         : place.CreateNode(CoreBuild.Named(build), Topology, OptionsOf(place));
+
+    /// <summary>A gate's file lacks the datacenters that are retired now.</summary>
+    internal Topology GetNodeFileTopology(NodePlace place)
+    {
+        if (place.Role != NodeRole.Gate) return Topology;
+        var retired = _hosts.Where(host => host.Strike<PlannedFault.Retired>() is not null)
+            .Select(host => host.Place.Datacenter).ToList();
+        var kept = Topology.Datacenters.Where(one => !retired.Contains(one.Name)).ToList();
+        return retired.Count == 0 || kept.Count == 0 ? Topology : Topology with { Datacenters = kept };
+    }
 
     private PlanOptions OptionsOf(NodePlace place) =>
         _hosts[place.Index].Settings?.AppliedTo(Plan.Options) ?? Plan.Options;

@@ -2,7 +2,8 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Foundations.Replication;
 
-// Full disks. A node with a full disk acknowledges nothing and gives up its lead.
+// Full disks. A node with a full disk acknowledges nothing and gives up its lead. A node reports a disk
+// that hangs as full too.
 public sealed partial class LedgerReplicas
 {
     /// <summary>Whether this node's disk is full, so that its records wait for room.</summary>
@@ -11,6 +12,12 @@ public sealed partial class LedgerReplicas
     /// <summary>Whether enough members have room on their disks to commit an entry.</summary>
     public bool HasSpace(int group) =>
         _members[group].Count(member => !HasFullDisk(member)) >= _byGroup[group]!.Quorum;
+
+    /// <summary>Whether the group can commit nothing, and a full disk is one of the reasons.</summary>
+    public bool WaitsForDisks(int group) => _members[group].Any(HasFullDisk)
+        && _members[group]
+            .Count(member => !HasFullDisk(member) && (member == _self || !_peers.IsSilent(member)))
+        < _replicas[group].Quorum;
 
     /// <summary>The nodes that reported a full disk, among this one and those that share groups with
     /// it.</summary>

@@ -16,8 +16,8 @@ public readonly record struct CoreNeed(int Cores, int Workers = 1)
     /// <summary>Workers that cannot run it.</summary>
     public IReadOnlyCollection<NodeId> Except { get; init; } = [];
 
-    /// <summary>Workers that come last, once for each reason: another part runs there, or an attempt was
-    /// lost there.</summary>
+    /// <summary>Workers that come last, once for each reason: another part runs there, or work has failed or
+    /// was lost there.</summary>
     public IReadOnlyCollection<NodeId> Avoids { get; init; } = [];
 
     /// <summary>What all parts of a workflow need together.</summary>

@@ -130,6 +130,8 @@ public static class ClusterProblems
             NoWorkers => ("has no workers", "have no workers"),
             NodeJson.NoQuorum => ("reaches no quorum", "reach no quorum"),
             "diskFull" => ("has a full disk", "have a full disk"),
+            NodeReport.DiskHangs => ("has a disk that hangs", "have a disk that hangs"),
+            NodeReport.Failing => ("fails work that others can run", "fail work that others can run"),
             NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
             NodeReport.CutOff when many == "gates" =>
                 ("is cut off from datacenters", "are cut off from datacenters"),

@@ -31,6 +31,9 @@ public sealed partial class GateNode : IServingNode
     public IEnumerable<NodeReport> HeardNodes(Instant now) => _board.Nodes(_routing.SilenceMax, now);
 
     /// <inheritdoc/>
+    public bool DiskHangs => _replicas.DiskHangs;
+
+    /// <inheritdoc/>
     public string? WhyNotReady(Instant now) =>
         (Replicas.Count > 0 ? _replicas.WhyNoQuorum(now) : WhyAlone) is { } why
             ? $"{Id} reaches no quorum: {why}"

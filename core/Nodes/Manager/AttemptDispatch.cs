@@ -217,6 +217,7 @@ internal sealed partial class AttemptDispatch(
         workers.Use(ended.Worker, -slot.Spec.Workflows[ended.Attempt.Workflow].Cores);
         context.Tell(new TelemetryEvent.AttemptEnded(
             ended.Attempt, ended.Worker, ended.Outcome.State, ended.Outcome.Reason));
+        starts.Failures.OnAttemptEnded(slot, ended);
         retries.OnAttemptEnded(slot, ended.Attempt, ended.Outcome);
         if (slot.MayMove) contacts.AskSoon(slot.Key);
         if (slot.Outcome is null) progress.Mark(slot.Key);
@@ -266,6 +267,18 @@ internal sealed partial class AttemptDispatch(
             ? new Message.StopAttempt(attempt, context.Fence, reason)
             : new Message.StartAttempt(
                 attempt, context.Fence, workflow.Boot, OrderOf(slot, attempt.Workflow)));
+    }
+
+    /// <summary>Stops the load of a slot whose cancellation waits for a disk. Whoever has asked for it
+    /// repeats that.</summary>
+    public void StopUnstored(SlotKey slot, string reason)
+    {
+        foreach (var (index, workflow) in (context.Ledger.Find(slot)?.Workflows ?? []).Index())
+        {
+            var attempt = new AttemptKey(slot, index, workflow.Attempts);
+            if (workflow.State == WorkflowState.Running && !_ending.ContainsKey(attempt))
+                context.Send(workflow.Worker, new Message.StopAttempt(attempt, context.Fence, reason));
+        }
     }
 
     /// <summary>Every live attempt is followed, and has a deadline until its end is proposed.</summary>

@@ -110,7 +110,7 @@ internal sealed partial class CorePlacement(
 
     public CoreAsk AskOf(SlotRecord slot) => new(
         new AttemptKey(slot.Key, 0, 0),
-        [.. FreeCores.BeginningOf(slot.Needs, workers.Sizes).Select(one => starts.WithoutTooOld(slot, one))],
+        [.. FreeCores.BeginningOf(slot.Needs, workers.Sizes).Select(one => starts.Steer(slot, one))],
         OthersAt(slot));
 
     public BusyCores Busy() => new(Active().Select(one => CoreUse.Of(one.Work, one.Length, context.Now)));

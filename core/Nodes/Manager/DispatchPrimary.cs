@@ -76,6 +76,9 @@ internal sealed partial class DispatchPrimary
     /// <summary>The workers that drain.</summary>
     public IEnumerable<DrainingNode> Draining => _watch.Draining;
 
+    /// <inheritdoc cref="WorkerFailures.AddTo"/>
+    public NodeReport AddFailures(NodeReport worker) => _starts.Failures.AddTo(worker);
+
     public bool IsRegistered(NodeId worker) => _workers.Contains(worker);
 
     public Instant NextDeadline
@@ -85,6 +88,7 @@ internal sealed partial class DispatchPrimary
             var next = Instant.Sooner(_watch.NextDeadline, _attempts.NextDeadline);
             next = Instant.Sooner(next, _slots.NextDeadline);
             next = Instant.Sooner(next, _retries.NextDeadline);
+            next = Instant.Sooner(next, _starts.Failures.NextDeadline);
             next = Instant.Sooner(next, _pauses.NextDeadline);
             next = Instant.Sooner(next, _contacts.NextDeadline);
             next = Instant.Sooner(next, _outcomes.NextDeadline);
@@ -115,6 +119,7 @@ internal sealed partial class DispatchPrimary
         _attempts.SendDue();
         _slots.ExpireDue();
         _retries.Tick();
+        while (_starts.Failures.TryEndWait()) _placement.SetDue();
         while (_pauses.TryTakeEnded(out var slot)) OnPauseEnded(slot);
         _contacts.AskDue();
         while (_contacts.TryTakeAbandoned(out var slot))

@@ -6,6 +6,9 @@ namespace Hyperscale.Det.Nodes.Manager;
 public sealed partial class ManagerNode : IServingNode
 {
     /// <inheritdoc/>
+    public bool DiskHangs => _replicas.DiskHangs;
+
+    /// <inheritdoc/>
     public string? WhyNotReady(Instant now) =>
         _replicas.WhyNoQuorum(now) is { } why ? $"{Id} reaches no quorum: {why}" : null;
 }

@@ -328,11 +328,14 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Resources = _resources.Now(_turn.Now),
             Draining = [.. own, .. _primary?.Draining ?? []],
             Minor = ProtocolVersion.Current.Minor,
-            Report = _roster.Take(report, Ledger.CoresOn, _turn.Now),
+            Report = _roster.Take(report, AddWork, _turn.Now),
         };
         _heartbeat.Send(message, _turn);
         if (_primary is { Context: { IsGathering: true } context }) _heartbeat.SendBy(context.GatheredAt);
     }
+
+    private NodeReport AddWork(NodeReport worker) =>
+        (_primary?.AddFailures(worker) ?? worker) with { CoresUsed = Ledger.CoresOn(worker.Node) };
 
     /// <inheritdoc/>
     string? IReplicatedState.Restore(int group, ReadOnlyMemory<byte> state)

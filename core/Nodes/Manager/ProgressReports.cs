@@ -120,6 +120,8 @@ internal sealed class ProgressReports(
                 $"queued for {new CoreNeed(spec.Cores)} on an upgraded worker; older ones cannot run it",
             WaitReason.Cores when !lacks.HasWorkerFor(slot, index) =>
                 $"no worker of {context.Datacenter} can take it; it needs {need}",
+            WaitReason.Cores when starts.Failures.WaitsForOther(slot, index) =>
+                $"queued for {need} on another worker; it has failed twice on {workflow.Worker}",
             WaitReason.Cores => $"queued for {need}",
             WaitReason.Backoff when workflow.Failure is { } failure =>
                 $"backing off before attempt {next}: {failure.Reason}",

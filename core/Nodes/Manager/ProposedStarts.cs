@@ -18,6 +18,8 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     /// <summary>Of the registered workers.</summary>
     public PeerReleases Releases { get; } = new();
 
+    public WorkerFailures Failures { get; } = new(context, workers);
+
     /// <summary>The workers whose release cannot run the next attempt of a workflow.</summary>
     public IReadOnlyCollection<NodeId> TooOldFor(SlotRecord slot, int index)
     {
@@ -26,9 +28,9 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
             spec, spec.HasUniqueValues && slot.Workflows[index].StartOf(spec).FirstRun + spec.FirstRun > 0);
     }
 
-    /// <summary>The need of a workflow, kept away from such workers.</summary>
-    public CoreNeed WithoutTooOld(SlotRecord slot, CoreNeed need) =>
-        TooOldFor(slot, need.Workflow) is { Count: > 0 } older ? need with { Except = older } : need;
+    /// <summary>The need of a workflow, kept away from such workers and from those that fail.</summary>
+    public CoreNeed Steer(SlotRecord slot, CoreNeed need) => Failures.Steer(
+        slot, TooOldFor(slot, need.Workflow) is { Count: > 0 } older ? need with { Except = older } : need);
 
     /// <summary>A worker that can run the slot's <c>after</c> steps beside its cores; null if there is none,
     /// or the slot has other work.</summary>
@@ -96,12 +98,10 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     public CoreNeed NeedOf(AttemptKey ready)
     {
         var slot = context.Ledger[ready.Slot];
-        var need = WithoutTooOld(slot, slot.Needs.All[ready.Workflow]);
+        var need = Steer(slot, slot.Needs.All[ready.Workflow]);
         if (ready.Attempt == 1) return need;
 
-        List<NodeId> avoided =
-            [.. WorkersOf(slot, ready.Workflow), .. LostOn(slot.Workflows[ready.Workflow])];
-        return need with { Workers = 1, Avoids = avoided };
+        return need with { Workers = 1, Avoids = [.. WorkersOf(slot, ready.Workflow), .. need.Avoids] };
     }
 
     /// <summary>No worker gets more work than it has cores, and the pool counts all that is taken.</summary>
@@ -120,13 +120,6 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
             Invariant.Holds(workers.UsedOn(worker.Id) == CoresGiven(worker.Id));
         }
     }
-
-    /// <summary>A worker that restarts again and again must not use up the retries.</summary>
-    private static IEnumerable<NodeId> LostOn(WorkflowRecord workflow) =>
-        from name in workflow.Earlier.Where(one => one.State == AttemptState.Lost).Select(one => one.Worker)
-            .Concat(workflow.Failure?.State == AttemptState.Lost ? [workflow.Worker.Name] : [])
-        where NodeId.IsValid(name)
-        select NodeId.Of(name);
 
     /// <summary>The workers that run other parts of the workflow, or are about to.</summary>
     private IEnumerable<NodeId> WorkersOf(SlotRecord slot, int workflow)

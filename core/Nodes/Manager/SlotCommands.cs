@@ -147,7 +147,12 @@ internal sealed partial class SlotCommands(
 
     public NodeVerdict OnCancelSlot(NodeId from, Message.CancelSlot cancel)
     {
-        if (_cancelling.Contains(cancel.Slot, cancel.Fence)) return NodeVerdict.Duplicate;
+        if (_cancelling.Contains(cancel.Slot, cancel.Fence))
+        {
+            if (context.WaitsForDisks) attempts.StopUnstored(cancel.Slot, cancel.Reason);
+            return NodeVerdict.Duplicate;
+        }
+
         var isKnownFence = cancel.Fence == context.Ledger.FenceOf(cancel.Slot.Job);
         if (isKnownFence && context.Ledger.Find(cancel.Slot) is { } held
             && (held.Outcome is not null || held.CancelReason is not null))

@@ -39,8 +39,8 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
 
     /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
     /// workers only from time to time, and when one has changed its state.</summary>
-    /// <param name="coresUsedOn">The cores that attempts have on a worker.</param>
-    public ManagerReport Take(NodeReport self, Func<NodeId, int> coresUsedOn, Instant now)
+    /// <param name="addWork">Adds what the leader knows of a worker's attempts.</param>
+    public ManagerReport Take(NodeReport self, Func<NodeReport, NodeReport> addWork, Instant now)
     {
         if (now < _listAt) return new ManagerReport(self);
         foreach (var old in _heard.Where(one => now - one.Value.At > ListedFor).ToList())
@@ -50,13 +50,14 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         _listAt = now + (config.HeartbeatInterval / 2);
         var workers = _heard.Values.Select(one => IsSilent(one.At, now)
             ? Gone(one.Report) with { Age = now - one.At }
-            : one.Report with { Age = now - one.At, CoresUsed = coresUsedOn(one.Report.Node) });
+            : addWork(one.Report) with { Age = now - one.At });
         return new ManagerReport(self)
         {
             ListsWorkers = true,
             Workers =
             [
-                .. workers.OrderBy(worker => worker.State is NodeState.Up or NodeState.Stopped)
+                .. workers.OrderBy(
+                    worker => worker is { State: NodeState.Up or NodeState.Stopped, Note: null })
                     .Take(ManagerReport.WorkersMax),
             ],
         };

@@ -91,6 +91,7 @@ internal sealed partial class WorkerWatch(
         if (!_heard.Remove(worker)) return true;
         workers.Remove(worker);
         starts.Releases.Forget(worker);
+        starts.Failures.Forget(worker);
         _draining.Remove(worker);
         _links.Forget(worker);
         placement.SetDue();
@@ -121,6 +122,7 @@ internal sealed partial class WorkerWatch(
         if (workers.Contains(worker)) context.Tell(new TelemetryEvent.WorkerLost(worker, "it restarted"));
         workers.Register(worker, heartbeat.Boot, heartbeat.Cores, starts.CoresGiven(worker));
         starts.Releases.Hear(worker, heartbeat);
+        starts.Failures.Forget(worker);
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerJoined(worker, heartbeat.Boot, heartbeat.Cores));
         heartbeats.SendSoon(context.Now);

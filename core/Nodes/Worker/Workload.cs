@@ -28,18 +28,14 @@ internal sealed partial class Workload(
 
     private readonly Outbox<GuardEffect> _fromGuard = new();
     private readonly WorkerConfig _config = config;
-    private readonly long _workerBytes = workerBytes;
     private string _stopReason = "";
 
     public AttemptKey Attempt { get; } = attempt;
 
     public WorkflowSpec Spec { get; } = spec;
 
-    /// <summary>Null if guards are turned off.</summary>
-    public ResourceGuard? Guard { get; } = config.Resources.IsEnabled
-        ? new ResourceGuard(LimitsOf(spec, workerBytes), config.Resources, now,
-            generatesLoad: spec.Kind != WorkflowKind.Exec)
-        : null;
+    /// <summary>Null before it starts, and if guards are turned off.</summary>
+    public ResourceGuard? Guard { get; private set; }
 
     public ProgressReports Reports { get; } = new(attempt, spec.Part.Count, config.Slo);
 
@@ -92,7 +88,9 @@ internal sealed partial class Workload(
         Invariant.Holds(this is { StartedAt: null, Cause: null });
         StartedAt = turn.Now;
         stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Overtime);
-        var limits = LimitsOf(Spec, _workerBytes);
+        var limits = LimitsOf(Spec, workerBytes);
+        if (_config.Resources.IsEnabled)
+            Guard = new(limits, _config.Resources, turn.Now, generatesLoad: Spec.Kind != WorkflowKind.Exec);
         turn.Outbox.Emit(new NodeEffect.StartWorkload(
             Attempt, Spec, Guard is null ? null : _config.Resources.MemoryLimitOf(limits)));
     }
@@ -269,11 +267,11 @@ internal sealed partial class Workload(
     /// <summary>Names the worker's memory if a larger budget would not have helped.</summary>
     private string ReasonOf(ResourceKill kill, NodeInput.WorkloadExited exited)
     {
-        var isWorkerTooSmall = kill.Violation == GuardDimension.Memory && _workerBytes > 0
+        var isWorkerTooSmall = kill.Violation == GuardDimension.Memory && workerBytes > 0
             && (exited.End?.Eviction is not null
                 || kill.Limit < ResourceBudget.LimitsOf(Spec.Budget).MemoryBytes);
         return isWorkerTooSmall
-            ? $"{kill.Message}; the worker has only {kill.Text(_workerBytes)} of memory"
+            ? $"{kill.Message}; the worker has only {kill.Text(workerBytes)} of memory"
             : kill.Message;
     }
 

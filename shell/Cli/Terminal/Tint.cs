@@ -15,7 +15,7 @@ internal static class Tint
         "failed" or "crossed" or "threshold crossed" or "inconclusive" or "lost" => new Style(Color.Red),
         "cancelled" or "cancelling" => new Style(Color.Fuchsia),
         "gone" or "silent" or "no leader" or "no workers" or "no quorum" or "disk full" or "unhealthy"
-            or "wrong clock" or "cut off" => new Style(Color.Red),
+            or "wrong clock" or "cut off" or "disk hangs" or "failing" => new Style(Color.Red),
         "degraded" or "pressed" or "over budget" or "draining" => new Style(Color.Yellow),
         "merged" or "total" => new Style(decoration: Decoration.Bold),
         _ => Style.Plain,

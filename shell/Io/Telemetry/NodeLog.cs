@@ -234,4 +234,11 @@ internal static partial class NodeLog
         + "a snapshot at most {BytesMax}")]
     public static partial void SnapshotTooLarge(
         ILogger logger, NodeId node, long stateBytes, long bytesMax);
+
+    [LoggerMessage(
+        176, LogLevel.Error, "{Node}: the disk hangs: it has stored nothing for 10 s. Check its device")]
+    public static partial void DiskHangs(ILogger logger, NodeId node);
+
+    [LoggerMessage(177, LogLevel.Information, "{Node}: the disk no longer hangs")]
+    public static partial void DiskGoesOn(ILogger logger, NodeId node);
 }

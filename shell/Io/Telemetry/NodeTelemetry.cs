@@ -171,6 +171,10 @@ public sealed class NodeTelemetry : ITelemetrySink
                 or TelemetryEvent.ResultTooLarge:
                 _archive.On(node, telemetry);
                 break;
+            case TelemetryEvent.DiskHangChanged disk:
+                if (disk.Hangs) NodeLog.DiskHangs(_logger, node);
+                else NodeLog.DiskGoesOn(_logger, node);
+                break;
             case TelemetryEvent.Recovered recovered:
                 NodeLog.Recovered(_logger, node, recovered.SnapshotLsn, recovered.Records);
                 break;

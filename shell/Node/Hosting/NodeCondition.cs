@@ -19,6 +19,7 @@ public sealed class NodeCondition(INode node)
 
     private volatile int _endingCertificates;
     private volatile string? _whyNotReady;
+    private volatile bool _diskHangs;
     private volatile int _waitingJobs;
     private volatile ShownLoads _loads = new(default, [], 0);
     private Instant _countAt = Instant.Zero;
@@ -26,6 +27,9 @@ public sealed class NodeCondition(INode node)
 
     /// <inheritdoc cref="IServingNode.WhyNotReady"/>
     public string? WhyNotReady => _whyNotReady;
+
+    /// <inheritdoc cref="IServingNode.DiskHangs"/>
+    public bool DiskHangs => _diskHangs;
 
     /// <inheritdoc cref="GateNode.WaitingJobs"/>
     public int WaitingJobs => _waitingJobs;
@@ -40,6 +44,7 @@ public sealed class NodeCondition(INode node)
     public void Observe(Instant now)
     {
         _whyNotReady = (node as IServingNode)?.WhyNotReady(now);
+        _diskHangs = node is IServingNode { DiskHangs: true };
         if (node is not GateNode gate || now < _countAt) return;
         (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
         if (now < _certificatesAt) return;

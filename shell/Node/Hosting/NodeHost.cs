@@ -39,7 +39,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private readonly IWorkloadRunner? _workloads;
     private readonly ResourceSampler? _sampler;
     private readonly JobFileDisk? _files;
-    private readonly DurabilityGate _gate;
+    private readonly NodeProcess _process;
     private Instant? _armed;
     private bool _appended;
     private volatile bool _isServing;
@@ -55,7 +55,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
         _sends = new SendBatcher(parts.Transport);
         _origin = parts.Time.GetTimestamp();
         _log = parts.OpenLog(this);
-        _gate = new DurabilityGate(_log.Recovered.LastLsn);
+        _process = new NodeProcess(_node, _log.Recovered.LastLsn);
         _workloads = parts.Workloads?.Invoke(input => parts.Mailbox.Signal(input));
         if (parts.Files is { } directory)
             _files = new JobFileDisk(directory, told => parts.Mailbox.Signal(new NodeInput.FileUsed(told)));
@@ -201,8 +201,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
             foreach (var input in _batch)
             {
                 if (_failure is not null) break;
-                if (_isStopping && input is not (NodeInput.Durable or NodeInput.SnapshotDurable)) continue;
-                Take(input);
+                Handle(input);
             }
 
             if (_appended) _log.Flush();
@@ -218,46 +217,32 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
         ArmTimer();
     }
 
-    private void Take(NodeInput input)
+    private void Handle(NodeInput input)
     {
-        switch (input)
+        if (input is NodeInput.Tick) _armed = null;
+        if (!_process.Admit(input, Now())) return;
+        while (_failure is null && _process.Gate.TryRelease(out var released)) CarryOut(released);
+        if (input is NodeInput.ResourcesSampled sampled)
         {
-            case NodeInput.Tick:
-                _armed = null;
-                if (_node.NextDeadline > Now()) return;
-                break;
-            case NodeInput.Durable durable:
-                _gate.OnDurable(durable.Lsn);
-                while (_failure is null && _gate.TryRelease(out var released)) CarryOut(released);
-                break;
-            case NodeInput.ResourcesSampled sampled:
-                _sampler?.OnTaken();
-                input = sampled with { Certificate = _parts.Certificates?.Report() };
-                break;
-            default:
-                break;
+            _sampler?.OnTaken();
+            input = sampled with { Certificate = _parts.Certificates?.Report() };
         }
 
         Step(input is NodeInput.Tick ? new NodeInput.Tick(Wall()) : input);
-        if (input is NodeInput.Started)
-        {
-            _node.CheckInvariants();
-            _isServing = true;
-        }
-
-        if (input is NodeInput.Shutdown) _isStopping = true;
+        // Other threads read these two.
+        if (input is NodeInput.Started) _isServing = true;
+        if (_process.IsStopping) _isStopping = true;
     }
 
     private void Step(NodeInput input)
     {
         var now = Now();
-        _outbox.Clear();
-        _node.Step(input, now, _outbox);
+        _process.Step(input, now, _outbox);
         _parts.Observe?.Invoke(input, now);
         foreach (var effect in _outbox.Effects)
         {
             if (_failure is not null) return;
-            if (_gate.Offer(effect)) CarryOut(effect);
+            if (_process.Gate.Offer(effect)) CarryOut(effect);
         }
     }
 
@@ -323,20 +308,15 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
         }
     }
 
-    /// <summary>After a shutdown only the disk still matters: what it confirms lets the last answers leave.
-    /// </summary>
     private async Task FlushAsync()
     {
         _isServing = false;
         using var late = new CancellationTokenSource(_parts.Options.StopWithin, _parts.Time);
         using var wake = late.Token.Register(_parts.Mailbox.Close);
-        while (_failure is null && _gate.DurableLsn < _gate.AppendedLsn && await _parts.Mailbox.WaitAsync())
-            RunBatch();
-        if (_failure is null && _gate.DurableLsn < _gate.AppendedLsn)
-        {
-            ShellLog.StoppedBeforeDurable(
-                _parts.Logger, Id, _gate.AppendedLsn - _gate.DurableLsn, _parts.Options.StopWithin);
-        }
+        while (_failure is null && !_process.MayEnd && await _parts.Mailbox.WaitAsync()) RunBatch();
+        var unwritten = _process.Gate.AppendedLsn - _process.Gate.DurableLsn;
+        if (_failure is null && unwritten > 0)
+            ShellLog.StoppedBeforeDurable(_parts.Logger, Id, unwritten, _parts.Options.StopWithin);
     }
 
     private async Task EndAsync()
@@ -369,8 +349,8 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
 
     private void ArmTimer()
     {
-        var next = _node.NextDeadline;
-        if (_isStopping || next == _armed) return;
+        var next = _process.NextDeadline;
+        if (next == _armed) return;
         _armed = next;
         // Rounded up: a timer that fires early would only have to be set again.
         var wait = next == Instant.Never

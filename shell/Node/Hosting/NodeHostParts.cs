@@ -12,7 +12,8 @@ namespace Hyperscale.Det.Shell.Node.Hosting;
 /// <param name="StopWithin">How long a graceful stop may wait for the disk.</param>
 public sealed record NodeHostOptions(int MailboxBound, int BatchMax, TimeSpan StopWithin)
 {
-    public static readonly NodeHostOptions Default = new(4096, 512, TimeSpan.FromSeconds(10));
+    public static readonly NodeHostOptions Default =
+        new(4096, 512, TimeSpan.FromMilliseconds(NodeProcess.FlushWithin.Milliseconds));
 }
 
 /// <summary>What a host runs a node with.</summary>

@@ -25,6 +25,10 @@ internal sealed class ApiMetrics : IDisposable
         meter.CreateObservableGauge(
             "hyperscale.node.ready", () => Of(node.WhyNotServing is null ? 1 : 0), null,
             "1 if /readyz responds with 200, else 0");
+        meter.CreateObservableGauge(
+            "hyperscale.disk.blocked", () => Of(node.DiskHangs || node.DiskShortage is not null ? 1 : 0),
+            null,
+            "1 if the disk of the node's log is full or hangs, else 0");
         AddProcess(meter);
         if (node is not IGateApi gate) return;
         meter.CreateObservableGauge(

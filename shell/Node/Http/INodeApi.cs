@@ -20,6 +20,9 @@ public interface INodeApi
     /// has other gates carry them out.</summary>
     DiskShortage? DiskShortage { get; }
 
+    /// <inheritdoc cref="IServingNode.DiskHangs"/>
+    bool DiskHangs { get; }
+
     MetricsRegistry Metrics { get; }
 }
 
@@ -51,4 +54,6 @@ public class HostedNode(Func<RunningNode> current, Topology topology, MetricsReg
     };
 
     public DiskShortage? DiskShortage => Node.DiskShortage;
+
+    public bool DiskHangs => Node.Condition is { DiskHangs: true };
 }

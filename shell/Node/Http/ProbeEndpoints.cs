@@ -31,9 +31,12 @@ internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
                 ? Problems.NotReady(reason)
                 : Problems.NotReady(reason) with { Title = "This node is not ready" },
             RetryAfter.Soon)
-        : TextResponse.WriteAsync(
-            context,
-            node.DiskShortage is { } full ? $"ready, but {full}. Free some space on it\n" : "ready\n");
+        : TextResponse.WriteAsync(context, node switch
+        {
+            { DiskShortage: { } full } => $"ready, but {full}. Free some space on it\n",
+            { DiskHangs: true } => "ready, but its disk hangs. Check its device\n",
+            _ => "ready\n",
+        });
 
     private Task MetricsAsync(HttpContext context) =>
         TextResponse.WriteAsync(context, metrics.Write(), "text/plain; version=0.0.4; charset=utf-8");

@@ -19,7 +19,8 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
     {
         if (response is not ClientResponse.Status { Job: var job }) return;
         if (job.State == JobState.Failed && !ProcessesOf(job.Id).Any()) BlamesNoReport(job);
-        if (World.Faults.Lasting.Active.Count == 0 || job.IsTerminal && job.State != JobState.Failed) return;
+        if (World.Faults.Lasting.Active.All(one => one is PlannedFault.HalfBroken) || job.IsTerminal
+            && job.State != JobState.Failed) return;
 
         // Every node has had the time to learn of every fault.
         var working = new WorkingPart(World);

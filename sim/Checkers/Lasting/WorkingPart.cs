@@ -1,5 +1,6 @@
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers.Lasting;
 
@@ -66,7 +67,8 @@ internal sealed class WorkingPart
         .Where(quorum => quorum.TrueForAll(member => Works(member) && Links(member, quorum)));
 
     private bool Works(SimHost host) =>
-        host.IsRunning && !_world.Faults.Lasting.Has(host) && !host.IsDiskLost;
+        host.IsRunning && !_world.Faults.Lasting.Has(host) && !host.IsDiskLost
+        && _world.Faults.Lasting.FindDefect(host) is null or Defect.Unreadable;
 
     private bool Links(SimHost host, List<SimHost> others) => others.TrueForAll(other =>
         !_world.Network.IsBlocked(host.Place.Index, other.Place.Index)

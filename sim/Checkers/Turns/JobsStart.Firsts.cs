@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Checkers.Lasting;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers.Turns;
@@ -34,7 +35,7 @@ public sealed partial class JobsStart
             {
                 HasFailed = attempts.Count > 0,
                 // A part also has to avoid the workers of the other parts.
-                IsGranted = workflow.Part.Count == 1
+                IsGranted = workflow.Part.Count == 1 && !WaitsForOtherWorker(attempts)
                     && _granted.Any(retry => retry.Slot == stay.Key && retry.Workflow == index),
                 ExpectedAt = attempts.Count > 0
                     ? World.Now
@@ -46,6 +47,11 @@ public sealed partial class JobsStart
             processes.FirstOrDefault(one => one.Attempt.Workflow == workflow && IsComplete(one))?.EndedAt
             ?? Instant.Never;
     }
+
+    /// <summary>Whether the last attempt was the second one that failed on its worker, not long ago.</summary>
+    private bool WaitsForOtherWorker(List<SimProcess> attempts) =>
+        attempts is [.., var last] && attempts.Count(one => one.Host == last.Host) >= 2
+        && World.Now - last.EndedAt < BrokenWorkers.WaitMax;
 
     private static bool IsComplete(SimProcess process) => process is { ExitCode: 0, IsStopped: false };
 

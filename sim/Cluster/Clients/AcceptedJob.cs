@@ -39,6 +39,8 @@ public sealed class AcceptedJob(JobId id, JobSpec spec, SimHost host, bool isWat
         JobQuestion.Route => new ClientRequest.PreviewRoute(Spec.Datacenters, Spec.Workflows[0].Cores)
         {
             HasSlo = Spec.Slo is not null,
+            // The command has a job file, or only the cores.
+            Spec = Id.Op % 2 == 0 ? Spec : null,
         },
         JobQuestion.File => new ClientRequest.FindFile(
             Spec.Workflows.SelectMany(one => one.Files).Append(PlannedFile.RefOf(0)).First().Sha256),

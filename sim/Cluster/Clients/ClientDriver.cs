@@ -63,6 +63,13 @@ public sealed class ClientDriver
     /// <summary>Adds an operation about a planned job.</summary>
     internal void Inject(PlannedOperation operation) => Schedule(operation, index: -1);
 
+    /// <summary>Watches a job of an earlier cluster.</summary>
+    internal void Adopt(AcceptedJob job) =>
+        _jobs[job.Id] = new AcceptedJob(job.Id, job.Spec, _hosts[0], isWatched: true, Instant.Zero);
+
+    /// <summary>Sends a request that the plan cannot know.</summary>
+    internal void Ask(ClientRequest request) => Ask(_hosts[0], request, Purpose.Other, operation: -1);
+
     internal void OnReply(SimHost host, long requestId, ClientResponse response)
     {
         if (!_open.Remove(requestId, out var open))
@@ -148,7 +155,7 @@ public sealed class ClientDriver
     {
         var key = ((PlannedOperation.Submit)_world.Plan.Operations[operation]).Key;
         IdempotencyKey? given = IdempotencyKey.TryParse(key, out var parsed) ? parsed : null;
-        var request = new ClientRequest.SubmitJob(job.ToSpec(), given);
+        var request = new ClientRequest.SubmitJob(job.ToSpec(), given) { Owner = job.Owner };
         var isAsked = Ask(host, request, Purpose.Submit, operation);
         if (!isAsked || given is null || _settled.Contains(operation)) return;
         if (_world.Plan.Operations[operation].PartOf != FaultFamily.Abandon) _unsettled.Add(operation);

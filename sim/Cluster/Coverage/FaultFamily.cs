@@ -195,6 +195,13 @@ public enum FaultFamily : byte
 
     /// <summary>An operator drains a node, and undoes that later.</summary>
     Drain,
+
+    /// <summary>A machine has a defect, and its node goes on.</summary>
+    HalfBroken,
+
+    /// <summary>An operator removes a datacenter and adds it again, each time with a rolling restart of the
+    /// gates.</summary>
+    Retirement,
 }
 
 internal static class FaultFamilies

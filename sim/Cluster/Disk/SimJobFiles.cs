@@ -82,4 +82,11 @@ public sealed class SimJobFiles
     }
 
     private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    /// <summary>Takes the whole files of another disk.</summary>
+    internal void CopyFrom(SimJobFiles other)
+    {
+        foreach (var (file, bytes) in other._kept)
+            if (other.IsWhole(file)) _kept[file] = [.. bytes];
+    }
 }

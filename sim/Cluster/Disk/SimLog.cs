@@ -47,6 +47,9 @@ public sealed class SimLog(
     /// <summary>Added to the time of every sync.</summary>
     public Duration Stall { get; set; } = Duration.Zero;
 
+    /// <summary>While this says so, no sync returns.</summary>
+    public Func<bool> Hangs { get; init; } = () => false;
+
     /// <summary>Whether the next write stores half of its bytes and fails.</summary>
     public bool FailsWrite { get; set; }
 
@@ -94,6 +97,12 @@ public sealed class SimLog(
     internal void OnSynced(Action? then)
     {
         if (_isDead) return;
+        if (Hangs())
+        {
+            scheduler.After(Duration.FromSeconds(1), new SyncDone(this, node, life, then));
+            return;
+        }
+
         var command = _steps[_at];
         if (_failsNext)
         {

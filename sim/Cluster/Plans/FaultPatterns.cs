@@ -68,6 +68,9 @@ internal sealed partial class FaultPatterns
             new PlannedFault.Stop(_at + (Second * 3 * i), node, Second * 2, Second / 10)),
         FaultFamily.NewIdentity => ReplaceWorker(),
         FaultFamily.StaysDown => new LastingStrikes(_plan, _rng).DrawLasting(_at),
+        FaultFamily.HalfBroken => [new LastingStrikes(_plan, _rng).DrawDefect(_at)],
+        FaultFamily.Retirement =>
+            Retire(_plan.Topology.Datacenters[^1].Name, _at / 2, _until + (Second * 20)),
         FaultFamily.WriteError => [new PlannedFault.WriteError(_at, _rng.Pick(Disks), Second)],
         FaultFamily.ReadError =>
             QuorumOf(Ledger(copiesMin: 1)).Select(node => new PlannedFault.ReadError(_at / 4, _until, node)),
@@ -121,6 +124,22 @@ internal sealed partial class FaultPatterns
                 Restart = restart,
             };
             at += _rng.Between(Second / 2, Second * 3);
+        }
+    }
+
+    /// <summary>As the manual says: a datacenter stops before the gates lose it, and starts after they have
+    /// it again.</summary>
+    private IEnumerable<PlannedFault> Retire(string datacenter, Duration at, Duration until)
+    {
+        var turn = Second * 2;
+        var back = until + (turn * Gates.Count);
+        yield return new PlannedFault.Retired(at, until, WorldNames.Manager(datacenter, 0));
+        foreach (var node in Named($"{datacenter}/"))
+            yield return new PlannedFault.Stop(at, node, Second, back - at);
+        foreach (var (index, gate) in Gates.Index())
+        {
+            yield return new PlannedFault.Stop(at + (turn * (index + 1)), gate, Second, Second / 10);
+            yield return new PlannedFault.Stop(until + (turn * index), gate, Second, Second / 10);
         }
     }
 

@@ -42,6 +42,20 @@ internal sealed class LastingStrikes(Plan plan, Rng rng)
         };
     }
 
+    /// <summary>Only a disk that its ledger can spare hangs.</summary>
+    public PlannedFault DrawDefect(Duration at)
+    {
+        var defect = rng.Pick(Enum.GetValues<Defect>());
+        var ledger = rng.Pick([Gates, Named($"{rng.Pick(plan.Topology.Datacenters).Name}/manager-")]);
+        return defect switch
+        {
+            Defect.HungDisk when Outsider(ledger) is { } member => new(at, member, defect),
+            Defect.HungDisk or Defect.Unreadable =>
+                new(at, rng.Pick([.. Gates, .. Named("/")]), Defect.Unreadable),
+            _ => new PlannedFault.HalfBroken(at / 4, rng.Pick(Named("/worker-")), defect),
+        };
+    }
+
     /// <summary>The workers of each datacenter stop in order, and are back before the next ones stop.
     /// </summary>
     public List<PlannedFault> RestartWorkersInTurn(Duration at) =>

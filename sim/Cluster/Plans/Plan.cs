@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
@@ -32,7 +33,16 @@ public sealed record Plan(
 
     /// <summary>How fast jobs must be after a surge; null for no such demand.</summary>
     public PlannedGoodput? Goodput { get; init; }
+
+    /// <summary>How the cluster is made anew when its faults end; null if it is not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PlannedRebuild? Rebuild { get; init; }
 }
+
+/// <summary>An operator stops all nodes, runs <c>resize</c> or <c>restore</c>, and starts a cluster with so
+/// many gates, and managers in each datacenter.</summary>
+/// <param name="BackupAt">When the backups for a restore begin; null for a resize.</param>
+public sealed record PlannedRebuild(int Gates, int Managers, Duration? BackupAt);
 
 /// <summary>Each job that is submitted after <paramref name="From"/> completes within
 /// <paramref name="Within"/>.</summary>

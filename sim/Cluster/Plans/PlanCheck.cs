@@ -20,6 +20,8 @@ public static class PlanCheck
         if (topology.Datacenters.Any(dc => dc.WorkerCores.Any(cores => cores < 1)))
             return "topology.datacenters: each worker needs at least 1 core";
         if (topology.LedgerGroups is < 1 or > 1024) return "topology.ledgerGroups: 1 to 1024 are allowed";
+        if (plan.Rebuild is { Gates: < 1 or > 9 } or { Managers: < 1 or > 9 })
+            return "rebuild: 1 to 9 gates and managers are allowed";
         var names = WorldNames.Of(topology).ToList();
         if (plan.Targets.Select(target => target.Host).Distinct().Count() != plan.Targets.Count)
             return "targets: each needs a host of its own";

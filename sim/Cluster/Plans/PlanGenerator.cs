@@ -64,6 +64,8 @@ public static class PlanGenerator
         if (profile.HasWrittenJobs) plan = WrittenJobs.AddTo(TypedSettings.AddTo(plan));
         if (profile.Name == TotalPlans.Name) plan = TotalPlans.AddTo(plan);
         if (profile.Name == LastingPlans.Name) plan = LastingPlans.AddTo(plan);
+        if (profile.Name == HalfBrokenPlans.Name) plan = HalfBrokenPlans.AddTo(plan);
+        if (profile.Name == OperatorPlans.Name) plan = OperatorPlans.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         // Half of the worlds with typed settings keep those of the archive too.

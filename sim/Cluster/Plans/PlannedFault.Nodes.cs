@@ -28,6 +28,19 @@ public abstract partial record PlannedFault
         protected override FaultFamily OwnFamily => FaultFamily.StaysDown;
     }
 
+    /// <summary>The node runs and answers, but its machine has a defect. It lasts as <see cref="StaysDown"/>
+    /// does.</summary>
+    public sealed record HalfBroken(Duration At, string Node, Defect Defect) : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.HalfBroken;
+    }
+
+    /// <summary>Gates that start in this time do not have the node's datacenter in their files.</summary>
+    public sealed record Retired(Duration At, Duration Until, string Node) : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.Retirement;
+    }
+
     /// <summary>The next write to the log stores half of its bytes and fails, which ends the node.</summary>
     public sealed record WriteError(Duration At, string Node, Duration Restart)
         : OfNode(At, Node)
@@ -132,4 +145,23 @@ public enum Outage : byte
 
     /// <summary>Its process crashes again and again.</summary>
     Restarting,
+}
+
+/// <summary>What is wrong with a half-broken machine.</summary>
+public enum Defect : byte
+{
+    /// <summary>No sync of its log returns.</summary>
+    HungDisk,
+
+    /// <summary>The worker lacks the program of commands.</summary>
+    NoProgram,
+
+    /// <summary>The worker has no room for the files of jobs.</summary>
+    NoRoom,
+
+    /// <summary>No request of the worker gets an answer.</summary>
+    NoRoute,
+
+    /// <summary>The use of its CPU and memory cannot be read.</summary>
+    Unreadable,
 }

@@ -36,6 +36,8 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 [JsonDerivedType(typeof(PoisonedDigest), "poisonedDigest")]
 [JsonDerivedType(typeof(WrongIdentity), "wrongIdentity")]
 [JsonDerivedType(typeof(StopLoad), "stopLoad")]
+[JsonDerivedType(typeof(HalfBroken), "halfBroken")]
+[JsonDerivedType(typeof(Retired), "retired")]
 public abstract partial record PlannedFault(Duration At)
 {
     /// <summary>The family whose pattern has this fault, such as a crash loop; null for none.</summary>
@@ -46,7 +48,7 @@ public abstract partial record PlannedFault(Duration At)
     public FaultFamily Family => PartOf ?? OwnFamily;
 
     /// <summary>Whether it goes on after the world has healed.</summary>
-    internal bool IsLasting => this is StaysDown or Partition { Stays: true };
+    internal bool IsLasting => this is StaysDown or HalfBroken or Partition { Stays: true };
 
     protected abstract FaultFamily OwnFamily { get; }
 

@@ -99,6 +99,10 @@ public sealed record PlannedJob(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LoadJob? Written { get; init; }
 
+    /// <summary>The name of the token that submits it; null without tokens.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Owner { get; init; }
+
     /// <summary>Host name of its target.</summary>
     public string Target { get; init; } = PlannedTarget.StandardHost;
 

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Cluster.Processes;
@@ -42,8 +43,8 @@ public sealed class NodeLooks(World world)
         if (used.Life != life) used = (life, Instant.Zero, 0);
         used = (life, now, used.CpuNanoseconds + ((now - used.At).Nanoseconds / 100 * percent));
         var reading = new NodeReading(now, used.CpuNanoseconds, MachineBytes / 100 * percent, MachineBytes);
-        host.Post(new NodeInput.ResourcesSampled(
-            [], reading with { DiskFreeBytes = host.IsDiskFull ? 0 : MachineBytes })
+        reading = reading with { DiskFreeBytes = host.IsDiskFull ? 0 : MachineBytes };
+        host.Post(new NodeInput.ResourcesSampled([], host.Has(Defect.Unreadable) ? null : reading)
         {
             Certificate = SimCertificates.Of(world, host).Report,
         });

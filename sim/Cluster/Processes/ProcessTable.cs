@@ -57,6 +57,8 @@ public sealed class ProcessTable(World world)
             plan.Seed, attempt, workflow, plan.Options.Workload, world.IsHealed);
         if (behaviour.Fate == WorkloadFate.Completes && host.Strike<PlannedFault.Straggler>() is { } slow)
             behaviour = behaviour with { Length = behaviour.Length * slow.Times };
+        if (workflow.Kind == WorkflowKind.Exec && host.Has(Defect.NoProgram))
+            behaviour = behaviour with { Fate = WorkloadFate.DoesNotStart, Length = KillTime };
         var shape = ShapeOf(plan, attempt, workflow, world.IsHealed);
         var tree = _resources.Start(host, shape, workflow, behaviour.IsStubborn);
         var process = new SimProcess(

@@ -191,8 +191,8 @@ public sealed class ResourceTable
                 workloads.Add(new WorkloadReading(process.Attempt, reading));
         }
 
-        return new NodeInput.ResourcesSampled(
-            workloads, new NodeReading(host.LocalNow, 0, UsedOn(host.Place.Index), MemoryOf(_world.Plan)))
+        var machine = new NodeReading(host.LocalNow, 0, UsedOn(host.Place.Index), MemoryOf(_world.Plan));
+        return new NodeInput.ResourcesSampled(workloads, host.Has(Defect.Unreadable) ? null : machine)
         {
             Enforcer = _enforcers[host.Place.Index].Name,
             Certificate = SimCertificates.Of(_world, host).Report,

@@ -28,6 +28,7 @@ internal static class SimCertificates
             1 => (good with { End = now + soon, AuthorityEnd = now + soon }, CertificateJson.AuthorityEnds),
             4 => (Joined(left: life * 3 / 4), null),
             5 => (Joined(left: life / 4), CertificateJson.NotRenewed),
+            2 => (good with { Trusts = ["root", "next"] }, null),
             _ => (good, null),
         };
 

@@ -65,11 +65,12 @@ public sealed class SystemUnderTest(PlannedTarget plan)
     /// <summary>Answers the next requests of a workload.</summary>
     /// <param name="timeout">How long the workload waits for a response.</param>
     internal TargetResponses Serve(
-        AttemptKey attempt, string datacenter, long requests, Duration timeout, Instant now)
+        AttemptKey attempt, string datacenter, long requests, Duration timeout, Instant now,
+        bool isReached = true)
     {
         var known = CountOf(attempt);
         var (errors, unanswered) = SharesAt(now);
-        var silent = Share(known.Requests, requests, unanswered);
+        var silent = isReached ? Share(known.Requests, requests, unanswered) : requests;
         var refused = Math.Min(requests - silent, Share(known.Requests, requests, errors));
         var count = new TargetCount(requests, silent);
         _counts[attempt] = known.With(count);

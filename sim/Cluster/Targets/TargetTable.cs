@@ -45,7 +45,9 @@ public sealed class TargetTable
     internal TargetResponses Serve(SimProcess process, long requests, Duration timeout, Instant now)
     {
         var target = process.Target!;
-        var responses = target.Serve(process.Attempt, process.Host.Place.Datacenter, requests, timeout, now);
+        var responses = target.Serve(
+            process.Attempt, process.Host.Place.Datacenter, requests, timeout, now,
+            isReached: !process.Host.Has(Defect.NoRoute));
         process.Load.Requests += requests;
         if (responses.Refused.Count > 0) _coverage.Sometimes(Probe.TargetAnsweredAnError);
         if (responses.Unanswered > 0) _coverage.Sometimes(Probe.TargetGaveNoAnswer);

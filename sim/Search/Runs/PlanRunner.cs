@@ -24,7 +24,8 @@ public static class PlanRunner
         RunFailure? failure = null;
         try
         {
-            world.Run();
+            if (plan.Rebuild is { } rebuild) RebuiltRun.Run(world, rebuild);
+            else world.Run();
         }
         catch (CheckFailedException e)
         {

@@ -115,6 +115,8 @@ public sealed partial class DatacenterRouting
         };
     }
 
+    public bool IsConfigured(string name) => _names.ContainsKey(name);
+
     /// <summary>Whether two heartbeats of the datacenter's leader are missing.</summary>
     public bool IsSilent(string name, Instant now) => _board.SilenceOf(name, now) > SilenceMax;
 

@@ -50,6 +50,8 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public DiskShortage? DiskShortage { get; set; }
 
+    public bool DiskHangs { get; set; }
+
     public ClusterMonitor Cluster { get; }
 
     public int WaitingJobs { get; set; }
