@@ -120,10 +120,18 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
     private List<(int At, CoreNeed Need)>? Take(IReadOnlyList<CoreNeed> needs, bool mayUseKept)
     {
         if (IsLacking(needs, mayUseKept)) return null;
+        // The better worker for one need may be the only one for the next. That must not make a job wait.
+        return Pack(needs, mayUseKept, ranksWorkers: true)
+            ?? (needs.Count > 1 ? Pack(needs, mayUseKept, ranksWorkers: false) : null);
+    }
+
+    private List<(int At, CoreNeed Need)>? Pack(
+        IReadOnlyList<CoreNeed> needs, bool mayUseKept, bool ranksWorkers)
+    {
         var taken = new List<(int At, CoreNeed Need)>();
         foreach (var need in needs)
         {
-            var best = BestFor(need, mayUseKept);
+            var best = BestFor(need, mayUseKept, ranksWorkers);
             if (best.Count < need.Workers)
             {
                 if (taken.Count == 0 && need.Except.Count == 0)
@@ -156,15 +164,16 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
         return CoreAsk.CoresOf(needs) > Total;
     }
 
-    private List<int> BestFor(CoreNeed need, bool mayUseKept)
+    private List<int> BestFor(CoreNeed need, bool mayUseKept, bool ranksWorkers)
     {
         var fitting = new List<(int Doubts, bool IsPressed, int Lack, int At)>();
         for (var at = 0; at < _workers.Length; at++)
         {
             var worker = _workers[at];
             var cores = mayUseKept ? worker.Free : worker.Unkept;
-            if (cores >= need.Cores && !need.Except.Contains(worker.Id))
-                fitting.Add((Doubts(need, worker.Id), worker.IsPressed, -cores, at));
+            if (cores < need.Cores || need.Except.Contains(worker.Id)) continue;
+            var doubts = ranksWorkers ? Doubts(need, worker.Id) : 0;
+            fitting.Add((doubts, ranksWorkers && worker.IsPressed, -cores, at));
         }
 
         fitting.Sort();

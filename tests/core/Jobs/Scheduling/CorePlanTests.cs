@@ -21,6 +21,16 @@ public sealed class CorePlanTests
         Assert.Equal(starts ? [2] : [], JobsOf(plan));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_worker_that_comes_last_is_used_if_a_job_fits_in_no_other_way(bool isPressed)
+    {
+        var free = new FreeCores([new(Worker1, 4, 4, isPressed), new(Worker2, 2, 2)]);
+
+        Assert.True(free.Fits([new(2) { Avoids = isPressed ? [] : [Worker1] }, new(1, Workers: 2)]));
+    }
+
     [Fact]
     public void Long_work_gets_the_cores_that_the_first_does_not_need()
     {
