@@ -89,18 +89,19 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
     // In a healthy cluster they never wait. Without any manager, they cannot even ask for a core.
     private bool HasAfterWaited(JobId id) => JobOf(id) is { } job && !job.Of("after").Any()
         && (_asked.Contains(id) || (job.Load.Any() && job.Load.All(load => !load.IsRunning)))
-        && IsHit(Harm.Nodes | Harm.Settings, FirstAsked(id));
+        && Excuses(id, IsHit(Harm.Nodes | Harm.Settings, FirstAsked(id)));
 
     // A worker that stands still stops no workload, and leases count by clocks.
-    private bool MayOutlastLease(SimProcess load) =>
-        IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(load.Attempt.Slot.Job), load.Host.Place.Datacenter);
+    private bool MayOutlastLease(SimProcess load) => Excuses(
+        load.Attempt.Slot.Job,
+        IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(load.Attempt.Slot.Job), load.Host.Place.Datacenter));
 
     protected override void OnStarted(SimProcess process, BeforeAfterJob job)
     {
         if (process.Workflow is { IsOnce: true, Name: "before" }) return;
         Require(!job.HasBefore || job.Of("before").Any(before => before.ExitCode == 0),
             $"{process.Host.Id} starts {process.Attempt}, and no before steps of {job.Id} have succeeded");
-        Require(process.Workflow.IsOnce || !_asked.Contains(job.Id) || MayOutlastLease(process),
+        Require(process.Workflow.IsOnce || MayOutlastLease(process) || !_asked.Contains(job.Id),
             $"{process.Host.Id} starts {process.Attempt}, and the after steps of {job.Id} have begun");
     }
 }

@@ -148,9 +148,8 @@ public sealed class BestEffort()
         foreach (var slot in job.Slots.Where(slot => slot.Outcome is null))
         {
             if (!_heardAt.TryGetValue(slot.KeyIn(job.Id), out var at)) continue;
-            Require(
-                job.GetKeptNumbers(slot).Count > 0 || World.Now - at < Duration.FromMilliseconds(500)
-                    || IsHit(Harm.Nodes, at, FaultHits.Gates),
+            if (Excuses(job.Id, IsHit(Harm.Nodes, at, FaultHits.Gates))) continue;
+            Require(job.GetKeptNumbers(slot).Count > 0 || World.Now - at < Duration.FromMilliseconds(500),
                 $"{job.Id} completed without the numbers that {slot.Datacenter} had sent at {at}");
         }
     }
@@ -174,13 +173,14 @@ public sealed class BestEffort()
             .Select(slot => StartOf(job, slot))
             .Where(at => at is not null).Order().ElementAtOrDefault(job.Terms.MinDcs - 1);
         var waitsUntil = job.Submitted + MaxWaitOf(job);
+        if (Excuses(job.Id, HasWrongClock())) return true;
         if (job.Ended + Rounding >= (started + deadline ?? waitsUntil)) return true;
 
         // A gate may be lost between a start and its first message.
         var isLateEnough = job.Ended + Rounding >= job.Submitted + Duration.Shorter(deadline, MaxWaitOf(job));
         var asked = FirstAsked(job.Spec.Name);
-        return HasWrongClock()
-            || (isLateEnough && (IsHit(Harm.Nodes, asked, FaultHits.Gates) || HasOlderBuild(asked)));
+        return isLateEnough
+            && Excuses(job.Id, IsHit(Harm.Nodes, asked, FaultHits.Gates) || HasOlderBuild(asked));
     }
 
     private WallTime? StartOf(LedgerJob job, LedgerSlot slot) =>

@@ -77,7 +77,8 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
         var last = World.Targets.All.SelectMany(target => target.SeenFrom(datacenter))
             .Where(batch => batch.Job == job).Select(batch => batch.At).DefaultIfEmpty(end).Max();
         // The time is told by wall clocks, and a worker that stands still ends no workload.
-        Require(last <= end || IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(job), datacenter, until: last),
+        if (Excuses(job, IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(job), datacenter, until: last))) return;
+        Require(last <= end,
             $"a client was told that the load of {job} in {datacenter} ends by {end}; the target got "
             + $"requests at {last}");
     }

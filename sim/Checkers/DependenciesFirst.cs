@@ -20,7 +20,8 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
             Require(_completed.TryGetValue((PartOf(process), workflow), out var completed),
                 $"{process.Host.Id} starts {attempt}, and w{workflow} has not completed");
             if (process.Workflow.Pause is not { } pause) continue;
-            if (IsHit(Harm.Clocks, completed, process.Host.Place.Datacenter)) continue;
+            if (Excuses(attempt.Slot.Job, IsHit(Harm.Clocks, completed, process.Host.Place.Datacenter)))
+                continue;
 
             Require(World.Now - completed >= pause - Duration.FromMilliseconds(1),
                 $"{process.Host.Id} starts {attempt} {World.Now - completed} after w{workflow}; it "

@@ -4,6 +4,8 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Targets;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -29,6 +31,8 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
 
     private Duration Window => World.Plan.Options.Gate.Slo.EvaluationWindow;
 
+    private Instant WindowStart => World.Now + (Duration.Zero - Window - Hearing);
+
     private bool IsTelling => World.Plan.Options.Gate.Slo.MinSampleCount >= TellingSamples;
 
     public override void OnEffect(SimHost host, NodeEffect effect)
@@ -38,7 +42,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         var blamed = decision.View.Datacenters.Where(candidate => candidate.Targets == TargetStanding.Slow);
         // Health by latency needs two slow targets, whatever the job is.
         foreach (var candidate in decision.View.Datacenters.Where(one => one.Signals.Latency != SloRule.None))
-            Require(!IsTelling || SlowTargetsOf(candidate.Name.Text) >= 2 || IsDisturbed(),
+            Require(!IsTelling || SlowTargetsOf(candidate.Name.Text) >= 2 || MayBeMisled(accepted.Job),
                 $"latencies cost {candidate.Name.Text} its health; fewer than 2 targets were slow for it");
         if (gate.Ledger.TryGet(accepted.Job, out var job))
             Judge(job.Id, job.Spec, [.. blamed.Select(candidate => candidate.Name.Text)]);
@@ -51,7 +55,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         if (spec.Slo is not { } slo) return;
 
         _slos[job] = slo;
-        if (IsDisturbed()) return;
+        if (MayBeMisled(job)) return;
 
         foreach (var target in spec.Workflows.Select(World.Targets.Of).OfType<SystemUnderTest>().Distinct())
         {
@@ -66,16 +70,16 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         var isInnocent = IsTelling && IsInnocent(target, datacenter) && SlowTargetsOf(datacenter) < 2;
         Require(!isInnocent || !isBlamed,
             $"{job} finds {datacenter} slow; {target.Plan.Host} never answered it slower than the others");
-        Require(isBlamed || !IsGuilty(target, datacenter),
+        Require(!IsGuilty(target, datacenter) || MayNotHaveHeard(job) || isBlamed,
             $"{job} does not find {datacenter} slow; for {Window + Hearing} {target.Plan.Host} answered it "
             + $"{GuiltyTimes} times slower than another one");
     }
 
-    private bool IsDisturbed()
-    {
-        var from = World.Now + (Duration.Zero - Window - Hearing);
-        return IsHit(Harm.Any, from) || HasOlderBuild(from);
-    }
+    // Lost and late reports hide who is slow. Only false ones make an innocent datacenter look slow.
+    private bool MayBeMisled(JobId job) => Excuses(job, HasOlderBuild(WindowStart)
+        || (World.Plan.Faults.OfType<PlannedFault.PoisonedDigest>().Any() && Excuse(Probe.ExcusedByFault)));
+
+    private bool MayNotHaveHeard(JobId job) => Excuses(job, IsHit(Harm.Any, WindowStart));
 
     private int SlowTargetsOf(string datacenter) =>
         World.Targets.All.Count(target => !IsInnocent(target, datacenter));

@@ -64,10 +64,9 @@ public sealed class LeasedWork() : Checker(
     /// <summary>A lease ends only for a reason.</summary>
     private void HasExpired(SimHost host, Message.AttemptFinished finished)
     {
-        if (!finished.Outcome.Reason.StartsWith("lease expired", StringComparison.Ordinal)) return;
-
-        Require(
-            IsHit(Harm.Nodes | Harm.Settings, FirstAsked(finished.Attempt.Slot.Job), host.Place.Datacenter),
+        var job = finished.Attempt.Slot.Job;
+        if (Excuses(job, IsHit(Harm.Nodes | Harm.Settings, FirstAsked(job), host.Place.Datacenter))) return;
+        Require(!finished.Outcome.Reason.StartsWith("lease expired", StringComparison.Ordinal),
             $"{finished.Attempt} has lost its lease, although its datacenter is well");
     }
 

@@ -33,7 +33,8 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
     private void JudgeGaps(SimProcess last, WorkflowResult result)
     {
         var hits = World.Faults.Hits.Between(Harm.Any, Instant.Zero, World.Now, last.Host.Place.Datacenter);
-        if (!hits.All(IsOrderlyOnWorker) && Excuse(Probe.ExcusedByFault)) return;
+        if (Excuses(last.Attempt.Slot.Job, !hits.All(IsOrderlyOnWorker) && Excuse(Probe.ExcusedByFault)))
+            return;
 
         foreach (var earlier in result.Earlier.Where(one => one.IsResumed && last.Workflow.WarmUp is null))
         {

@@ -160,8 +160,8 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
             || (HasGateClockJumped && Excuse(Probe.ExcusedKeyClockJumped));
     }
 
-    private Duration TtlOf(KeyHistory history) =>
-        ByFastestGate(history is { Job: null } or { Answer.Job: null } ? Config.RejectedTtl : Config.CommittedTtl);
+    private Duration TtlOf(KeyHistory history) => ByFastestGate(
+        history is { Job: null } or { Answer.Job: null } ? Config.RejectedTtl : Config.CommittedTtl);
 
     /// <summary>Whether a ledger may have forgotten an expired key. It remembers the expiry for the time to
     /// live once more, and for good if the key has a sequence.</summary>

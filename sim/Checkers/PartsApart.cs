@@ -37,7 +37,6 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
             _beginnings.Add(
                 key, beginning = new Beginning(World.Now, part.Count, process.Host.Place.Datacenter));
         beginning.Started++;
-        if (beginning.Started == part.Count) _beginnings.Remove(key);
     }
 
     public override void OnSample()
@@ -46,7 +45,8 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
         {
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove((slot, first));
-            Require(IsOver(slot.Job) || IsHit(Harm.Any, beginning.At, beginning.Datacenter),
+            if (Excuses(slot.Job, IsHit(Harm.Any, beginning.At, beginning.Datacenter))) continue;
+            Require(beginning.Started == beginning.Parts || IsOver(slot.Job),
                 $"{beginning.Started} of {beginning.Parts} parts of w{first} of {slot} began at "
                 + $"{beginning.At}; the others are late by more than {Within}");
         }

@@ -33,7 +33,7 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
     public override void OnProcessEnded(SimProcess process)
     {
         if (_askedAt.TryGetValue(process.Attempt, out var at))
-            Require(World.Now - at <= Within || IsExcused(process),
+            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process)) || World.Now - at <= Within,
                 $"{process.Attempt} ends now; its worker was asked to stop at {at}");
     }
 

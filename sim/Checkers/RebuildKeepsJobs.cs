@@ -16,12 +16,11 @@ namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>After a resize or a restore, each job that was accepted before is there under its key, and a
 /// result that a client has seen stays. No attempt of a resized cluster runs again, and a restored one sends
-/// no
-/// load for an open job until an operator resumes it.</summary>
+/// no load for an open job until an operator resumes it.</summary>
 /// <param name="old">The earlier cluster, which has stopped.</param>
 /// <param name="keptUntil">What a client saw until then must be kept.</param>
-internal sealed class RebuildKeepsJobs(
-    World old, Instant keptUntil) : Checker(ClusterRebuild.Rule, CheckerViews.None)
+internal sealed class RebuildKeepsJobs(World old, Instant keptUntil)
+    : Checker(ClusterRebuild.Rule, CheckerViews.None)
 {
     private readonly SortedKeys<JobId> _resumed = [];
 
@@ -70,8 +69,8 @@ internal sealed class RebuildKeepsJobs(
         Require(now.State == then.State && now.Ended == then.Ended,
             $"{now.Id} was {then.State} at {then.Ended}, and is {now.State} at {now.Ended}");
         foreach (var slot in then.Slots.Where(slot => slot.Outcome is not null))
-            Require(CountRequests(
-                now.Slots[slot.Slot]) == CountRequests(slot), $"{now.Id} has other numbers now");
+            Require(CountRequests(now.Slots[slot.Slot]) == CountRequests(slot),
+                $"{now.Id} has other numbers now");
     }
 
     private AcceptedJob? Find(JobId id) => Kept.FirstOrDefault(job => job.Id == id);

@@ -55,8 +55,8 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     private bool MayBeAnsweredLate(SimHost host) =>
         World.Faults.Hits.SlowestAnswerTo(host) >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
 
-    private bool IsJudged(SimHost host) => World.Now >= Formed
-        && !IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) && !HasOlderBuild(World.Now);
+    private bool IsJudged(SimHost host) => World.Now >= Formed && !ExcusesNodes(
+        IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) || HasOlderBuild(World.Now));
 
     private static bool Rises(
         Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,

@@ -26,10 +26,9 @@ public sealed class StopsWithoutGate()
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is not Message.AttemptFinished finished) return;
-        Require(
-            finished.Outcome.Reason != CauseTexts.DescribeNoGate(host.Place.Datacenter)
-                || IsHit(
-                    Harm.Nodes | Harm.Settings, FirstAsked(finished.Attempt.Slot.Job), host.Place.Datacenter),
+        var job = finished.Attempt.Slot.Job;
+        if (Excuses(job, IsHit(Harm.Nodes | Harm.Settings, FirstAsked(job), host.Place.Datacenter))) return;
+        Require(finished.Outcome.Reason != CauseTexts.DescribeNoGate(host.Place.Datacenter),
             $"{finished.Attempt} is stopped for lack of a gate, and all gates are well");
     }
 

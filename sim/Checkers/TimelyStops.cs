@@ -46,9 +46,9 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
         if (!reason.StartsWith("hung", StringComparison.Ordinal)) return;
 
         var process = World.Processes.Of(attempt)[^1];
-        Require(
-            _stoppedAt[attempt] + Rounding >= TimeoutOf(process)
-                || IsHit(Harm.MonotonicClocks | Harm.Nodes, process.StartedAt, host.Place.Datacenter),
+        if (Excuses(attempt.Slot.Job, IsHit(Harm.MonotonicClocks | Harm.Nodes, process.StartedAt, host)))
+            return;
+        Require(_stoppedAt[attempt] + Rounding >= TimeoutOf(process),
             $"{attempt} is stopped as hung at {_stoppedAt[attempt]}; it had time until {TimeoutOf(process)}");
     }
 
@@ -75,7 +75,8 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
     {
         if (host.Node is not GateNode gate || !gate.Ledger.TryGet(ended.Job, out var job)) return;
         if (!ended.Reason.Contains("the longest that the job may wait", StringComparison.Ordinal)) return;
-        if (job.Once is not null || IsHit(Harm.Clocks | Harm.Settings, World.Now, FaultHits.Gates)) return;
+        if (job.Once is not null) return;
+        if (Excuses(job.Id, IsHit(Harm.Clocks | Harm.Settings, World.Now, FaultHits.Gates))) return;
 
         var limit = job.Spec.MaxWait ?? World.Plan.Options.Gate.Capacity.JobMaxWait;
         var (waited, asked) = (job.Ended!.Value - job.Submitted, FirstAsked(job.Spec.Name));

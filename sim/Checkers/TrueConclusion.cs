@@ -39,7 +39,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
         if (!_judged.Add(job.Id) || HasOlderBuild(FirstAsked(job.Spec.Name))) return;
         // A manager takes the age of an attempt that it inherits from the wall clock.
-        if (job.Slots.Any(slot => IsHit(Harm.WallClocks, World.Now, slot.Datacenter))) return;
+        if (Excuses(job.Id, job.Slots.Any(slot => IsHit(Harm.WallClocks, World.Now, slot.Datacenter))))
+            return;
 
         var report = JobReport.Of(job with
         {
@@ -62,7 +63,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         }
 
         if (job.Slots[^1].Moved is not null
-            && (TotalPlans.HasOneLoss(World.Plan) || !IsHit(Harm.Any, FirstAsked(job.Spec.Name))))
+            && !Excuses(
+                job.Id, !TotalPlans.HasOneLoss(World.Plan) && IsHit(Harm.Any, FirstAsked(job.Spec.Name))))
         {
             if (report.Conclusion == JobConclusion.Passed) CameInTime(job);
             SkipsNothingKnown(job);

@@ -55,14 +55,14 @@ public sealed partial class TrueDecisions()
         var told = string.Join('\n', DecisionNotes.Of(job).Select(note => note.Text));
         var processes = job.Slots.Select(slot => slot.Datacenter).Distinct()
             .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter)).ToList();
-        var isCalm = !IsHit(Harm.Any, FirstAsked(job.Spec.Name));
+        var isCalm = !Excuses(job.Id, IsHit(Harm.Any, FirstAsked(job.Spec.Name)));
         var isWhole = job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed);
         var completed = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
         Require(
             job.Slots[^1].Moved is not null || NumberIn(BestEffortLine(), told) == (isWhole ? 0 : completed),
             $"{job.Id} completed in {completed} of {job.Slots.Count} datacenters, and tells: {told}");
         if (isWhole) JudgeRetries(job, processes, told, isCalm);
-        if (isWhole && !IsHit(Harm.Any & ~Harm.Workloads, FirstAsked(job.Spec.Name)))
+        if (isWhole && !Excuses(job.Id, IsHit(Harm.Any & ~Harm.Workloads, FirstAsked(job.Spec.Name))))
             JudgeThrottles(job, processes, told);
         if (isCalm) JudgePlaces(job, told);
     }

@@ -71,8 +71,8 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     private void JudgeCalm(ClusterJson cluster, Instant askedAt)
     {
         var blamed = BlamedIn(cluster).FirstOrDefault();
-        Require(blamed is null || askedAt < Instant.Zero + NamedWithin || IsHit(Harm.Any, askedAt)
-            || HasOlderBuild(askedAt),
+        if (ExcusesNodes(IsHit(Harm.Any, askedAt) || HasOlderBuild(askedAt))) return;
+        Require(blamed is null || askedAt < Instant.Zero + NamedWithin,
             $"nothing is wrong, and {cluster.Gate} says that {blamed?.Id} is {blamed?.State}");
     }
 

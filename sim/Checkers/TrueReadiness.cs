@@ -37,10 +37,8 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
         {
             if (!one.IsRunning || one.Node is not IServingNode node) continue;
             var whyNot = node.WhyNotReady(one.LocalNow);
-            Require(
-                whyNot is null || World.Now < Formed
-                    || IsHit(Harm.Nodes | Harm.Settings, World.Now, one.Place.Datacenter),
-                $"nothing is wrong, and {whyNot}");
+            if (!ExcusesNodes(IsHit(Harm.Nodes | Harm.Settings, World.Now, one.Place.Datacenter)))
+                Require(whyNot is null || World.Now < Formed, $"nothing is wrong, and {whyNot}");
             if (one.Replicas.FirstOrDefault() is { } kept) Judge(one, whyNot, kept.Quorum);
         }
     }

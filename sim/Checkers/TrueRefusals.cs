@@ -63,10 +63,11 @@ public sealed class TrueRefusals()
         if (message is Message.ClientAnswer answer && IsRefusal(answer.Response))
             _calls.GetValueOrDefault((to, answer.CallId))?.Refusal =
                 $"{host.Id} at {World.Now}: {answer.Response}";
-        if (message is Message.ClientAnswer { Response: ClientResponse.Unavailable refusal })
+        if (message is Message.ClientAnswer { Response: var response }
+            && !ExcusesNodes(IsHit(Harm.Nodes | Harm.Settings, World.Now) || HasOlderBuild(World.Now))
+            && response is ClientResponse.Unavailable refusal)
             Require(
-                World.Now < Formed || IsHit(Harm.Nodes | Harm.Settings, World.Now)
-                    || HasOlderBuild(World.Now)
+                World.Now < Formed
                     || (MayBeFull && IsOverload(refusal.Reason) && Excuse(Probe.ExcusedByFault)),
                 $"nothing is wrong, and {host.Id} turns {to} away: {refusal.Reason}");
         if (message is Message.ReserveSlot reserve) Learn(host, reserve.Slot.Job);

@@ -57,11 +57,13 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
             Judge(host, beat.Resources);
     }
 
-    private bool IsDisturbed(SimHost host, Instant from) =>
-        IsHit(Harm.Nodes | Harm.MonotonicClocks, from, host.Place.Datacenter) || HasOlderBuild(from);
+    private bool IsDisturbed(SimHost host, Instant from) => ExcusesNodes(
+        IsHit(Harm.Nodes | Harm.MonotonicClocks, from, host.Place.Datacenter) || HasOlderBuild(from));
 
-    private bool IsDisturbed(AttemptKey attempt) =>
-        World.Processes.Of(attempt) is not [.., var process] || IsDisturbed(process.Host, process.StartedAt);
+    // A worker needs no other node to measure its workloads.
+    private bool IsDisturbed(AttemptKey attempt) => World.Processes.Of(attempt) is not [.., var process]
+        || Excuses(attempt.Slot.Job, HasOlderBuild(process.StartedAt)
+            || IsHit(Harm.Nodes | Harm.MonotonicClocks, process.StartedAt, process.Host));
 
     // The guard gets no more samples then.
     private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;

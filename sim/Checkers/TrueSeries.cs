@@ -71,8 +71,8 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
             var ended = World.Processes.Of(job.Id, slot.Datacenter).Select(one => one.EndedAt)
                 .DefaultIfEmpty(Instant.Never).Max();
             if (ended == Instant.Never || World.Now - ended <= UsersEndWithin) continue;
-            if (World.Now < Instant.Zero + World.Plan.FaultsEnd + UsersEndWithin
-                && Excuse(Probe.ExcusedByFault))
+            if (Excuses(job.Id, IsHit(Harm.Nodes | Harm.Settings, ended, slot.Datacenter)
+                && World.Now < Instant.Zero + World.Plan.FaultsEnd + UsersEndWithin))
                 continue;
 
             Require(!LoadSeries.Of(job).Any(one => one.Datacenter == slot.Datacenter && one.Users > 0),

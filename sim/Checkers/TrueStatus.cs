@@ -61,8 +61,9 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
             if (job.Ended is null || !_endedAt.TryGetValue(job.Id, out var ended)) continue;
 
             var from = Instant.Later(ended, job.AcceptedAt);
-            Require(job.EndedAt <= from + ShownWithin
-                || IsHit(Harm.Any, job.AcceptedAt, FaultHits.Gates, job.EndedAt),
+            var isHit = IsHit(Harm.Any & ~Harm.Workloads, job.AcceptedAt, FaultHits.Gates, job.EndedAt);
+            if (Excuses(job.Id, isHit)) continue;
+            Require(job.EndedAt <= from + ShownWithin,
                 $"{job.Id} ended at {ended}; the client that watches it learned that at {job.EndedAt}");
         }
     }
@@ -72,9 +73,9 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
         var (first, last) = (TrueClock.WallAt(FirstAsked(job.Spec.Name)), TrueClock.WallAt(World.Now));
         var end = job.Ended ?? job.Submitted;
         // One wrong clock is outvoted.
-        Require(
-            (job.Submitted + ClockSlack >= first && end <= last + ClockSlack)
-                || (World.Faults.Hits.Lone is null && IsHit(Harm.Clocks, World.Now, FaultHits.Gates)),
+        if (Excuses(job.Id, World.Faults.Hits.Lone is null && IsHit(Harm.Clocks, World.Now, FaultHits.Gates)))
+            return;
+        Require(job.Submitted + ClockSlack >= first && end <= last + ClockSlack,
             $"{job.Id} says that it lasted from {job.Submitted} to {end}; it lies within {first} and {last}");
     }
 
@@ -95,9 +96,9 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
         var shown = slot.Workflows.FirstOrDefault(one => one.Workflow == process.Attempt.Workflow);
         var isTrue = shown is { Phase: WorkflowPhase.Running } && shown.Attempt == process.Attempt.Attempt
             && shown.Worker == process.Host.Id.Name && shown.Stats.Requests >= (reported?.Requests ?? 0);
-        Require(
-            isTrue || IsHit(Harm.Nodes | Harm.Settings, process.StartedAt, slot.Datacenter)
-                || HasOlderBuild(process.StartedAt),
+        var hasExcuse = IsHit(Harm.Nodes | Harm.Settings, process.StartedAt, slot.Datacenter)
+            || HasOlderBuild(process.StartedAt);
+        Require(Excuses(job.Id, hasExcuse) || isTrue,
             $"{process.Attempt} runs on {process.Host.Id} and has reported {reported?.Requests} requests; "
             + $"the status has attempt {shown?.Attempt}, {shown?.Phase} on {shown?.Worker}, "
             + $"with {shown?.Stats.Requests}");

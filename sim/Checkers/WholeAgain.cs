@@ -53,7 +53,7 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
                 GoesOn(job.Spec.Workflows[same.Key.Workflow], [.. same]);
             CountsOnce(job);
             // With more faults, load-goes-on judges the time.
-            if (!TotalPlans.HasOneLoss(World.Plan) && Excuse(Probe.ExcusedByFault)) continue;
+            if (Excuses(job.Id, !TotalPlans.HasOneLoss(World.Plan) && Excuse(Probe.ExcusedByFault))) continue;
 
             var loss = Instant.Zero + World.Plan.Faults[0].At;
             if (job.Ended is not { State: not JobState.Cancelled } ended) continue;

@@ -90,6 +90,9 @@ internal static class CiCommand
     private static bool Run(IEnumerable<(string, IReadOnlyList<ulong>)> sets, int jobs)
     {
         var reports = sets.Select(set => Run(set, jobs)).ToList();
+        var clusters = reports.Select(report => report.Tally).OfType<ClusterTally>();
+        foreach (var row in ClusterTally.ListExcuses(clusters))
+            Console.WriteLine($"    {row[0]} excuses {row[2]} of {row[1]} jobs");
         return IsAllUsed(reports.SelectMany(report => report.Tally.Uses))
             && reports.TrueForAll(report => report.Failures.Count == 0);
     }

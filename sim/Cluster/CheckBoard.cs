@@ -47,7 +47,10 @@ public sealed class CheckBoard
     {
         foreach (var kind in typeof(ClientRequest).GetNestedTypes()) _world.Coverage.Used(kind.Name, 0);
         foreach (var rule in _all.Where(one => one.IsRule))
+        {
             _world.Coverage.Used(rule.Name, rule.Judged);
+            _world.Coverage.AddExcuses(rule.Name, rule.Excused);
+        }
     }
 
     internal void OnStarted(SimHost host, RecoveredLog recovered)

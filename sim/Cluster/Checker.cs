@@ -20,6 +20,7 @@ namespace Hyperscale.Det.Sim.Cluster;
 /// <param name="views">The events that it watches.</param>
 public abstract class Checker(string name, CheckerViews views)
 {
+    private readonly SortedMap<JobId, (long All, long Excused)> _checks = [];
     private bool? _isCalm;
     private bool? _isSteady;
 
@@ -29,6 +30,9 @@ public abstract class Checker(string name, CheckerViews views)
 
     /// <summary>How often it had something to judge.</summary>
     public long Judged { get; protected set; }
+
+    public ExcusedShare Excused =>
+        new(_checks.Count, _checks.Values.Sum(checks => (double)checks.Excused / checks.All));
 
     /// <summary>The watched world; set before the run.</summary>
     public World World { get; internal set; } = null!;
@@ -67,7 +71,19 @@ public abstract class Checker(string name, CheckerViews views)
     private protected static PayloadFingerprint PayloadOf(JobSpec job) =>
         PayloadFingerprint.Of(ComparedJob.Of(job), JobFields.Write);
 
-    /// <summary>Counts that a rule was not demanded. Returns true.</summary>
+    /// <summary>Counts a check for <see cref="Excused"/>, and returns <paramref name="hasExcuse"/>. Call it
+    /// also if the rule holds: a bug would have had the same excuse.</summary>
+    protected bool Excuses(JobId job, bool hasExcuse)
+    {
+        var (all, excused) = _checks.GetValueOrDefault(job);
+        _checks[job] = (all + 1, excused + (hasExcuse ? 1 : 0));
+        return hasExcuse;
+    }
+
+    /// <summary>The same for a check of nodes. All such checks of a run count as one job.</summary>
+    protected bool ExcusesNodes(bool hasExcuse) => Excuses(default, hasExcuse);
+
+    /// <summary>Counts why a rule was not demanded. Returns true.</summary>
     protected bool Excuse(Probe why)
     {
         World.Coverage.Sometimes(why);
@@ -80,6 +96,12 @@ public abstract class Checker(string name, CheckerViews views)
     private protected bool IsHit(Harm harm, Instant from, string? datacenter = null, Instant? until = null) =>
         World.Faults.Hits.Between(harm, from, until ?? World.Now, datacenter).FirstOrDefault() is { } hit
         && Excuse((hit.Harm & Harm.Clocks) == Harm.None ? Probe.ExcusedByFault : Probe.ExcusedByClock);
+
+    /// <summary>Whether such a fault has hit this node itself since then. That counts as an excuse.</summary>
+    private protected bool IsHit(Harm harm, Instant from, SimHost host) =>
+        World.Faults.Hits.Between(harm, from, World.Now, host.Place.Datacenter)
+            .Any(hit => hit.Fault is { } fault && PlanCheck.NodesOf(fault).Contains(host.Id.Name))
+        && Excuse(Probe.ExcusedByFault);
 
     /// <summary>Whether a fault of another family has hit since then. That counts as an excuse.</summary>
     private protected bool IsHitBesides(FaultFamily family, Instant from, string? datacenter = null) =>
@@ -104,10 +126,9 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>The first fault, while it is simple and alone. Any other fault counts as an excuse.</summary>
     private protected PlannedFault? LoneFault()
     {
-        if (World.Faults.Hits.Lone is { } fault) return fault;
-
-        IsHit(Harm.Any, Instant.Zero);
-        return null;
+        var fault = World.Faults.Hits.Lone;
+        ExcusesNodes(fault is null && IsHit(Harm.Any, Instant.Zero));
+        return fault;
     }
 
     /// <summary>Whether a node of an earlier release has run since then. That counts as an excuse.</summary>

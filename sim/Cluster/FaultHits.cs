@@ -104,8 +104,8 @@ internal sealed class FaultHits(World world)
     private IEnumerable<Hit> HitsOf(FaultFamily family)
     {
         var until = Instant.Zero + world.Plan.FaultsEnd + AftermathMax;
-        if (family is FaultFamily.Latency or FaultFamily.Loss or FaultFamily.Duplication
-            or FaultFamily.Reordering or FaultFamily.Corruption or FaultFamily.Drain)
+        if (family is FaultFamily.Latency or FaultFamily.Loss or FaultFamily.Reordering
+            or FaultFamily.Corruption or FaultFamily.Drain)
             yield return new Hit(Harm.Nodes, Instant.Zero, until, [Gates]);
         if (family is FaultFamily.Workload or FaultFamily.Runaway)
             yield return new Hit(Harm.Workloads, Instant.Zero, until, [Gates]);

@@ -70,14 +70,15 @@ public sealed class BrokenWorkers() : Checker("broken-workers", CheckerViews.Sen
             one => one is { Role: NodeRole.Worker, State: NodeState.Up }))
         {
             var worker = World.HostOf(report.Node.Name);
-            Require(report.Trouble != NodeReport.Failing || _provenAt.ContainsKey(worker) || IsExcused(worker),
+            Require(
+                report.Trouble != NodeReport.Failing || IsExcused(worker) || _provenAt.ContainsKey(worker),
                 $"{worker.Id} is blamed: {report.Note}");
             if (IsProven(worker, askedAt) && World.Faults.Lasting.FindDefect(worker) is { } defect)
             {
                 // Requests can also fail because of the target, so one such load is only a note.
                 var isNamed = defect == Defect.NoRoute ? report.Note is not null : report.Trouble is not null;
                 Require(
-                    isNamed || IsExcused(worker), $"{worker.Id} has the defect {defect}, and is not named");
+                    IsExcused(worker) || isNamed, $"{worker.Id} has the defect {defect}, and is not named");
             }
         }
     }
@@ -94,7 +95,7 @@ public sealed class BrokenWorkers() : Checker("broken-workers", CheckerViews.Sen
         _provenAt.TryGetValue(worker, out var proven) && at - proven >= KnownWithin;
 
     private bool IsExcused(SimHost worker) =>
-        IsHitBesides(FaultFamily.HalfBroken, Instant.Zero, worker.Place.Datacenter);
+        ExcusesNodes(IsHitBesides(FaultFamily.HalfBroken, Instant.Zero, worker.Place.Datacenter));
 
     private IEnumerable<SimHost> ListWorkers(string datacenter) =>
         World.Hosts.Where(host => host.Place.Role == NodeRole.Worker && host.Place.Datacenter == datacenter);

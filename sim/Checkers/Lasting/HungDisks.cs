@@ -50,7 +50,8 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
     public override void OnProcessEnded(SimProcess process)
     {
         if (!_cancelledAt.TryGetValue(process.Attempt.Slot.Job, out var at)) return;
-        Require(World.Now - at <= StopsWithin || IsHitBesides(FaultFamily.HalfBroken, at),
+        if (Excuses(process.Attempt.Slot.Job, IsHitBesides(FaultFamily.HalfBroken, at))) return;
+        Require(World.Now - at <= StopsWithin,
             $"{process.Attempt} ends now; its job was cancelled at {at}");
     }
 
@@ -65,7 +66,7 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
             var hasHung = GetWait(node, World.Now) >= HangsAfter
                 || (_hungUntil.TryGetValue(node, out var until) && askedAt - until < KnownWithin);
             if (isNamed)
-                Require(hasHung || IsExcused(askedAt), $"{node.Id} is said to hang, and its disk works");
+                Require(IsExcused(askedAt) || hasHung, $"{node.Id} is said to hang, and its disk works");
             if (GetWait(node, askedAt) < KnownWithin || IsExcused(askedAt)) continue;
 
             Require(
@@ -75,7 +76,8 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
         }
     }
 
-    private bool IsExcused(Instant askedAt) => IsHitBesides(FaultFamily.HalfBroken, askedAt - KnownWithin);
+    private bool IsExcused(Instant askedAt) =>
+        ExcusesNodes(IsHitBesides(FaultFamily.HalfBroken, askedAt - KnownWithin));
 
     private bool AreTwoOfThree(SimHost hung, NodeId other) => hung.Replicas.Any(replica =>
         World.Topology.ReplicasOf(hung.Id, replica.Group) is { Count: 3 } members && members.Contains(other));

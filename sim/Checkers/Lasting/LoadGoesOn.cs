@@ -53,10 +53,8 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         {
             var key = (job.Id, slot.Moved?.Part ?? slot.Slot, workflow);
             var since = _hasPlaceSince[key] = before.GetValueOrDefault(key, World.Now);
-            Require(
-                World.Now <= DueAt(since)
-                    || (HasFailedWorkload(job.Id) && Excuse(Probe.ExcusedWorkloadFailed)),
-                $"{what}; that is so since {since}");
+            if (Excuses(job.Id, HasFailedWorkload(job.Id) && Excuse(Probe.ExcusedWorkloadFailed))) return;
+            Require(World.Now <= DueAt(since), $"{what}; that is so since {since}");
         }
     }
 
@@ -67,13 +65,12 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         if (!ProcessesOf(job.Id).Any() || World.Faults.Lasting.Active.Count + Strikes.Count() == 0) return;
         // A short deadline may end it, which best-effort judges.
         if (job.Ended - job.Submitted >= World.Plan.Options.Gate.TermsOf(job.Spec).Deadline) return;
-        if (HasStorm && Excuse(Probe.ExcusedByFault)) return;
-        if (HasFailedWorkload(job.Id) && Excuse(Probe.ExcusedWorkloadFailed)) return;
-        if (!HasRetriesFor(job.Spec) && Excuse(Probe.ExcusedNoRetryLeft)) return;
-
         // Places that have come back since were none when its load failed.
         var hasHealed = World.Faults.Lasting.Active.Count == 0 && World.Plan.Faults.Any(one => one.IsLasting);
-        if (hasHealed && Excuse(Probe.ExcusedByFault)) return;
+        var hasExcuse = (HasFailedWorkload(job.Id) && Excuse(Probe.ExcusedWorkloadFailed))
+            || (!HasRetriesFor(job.Spec) && Excuse(Probe.ExcusedNoRetryLeft))
+            || ((HasStorm || hasHealed) && Excuse(Probe.ExcusedByFault));
+        if (Excuses(job.Id, hasExcuse)) return;
 
         var working = new WorkingPart(World);
         var isPlaced = job.Spec.Datacenters.MovesOnLoss

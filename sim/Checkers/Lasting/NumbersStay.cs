@@ -46,11 +46,11 @@ public sealed class NumbersStay() : LastingChecker("numbers-stay", CheckerViews.
             $"{what}; the result tells them as 0");
         if (!job.Spec.Datacenters.MovesOnLoss || job.State != JobState.Completed) return;
 
-        Require(
-            requests >= shown.Requests || (MayHaveLostGate(shown.At) && Excuse(Probe.ExcusedByFault))
-            || (World.Plan.Options.Gate.TermsOf(job.Spec)
-                .RetryBudget <= job.Slots.Count - job.Spec.Datacenters.Count
-                && Excuse(Probe.ExcusedNoRetryLeft)),
+        var moves = job.Slots.Count - job.Spec.Datacenters.Count;
+        var hasNoRetry = World.Plan.Options.Gate.TermsOf(job.Spec).RetryBudget <= moves;
+        var hasExcuse = (MayHaveLostGate(shown.At) && Excuse(Probe.ExcusedByFault))
+            || (hasNoRetry && Excuse(Probe.ExcusedNoRetryLeft));
+        Require(Excuses(job.Id, hasExcuse) || requests >= shown.Requests,
             $"{what}; the result has only {requests}");
     }
 

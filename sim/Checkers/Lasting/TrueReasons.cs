@@ -33,7 +33,7 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
             var home = slot is { Datacenter: "", Moved: null }
                 ? job.Spec.Datacenters.Shares.ElementAtOrDefault(slot.Slot)?.Datacenter ?? ""
                 : slot.Datacenter;
-            if (home == "" || (IsRestarting(home) && Excuse(Probe.ExcusedByFault))) continue;
+            if (home == "" || Excuses(job.Id, IsRestarting(home) && Excuse(Probe.ExcusedByFault))) continue;
             if (!job.IsTerminal && slot.Datacenter != "") JudgeOpen(job, slot, working);
             if (job.IsTerminal && !ProcessesOf(job.Id).Any() && !working.Reaches(home))
                 Require(job.Reason.Contains(home, StringComparison.Ordinal),

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
@@ -27,14 +28,22 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
         if (message is Message.RetryAnswered { Decision: RetryDecision.Granted, Attempt: var granted })
             Require(_mayStart.Contains(granted) || HasOlderBuild(FirstAsked(granted.Slot.Job)),
                 $"{host.Id} grants {granted}, and no worker could take it");
-        if (message is Message.RetryAsked { HasNoWorker: false } asked) _mayStart.Add(asked.Attempt);
-        if (message is not Message.RetryAsked { Attempt: var next, HasNoWorker: false }) return;
-        if (host.Node is not Nodes.Manager.ManagerNode manager) return;
-        if (manager.Ledger.Find(next.Slot)?.Spec.Workflows[next.Workflow] is not { } workflow) return;
+        if (message is not Message.RetryAsked { Attempt: var next } asked) return;
+        var slot = (host.Node as ManagerNode)?.Ledger.Find(next.Slot);
+        // A request waits for the disk, so it may have been decided long ago.
+        if (slot is null || Excuses(next.Slot.Job, World.Now <= host.HamperedUntil + Lately))
+        {
+            _mayStart.Add(next);
+            return;
+        }
 
-        var hasWorker = _offeredAt.Any(one => one.Key.Manager == host.Id && World.Now - one.Value <= Lately
-            && World.HostOf(one.Key.Worker.Name).Place.Cores >= workflow.Cores);
-        Require(hasWorker || (World.Now <= host.HamperedUntil + Lately && Excuse(Probe.ExcusedByFault)),
-            $"{host.Id} asks for the retry {next}, and has no worker for it");
+        var workers = World.Hosts.Where(one => one.Place.Datacenter == host.Place.Datacenter
+            && one.Place.Cores >= slot.Spec.Workflows[next.Workflow].Cores
+            && _offeredAt.TryGetValue((host.Id, one.Id), out var at) && World.Now - at <= Lately).ToList();
+        if (workers.Count > 0) _mayStart.Add(next);
+        if (!asked.HasNoWorker)
+            Require(workers.Count > 0, $"{host.Id} asks for the retry {next}, and has no worker for it");
+        else if (!Excuses(next.Slot.Job, IsHit(Harm.Nodes, World.Now, host.Place.Datacenter)))
+            Require(workers.Count == 0, $"{host.Id} has no worker for {next}; {workers.Count} could take it");
     }
 }

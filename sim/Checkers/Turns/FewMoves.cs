@@ -11,8 +11,8 @@ public sealed class FewMoves() : TurnChecker("few-moves")
     private protected override void OnArrived(SlotStay stay)
     {
         // A job that fits nowhere is offered again and again, because a larger worker may come.
-        if (!stay.IsMove || stay.Job.Places.Count < stay.Job.Slots.Length || IsDisturbed(stay.Job.SeenAt))
-            return;
+        if (!stay.IsMove || stay.Job.Places.Count < stay.Job.Slots.Length) return;
+        if (IsDisturbed(stay.Job.Id, stay.Job.SeenAt)) return;
         var from = stay.Before!;
         var earlier = new List<SlotStay>();
         for (var one = from; one is not null; one = one.Before) earlier.Insert(0, one);

@@ -48,7 +48,7 @@ public sealed partial class JobsStart
             ?? Instant.Never;
     }
 
-    /// <summary>Whether the last attempt was the second one that failed on its worker, not long ago.</summary>
+    /// <summary>Whether it has lately failed for the second time on one worker.</summary>
     private bool WaitsForOtherWorker(List<SimProcess> attempts) =>
         attempts is [.., var last] && attempts.Count(one => one.Host == last.Host) >= 2
         && World.Now - last.EndedAt < BrokenWorkers.WaitMax;

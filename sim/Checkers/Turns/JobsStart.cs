@@ -60,18 +60,20 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         if (World.Now < _lookedAt + LookEvery || World.Now < Formed) return;
         _lookedAt = World.Now;
         // An earlier release has other rules.
-        if (HasOlderBuild(World.Now) || IsHit(Harm.Nodes, World.Now, FaultHits.Gates)) _hasRoomSince = [];
-        else Look();
+        var isOlder = HasOlderBuild(World.Now);
+        var hasExcuse = isOlder || IsHit(Harm.Nodes | Harm.Workloads, World.Now);
+        var waiting = Unstarted.Where(job => !Excuses(job.Id, hasExcuse)).ToList();
+        if (isOlder || IsHit(Harm.Nodes, World.Now, FaultHits.Gates)) _hasRoomSince = [];
+        else Look(waiting);
     }
 
     private protected override void OnSlotStarted(SlotStay stay) => _started.Add(stay);
 
-    private void Look()
+    private void Look(List<QueuedJob> waiting)
     {
         _started.RemoveAll(stay => stay.Job.IsEnded);
         var ready = _started.SelectMany(stay => ReadyOf(stay).Select(one => (stay.Datacenter, one))).ToList();
-        var (before, waiting) =
-            (_hasRoomSince, IsHit(Harm.Nodes | Harm.Workloads, World.Now) ? [] : Unstarted.ToList());
+        var before = _hasRoomSince;
         _hasRoomSince = [];
         if (ready.Count + waiting.Count == 0) return;
         Judged++;
@@ -106,8 +108,8 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     /// <summary>After a fault, a workflow may also wait for a gate.</summary>
     private bool WaitsOnlyForCores(Waiter waiter, string datacenter) => waiter.IsGranted
-        ? !IsHit(Harm.Nodes, waiter.Job.SeenAt, datacenter)
-        : !waiter.HasFailed && !IsDisturbed(waiter.Job.SeenAt, datacenter);
+        ? !Excuses(waiter.Job.Id, IsHit(Harm.Nodes, waiter.Job.SeenAt, datacenter))
+        : !waiter.HasFailed && !IsDisturbed(waiter.Job.Id, waiter.Job.SeenAt, datacenter);
 
     /// <summary>The datacenters in which the whole job would start at once; null if there are too
     /// few.</summary>

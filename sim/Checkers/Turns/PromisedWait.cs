@@ -67,7 +67,6 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         Judged++;
         var isLate = start > promise.At;
         var error = isLate ? start - promise.At : promise.At - start;
-        if (error <= Slack) return;
         var from = Instant.Later(slot.ArrivedAt, promise.ToldAt + (Duration.Zero - EstimateAge));
         var others = _stays[slot.Datacenter]
             .Where(one => one != slot && one.ArrivedAt <= start && one.LeftAt + UnderWay >= from).ToList();
@@ -75,7 +74,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
             .Where(one => one.StartedAt < start && one.EndedAt >= from).ToList();
         var since = others.Append(slot).Select(one => one.Job.SeenAt)
             .Concat(processes.Select(one => FirstAsked(one.Attempt.Slot.Job))).Min();
-        if (IsDisturbed(since, slot.Datacenter, until: start)) return;
+        if (IsDisturbed(slot.Job.Id, since, slot.Datacenter, until: start) || error <= Slack) return;
 
         var older = others.Where(one => one.Job.Submitted <= slot.Job.Submitted).ToList();
         // Younger jobs never delay the first in the queue.

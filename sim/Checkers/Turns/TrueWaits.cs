@@ -54,7 +54,7 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
             .Where(one => one is { IsStopped: false, Workflow.IsOnce: false } && one.StartedAt <= ShownBy)
             .ToList();
         var since = running.Select(one => FirstAsked(one.Attempt.Slot.Job)).Append(ShownBy).Min();
-        if (cores > total || IsDisturbed(since, name)) return;
+        if (cores > total || IsDisturbed(default, since, name)) return;
 
         var freed = FreedAfter(running, total, cores);
         var least = freed == Duration.Zero ? freed : Duration.Longer(freed, QueueTakes(name, running, total));

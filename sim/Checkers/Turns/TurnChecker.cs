@@ -81,8 +81,9 @@ public abstract class TurnChecker(string name)
         _freedAt[process.Host.Place.Datacenter] = World.Now;
 
     /// <summary>Whether anything has disturbed the queues since then.</summary>
-    private protected bool IsDisturbed(Instant from, string? datacenter = null, Instant? until = null) =>
-        IsHit(Harm.Any, from, datacenter, until) || HasOlderBuild(from);
+    private protected bool IsDisturbed(
+        JobId job, Instant from, string? datacenter = null, Instant? until = null) =>
+        Excuses(job, IsHit(Harm.Any, from, datacenter, until) || HasOlderBuild(from));
 
     /// <summary>When a process last ended in a datacenter.</summary>
     private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);

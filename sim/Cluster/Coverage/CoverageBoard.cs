@@ -12,11 +12,20 @@ public sealed class CoverageBoard
     private readonly SortedMap<VerdictKey, long> _verdicts = [];
     private readonly Dictionary<(nint, NodeRole, NodeVerdict), Counter> _fast = [];
     private readonly SortedDictionary<string, long> _uses = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, ExcusedShare> _excuses = new(StringComparer.Ordinal);
+
+    /// <summary>The rules that have an excuse.</summary>
+    public IReadOnlyDictionary<string, ExcusedShare> Excuses => _excuses;
 
     /// <summary>How often each rule had something to judge, and clients sent each kind of request.</summary>
     public IReadOnlyDictionary<string, long> Uses => _uses;
 
     public void Used(string name, long times) => _uses[name] = _uses.GetValueOrDefault(name) + times;
+
+    public void AddExcuses(string rule, ExcusedShare share)
+    {
+        if (share.Jobs > 0) _excuses[rule] = _excuses.GetValueOrDefault(rule).Add(share);
+    }
 
     /// <summary>Counts a situation.</summary>
     public void Sometimes(Probe probe) => _probes[(int)probe]++;
@@ -54,6 +63,7 @@ public sealed class CoverageBoard
         for (var i = 0; i < _probes.Length; i++) _probes[i] += other._probes[i];
         for (var i = 0; i < _faults.Length; i++) _faults[i] += other._faults[i];
         foreach (var (name, count) in other._uses) Used(name, count);
+        foreach (var (rule, share) in other._excuses) AddExcuses(rule, share);
         foreach (var (key, count) in other.Verdicts)
             _verdicts[key] = _verdicts.GetValueOrDefault(key) + count;
     }

@@ -241,14 +241,15 @@ public sealed class ProcessTable(World world)
         world.Checks.OnProcessEnded(process);
         _running[process.Host.Place.Index].Remove(process);
         var output = process.Workflow.IsOnce && exitCode == 0 ? GivenValue.Encode(process.Extracted) : null;
+        var end = new TreeEnd(process.Tree.Family.CpuNanoseconds, process.KilledAtLimit)
+        {
+            Eviction = process.Eviction,
+        };
         process.Host.Post(new NodeInput.WorkloadExited(process.Attempt, exitCode, stats, output, fault)
         {
             Recent = recent,
             IsOutOfLease = process.IsOutOfLease,
-            End = new TreeEnd(process.Tree.Family.CpuNanoseconds, process.KilledAtLimit)
-            {
-                Eviction = process.Eviction,
-            },
+            End = process.Behaviour.Fate == WorkloadFate.DoesNotStart ? null : end,
         });
     }
 

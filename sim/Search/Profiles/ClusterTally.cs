@@ -25,6 +25,7 @@ internal sealed class ClusterTally : ITally
         [["fault", "fired"], .. Faults.Select(ITally.RowOf)],
         [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(ITally.RowOf)],
         [["rule or request", "judged or sent"], .. _coverage.Uses.Select(ITally.RowOf)],
+        [["rule", "jobs", "excused"], .. ListExcuses([this])],
         [["role", "input", "verdicts"], .. VerdictRows],
     ];
 
@@ -35,6 +36,14 @@ internal sealed class ClusterTally : ITally
         entry => (entry.Key.Role, entry.Key.Input),
         entry => FormattableString.Invariant($"{entry.Key.Verdict} {entry.Value:N0}"),
         (key, verdicts) => new object[] { key.Role, key.Input, string.Join(", ", verdicts) });
+
+    /// <summary>Each rule that has an excuse, with its jobs and its excused share. The largest is first.
+    /// </summary>
+    public static IEnumerable<object[]> ListExcuses(IEnumerable<ClusterTally> tallies) => tallies
+        .SelectMany(tally => tally._coverage.Excuses)
+        .AggregateBy(rule => rule.Key, default(ExcusedShare), (sum, rule) => sum.Add(rule.Value))
+        .OrderByDescending(rule => rule.Value.Share)
+        .Select(rule => new object[] { rule.Key, rule.Value.Jobs, $"{rule.Value.Share * 100:F0}%" });
 
     public void Add(WorldResult result)
     {

@@ -53,6 +53,20 @@ public sealed class OperatorEndpointsTests
     }
 
     [Fact]
+    public async Task A_gate_whose_disk_hangs_says_so_in_its_readiness_and_metrics()
+    {
+        await using var api = await Api.StartAsync();
+        api.Gate.DiskHangs = true;
+
+        Assert.Equal(
+            "ready, but its disk hangs. Check its device\n",
+            await api.Client.GetStringAsync("/readyz", Api.Cancellation));
+        Assert.Matches(
+            @"(?m)^hyperscale_disk_blocked\S* 1$",
+            await api.Client.GetStringAsync("/metrics", Api.Cancellation));
+    }
+
+    [Fact]
     public async Task Routing_shows_every_component_of_every_score()
     {
         await using var api = await Api.StartAsync();
