@@ -29,6 +29,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
     public CapacityVerdict Accept(ManagerCapacity report, Instant now)
     {
         ForgetSilent(now);
+        ForgetOutranking(report, now);
         var slot = _managers.Find(report.Manager);
         if (slot >= 0 && !report.IsNewerThan(_managers.ValueAt(slot).Report)) return CapacityVerdict.Stale;
         if (slot >= 0 && _managers.ValueAt(slot).Report.Datacenter != report.Datacenter)
@@ -157,6 +158,21 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
             slot >= 0 && now - _managers.ValueAt(slot).At > config.StalenessThreshold * GoneAfter;
             slot = _managers.OldestIn(Silent))
             Forget(slot);
+    }
+
+    /// <summary>A silent manager outranks no report. Managers with new disks count their starts and views
+    /// anew.</summary>
+    private void ForgetOutranking(ManagerCapacity report, Instant now)
+    {
+        var at = _datacenters.Find(report.Datacenter);
+        if (at < 0) return;
+        var datacenter = _datacenters.ValueAt(at);
+        if (report.View < datacenter.View && now - datacenter.HeardAt > config.StalenessThreshold)
+            foreach (var manager in datacenter.Members.ToList()) Forget(_managers.Find(manager));
+
+        var slot = _managers.Find(report.Manager);
+        if (slot < 0 || _managers.LaneOf(slot) != Silent) return;
+        if (!report.IsNewerThan(_managers.ValueAt(slot).Report)) Forget(slot);
     }
 
     private void ForgetOldest() =>

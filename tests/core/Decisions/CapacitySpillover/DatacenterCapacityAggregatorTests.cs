@@ -77,6 +77,19 @@ public sealed class DatacenterCapacityAggregatorTests
         Assert.Equal((100, 20), (View().TotalCores, View().AvailableCores));
     }
 
+    [Theory]
+    [InlineData("a", 0)]
+    [InlineData("b", 0)]
+    [InlineData("b", 4)]
+    public void Managers_with_new_disks_count_once_the_old_ones_are_silent(string leader, int view)
+    {
+        Accept("b", free: 3, view: 4, incarnation: 5);
+
+        Assert.NotEqual(CapacityVerdict.Accepted, Accept(leader, free: 8, view: view, at: 30));
+        Assert.Equal(CapacityVerdict.Accepted, Accept(leader, free: 8, view: view, version: 2, at: 31));
+        Assert.Equal((100, 8), (View(at: 31).TotalCores, View(at: 31).AvailableCores));
+    }
+
     [Fact]
     public void What_is_not_known_is_not_fresh_and_has_no_end_to_wait_for()
     {
