@@ -35,7 +35,7 @@ internal sealed record SmallProfile(
             "guard", "the guard of one workload, beside what the workload really uses",
             GuardWorld.Counted, (seed, rules) => new GuardWorld(seed, rules)),
         new(
-            "router", "the routing of one gate, beside the true cores and latencies of datacenters",
+            "router", "the routing of gates, beside the true cores, pressure and latencies of datacenters",
             RouterWorld.Counted, (seed, rules) => new RouterWorld(seed, rules)),
         new(
             "keys", "one idempotency key at two gates, beside what clients are told and what runs",

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 
@@ -17,12 +18,28 @@ internal sealed class LearnedOverheads(Rules rules)
 
     private readonly Dictionary<string, (double MeanMs, int Samples, long Job, Instant At)> _learned = [];
 
-    public void OnUnanswered(string datacenter, ModelJob job, Instant now) =>
-        Add(datacenter, job, CapMs, now);
+    public void OnUnanswered(ModelJob job, Instant now) => Add(job.Place.Name, job, CapMs, now);
 
-    public void OnResult(string datacenter, ModelJob job, TelemetryEvent? told, Instant now)
+    /// <summary>The trust in the mean fades until it is forgotten. The round trip makes up the rest.
+    /// </summary>
+    /// <param name="isBootstrap">Whether the gate has no coordinate yet, and so knows no round trip.</param>
+    public void Compare(DatacenterRoutingScore score, bool isBootstrap, Instant now)
     {
-        var counts = !job.Fails && Add(datacenter, job, Math.Min(CapMs, job.Overhead.Milliseconds), now);
+        var (mean, samples, _, at) = _learned.GetValueOrDefault(score.Datacenter);
+        var freshness = Math.Max(0, 1 - ((double)(now - at).Nanoseconds / ForgottenAfter.Nanoseconds));
+        var trust = Math.Min(1, (double)samples / SamplesForFullTrust) * freshness;
+        var right = (trust * mean) + ((1 - trust) * (isBootstrap ? 1 : score.PredictedRttMs));
+        rules.Require(
+            Rule, Math.Abs(score.BlendedLatencyMs - right) < 0.01,
+            () => $"a gate expects a delay of {score.BlendedLatencyMs:0.##} ms in {score.Datacenter}; "
+                + $"right is {right:0.##} ms");
+    }
+
+    public void OnResult(ModelJob job, bool wasSent, TelemetryEvent? told, Instant now)
+    {
+        var datacenter = job.Place.Name;
+        var counts =
+            wasSent && !job.Fails && Add(datacenter, job, Math.Min(CapMs, job.Overhead.Milliseconds), now);
         var (mean, samples, _, _) = _learned.GetValueOrDefault(datacenter);
         var trust = Math.Min(1, (double)samples / SamplesForFullTrust);
         var isRight = told is TelemetryEvent.LatencyObserved(_, var observedMs, _, var confidence, _)

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
@@ -11,7 +12,8 @@ namespace Hyperscale.Det.Sim.Search.Small.Routes;
 
 /// <summary>A job in a datacenter.</summary>
 /// <param name="Overhead">What the datacenter adds to it.</param>
-internal sealed record ModelJob(JobId Id, JobSpec Spec, Instant Sent, Duration Overhead)
+internal sealed record ModelJob(
+    JobId Id, JobSpec Spec, int Gate, ModelDatacenter Place, Instant Sent, Duration Overhead)
 {
     public WorkflowSpec Work => Spec.Workflows[0];
 
@@ -22,25 +24,46 @@ internal sealed record ModelJob(JobId Id, JobSpec Spec, Instant Sent, Duration O
     public bool Fails { get; init; }
 }
 
+/// <param name="Truth">Null unless the manager leads.</param>
+internal sealed record ModelHeartbeat(
+    ModelDatacenter Datacenter, NodeId From, Message.ManagerHeartbeat Message, ModelBeat? Truth);
+
 /// <summary>A datacenter with one worker, one queue and one distance. It tells the truth, or nothing.
 /// </summary>
-internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip, ulong seed)
+internal sealed class ModelDatacenter(string name, int cores, int managers, Duration roundTrip, ulong seed)
 {
     private const int UsualLatencyMicroseconds = 20_000;
 
     private static readonly Duration UsualOverhead = Duration.FromMilliseconds(100);
-    private static readonly BootId Boot = new(1);
     private static readonly SloConfig Slo = GateConfig.Default.Slo;
 
     private readonly Vivaldi _place = new(NodeId.Of($"{name}/manager"), seed);
-    private readonly RequestLatencies _latencies = new(Slo);
-    private long _version;
+    private readonly uint[] _starts = [.. Enumerable.Repeat(1U, managers)];
+    private readonly long[] _versions = new long[managers];
+    private readonly SortedDictionary<NodeId, StateVersion> _resourceVersions = [];
+    private RequestLatencies _latencies = new(Slo);
+    private long _beats;
+    private long _view;
+    private NodeId? _dead;
+    private Instant _gathersUntil;
 
     public string Name => name;
 
-    public DatacenterTopology Topology { get; } = new(name, [NodeId.Of($"{name}/manager")]);
+    public DatacenterTopology Topology { get; } =
+        new(name, [.. Enumerable.Range(0, managers).Select(i => NodeId.Of($"{name}/manager-{i}"))]);
 
-    public NodeId Manager => Topology.Managers[0];
+    public NodeId Leader => Topology.Managers[(int)(_view % managers)];
+
+    /// <summary>Whether its managers get each other's resource views.</summary>
+    public bool ManagersGossip { get; init; }
+
+    /// <summary>How often its managers have got new disks.</summary>
+    public int Disks { get; private set; }
+
+    public ModelUse Use { get; set; } = ModelUse.Low;
+
+    /// <summary>Whether its worker repeats outdated reports with slow answers.</summary>
+    public bool RepeatsOldLatencies { get; set; }
 
     public int Cores { get; private set; } = cores;
 
@@ -55,7 +78,7 @@ internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip
     /// <summary>Whether the target has ever been slower for it than for another one.</summary>
     public bool WasSlower { get; set; }
 
-    public Instant? SilentSince { get; set; }
+    public bool IsSilent { get; set; }
 
     public int FreeAt(Instant now) => Jobs.Exists(job => job.Start == Instant.Never)
         ? 0
@@ -65,7 +88,33 @@ internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip
     public void Renew()
     {
         Jobs.Clear();
-        (SilentSince, Overhead, Slowness, Cores) = (null, UsualOverhead, 1, 64);
+        IsSilent = false;
+        Overhead = UsualOverhead;
+        Slowness = 1;
+        Cores = 64;
+        Use = ModelUse.Low;
+    }
+
+    /// <param name="staysDown">Whether the old leader is down until the next change.</param>
+    public void RestartLeader(bool staysDown, Instant gathersUntil)
+    {
+        _dead = staysDown && managers > 1 ? Leader : null;
+        _starts[_view % managers]++;
+        _versions[_view % managers] = 0;
+        _view++;
+        _gathersUntil = gathersUntil;
+        _latencies = new RequestLatencies(Slo);
+    }
+
+    /// <summary>Its managers count their starts and views anew.</summary>
+    public void ReplaceDisks()
+    {
+        Disks++;
+        Array.Fill(_starts, 1U);
+        Array.Clear(_versions);
+        _view = 0;
+        _dead = null;
+        _latencies = new RequestLatencies(Slo);
     }
 
     public void StartWhatFits(Instant now)
@@ -77,27 +126,57 @@ internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip
         }
     }
 
-    public Message.ManagerHeartbeat Heartbeat(Instant now)
+    /// <summary>One from each manager that is up.</summary>
+    public List<ModelHeartbeat> CreateHeartbeats(Instant now)
     {
-        foreach (var job in RunningAt(now).Where(job => job.Spec.Slo is not null)) Measure(job, now);
-        List<ActiveDispatch> active = [.. RunningAt(now).Select(job =>
-            new ActiveDispatch(job.Id, 0, Manager, job.Work.Cores, job.Start, job.Work.Duration, default))];
-        List<PendingWorkflow> pending = [.. Jobs.Where(job => job.Start == Instant.Never)
-            .Select(job => new PendingWorkflow(job.Work.Cores, job.Work.Duration))];
-        var told = new Outbox<LatencyEffect>();
-        _latencies.Step(new LatencyInput.HeartbeatDue(), now, told);
-        return new(
-            name, Boot, ++_version, IsPrimary: true, View: 1, 1, Cores, FreeAt(now), Cores, pending.Count)
+        var truth = new ModelBeat(++_beats, Disks, _view, FreeAt(now), now < _gathersUntil, now);
+        var heartbeats = new List<ModelHeartbeat>();
+        foreach (var (i, manager) in Topology.Managers.Index().Where(one => one.Item != _dead))
         {
-            Capacity = HeartbeatCapacity.Of(Cores, active, pending, now),
-            Slo = ((LatencyEffect.TellGates)told[0]).Latencies,
-            Coordinate = _place.Own,
-            Rtt = roundTrip,
-        };
+            var boot = new BootId(((ulong)((Disks * managers) + i) << 32) | _starts[i]);
+            var message = new Message.ManagerHeartbeat(
+                name, boot, ++_versions[i], manager == Leader, _view, 1, Cores, Cores, Cores, 0)
+            {
+                Resources = CreateResources(manager),
+                Coordinate = _place.Own,
+                Rtt = roundTrip,
+            };
+            heartbeats.Add(manager == Leader
+                ? new ModelHeartbeat(this, manager, AddWork(message, truth, now), truth)
+                : new ModelHeartbeat(this, manager, message, null));
+        }
+
+        return heartbeats;
     }
 
     public void OnEchoed(NodeId gate, Message.HeartbeatEchoed echo) =>
         _place.Observe(gate, echo.Coordinate, roundTrip);
+
+    private ClusterResources CreateResources(NodeId manager)
+    {
+        if (!ManagersGossip) _resourceVersions.Clear();
+        _resourceVersions[manager] = new StateVersion(1, _beats);
+        return new ClusterResources(
+            new VersionVector([.. _resourceVersions.Select(one => (one.Key, one.Value))]), Workers: 1,
+            OverBudget: 0, Cores, new ResourceUsage(Use.Cpu * Cores, 0, Use.Memory << 20, 0), 100 << 20);
+    }
+
+    private Message.ManagerHeartbeat AddWork(Message.ManagerHeartbeat message, ModelBeat truth, Instant now)
+    {
+        foreach (var job in RunningAt(now).Where(job => job.Spec.Slo is not null)) Measure(job, now);
+        List<ActiveDispatch> active = [.. RunningAt(now).Select(job =>
+            new ActiveDispatch(job.Id, 0, Leader, job.Work.Cores, job.Start, job.Work.Duration, default))];
+        List<PendingWorkflow> pending = [.. Jobs.Where(job => job.Start == Instant.Never)
+            .Select(job => new PendingWorkflow(job.Work.Cores, job.Work.Duration))];
+        var told = new Outbox<LatencyEffect>();
+        _latencies.Step(new LatencyInput.HeartbeatDue(), now, told);
+        return message with
+        {
+            CoresFree = truth.Free,
+            Capacity = truth.IsGathering ? null : HeartbeatCapacity.Of(Cores, active, pending, now),
+            Slo = ((LatencyEffect.TellGates)told[0]).Latencies,
+        };
+    }
 
     private IEnumerable<ModelJob> RunningAt(Instant now) =>
         Jobs.Where(job => job.Start <= now && now < job.End);
@@ -109,7 +188,10 @@ internal sealed class ModelDatacenter(string name, int cores, Duration roundTrip
         var latency = LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 1000)]);
         var measured = new LatencyInput.Measured(
             new AttemptKey(new SlotKey(job.Id, 0, 1), 0, 1), RequestName.Of(http.Method, http.Url),
-            new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), _version, new LatencyBucket(bucket, latency));
+            new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), _beats, new LatencyBucket(bucket, latency));
         _latencies.Step(measured, now, new());
+        if (!RepeatsOldLatencies) return;
+        var slow = new LatencyBucket(0, LatencyDigest.From([(UsualLatencyMicroseconds * 100, 10_000)]));
+        _latencies.Step(measured with { Revision = 0, Bucket = slow }, now, new());
     }
 }

@@ -3,39 +3,41 @@ using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Nodes.Gate.Datacenters;
-using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Search.Small.Routes;
 
-/// <summary>The routing of one gate among datacenters whose cores, overheads and latencies are known.
+/// <summary>The routing of some gates among datacenters whose cores, overheads and latencies are known.
 /// </summary>
 internal sealed class RouterWorld : SmallWorld
 {
     public static readonly string[] Counted =
     [
-        Eligible, FreeCores, SpillsNear, LearnedOverheads.Rule, LeavesSlow, FairBlame, AvoidsSlowTarget,
-        TrueHealth,
+        Eligible, FreeCores, SpillsNear, LearnedOverheads.Rule, LeavesSlow, AvoidsSlowTarget, TrueHealth,
+        AvoidsPressure, RoutingGate.FairBlame, RoutingGate.TrueCores, RoutingGate.TruePressure,
+        RoutingGate.TrueCircuits, RoutingGate.TellsDebits,
     ];
+
+    public static readonly Duration Beat = Duration.FromSeconds(5);
 
     private const string Eligible = "eligible-datacenter";
     private const string FreeCores = "goes-to-free-cores";
     private const string SpillsNear = "spills-near";
     private const string TrueHealth = "true-health";
     private const string LeavesSlow = "leaves-a-slow-datacenter";
-    private const string FairBlame = "fair-blame";
+    private const string AvoidsPressure = "avoids-pressure";
     private const string AvoidsSlowTarget = "avoids-a-slow-target";
+    private const int LettersMax = 8;
 
     private static readonly Duration Second = Duration.FromSeconds(1);
-    private static readonly Duration Beat = Second * 5;
     private static readonly SloSpec Wanted = new(40, 60, 80);
-    private static readonly NodeId Gate = NodeId.Of("gate");
 
-    private readonly List<ModelDatacenter> _datacenters;
-    private readonly DatacenterRouting _routing;
-    private readonly LearnedOverheads _learned;
+    private readonly List<RoutingGate> _gates;
+    private readonly List<DebitLetter> _letters = [];
+
+    // Jobs on their way to their datacenters.
+    private readonly List<ModelJob> _asked = [];
+    private readonly SloSpec _slo;
     private readonly (int Slowness, DatacenterHealth Health) _ailment;
     private Instant _now;
     private long _jobs;
@@ -44,47 +46,44 @@ internal sealed class RouterWorld : SmallWorld
         : base(rules)
     {
         var rng = Rng.Stream(seed, "settings");
-        _datacenters = [.. Enumerable.Range(0, (int)rng.Between(2, 4)).Select(i => new ModelDatacenter(
-            $"dc-{(char)('a' + i)}", rng.Pick([4, 8, 16]),
-            Second * rng.Between(5, i < 2 ? 60 : 400) / 1000, seed))];
+        Datacenters = [.. Enumerable.Range(0, (int)rng.Between(2, 4)).Select(i => new ModelDatacenter(
+            $"dc-{(char)('a' + i)}", rng.Pick([4, 8, 16]), managers: rng.Pick([1, 3, 3]),
+            Second * rng.Between(5, i < 2 ? 60 : 400) / 1000, seed) { ManagersGossip = rng.Chance(1, 2) })];
         // Usual latencies are half of the wanted p50, a third of the p95 and a quarter of the p99.
         _ailment = rng.Pick<(int, DatacenterHealth)>(
         [
             (2, DatacenterHealth.Healthy), (4, DatacenterHealth.Busy), (7, DatacenterHealth.Degraded),
             (16, DatacenterHealth.Degraded), (24, DatacenterHealth.Unhealthy),
         ]);
-        var topology = new Topology("small", [Gate], [.. _datacenters.Select(one => one.Topology)], 1);
-        var board = new DatacenterBoard(topology, GateConfig.Default.ManagerStaleness);
-        _routing = new DatacenterRouting(topology, GateConfig.Default, board);
-        _routing.Start(Gate, new BootId(1), seed, _now);
-        _learned = new LearnedOverheads(rules);
-        Offer("a job comes", 60, dice => Submit(DrawJob(dice), dice.Chance(1, 8)));
-        Offer("seconds pass", 40, dice => Pass(Second * dice.Between(1, 20)));
-        Offer("minutes pass", 1, dice => Pass(Second * dice.Between(200, 400)));
-        Offer("the target changes for all", 2, dice => SlowTarget(_datacenters, dice.Pick([1, 10])));
-        foreach (var one in _datacenters)
-        {
-            Offer($"{one.Name} changes", 3, dice => one.Overhead = Second * dice.Pick([1, 5, 80]) / 4);
-            Offer(
-                $"the target changes for {one.Name}", 1, dice => SlowTarget([one], dice.Pick([1, 10])));
-            Offer(
-                $"{one.Name} falls silent", 1, () => one.SilentSince is null, _ => one.SilentSince = _now);
-            Offer($"{one.Name} is back", 6, () => one.SilentSince is not null, _ => one.SilentSince = null);
-            Offer(
-                $"a job in {one.Name} reaches its deadline", 1,
-                () => one is { SilentSince: null, Jobs.Count: > 0 }, _ => Expire(one));
-        }
+        _slo = rng.Pick([Wanted, new(40, null, null), new(null, 60, null), new(null, null, 60)]);
+        var gates = Enumerable.Range(0, rng.Pick([1, 2, 3])).Select(i => NodeId.Of($"gate-{i}")).ToList();
+        Topology = new Topology("small", gates, [.. Datacenters.Select(one => one.Topology)], 1);
+        _gates = gates.ConvertAll(name => new RoutingGate(this, name, starts: 1, seed));
+        OfferJudged("heartbeats come", 20, _ => Pass(Second / 1000));
+        OfferJudged("half a second passes", 30, _ => Advance(_now + RoutingGate.TellsWithin));
+        OfferJudged("seconds pass", 30, dice => Pass(Second * dice.Between(1, 20)));
+        OfferJudged("minutes pass", 1, dice => Pass(Second * dice.Between(200, 400)));
+        OfferJudged("the target changes for all", 2, dice => SlowTarget(Datacenters, dice.Pick([1, 10])));
+        OfferJobs();
+        OfferGates(seed);
+        Datacenters.ForEach(OfferChanges);
     }
 
-    public override int Length => 80;
+    public List<ModelDatacenter> Datacenters { get; }
 
-    public override string Settings => string.Join(", ", _datacenters.Select(one => $"{one.Cores} cores"));
+    public Topology Topology { get; }
+
+    public override int Length => 200;
+
+    public override string Settings => $"{Topology.Gates.Count} gates; " + string.Join(
+        ", ", Datacenters.Select(one => $"{one.Cores} cores and {one.Topology.Managers.Count} managers"));
 
     public override Instant Now => _now;
 
     public override void Finish()
     {
         Renew();
+        _gates.RemoveRange(1, _gates.Count - 1);
         var slow = Stream(10, null)[^1];
         slow.Overhead = Second * 3;
         // It keeps its jobs for the hold-down, and until the first slow results have come.
@@ -92,16 +91,19 @@ internal sealed class RouterWorld : SmallWorld
         Rules.Require(
             LeavesSlow, got <= 10,
             () => $"{slow.Name} adds {slow.Overhead} to each job, and gets {got} of 40");
-        var far = Stream(20, Wanted)[^1];
+        var far = Stream(20, _slo)[^1];
         SlowTarget([far], 10);
         Rules.Require(
-            AvoidsSlowTarget, !Stream(60, Wanted)[50..].Contains(far),
+            AvoidsSlowTarget, !Stream(60, _slo)[50..].Contains(far),
             () => $"the target answers {far.Name} 10 times slower than others, and it still gets its jobs");
         Renew();
         JudgeHealth();
     }
 
-    public override void AddTo(ref Fingerprint fingerprint) => _routing.AddTo(ref fingerprint);
+    public override void AddTo(ref Fingerprint fingerprint)
+    {
+        foreach (var gate in _gates) gate.Routing.AddTo(ref fingerprint);
+    }
 
     private static PlannedJob JobOf(
         int cores, Duration length, SloSpec? slo, string[] preferred, string[] only)
@@ -110,21 +112,88 @@ internal sealed class RouterWorld : SmallWorld
         return new PlannedJob("job", 1, preferred, only, null, null, null, [work]) { Slo = slo };
     }
 
-    /// <summary>That says nothing about a datacenter that answers.</summary>
-    private void Expire(ModelDatacenter datacenter)
+    private void OfferJudged(string name, int weight, Action<Rng> act, Func<bool>? isPossible = null) =>
+        Offer(name, weight, isPossible ?? (() => true), dice =>
+        {
+            act(dice);
+            _gates.ForEach(gate => gate.CompareBeliefs());
+        });
+
+    private void OfferJobs()
     {
-        _now += Duration.FromMilliseconds(1);
-        Heartbeats();
-        _routing.OnEndedWithout(datacenter.Jobs[0].Id, 0, datacenter.Name, isTimeout: true, _now);
-        datacenter.Jobs.RemoveAt(0);
+        OfferJudged("a job comes", 40, dice => Submit(DrawJob(dice), DrawGate(dice), dice.Chance(1, 8)));
+        OfferJudged("a job is sent", 30, dice => Send(DrawJob(dice), DrawGate(dice), fails: false));
+        OfferJudged("a job arrives", 30, _ => Reserve(_asked[0]), () => _asked.Count > 0);
+        OfferJudged("a job is refused", 4, _ => Leave(_asked[0], Departure.Refused), () => _asked.Count > 0);
+    }
+
+    private void OfferGates(ulong seed)
+    {
+        OfferJudged("debits arrive", 40, _ => Deliver(_letters[^1]), () => _letters.Count > 0);
+        OfferJudged("old debits arrive", 15, dice => Deliver(dice.Pick(_letters)), () => _letters.Count > 0);
+        OfferJudged("a gate bids", 8, dice => TellDebits(dice.Pick(_gates), bids: true));
+        OfferJudged("an old heartbeat arrives", 10, dice => dice.Pick(_gates).HearAgain(dice));
+        OfferJudged("a link is cut", 2, dice => dice.Pick(_gates).CutOffFrom = dice.Pick(Datacenters));
+        OfferJudged("all links work", 4, _ => _gates.ForEach(gate => gate.CutOffFrom = null));
+        OfferJudged("a gate restarts", 2, dice =>
+        {
+            var i = DrawGate(dice);
+            _gates[i] = new RoutingGate(this, _gates[i].Name, _gates[i].Starts + 1, seed);
+        });
+        OfferJudged("requests time out", 8, dice =>
+        {
+            var gate = dice.Pick(_gates);
+            var manager = dice.Pick(Datacenters).Leader;
+            for (var left = dice.Between(1, 3); left > 0; left--) gate.OnUnanswered(manager);
+        });
+    }
+
+    private void OfferChanges(ModelDatacenter one)
+    {
+        int[] uses = [10, 10, 50, 74, 76, 84, 86, 99];
+        var name = one.Name;
+        OfferJudged($"{name} changes", 3, dice => one.Overhead = Second * dice.Pick([1, 5, 80]) / 4);
+        OfferJudged($"the target changes for {name}", 1, dice => SlowTarget([one], dice.Pick([1, 1, 10])));
+        OfferJudged($"the use of {name} changes", 5, dice => one.Use = new(dice.Pick(uses), dice.Pick(uses)));
+        OfferJudged($"{name} falls silent", 1, _ => one.IsSilent = true);
+        OfferJudged($"{name} is back", 6, _ => one.IsSilent = false, () => one.IsSilent);
+        OfferJudged(
+            $"the leader of {name} ends", 3,
+            dice => one.RestartLeader(staysDown: dice.Chance(1, 2), _now + (Second * dice.Below(8))));
+        OfferJudged($"{name} gets new disks", 1, _ => ReplaceDisks(one), () => one.IsSilent);
+        OfferEnd("reaches its deadline", job => Remove(job).OnEndedWithout(job, isTimeout: true));
+        OfferEnd("leaves", job => Leave(job, job.Start > _now ? Departure.Spilled : Departure.Lost));
+        OfferEnd("ends in a removed datacenter", job => Remove(job).OnResult(job, "removed"));
+
+        void OfferEnd(string what, Action<ModelJob> end) => OfferJudged(
+            $"a job in {name} {what}", 1, dice => end(dice.Pick(one.Jobs)), () => one.Jobs.Count > 0);
+    }
+
+    private int DrawGate(Rng dice) => (int)dice.Below(_gates.Count);
+
+    private void ReplaceDisks(ModelDatacenter datacenter)
+    {
+        Pass(KnownCores.Staleness + Second);
+        datacenter.ReplaceDisks();
+        datacenter.IsSilent = false;
+    }
+
+    private void Leave(ModelJob job, Departure why) => Remove(job).OnLeft(job, why);
+
+    /// <summary>Returns the job's gate.</summary>
+    private RoutingGate Remove(ModelJob job)
+    {
+        _asked.Remove(job);
+        job.Place.Jobs.Remove(job);
+        return _gates[job.Gate];
     }
 
     private void Renew()
     {
-        foreach (var one in _datacenters)
+        _gates[0].CutOffFrom = null;
+        foreach (var one in Datacenters)
         {
-            foreach (var job in one.Jobs)
-                _routing.OnEndedWithout(job.Id, 0, one.Name, isTimeout: false, _now);
+            foreach (var job in one.Jobs) _gates[job.Gate].OnEndedWithout(job, isTimeout: false);
             one.Renew();
         }
 
@@ -136,11 +205,12 @@ internal sealed class RouterWorld : SmallWorld
     /// <summary>Two targets answer one datacenter slower than another.</summary>
     private void JudgeHealth()
     {
-        var slow = _datacenters[0];
+        var slow = Datacenters[0];
         SlowTarget([slow], _ailment.Slowness);
-        foreach (var one in _datacenters[..2])
+        Datacenters[1].RepeatsOldLatencies = true;
+        foreach (var one in Datacenters[..2])
             foreach (var target in (string[])["shop.test", "bank.test"])
-                Submit(JobOf(1, Second * 400, Wanted, [], [one.Name]) with { Target = target }, fails: false);
+                Submit(JobOf(1, Second * 400, Wanted, [], [one.Name]) with { Target = target });
         Expect(Second * 55, DatacenterHealth.Healthy);
         Expect(Second * 120, (DatacenterHealth)Math.Min((int)_ailment.Health, (int)DatacenterHealth.Busy));
         Expect(Second * 160, _ailment.Health);
@@ -148,7 +218,8 @@ internal sealed class RouterWorld : SmallWorld
         void Expect(Duration after, DatacenterHealth right)
         {
             Pass(after);
-            var seen = _routing.Route(JobOf(1, Second, null, [], []).ToSpec(), NewTurn()).View.Datacenters;
+            _gates[0].CompareBeliefs();
+            var seen = _gates[0].Route(JobOf(1, Second, null, [], []).ToSpec()).View.Datacenters;
             foreach (var (name, health) in seen.Select(one => (one.Name.Text, one.Signals.LatencyHealth)))
             {
                 Rules.Require(
@@ -160,69 +231,82 @@ internal sealed class RouterWorld : SmallWorld
 
     private PlannedJob DrawJob(Rng rng) => JobOf(
         (int)rng.Between(1, 4), Second * rng.Between(1, rng.Pick([5, 30, 200])),
-        rng.Chance(1, 2) ? Wanted : null,
-        rng.Chance(1, 5) ? [rng.Pick(_datacenters).Name] : [],
-        rng.Chance(1, 5) ? [.. _datacenters.Where(_ => rng.Chance(1, 2)).Select(one => one.Name)] : []);
+        rng.Chance(1, 2) ? _slo : null,
+        rng.Chance(1, 5) ? [rng.Pick(Datacenters).Name] : [],
+        rng.Chance(1, 5) ? [.. Datacenters.Where(_ => rng.Chance(1, 2)).Select(one => one.Name)] : []);
 
     /// <summary>Where each of some equal jobs goes, one with each heartbeat.</summary>
     private List<ModelDatacenter> Stream(int jobs, SloSpec? slo) => [.. Enumerable.Range(0, jobs).Select(_ =>
     {
         Pass(Beat);
-        return Submit(JobOf(1, Beat * 2, slo, [], []), fails: false)!;
+        return Submit(JobOf(1, Beat * 2, slo, [], []))!;
     })];
 
     private void SlowTarget(List<ModelDatacenter> where, int times)
     {
         foreach (var one in where) one.Slowness = times;
         // A gate compares the latencies of some minutes, which need not be of the same moment.
-        foreach (var one in _datacenters) one.WasSlower |= one.Slowness > 1;
+        foreach (var one in Datacenters) one.WasSlower |= one.Slowness > 1;
     }
 
-    private ModelDatacenter? Submit(PlannedJob planned, bool fails)
+    private ModelDatacenter? Submit(PlannedJob planned, int gate = 0, bool fails = false)
+    {
+        // So the gate knows all that it can know.
+        Pass(Second / 1000);
+        var job = Send(planned, gate, fails);
+        if (job is not null) Reserve(job);
+        return job?.Place;
+    }
+
+    private ModelJob? Send(PlannedJob planned, int gate, bool fails)
     {
         var spec = planned.ToSpec();
-        // So the gate knows all that it can know.
-        _now += Duration.FromMilliseconds(1);
-        Heartbeats();
-        var decision = _routing.Route(spec, NewTurn());
-        var chosen = _datacenters.Find(one => decision.Primaries.Contains(one.Name));
+        var decision = _gates[gate].Route(spec);
+        var chosen = Datacenters.Find(one => decision.Primaries.Contains(one.Name));
         var scores = decision.Ranking.Select(one => $"{one.Datacenter} {one.Bucket} {one.Score:0.#}");
         Rules.Trace?.Write($"    {_now} {decision.Reason}: {string.Join(", ", scores)}\n");
-        Judge(spec, chosen);
+        JudgeChoice(_gates[gate], spec, chosen);
         foreach (var spill in decision.Spillovers.Where(one => one.ShouldSpill)) JudgeSpill(decision, spill);
         if (chosen is null) return null;
-        var job = new ModelJob(new JobId(0, ++_jobs), spec, _now, chosen.Overhead) { Fails = fails };
-        var dispatch = new SlotDispatch(job.Id, 0, JobShape.Of(spec.Workflows), _now + (Second * 3600));
-        _routing.OnDispatched(dispatch, chosen.Topology, _now);
-        if (chosen.SilentSince is not null)
-        {
-            _routing.OnReleased(job.Id, 0, chosen.Name, Departure.Unconfirmed, _now);
-            _learned.OnUnanswered(chosen.Name, job, _now);
-            return chosen;
-        }
-
-        chosen.Jobs.Add(job);
-        chosen.StartWhatFits(_now);
-        _routing.OnReserved(job.Id, 0, hasCores: job.Start == _now, _now);
-        return chosen;
+        var job = new ModelJob(new(0, ++_jobs), spec, gate, chosen, _now, chosen.Overhead) { Fails = fails };
+        _gates[gate].Dispatch(job);
+        _asked.Add(job);
+        return job;
     }
 
-    private void Judge(JobSpec spec, ModelDatacenter? chosen)
+    private void Reserve(ModelJob job)
+    {
+        var gate = Remove(job);
+        if (!gate.Reaches(job.Place))
+        {
+            gate.OnLeft(job, Departure.Unconfirmed);
+            return;
+        }
+
+        job.Place.Jobs.Add(job);
+        job.Place.StartWhatFits(_now);
+        gate.OnReserved(job);
+    }
+
+    private void JudgeChoice(RoutingGate gate, JobSpec spec, ModelDatacenter? chosen)
     {
         var only = spec.Datacenters.Only;
-        var allowed = _datacenters.FindAll(one => only.Count == 0 || only.Contains(one.Name));
-        var heard = allowed.FindAll(one => one.SilentSince is null);
+        var allowed = Datacenters.FindAll(one => only.Count == 0 || only.Contains(one.Name));
+        var usable = allowed.FindAll(gate.CanUse);
         // A datacenter that the target answers slowly may have lost its health.
-        var free = heard.Find(one => one.FreeAt(_now) >= spec.Workflows[0].Cores && !one.WasSlower);
-        var isGone = _now - chosen?.SilentSince > Beat * 3;
+        var free = usable.Find(one =>
+            !one.WasSlower && !gate.IsPressed(one) && gate.GetCores(one).Last is { IsGathering: false }
+            && gate.GetCores(one).GetFree(_now).Least >= spec.Workflows[0].Cores);
         Rules.Require(
-            Eligible,
-            chosen is null ? heard.Count == 0 : allowed.Contains(chosen) && !(isGone && free is not null),
+            Eligible, chosen is null ? usable.Count == 0 : (free is null ? allowed : usable).Contains(chosen),
             () => $"a job goes to {chosen?.Name ?? "nobody"}; {free?.Name} may have it, and answers");
-        if (free is null || chosen!.SilentSince is not null) return;
+        if (free is null || chosen is null) return;
         Rules.Require(
-            FreeCores, chosen.FreeAt(_now) > 0,
+            FreeCores, gate.GetCores(chosen).GetFree(_now).Most > 0,
             () => $"a job goes to {chosen.Name}, which is full; {free.Name} has its cores free");
+        Rules.Require(
+            AvoidsPressure, !gate.IsPressed(chosen) || spec.Datacenters.Preferred.Contains(chosen.Name),
+            () => $"a job goes to {chosen.Name}, which is under pressure; {free.Name} has its cores free");
     }
 
     private void JudgeSpill(RoutingDecision decision, SpilloverDecision spill)
@@ -240,55 +324,36 @@ internal sealed class RouterWorld : SmallWorld
     {
         for (var end = _now + time; _now < end;)
         {
-            var until = Instant.Sooner(end, _now + Beat);
-            while (NextResult() is var (datacenter, job) && job.End + job.Overhead <= until)
-                Report(datacenter, job);
-            _now = until;
-            Heartbeats();
-        }
-    }
-
-    private (ModelDatacenter, ModelJob)? NextResult() => _datacenters
-        .SelectMany(one => one.Jobs.Where(job => job.Start != Instant.Never).Select(job => (one, job)))
-        .OrderBy(its => its.job.End + its.job.Overhead)
-        .Select(its => ((ModelDatacenter, ModelJob)?)its).FirstOrDefault();
-
-    private void Report(ModelDatacenter datacenter, ModelJob job)
-    {
-        _now = Instant.Later(_now, job.End + job.Overhead);
-        datacenter.Jobs.Remove(job);
-        _routing.OnFinished(job.Id, 0, datacenter.Name, _now - job.Sent - job.Overhead, _now);
-        var state = job.Fails ? SlotState.Failed : SlotState.Completed;
-        var turn = NewTurn();
-        _routing.OnReported(job.Id, 0, datacenter.Name, state, turn);
-        var learned = turn.Outbox.Effects.OfType<NodeEffect.Emit>().Select(told => told.Event)
-            .OfType<TelemetryEvent.LatencyObserved>().SingleOrDefault();
-        _learned.OnResult(datacenter.Name, job, learned, _now);
-    }
-
-    private Turn NewTurn() => new(_now, new Outbox<NodeEffect>());
-
-    private void Heartbeats()
-    {
-        foreach (var one in _datacenters)
-        {
-            one.StartWhatFits(_now);
-            if (one.SilentSince is not null) continue;
-            var turn = NewTurn();
-            _routing.OnHeartbeat(one.Manager, one.Heartbeat(_now), turn);
-            foreach (var effect in turn.Outbox)
+            Advance(Instant.Sooner(end, _now + Beat));
+            foreach (var one in Datacenters)
             {
-                if (effect is NodeEffect.Send { Message: Message.HeartbeatEchoed echo })
-                    one.OnEchoed(Gate, echo);
-                if (effect is NodeEffect.Emit { Event: TelemetryEvent.TargetJudged(var name, _, true) })
-                    JudgeBlame(name);
+                one.StartWhatFits(_now);
+                var heartbeats = one.CreateHeartbeats(_now);
+                foreach (var gate in _gates.Where(gate => gate.Reaches(one))) heartbeats.ForEach(gate.Hear);
             }
         }
-
-        _routing.CheckInvariants();
     }
 
-    private void JudgeBlame(string name) => Rules.Require(
-        FairBlame, _datacenters.Find(one => one.Name == name)!.WasSlower,
-        () => $"the target counts as slow for {name}, which it has always answered quickly");
+    /// <summary>Time passes without a heartbeat.</summary>
+    private void Advance(Instant until)
+    {
+        var results = Datacenters.SelectMany(one => one.Jobs)
+            .Where(job => job.Start != Instant.Never && job.End + job.Overhead <= until);
+        foreach (var job in results.OrderBy(job => job.End + job.Overhead).ToList())
+        {
+            _now = Instant.Later(_now, job.End + job.Overhead);
+            Remove(job).OnResult(job, job.Place.Name);
+        }
+
+        _now = until;
+        _gates.ForEach(gate => TellDebits(gate, bids: false));
+    }
+
+    private void TellDebits(RoutingGate gate, bool bids)
+    {
+        _letters.AddRange(gate.TellDebits(bids));
+        _letters.RemoveRange(0, Math.Max(0, _letters.Count - LettersMax));
+    }
+
+    private void Deliver(DebitLetter letter) => _gates.First(gate => gate.Name == letter.To).Hear(letter);
 }

@@ -1,0 +1,246 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Sim.Search.Small.Routes;
+
+/// <summary>A gate's debits on their way to another gate, beside the true ones by datacenter.</summary>
+/// <param name="Order">Rises with each letter of the sender.</param>
+internal sealed record DebitLetter(
+    NodeId To, (ulong Start, int Number) Order, DebitReport Report,
+    Dictionary<string, List<ModelDebit>> Truth);
+
+/// <summary>The real routing of one gate from its start to its end, beside what it must believe.</summary>
+internal sealed class RoutingGate
+{
+    public const string TrueCores = "true-free-cores";
+    public const string TruePressure = "true-pressure";
+    public const string TrueCircuits = "true-circuits";
+    public const string TellsDebits = "tells-debits";
+    public const string FairBlame = "fair-blame";
+
+    public static readonly Duration TellsWithin = Duration.FromMilliseconds(500);
+
+    private readonly RouterWorld _world;
+    private readonly LearnedOverheads _learned;
+    private readonly Dictionary<string, KnownCores> _cores = [];
+    private readonly Dictionary<string, KnownPressure> _pressures = [];
+    private readonly Dictionary<NodeId, KnownErrors> _errors = [];
+    private readonly Dictionary<NodeId, (ulong, int)> _newestLetters = [];
+    private readonly List<ModelHeartbeat> _heard = [];
+    private readonly HashSet<JobId> _sent = [];
+    private Instant? _untoldSince;
+    private int _letters;
+
+    public RoutingGate(RouterWorld world, NodeId name, ulong starts, ulong seed)
+    {
+        _world = world;
+        _learned = new LearnedOverheads(world.Rules);
+        Name = name;
+        Starts = starts;
+        var board = new DatacenterBoard(world.Topology, GateConfig.Default.ManagerStaleness);
+        board.Start(Now);
+        Routing = new DatacenterRouting(world.Topology, GateConfig.Default, board);
+        Routing.Start(name, new BootId(starts), seed, Now);
+        foreach (var datacenter in world.Datacenters)
+        {
+            _cores.Add(datacenter.Name, new KnownCores(name));
+            _pressures.Add(datacenter.Name, new KnownPressure(datacenter.ManagersGossip));
+            foreach (var manager in datacenter.Topology.Managers) _errors.Add(manager, new KnownErrors());
+        }
+    }
+
+    public NodeId Name { get; }
+
+    public ulong Starts { get; }
+
+    public DatacenterRouting Routing { get; }
+
+    /// <summary>A datacenter that only this gate cannot reach.</summary>
+    public ModelDatacenter? CutOffFrom { get; set; }
+
+    private Instant Now => _world.Now;
+
+    private Rules Rules => _world.Rules;
+
+    public bool Reaches(ModelDatacenter datacenter) => !datacenter.IsSilent && datacenter != CutOffFrom;
+
+    /// <summary>Whether fewer than two heartbeats of its leader are missing.</summary>
+    public bool Hears(ModelDatacenter datacenter) =>
+        Now - _cores[datacenter.Name].Last?.At <= RouterWorld.Beat * 2;
+
+    public bool CanUse(ModelDatacenter datacenter) =>
+        Hears(datacenter) && CountOpenCircuits(datacenter) < datacenter.Topology.Managers.Count;
+
+    public bool IsPressed(ModelDatacenter datacenter) => _pressures[datacenter.Name].IsHigh;
+
+    public KnownCores GetCores(ModelDatacenter datacenter) => _cores[datacenter.Name];
+
+    public RoutingDecision Route(JobSpec spec) => Routing.Route(spec, NewTurn());
+
+    public void Hear(ModelHeartbeat heartbeat)
+    {
+        var datacenter = heartbeat.Datacenter;
+        _pressures[datacenter.Name].OnHeard(heartbeat.From, datacenter.Use, Now);
+        if (heartbeat.Truth is not null)
+        {
+            _cores[datacenter.Name].OnHeard(heartbeat.Truth);
+            _heard.Add(heartbeat);
+        }
+
+        Deliver(heartbeat);
+    }
+
+    /// <summary>An old heartbeat of the leader, or of an earlier one, must change nothing.</summary>
+    public void HearAgain(Rng dice)
+    {
+        var old = _heard.FindAll(one => Hears(one.Datacenter) && one.Truth?.Disks == one.Datacenter.Disks);
+        if (old.Count > 0) Deliver(dice.Pick(old));
+    }
+
+    public void Hear(DebitLetter letter)
+    {
+        var from = letter.Report.Gate;
+        Routing.Merge(letter.Report, Now);
+        if (letter.Order.CompareTo(_newestLetters.GetValueOrDefault(from)) <= 0) return;
+        _newestLetters[from] = letter.Order;
+        foreach (var (name, debits) in letter.Truth) _cores[name].OnTold(from, debits);
+    }
+
+    /// <summary>Returns what it sends to the other gates.</summary>
+    public List<DebitLetter> TellDebits(bool bids)
+    {
+        var turn = NewTurn();
+        if (bids) Routing.SendBids([], turn);
+        else Routing.FireDue(turn);
+        List<DebitLetter> letters =
+        [
+            .. turn.Outbox.Effects.OfType<NodeEffect.Send>().Select(send => new DebitLetter(
+                send.To, (Starts, ++_letters), ((Message.DebitsTold)send.Message).Debits,
+                _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits()))),
+        ];
+        var tellsAll = letters.Count == _world.Topology.Gates.Count - 1;
+        if (bids || Now - _untoldSince >= TellsWithin)
+            Rules.Require(TellsDebits, tellsAll, () => $"{Name} does not tell all gates of its debits");
+        if (tellsAll) _untoldSince = null;
+        return letters;
+    }
+
+    public void Dispatch(ModelJob job)
+    {
+        var shape = JobShape.Of(job.Spec.Workflows);
+        Routing.OnDispatched(new(job.Id, 0, shape, Now + Duration.FromMinutes(600)), job.Place.Topology, Now);
+        GetCores(job.Place).OnDispatched(job);
+        _sent.Add(job.Id);
+        _untoldSince ??= Now;
+    }
+
+    public void OnReserved(ModelJob job)
+    {
+        var hasCores = job.Start == Now;
+        Routing.OnAnswered(job.Place.Leader, Now);
+        _errors[job.Place.Leader].OnAnswered(Now);
+        Routing.OnReserved(job.Id, 0, hasCores, Now);
+        if (hasCores) GetCores(job.Place).OnAdmitted(job);
+        else GetCores(job.Place).OnReleased(job);
+    }
+
+    public void OnUnanswered(NodeId manager)
+    {
+        Routing.OnUnanswered(manager, Now);
+        _errors[manager].OnUnanswered(Now);
+    }
+
+    public void OnLeft(ModelJob job, Departure why)
+    {
+        Routing.OnReleased(job.Id, 0, job.Place.Name, why, Now);
+        if (Release(job) && why is Departure.Unconfirmed or Departure.Lost) _learned.OnUnanswered(job, Now);
+    }
+
+    /// <summary>A deadline says nothing about a datacenter that is heard.</summary>
+    public void OnEndedWithout(ModelJob job, bool isTimeout)
+    {
+        Routing.OnEndedWithout(job.Id, 0, job.Place.Name, isTimeout, Now);
+        if (Release(job) && isTimeout && !GetCores(job.Place).IsFresh(Now)) _learned.OnUnanswered(job, Now);
+    }
+
+    /// <param name="datacenter">A gate learns only from the datacenter that it has sent the job to.</param>
+    public void OnResult(ModelJob job, string datacenter)
+    {
+        var turn = NewTurn();
+        var held = Duration.Longer(Now - job.Sent - job.Overhead, Duration.Zero);
+        Routing.OnFinished(job.Id, 0, datacenter, held, Now);
+        Routing.OnReported(job.Id, 0, datacenter, job.Fails ? SlotState.Failed : SlotState.Completed, turn);
+        var told = turn.Outbox.Effects.OfType<NodeEffect.Emit>().Select(emit => emit.Event)
+            .OfType<TelemetryEvent.LatencyObserved>().SingleOrDefault();
+        _learned.OnResult(job, wasSent: Release(job) && datacenter == job.Place.Name, told, Now);
+    }
+
+    /// <summary>Compares all that the router would use for a job with the model.</summary>
+    public void CompareBeliefs()
+    {
+        Routing.CheckInvariants();
+        var decision = Routing.Preview(new RoutingRequest(1, 1, [], []), Now);
+        foreach (var score in decision.Ranking) _learned.Compare(score, decision.View.IsBootstrap, Now);
+        foreach (var datacenter in _world.Datacenters)
+        {
+            var seen = decision.View.Datacenters.First(one => one.Name.Text == datacenter.Name);
+            var free = seen.Capacity.AvailableCores;
+            var (least, most) = GetCores(datacenter).GetFree(Now);
+            Rules.Require(
+                TrueCores, free >= least && free <= most,
+                () => $"{Name} sees {free} free cores in {datacenter.Name}; right is {least} to {most}");
+            var open = CountOpenCircuits(datacenter);
+            Rules.Require(
+                TrueCircuits, seen.OpenCircuits == open,
+                () => $"{Name} has {seen.OpenCircuits} open circuits in {datacenter.Name}; right is {open}");
+            ComparePressure(datacenter, seen.Signals);
+        }
+    }
+
+    private void ComparePressure(ModelDatacenter datacenter, HealthSignals signals)
+    {
+        var resources = Routing.ResourcesOf(datacenter.Name, Now);
+        int? seen = resources is null ? null : (int)Math.Round(100 * resources.WorstPressure);
+        var right = _pressures[datacenter.Name].GetPercent(Now);
+        var health =
+            right is not null && IsPressed(datacenter) ? DatacenterHealth.Busy : DatacenterHealth.Healthy;
+        Rules.Require(
+            TruePressure, seen == right && signals.Resources.Health == health,
+            () => $"{Name} sees {datacenter.Name} as {signals.Resources.Health} at {seen}%; "
+                + $"right is {health} at {right}%");
+    }
+
+    private int CountOpenCircuits(ModelDatacenter datacenter) =>
+        datacenter.Topology.Managers.Count(manager => _errors[manager].IsOpen(Now));
+
+    /// <summary>False if the gate has restarted since it sent the job.</summary>
+    private bool Release(ModelJob job)
+    {
+        GetCores(job.Place).OnReleased(job);
+        return _sent.Remove(job.Id);
+    }
+
+    private void Deliver(ModelHeartbeat heartbeat)
+    {
+        var turn = NewTurn();
+        Routing.OnHeartbeat(heartbeat.From, heartbeat.Message, turn);
+        _errors[heartbeat.From].HeardAt = Now;
+        foreach (var effect in turn.Outbox)
+        {
+            if (effect is NodeEffect.Send { Message: Message.HeartbeatEchoed echo })
+                heartbeat.Datacenter.OnEchoed(Name, echo);
+            if (effect is NodeEffect.Emit { Event: TelemetryEvent.TargetJudged(var name, _, true) })
+                Rules.Require(
+                    FairBlame, _world.Datacenters.Exists(one => one.Name == name && one.WasSlower),
+                    () => $"the target counts as slow for {name}, which it has always answered quickly");
+        }
+    }
+
+    private Turn NewTurn() => new(Now, new Outbox<NodeEffect>());
+}
