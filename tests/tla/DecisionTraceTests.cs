@@ -12,7 +12,7 @@ public sealed partial class DecisionTraceTests : IDisposable
 
     [Theory]
     [InlineData("keys", "Idempotency", 24)]
-    [InlineData("retries", "RetryBudget", 12)]
+    [InlineData("retries", "RetryBudget", 20)]
     [InlineData("completion", "BestEffort", 30)]
     [InlineData("keys", "Idempotency", 500, Explicit = true)]
     [InlineData("retries", "RetryBudget", 500, Explicit = true)]
@@ -53,7 +53,7 @@ public sealed partial class DecisionTraceTests : IDisposable
     [InlineData("completion", "one-datacenter-fewer-is-enough", "Commit")]
     public async Task The_trace_of_a_mutant_is_rejected(string profile, string mutant, string step)
     {
-        var files = await TracesOf(profile, seeds: 10, "--mutant", mutant);
+        var files = await TracesOf(profile, seeds: 30, "--mutant", mutant);
 
         var (exitCode, output, _) = await ModelChecker.CheckTraces(files);
 

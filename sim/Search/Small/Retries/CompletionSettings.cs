@@ -13,6 +13,18 @@ internal sealed record CompletionSettings(
     /// </summary>
     public bool IsOld { get; init; }
 
+    /// <summary>Whether started slots wait for cores, and the cluster is restored from a backup.</summary>
+    public bool HasPauses { get; init; }
+
+    public bool HasBeforeSteps { get; init; }
+
+    /// <summary>Whether the job runs the <c>after</c> steps of another one.</summary>
+    public bool IsAfter { get; init; }
+
+    /// <summary>When the load of a silent datacenter is surely over; null without <c>after</c> steps.
+    /// </summary>
+    public Instant? LoadEnd { get; init; }
+
     public static BestEffortSpec Enough(int datacenters, bool waitForAll) =>
         new(true, datacenters, CompletionTruth.Term, waitForAll);
 
@@ -24,10 +36,16 @@ internal sealed record CompletionSettings(
         return new CompletionSettings(slots, effort, rng.Pick(Enum.GetValues<LateResultPolicy>()), room)
         {
             IsOld = rng.Chance(1, 4),
+            HasPauses = rng.Chance(1, 2),
+            HasBeforeSteps = rng.Chance(1, 8),
+            IsAfter = rng.Chance(1, 8),
+            LoadEnd = rng.Chance(1, 4) ? Instant.Zero + Duration.FromSeconds(rng.Between(1, 400)) : null,
         };
     }
 
     public override string ToString() =>
         $"{Datacenters} datacenters, {Effort?.ToString() ?? "no best effort"}, late results: {LateResults}; "
-        + $"a log with room for {Room}{(IsOld ? "; stored before data format 16" : "")}";
+        + $"a log with room for {Room}{(IsOld ? "; stored before data format 16" : "")}"
+        + (HasPauses ? "; pauses" : "") + (HasBeforeSteps ? "; before steps" : "")
+        + (IsAfter ? "; it cleans up" : "") + (LoadEnd is null ? "" : $"; silent load ends at {LoadEnd}");
 }

@@ -8,65 +8,102 @@ using Hyperscale.Det.Sim.Search.Monitors;
 namespace Hyperscale.Det.Sim.Search.Small.Retries;
 
 /// <summary>When a job's time is over and how it must end, by the manual.</summary>
-/// <param name="effort">Null without best effort.</param>
-internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, bool isOld, Rules rules)
+internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
 {
     public const string NotEarly = "no-early-deadline";
     public const string InTime = "deadline-in-time";
     public const string TrueEnd = "true-end";
     public const string EndStays = "end-stays";
     public const string Ends = "job-ends";
+    public const string TrueDeadline = "true-deadline";
 
     public static readonly Duration Term = Duration.FromSeconds(20);
     public static readonly Duration MaxWait = Duration.FromSeconds(45);
 
     private static readonly Duration CancelTerm = Duration.FromSeconds(30);
+    private static readonly Duration AfterWait = Duration.FromMinutes(5);
 
-    private readonly Instant?[] _startedAt = new Instant?[slots];
-    private readonly bool?[] _hasCompleted = new bool?[slots];
+    private readonly Instant?[] _startedAt = new Instant?[settings.Datacenters];
+    private readonly bool?[] _hasCompleted = new bool?[settings.Datacenters];
 
     // What the present leader has heard of each slot, and since when it knows that the results are enough.
-    private readonly (Instant At, bool HasEndedLoad)[] _heard = new (Instant, bool)[slots];
+    private readonly HeardSlot[] _heard = new HeardSlot[settings.Datacenters];
     private Instant? _enoughAt;
     private Instant? _cancelledAt;
     private bool _isOver;
     private bool _isDue;
     private JobState? _end;
 
-    // When the leader last learned something. It counts running time and a cancellation from there.
+    // When the leader last learned something. It counts a cancellation from there.
     private Instant _newsAt;
 
-    private Instant Deadline =>
-        _cancelledAt + CancelTerm ?? Instant.Sooner(DeadlineFrom(_startedAt), CollectsUntil);
+    public JobActivity Activity { get; private set; } =
+        settings.HasBeforeSteps ? JobActivity.StepsDue : JobActivity.Load;
+
+    /// <summary>Since when the job may wait for cores.</summary>
+    public Instant WaitsSince { get; private set; }
+
+    private BestEffortSpec? Effort => settings.Effort;
+
+    private Instant Deadline => Activity switch
+    {
+        JobActivity.StepsDue => Instant.Zero,
+        JobActivity.Paused => Instant.Never,
+        JobActivity.Load when _cancelledAt is not null => GetEndOfStop(_cancelledAt.Value),
+        JobActivity.Load => Instant.Sooner(GetEndOfLoad(), CollectsUntil),
+    };
+
+    private Instant LatestDeadline => _cancelledAt is null ? Deadline : GetEndOfStop(_newsAt);
 
     private Instant CollectsUntil => _enoughAt is not { } since
         ? Instant.Never
         : _heard.Where((_, slot) => _startedAt[slot] is not null && _hasCompleted[slot] is null)
             .Select(heard => Instant.Sooner(
-                heard.At + Duration.FromSeconds(15),
-                since + Duration.FromSeconds(heard.HasEndedLoad ? 40 : 5)))
+                heard.At + HeardSlot.SilentAfter,
+                since + Duration.FromSeconds(heard.Activity.HasEndedLoad ? 40 : 5)))
             .Aggregate(since, Instant.Later);
 
     public void OnNewLeader(Instant now)
     {
         _newsAt = now;
-        Array.Fill(_heard, (now, false));
+        for (var slot = 0; slot < _heard.Length; slot++) _heard[slot] = new HeardSlot(now);
         if (_enoughAt is not null) _enoughAt = now;
     }
 
-    public void OnLoadEnded(int slot, Instant now) => _heard[slot] = (now, true);
+    public void OnHeard(int slot, SlotActivity? activity, Instant now) => _heard[slot].Add(activity, now);
+
+    /// <summary>Its <c>before</c> steps run, or it is held after a restore.</summary>
+    public void OnPaused() => Activity = JobActivity.Paused;
+
+    /// <summary>No earlier time counts against the job. Its open slots start again.</summary>
+    public void OnResumed(Instant now)
+    {
+        Activity = JobActivity.Load;
+        WaitsSince = now;
+        for (var slot = 0; slot < _startedAt.Length; slot++)
+            _startedAt[slot] = _hasCompleted[slot] is null ? null : now;
+        OnNewLeader(now);
+    }
+
+    /// <summary>The gate tells a client or a datacenter when the job ends at the latest.</summary>
+    public void CompareDeadline(Instant told, Instant now) => rules.Require(
+        TrueDeadline,
+        Activity == JobActivity.Paused
+            ? told > now
+            : told >= Deadline && told <= Instant.Later(now, LatestDeadline),
+        () => $"the gate names {told} as the deadline; right is {Deadline}");
 
     public void OnApplied(JobCommand command, WallTime stamp, Instant now)
     {
         _newsAt = now;
         if (command is JobCommand.SlotStarting starting)
         {
-            _heard[starting.Slot.Slot] = (now, false);
+            _heard[starting.Slot.Slot] = new HeardSlot(now);
             _startedAt[starting.Slot.Slot] = Instant.Zero + Duration.FromMilliseconds(stamp.UnixMilliseconds);
         }
         if (command is JobCommand.SlotReported report)
             _hasCompleted[report.Slot.Slot] = report.Outcome.State == SlotState.Completed;
-        if (effort is { WaitForAll: false } && _hasCompleted.Count(one => one == true) >= effort.MinDcs)
+        if (Effort is { WaitForAll: false } && _hasCompleted.Count(one => one == true) >= Effort.MinDcs)
             _enoughAt ??= now;
         if (command is JobCommand.CancelRequested) _cancelledAt = now;
         _isOver |= command is JobCommand.DeadlineReached or JobCommand.JobUnplaceable;
@@ -77,15 +114,13 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, bool is
         if (now >= Deadline && !_isDue) rules.Spec.Step("DeadlinePasses");
         _isDue |= now >= Deadline;
         if (now < Deadline) rules.Spec.Step("Deadline");
-        rules.Require(NotEarly, now >= Deadline, () => $"{effect} comes {Deadline - now} early");
+        rules.Require(NotEarly, now >= Deadline, () => $"{effect} comes at {now}, before {Deadline}");
     }
 
     /// <summary>The log was empty for a second or more.</summary>
     public void OnNothingProposed(Instant now)
     {
-        var latest = _cancelledAt is not null ? _newsAt + CancelTerm
-            : effort is not null ? Deadline
-            : DeadlineFrom([.. _startedAt.Select(at => at is null ? at : _newsAt)]);
+        var latest = LatestDeadline;
         rules.Require(InTime, now < latest, () => $"nothing is proposed {now - latest} after the deadline");
     }
 
@@ -119,19 +154,25 @@ internal sealed class CompletionTruth(int slots, BestEffortSpec? effort, bool is
     {
         var (completed, open) =
             (_hasCompleted.Count(one => one == true), _hasCompleted.Count(one => one is null));
-        var (needed, isOver) = (effort?.MinDcs ?? slots, _isOver || open == 0);
+        var (needed, isOver) = (Effort?.MinDcs ?? settings.Datacenters, _isOver || open == 0);
         if (_cancelledAt is not null) return isOver ? JobState.Cancelled : null;
         if (completed >= needed)
-            return isOver || (isOld && effort is { WaitForAll: false }) ? JobState.Completed : null;
-        return isOver || (effort is not null && completed + open < needed) ? JobState.Failed : null;
+            return isOver || (settings.IsOld && Effort is { WaitForAll: false }) ? JobState.Completed : null;
+        return isOver || (Effort is not null && completed + open < needed) ? JobState.Failed : null;
     }
 
-    private Instant DeadlineFrom(Instant?[] starts)
+    private Instant GetEndOfStop(Instant since) => settings.LoadEnd <= since + AfterWait
+        ? Instant.Later(since + CancelTerm, settings.LoadEnd.Value)
+        : since + CancelTerm;
+
+    private Instant GetEndOfLoad()
     {
-        var waitsUntil = Instant.Zero + MaxWait;
-        return effort is { MinDcs: { } needed }
-            ? starts.Where(at => at is not null).Order().ElementAtOrDefault(needed - 1) + Term ?? waitsUntil
-            : starts.Where((_, slot) => _hasCompleted[slot] is null).Select(at => at + Term ?? waitsUntil)
-                .DefaultIfEmpty(Instant.Zero).Max();
+        var waitsUntil = WaitsSince + (settings.IsAfter ? AfterWait : MaxWait);
+        var starts = _startedAt.Where(at => at is not null).Order();
+        if (Effort is { MinDcs: { } needed })
+            return starts.ElementAtOrDefault(needed - 1) + Term ?? waitsUntil;
+        return Enumerable.Range(0, _heard.Length).Where(slot => _hasCompleted[slot] is null)
+            .Select(slot => _startedAt[slot] is null ? waitsUntil : _heard[slot].GetDeadline(waitsUntil))
+            .DefaultIfEmpty(Instant.Zero).Max();
     }
 }

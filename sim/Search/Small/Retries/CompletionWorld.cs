@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Search.Small.Ledgers;
@@ -17,7 +16,7 @@ internal sealed class CompletionWorld : LedgerWorld
     public static readonly string[] Counted =
     [
         CompletionTruth.NotEarly, CompletionTruth.InTime, CompletionTruth.TrueEnd, CompletionTruth.EndStays,
-        CompletionTruth.Ends, EntryLost, LogFull, Race,
+        CompletionTruth.Ends, CompletionTruth.TrueDeadline, EntryLost, LogFull, Race,
     ];
 
     private static readonly JobId Id = new(0, 1);
@@ -40,7 +39,7 @@ internal sealed class CompletionWorld : LedgerWorld
             "BestEffort", $"Slots={SpecTrace.Numbers(slots)}", $"Mins={{{terms.MinDcs}}}",
             $"Efforts={Only(effort is not null)}", $"Waits={Only(waits)}",
             $"Merges={Only(terms.LateResults == LateResultPolicy.UpdateResult)}");
-        (Log, _truth) = (new(room), new CompletionTruth(slots, effort, settings.IsOld, rules));
+        (Log, _truth) = (new(room), new CompletionTruth(settings, rules));
         string[] names = [.. Enumerable.Range(0, slots).Select(slot => $"dc{slot}")];
         Propose(new JobCommand.JobCreated(JobOf(slots, 1, effort), null, terms) { Datacenters = names });
         Commit(isLed: true);
@@ -56,36 +55,40 @@ internal sealed class CompletionWorld : LedgerWorld
             Offer($"{slot} ends its load", 3, () => MayReport(slot) && !Job.IsEnded, _ => EndLoad(slot));
             Offer($"{slot} fails", 2, () => MayReport(slot), _ => Report(slot, SlotState.Failed), slot);
         }
+
+        if (settings.HasPauses || settings.HasBeforeSteps) OfferPauses();
     }
 
     public ModelLog<JobCommand> Log { get; }
 
-    public override int Length => 40;
+    public override int Length => _settings.HasPauses ? 80 : 40;
 
     public override string Settings => $"{_settings}";
 
-    public bool MayCancel =>
-        Log.HasRoom && Job is { IsEnded: false, IsCancelling: false }
-            && !IsProposed<JobCommand.CancelRequested>();
+    public bool MayCancel => Log.HasRoom && IsLoading && !IsProposed<JobCommand.CancelRequested>();
 
     public override Instant NextDeadline => _machine.NextDeadline;
 
     private LedgerJob Job => _ledger.In(Id.Group).Single();
 
+    private bool IsLoading =>
+        Job is { IsEnded: false, IsCancelling: false } && _truth.Activity == JobActivity.Load;
+
+    private bool IsPaused => _truth.Activity == JobActivity.Paused;
+
     public bool MayStart(int slot) =>
-        IsIdle(slot) && Job is { IsEnded: false, IsCancelling: false }
-            && Job.Slots[slot].Stage == SlotStage.Assigned;
+        IsIdle(slot) && IsLoading && Job.Slots[slot].Stage == SlotStage.Assigned;
 
     public bool MayReport(int slot) => IsIdle(slot) && Job.Slots[slot].Stage == SlotStage.Starting;
 
-    public void Start(int slot) => Propose(new JobCommand.SlotStarting(new SlotKey(Id, slot, 1)));
+    public void Start(int slot) => Propose(new JobCommand.SlotStarting(Job.Slots[slot].KeyIn(Id)));
 
     public void Report(int slot, SlotState state)
     {
         var stats = AttemptStats.None with { Ran = Wall - Job.Slots[slot].Since };
         var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
         var outcome = new SlotOutcome(state, $"{state}", [result]);
-        Propose(new JobCommand.SlotReported(new SlotKey(Id, slot, 1), outcome));
+        Propose(new JobCommand.SlotReported(Job.Slots[slot].KeyIn(Id), outcome));
         Rules.Spec.Step("Report", slot + 1, x: state == SlotState.Completed ? "ok" : "bad");
     }
 
@@ -111,10 +114,12 @@ internal sealed class CompletionWorld : LedgerWorld
             Rules.Spec.Step(
                 "Commit", Count(SlotState.Completed), Count(SlotState.Failed), 0, StateOf(), WhyOf());
         if (verdict == JobVerdict.Applied) _truth.OnApplied(command, stamp, Now);
+        if (command is JobCommand.OnceStarted or JobCommand.JobHeld) _truth.OnPaused();
         _truth.Judge(Job);
         _ledger.CheckInvariants();
         if (!isLed) return;
-        if (command is JobCommand.DeadlineReached) Step(_machine, new DeadlineInput.DeadlineCommitted(Id));
+        if (command is JobCommand.DeadlineReached or JobCommand.OnceStarted)
+            Step(_machine, new DeadlineInput.DeadlineCommitted(Id));
         if (command is JobCommand.CancelRequested) Step(_machine, new DeadlineInput.CancelCommitted(Id));
         Follow();
     }
@@ -132,8 +137,9 @@ internal sealed class CompletionWorld : LedgerWorld
 
     public override void Finish()
     {
-        for (var round = 0; round < 20 && !Job.IsEnded; round++)
+        for (var round = 0; round < 60 && !Job.IsEnded; round++)
         {
+            if (IsPaused) Resume();
             Pass(Second * 10);
             while (!Log.IsEmpty) Commit(isLed: true);
         }
@@ -154,6 +160,13 @@ internal sealed class CompletionWorld : LedgerWorld
     {
         foreach (var effect in Step(_machine, new DeadlineInput.Tick()).Effects)
         {
+            if (_truth.Activity == JobActivity.StepsDue && effect is DeadlineEffect.ProposeDeadline)
+            {
+                // The steps are only a model. The ledger's job has none, and ignores the entry.
+                Propose(new JobCommand.OnceStarted(Id));
+                continue;
+            }
+
             _truth.OnTimeOver(effect, Now);
             if (effect is DeadlineEffect.GiveUp)
             {
@@ -188,32 +201,80 @@ internal sealed class CompletionWorld : LedgerWorld
         return Log.TryPropose(command, Wall);
     }
 
-    private void EndLoad(int slot)
+    private void OfferPauses()
     {
-        var activity = new SlotActivity(WaitsForCores: false, Works: true, HasEndedLoad: true);
-        Step(_machine, new DeadlineInput.SlotHeard(new SlotKey(Id, slot, 1), activity));
-        _truth.OnLoadEnded(slot, Now);
+        SlotActivity?[] activities =
+            [null, new(false, Works: true), new(false, Works: false), new(true, true), new(true, false)];
+        Offer("the cluster is restored", 1, () => IsLoading, _ => Restore());
+        Offer("the pause lasts", 5, () => IsPaused, dice => Pass(Second * dice.Between(30, 400)));
+        Offer("the pause ends", 15, () => IsPaused, _ => Resume());
+        Offer("a client asks for the deadline", 8, () => Log.IsEmpty && !Job.IsEnded, _ =>
+        {
+            Step(_machine, new DeadlineInput.Needed(GetTimes()));
+            _truth.CompareDeadline(_machine.EndOf(Id, Now), Now);
+        });
+        foreach (var slot in Enumerable.Range(0, _settings.Datacenters))
+        {
+            Offer(
+                $"{slot} says what it does", 15, () => MayReport(slot) && !Job.IsEnded,
+                dice => Hear(slot, dice.Pick(activities)), slot);
+        }
+    }
+
+    private void Restore()
+    {
+        Rules.Spec.End();
+        ChangeLeader(kept: 0, isOther: true);
+        Propose(new JobCommand.JobHeld(Id));
+        ChangeLeader(kept: 1, isOther: true);
+    }
+
+    private void Resume()
+    {
+        _truth.OnResumed(Now);
+        if (Job.IsHeld) CommitAtOnce(new JobCommand.JobResumed(Id));
+        foreach (var slot in Job.Slots.Where(slot => slot.Stage == SlotStage.Unassigned))
+            CommitAtOnce(new JobCommand.SlotAssigned(new(Id, slot.Slot, slot.Epoch + 1), $"dc{slot.Slot}"));
         Follow();
     }
 
-    private void Follow()
+    private void CommitAtOnce(JobCommand command)
+    {
+        Propose(command);
+        Commit(isLed: true);
+    }
+
+    private void EndLoad(int slot) => Hear(slot, new(WaitsForCores: false, Works: true, HasEndedLoad: true));
+
+    private void Hear(int slot, SlotActivity? activity)
+    {
+        Step(_machine, new DeadlineInput.SlotHeard(Job.Slots[slot].KeyIn(Id), activity));
+        _truth.OnHeard(slot, activity, Now);
+        Follow();
+    }
+
+    private void Follow() => Step(
+        _machine,
+        Job.IsEnded ? new DeadlineInput.Ended(Id) : (DeadlineInput)new DeadlineInput.Changed(GetTimes()));
+
+    private JobTimes GetTimes()
     {
         var job = Job;
         var slots = job.Slots.Select(slot => new SlotTimes(
-            slot.Epoch, slot.Stage == SlotStage.Assigned ? null : Wall - slot.Since, slot.Ran));
+            slot.Epoch, slot.Stage <= SlotStage.Assigned ? null : Wall - slot.Since, slot.Ran));
         var isBestEffort = job.Terms.Deadline is not null;
-        var times = new JobTimes(
-            Id, JobActivity.Load, CompletionTruth.MaxWait, job.Submitted, Wall - job.Submitted,
-            CompletionTruth.Term,
+        var since = job.Submitted + (_truth.WaitsSince - Instant.Zero);
+        return new JobTimes(
+            Id, _truth.Activity, CompletionTruth.MaxWait, since, Wall - since, CompletionTruth.Term,
             isBestEffort ? new(job.Terms.MinDcs, job.Slots.Count) : null, [.. slots])
         {
             IsCancelling = job.IsCancelling,
             IsCollecting = job.HasEnoughResults,
             IsWatched = isBestEffort,
+            IsAfter = _settings.IsAfter,
+            IsRestored = job.IsRestored,
+            LoadLeft = job.IsCancelling ? _settings.LoadEnd - Now : null,
         };
-        Step(_machine, job.IsEnded
-            ? new DeadlineInput.Ended(Id)
-            : (DeadlineInput)new DeadlineInput.Changed(times));
     }
 
     private int Count(SlotState state) => Job.Slots.Count(slot => slot.Outcome?.State == state);

@@ -17,22 +17,53 @@ internal sealed class RetryTruth(int total, int cap, Rules rules)
     public const string BacksOff = "backs-off";
     public const string GrantStarts = "grant-starts";
     public const string AllEnd = "all-workflows-end";
+    public const string TrueCharge = "true-charge";
+    public const string NeedsWorker = "retry-needs-a-worker";
+    public const string RightMove = "retry-or-move";
 
     private readonly List<AttemptKey> _counted = [];
     private readonly RetryTally _started = new(total, cap);
     private readonly Dictionary<AttemptKey, bool> _isGranted = [];
     private readonly Dictionary<AttemptKey, WallTime> _dueAt = [];
+    private readonly HashSet<SlotKey> _closed = [];
+    private int _paidMoves;
+
+    /// <summary>Retries that the job has left.</summary>
+    public int Left => total - _counted.Count - _paidMoves;
+
+    public bool IsCounted(AttemptKey next) => _counted.Contains(next);
+
+    public bool IsRunning(SlotKey slot) => !_closed.Contains(slot);
+
+    public void OnReported(SlotKey slot) => _closed.Add(slot);
+
+    /// <summary>The entry of a move is committed. Returns whether the part moves.</summary>
+    public bool TryMove(SlotKey slot, bool isFree)
+    {
+        if (Left == 0 || !_closed.Add(slot)) return false;
+        if (!isFree) _paidMoves++;
+        return true;
+    }
+
+    public void CompareLeft(int left) => rules.Require(
+        TrueCharge, left == Left,
+        () => $"the gates have {left} of {total} retries left, after {_counted.Count} retries and "
+            + $"{_paidMoves} moves that cost one");
 
     public void OnFailed(AttemptKey attempt, WallTime dueAt) =>
         _dueAt[attempt with { Attempt = attempt.Attempt + 1 }] = dueAt;
 
-    public void OnAsked(AttemptKey next, WallTime wall) =>
-        rules.Require(
-            BacksOff, wall >= _dueAt[next], () => $"{next} is asked for {_dueAt[next] - wall} early");
-
-    public void OnCounted(AttemptKey next)
+    public void OnAsked(AttemptKey next, WallTime wall)
     {
-        rules.Require(OneAnswer, !_counted.Contains(next), () => $"{next} is counted twice");
+        rules.Require(
+            TrueCharge, _dueAt.TryGetValue(next, out var due), () => $"{next} is asked for, but none failed");
+        rules.Require(BacksOff, wall >= due, () => $"{next} is asked for {due - wall} early");
+    }
+
+    /// <summary>An entry that wants to count the retry is committed.</summary>
+    public void OnCommitted(AttemptKey next)
+    {
+        if (IsCounted(next) || !IsRunning(next.Slot) || IsExhausted(next)) return;
         _counted.Add(next);
         rules.Promises?.Tell(new GrantedRetryStarts.Granted(next));
     }
@@ -60,13 +91,13 @@ internal sealed class RetryTruth(int total, int cap, Rules rules)
 
     /// <summary>A workflow has failed for good.</summary>
     public void OnGivenUp(AttemptKey last) => rules.Require(
-        FairDenial, _counted.Count == total || _counted.Count(IsOfWorkflow(last)) == cap,
+        FairDenial, IsExhausted(last),
         () => $"{last} gets no retry, though only these are counted: {string.Join(", ", _counted)}");
 
     /// <summary>The ledgers have the rest of its state.</summary>
     public void AddTo(ref Fingerprint fingerprint) =>
         fingerprint.Add(string.Join(' ', _isGranted.Select(answer => $"{answer}").Order()));
 
-    private static Func<AttemptKey, bool> IsOfWorkflow(AttemptKey attempt) =>
-        other => other.Workflow == attempt.Workflow;
+    private bool IsExhausted(AttemptKey attempt) =>
+        Left == 0 || _counted.Count(other => other.Workflow == attempt.Workflow) == cap;
 }

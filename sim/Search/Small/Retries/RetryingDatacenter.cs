@@ -16,37 +16,45 @@ internal sealed class RetryingDatacenter
     public const string Handover = "an attempt is handed over";
 
     private static readonly NodeId Worker = NodeId.Of("worker");
+    private static readonly NodeId Gate = NodeId.Of("gate");
 
     private readonly RetryWorld _world;
-    private readonly SlotKey _slot;
     private readonly DispatchLedger _ledger = new();
     private RetryBudgetManager _machine;
 
     public RetryingDatacenter(RetryWorld world, SlotKey slot, JobSpec spec, RetryShare share, int room)
     {
-        (_world, _slot, Log, _machine) = (world, slot, new(room), new(_ledger, LedgerWorld.Resend));
-        var gate = NodeId.Of("gate");
-        _ledger.Apply(world.Wall, new DispatchCommand.SlotReserved(slot, Fence: 1, gate, spec, null, share));
-        _ledger.Apply(world.Wall, new DispatchCommand.SlotStarted(slot, Fence: 1, gate));
+        (_world, Key, Log, _machine) = (world, slot, new(room), new(_ledger, LedgerWorld.Resend));
+        Part = new ModelPart(spec.Workflows.Count);
+        _ledger.Apply(world.Wall, new DispatchCommand.SlotReserved(slot, Fence: 1, Gate, spec, null, share));
+        _ledger.Apply(world.Wall, new DispatchCommand.SlotStarted(slot, Fence: 1, Gate));
     }
+
+    public SlotKey Key { get; }
+
+    public ModelPart Part { get; }
+
+    public SlotOutcome? Result => Slot.Outcome;
+
+    public bool IsRunning => !HasEnded && Part.Stop is null;
 
     public Instant NextDeadline => _machine.NextDeadline;
 
     public ModelLog<DispatchCommand> Log { get; }
 
     /// <summary>The connection to the leading gate.</summary>
-    public string Questions => $"datacenter {_slot.Slot} > gates";
+    public string Questions => $"datacenter {Key.Slot} > gates";
 
     /// <summary>The connection from the leading gate.</summary>
-    public string Answers => $"gates > datacenter {_slot.Slot}";
+    public string Answers => $"gates > datacenter {Key.Slot}";
 
     public bool HasEnded => Slot.Outcome is not null;
 
-    public bool CanStart => Idle(WorkflowState.Ready).Count > 0;
+    public bool CanStart => Part.Supply == Supply.FreeCores && Idle(WorkflowState.Ready).Count > 0;
 
     public bool CanEnd => Idle(WorkflowState.Running).Count > 0;
 
-    private SlotRecord Slot => _ledger.Find(_slot)!;
+    private SlotRecord Slot => _ledger.Find(Key)!;
 
     private SpecTrace Spec => _world.Rules.Spec;
 
@@ -62,11 +70,30 @@ internal sealed class RetryingDatacenter
 
     public void Fail(Rng dice) => End(dice, Outcome(AttemptState.Failed));
 
+    public void Lose(Rng dice) => End(dice, Outcome(AttemptState.Lost));
+
+    public void Cancel(Rng dice) => End(dice, Outcome(AttemptState.Cancelled));
+
+    public void Stop(CancelCause cause)
+    {
+        Spec.End();
+        var entry = new DispatchCommand.SlotCancelled(Key, Fence: 1, Gate, $"{cause}") { Cause = cause };
+        Log.TryPropose(entry, _world.Wall);
+    }
+
+    public void AskToGoOn()
+    {
+        var report = Part.CreateReport();
+        _world.Send(Questions, $"{Key} lacks {report.Lack}", () => _world.OnHeld(Key, report));
+    }
+
     public void HandOver(Rng dice) => End(dice, Outcome(AttemptState.Lost) with { IsHandedOver = true });
 
     /// <summary>Does all that it can without the gates, and lets every attempt fail.</summary>
     public void Advance(Rng dice)
     {
+        Part.Supply = Supply.FreeCores;
+        Part.IsLeaving = false;
         while (!Log.IsEmpty || CanStart || CanEnd)
         {
             if (!Log.IsEmpty) Commit(isLed: true);
@@ -87,7 +114,7 @@ internal sealed class RetryingDatacenter
     public void ChangeLeader(long kept)
     {
         _world.Rules.Meet(LedgerWorld.EntryLost, Log.ChangeLeader(kept, () => Commit(isLed: false)));
-        Spec.Step("ViewChange", _slot.Slot + 1);
+        Spec.Step("ViewChange", Key.Slot + 1);
         _machine = new RetryBudgetManager(_ledger, LedgerWorld.Resend);
         Step(new RetryInput.LeadWon(_world.Wall));
     }
@@ -95,36 +122,31 @@ internal sealed class RetryingDatacenter
     public void Commit(bool isLed)
     {
         var (command, stamp) = Log.Commit();
-        var followsHandover = command is DispatchCommand.AttemptStarted begun && IsHandedOver(begun.Attempt);
+        var wasRunning = IsRunning;
         var isApplied = _ledger.Apply(stamp, command) == DispatchVerdict.Accepted;
         switch (command)
         {
-            case DispatchCommand.AttemptStarted when followsHandover: break;
-            case DispatchCommand.AttemptEnded { Outcome.IsHandedOver: true }:
-                _world.Rules.Meet(Handover);
+            case DispatchCommand.SlotCancelled cancelled:
+                if (wasRunning) Part.Stop = cancelled.Cause;
                 break;
             case DispatchCommand.AttemptStarted(var attempt, _, _):
-                Show("Commit", attempt);
-                Spec.Step("Dispatch", Counted(attempt));
-                _world.Truth.OnStarted(Counted(attempt));
-                break;
-            case DispatchCommand.AttemptEnded { Outcome.State: AttemptState.Completed } ended:
-                Show("Completes", ended.Attempt);
+                if (isApplied) OnStarted(attempt);
                 break;
             case DispatchCommand.AttemptEnded ended:
-                Show("Fails", ended.Attempt);
-                _world.Truth.OnFailed(Counted(ended.Attempt), stamp + ended.Backoff);
-                if (Of(ended.Attempt).State == WorkflowState.Ended) _world.Truth.OnGivenUp(ended.Attempt);
-                if (isLed) Step(new RetryInput.AttemptFailed(ended.Attempt, _world.Wall));
+                Part.OnEnded(ended.Attempt.Workflow, ended.Outcome);
+                if (ended.Outcome.IsHandedOver) _world.Rules.Meet(Handover);
+                else if (ended.Outcome.State == AttemptState.Completed) Show("Completes", ended.Attempt);
+                else if (wasRunning) OnFailed(ended.Attempt, stamp + ended.Backoff, isLed);
                 break;
             case DispatchCommand.RetryGranted(var next, var cause, _):
                 Show("Commit", next);
+                if (isApplied) Part.OnGranted(next.Workflow);
                 if (isLed) OnGranted(new RetryInput.GrantCommitted(next, cause, isApplied));
                 break;
             case DispatchCommand.RetryDenied(var next, _):
                 Show("Commit", next);
-                if (isApplied) _world.Truth.OnGivenUp(next);
-                if (isLed) Step(new RetryInput.DenialCommitted(next, isApplied));
+                if (isApplied) OnGivenUp(next);
+                if (isLed) OnDenied(new RetryInput.DenialCommitted(next, isApplied));
                 break;
             default:
                 throw new UnreachableException($"unhandled {command}");
@@ -151,14 +173,42 @@ internal sealed class RetryingDatacenter
         Log.TryPropose(new DispatchCommand.AttemptEnded(attempt, Worker, outcome, backoff), _world.Wall);
     }
 
+    private void OnStarted(AttemptKey attempt)
+    {
+        Part.OnStarted(attempt.Workflow);
+        if (IsHandedOver(attempt)) return;
+        Show("Commit", attempt);
+        Spec.Step("Dispatch", Counted(attempt));
+        _world.Truth.OnStarted(Counted(attempt));
+    }
+
+    private void OnFailed(AttemptKey attempt, WallTime dueAt, bool isLed)
+    {
+        Show("Fails", attempt);
+        _world.Truth.OnFailed(Counted(attempt), dueAt);
+        if (Of(attempt).State == WorkflowState.Ended) OnGivenUp(attempt);
+        if (isLed) Step(new RetryInput.AttemptFailed(attempt, _world.Wall));
+    }
+
+    private void OnGivenUp(AttemptKey attempt)
+    {
+        Part.OnGivenUp(attempt.Workflow);
+        _world.Truth.OnGivenUp(attempt);
+    }
+
+    private void OnDenied(RetryInput.DenialCommitted denial) => _world.Rules.Require(
+        RetryTruth.FairDenial,
+        Step(denial).Any(effect => effect is RetryEffect.ReportFailure) == Part.Stop is null,
+        () => $"the denial of {denial.Next} must be reported as a failure, unless its slot was stopped");
+
     private void OnGranted(RetryInput.GrantCommitted grant) => _world.Rules.Require(
         RetryTruth.GrantStarts,
-        Step(grant).Any(effect => effect is RetryEffect.StartAttempt) == grant.IsApplied,
-        () => $"nobody finds a core for {grant.Next}, or it has no grant");
+        Step(grant).Any(effect => effect is RetryEffect.StartAttempt) == Part.Stop is null,
+        () => $"nobody finds a core for {grant.Next}, or it starts in a stopped slot");
 
     private IReadOnlyList<RetryEffect> Step(RetryInput input)
     {
-        var effects = _world.Step(_machine, input, $"datacenter {_slot.Slot}").Effects;
+        var effects = _world.Step(_machine, input, $"datacenter {Key.Slot}").Effects;
         var action = input is RetryInput.Answered ? "TakesAnswer" : "Denies";
         foreach (var effect in effects)
         {
@@ -167,7 +217,8 @@ internal sealed class RetryingDatacenter
                 case RetryEffect.Ask(var counted, _):
                     Spec.Step("Asks", counted);
                     _world.Truth.OnAsked(counted, _world.Wall);
-                    _world.Send(Questions, $"{counted} is asked for", () => _world.OnAsked(counted));
+                    var report = Part.CreateReport();
+                    _world.Send(Questions, $"{counted} is asked for", () => _world.OnAsked(counted, report));
                     break;
                 case RetryEffect.ProposeGrant(var next, var cause, var isCounted):
                     if (Propose(next, new DispatchCommand.RetryGranted(next, cause, isCounted)))
@@ -214,7 +265,7 @@ internal sealed class RetryingDatacenter
     [
         .. Slot.Workflows.Index()
             .Where(workflow => Log.HasRoom && workflow.Item.State == state && !IsProposed(workflow.Index))
-            .Select(workflow => new AttemptKey(_slot, workflow.Index, workflow.Item.Attempts)),
+            .Select(workflow => new AttemptKey(Key, workflow.Index, workflow.Item.Attempts)),
     ];
 
     private bool IsProposed(int workflow) => Log.Proposed.Any(command =>
@@ -224,8 +275,8 @@ internal sealed class RetryingDatacenter
 
     private WorkflowRecord Of(AttemptKey attempt) => Slot.Workflows[attempt.Workflow];
 
-    private bool IsHandedOver(AttemptKey next) => Of(next).Failure is { IsHandedOver: true };
+    private bool IsHandedOver(AttemptKey next) => Part.IsHandedOver(next.Workflow);
 
     private AttemptKey Counted(AttemptKey attempt) =>
-        attempt with { Attempt = attempt.Attempt - Of(attempt).Handovers };
+        attempt with { Attempt = attempt.Attempt - Part.CountHandovers(attempt.Workflow) };
 }
