@@ -14,6 +14,7 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
     public const string FairThrottle = "fair-throttle";
     public const string KillFollows = "sigkill-follows";
     public const string TrueUse = "true-use";
+    public const string TrueCause = "true-cause";
 
     private const int Cpu = (int)GuardDimension.Cpu;
 
@@ -21,6 +22,8 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
 
     private readonly List<Sample> _samples = [];
     private Instant _terminatedAt = Instant.Never;
+    private Instant _killAt = Instant.Never;
+    private GuardDimension? _cause;
     private long _cpuNanoseconds;
     private long _peak;
 
@@ -39,12 +42,31 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
         _peak = Math.Max(_peak, workload.Reading.MemoryBytes);
     }
 
+    /// <summary>That only shortens a kill that has begun.</summary>
+    public void OnHastened(Instant until)
+    {
+        if (_cause is not null) _killAt = Instant.Sooner(_killAt, until);
+    }
+
+    public void OnExited(TreeEnd? end, ResourceGuard guard)
+    {
+        if (end is { KilledAtLimit: > 0 } or { Eviction: not null }) _cause ??= GuardDimension.Memory;
+        rules.Require(
+            TrueCause, guard.Evidence?.Violation == _cause,
+            () => $"the report names '{guard.Evidence?.Violation}' as the cause; right is '{_cause}'");
+        rules.Require(KillFollows, guard.NextDeadline == Instant.Never, () => "signals outlast the workload");
+        if (end is null) return;
+        rules.Require(
+            TrueUse, guard.CpuMilliseconds == end.Value.CpuNanoseconds / 1_000_000,
+            () => $"it says {guard.CpuMilliseconds} ms after {end}");
+    }
+
     public void OnEffect(GuardEffect effect, ResourceGuard guard, Instant now)
     {
         if (effect is GuardEffect.Terminate) JudgeKill(guard.Evidence!.Violation, _terminatedAt = now);
         if (effect is GuardEffect.Kill && !workload.HasEnded)
             rules.Require(
-                KillFollows, now - _terminatedAt == KillAfter,
+                KillFollows, now == _killAt,
                 () => $"SIGKILL comes {now - _terminatedAt} after SIGTERM");
         if (effect is GuardEffect.Throttle && workload.Throttle is null)
             rules.Require(
@@ -59,11 +81,12 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
         if (_terminatedAt != Instant.Never)
         {
             rules.Require(
-                KillFollows, workload.HasEnded || now - _terminatedAt <= KillAfter,
+                KillFollows, workload.HasEnded || now <= _killAt,
                 () => $"no SIGKILL has followed the SIGTERM of {_terminatedAt}");
             return;
         }
 
+        rules.Require(KillsInTime, !workload.HasHitLimit, () => "it lives on after a kill by the kernel");
         rules.Require(
             TrueUse, (guard.CpuMilliseconds, guard.PeakMemoryBytes) == (_cpuNanoseconds / 1_000_000, _peak),
             () => $"it says {guard.CpuMilliseconds} ms and {guard.PeakMemoryBytes} bytes");
@@ -102,6 +125,9 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
 
     private void JudgeKill(GuardDimension dimension, Instant now)
     {
+        _killAt = now + KillAfter;
+        _cause = workload.HasHitLimit ? GuardDimension.Memory : dimension;
+        if (workload.HasHitLimit) return;
         var since = Excess.Since(_samples.ConvertAll(one =>
             (one.At, one.Used[(int)dimension] >= 100 || (dimension == GuardDimension.Cpu && !one.IsExact))));
         rules.Require(

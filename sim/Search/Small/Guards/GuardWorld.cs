@@ -10,7 +10,7 @@ internal sealed class GuardWorld : SmallWorld
     public static readonly string[] Counted =
     [
         GuardTruth.FairKill, GuardTruth.KillsInTime, GuardTruth.HoldsCpu, GuardTruth.FairThrottle,
-        GuardTruth.KillFollows, GuardTruth.TrueUse,
+        GuardTruth.KillFollows, GuardTruth.TrueUse, GuardTruth.TrueCause,
     ];
 
     // In percent of the budget.
@@ -19,6 +19,8 @@ internal sealed class GuardWorld : SmallWorld
     private readonly ResourceConfig _config;
     private readonly ResourceLimits _limits;
     private readonly Outbox<GuardEffect> _effects = new();
+    private readonly bool _hasGroups;
+    private readonly List<TreeReading> _readings = [];
     private ResourceGuard _guard = null!;
     private GuardedWorkload _workload = null!;
     private GuardTruth _truth = null!;
@@ -35,10 +37,23 @@ internal sealed class GuardWorld : SmallWorld
         };
         _limits = new ResourceLimits(rng.Pick([100, 800]), rng.Pick([200L << 20, 16L << 30]), 1000);
         Begin(rng);
+        _hasGroups = rng.Chance(2, 3);
         Offer("a sample", 60, _ => Sample(1));
         Offer("many samples", 20, dice => Sample(dice.Between(3, 30)));
         Offer("a sample is lost", 4, _ => Pass());
-        Offer("another workload", 1, Begin);
+        Offer("another workload", 1, Replace);
+        Offer("an old sample comes", 4, () => _readings.Count > 0, dice => Deliver(dice.Pick(_readings)));
+        Offer("the kernel kills a process", 1, () => _hasGroups, _ =>
+        {
+            _workload.HasHitLimit = true;
+            Sample(1);
+        });
+        Offer("the worker must stop", 4, dice =>
+        {
+            var until = _now + Duration.FromMilliseconds(dice.Between(1, 7000));
+            _truth.OnHastened(until);
+            Step(new GuardInput.Hasten(until));
+        });
         foreach (var dimension in Enum.GetValues<GuardDimension>())
         {
             Offer($"{dimension} changes", 5, dice => Want(dimension, dice.Pick(Levels)));
@@ -61,8 +76,19 @@ internal sealed class GuardWorld : SmallWorld
 
     public override void AddTo(ref Fingerprint fingerprint) => _guard.AddTo(ref fingerprint);
 
+    private void Replace(Rng rng)
+    {
+        var plain = new TreeEnd(_workload.Reading.CpuNanoseconds + rng.Below(100_000_000));
+        var evicted = plain with { Eviction = new TreeSize(_workload.Reading.MemoryBytes, 1) };
+        var end = rng.Pick<TreeEnd?>([null, plain, plain with { KilledAtLimit = 1 }, evicted]);
+        Step(new GuardInput.Exited(end));
+        _truth.OnExited(end, _guard);
+        Begin(rng);
+    }
+
     private void Begin(Rng rng)
     {
+        _readings.Clear();
         _workload = new GuardedWorkload(_limits)
         {
             GeneratesLoad = rng.Chance(1, 2),
@@ -86,16 +112,21 @@ internal sealed class GuardWorld : SmallWorld
         for (; count > 0; count--)
         {
             Pass();
-            var reading = new TreeReading(_now, [], _workload.Reading);
+            _readings.Add(_workload.Read(_hasGroups, _now));
             _truth.OnSampled(_now);
-            Step(new GuardInput.Sampled(reading, MemoryTotalBytes: 0));
-            _truth.Judge(_guard, _now);
+            Deliver(_readings[^1]);
         }
+    }
+
+    private void Deliver(TreeReading reading)
+    {
+        Step(new GuardInput.Sampled(reading, MemoryTotalBytes: 0));
+        _truth.Judge(_guard, _now);
     }
 
     private void Pass()
     {
-        if (_workload.HasEnded) Begin(Rng.Stream((ulong)_now.Nanoseconds, "next workload"));
+        if (_workload.HasEnded) Replace(Rng.Stream((ulong)_now.Nanoseconds, "next workload"));
         var end = _now + _config.SampleInterval;
         while (_guard.NextDeadline <= end)
         {

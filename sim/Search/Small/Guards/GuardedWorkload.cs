@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Sim.Search.Small.Guards;
 internal sealed class GuardedWorkload(ResourceLimits limits)
 {
     private (int Least, int Most)? _cpuWants;
+    private long _childCpu;
 
     public bool GeneratesLoad { get; init; }
 
@@ -15,6 +16,9 @@ internal sealed class GuardedWorkload(ResourceLimits limits)
 
     /// <summary>Whether its host throttles with pauses, and not with a quota.</summary>
     public bool Pauses { get; init; }
+
+    /// <summary>Whether the kernel has killed one of its processes at the memory limit.</summary>
+    public bool HasHitLimit { get; set; }
 
     public bool IgnoresTerm { get; init; }
 
@@ -42,9 +46,24 @@ internal sealed class GuardedWorkload(ResourceLimits limits)
                 ? cpu * order.RunPermille / 1000
                 : Math.Min(cpu, 100.0 * order.CpuPercent / limits.CpuPercent);
         (Used[0], Used[1], Used[2]) = (cpu, Wanted[1], Wanted[2]);
+        var used = (long)(time.Nanoseconds * cpu * limits.CpuPercent / 10_000);
+        _childCpu = used / 2;
         Reading = new GroupReading(
-            Reading.CpuNanoseconds + (long)(time.Nanoseconds * cpu * limits.CpuPercent / 10_000),
+            Reading.CpuNanoseconds + used,
             limits.MemoryBytes / 100 * Wanted[1], limits.FileDescriptors / 100 * Wanted[2], Processes: 1);
+    }
+
+    /// <summary>A host without control groups sees a parent, and each time a new child and a new zombie
+    /// with the same ids.</summary>
+    public TreeReading Read(bool hasGroups, Instant now)
+    {
+        if (hasGroups) return new TreeReading(now, [], Reading with { KilledAtLimit = HasHitLimit ? 1 : 0 });
+        var (cpu, memory, files, _) = Reading;
+        var child = new ProcessReading(2, now.Nanoseconds, _childCpu / 2, 0, memory / 2, files / 2, false);
+        var zombie = new ProcessReading(3, now.Nanoseconds, _childCpu - child.CpuNanoseconds, 0, 0, 0, true);
+        var parent = new ProcessReading(
+            1, 0, cpu / 4, cpu - (cpu / 4) - _childCpu, memory - (memory / 2), files - (files / 2), false);
+        return new TreeReading(now, [child, parent, zombie]);
     }
 
     /// <summary>What it has wanted of CPU since the last call.</summary>

@@ -13,7 +13,9 @@ internal sealed class KeyTruth(KeyWorld world)
     public const string OneReply = "one-reply";
     public const string WithdrawsInTime = "withdraws-in-time";
     public const string Expires = "key-expires";
+    public const string WaitsIfRoom = "waits-if-room";
     public const string FromCache = "a cache answers for an expired key";
+    public const int WaitersMax = 3;
 
     // The job file of each submission that waits for its answer.
     private readonly Dictionary<Caller, string> _waiting = [];
@@ -21,6 +23,20 @@ internal sealed class KeyTruth(KeyWorld world)
     // The key as it was settled. That is final.
     private IdempotencyEntry? _settled;
     private SlotKey? _started;
+
+    /// <summary>Whether one more caller can wait. Callers wait only at the leader.</summary>
+    public bool HasRoom => _waiting.Count < WaitersMax;
+
+    public bool IsSettled => _settled is not null;
+
+    public bool IsWaiting(Caller caller) => _waiting.ContainsKey(caller);
+
+    public void RequireWait(bool waits, bool mustWait) => world.Rules.Require(
+        WaitsIfRoom, waits == mustWait,
+        () => waits ? "a submission waits at a full gate" : "a gate with room turns a submission away");
+
+    public void RequireAllAnswered() => world.Rules.Require(
+        OneReply, _waiting.Count == 0, () => $"{_waiting.Keys.First()} is never answered");
 
     public void OnSubmitted(Caller caller, string payload)
     {
@@ -101,8 +117,7 @@ internal sealed class KeyTruth(KeyWorld world)
 
     public void JudgeEnd(IEnumerable<KeyedDatacenter> datacenters)
     {
-        world.Rules.Require(
-            OneReply, _waiting.Count == 0, () => $"{_waiting.Keys.First()} is never answered");
+        RequireAllAnswered();
         world.Rules.Require(
             Expires, world.Standing.Standing == KeyStanding.Expired && datacenters.All(dc => dc.OldKeys == 0),
             () => $"long after the faults a datacenter has an old key, or the gates have {world.Standing}");

@@ -20,6 +20,7 @@ internal sealed class KeyWorld : LedgerWorld
     [
         KeyTruth.OneJob, KeyTruth.TrueAnswer, KeyTruth.OneReply, KeyTruth.WithdrawsInTime, KeyTruth.Expires,
         EntryLost, LogFull, Withdrawn, Postponed, KeyTruth.FromCache, KeyedDatacenter.KeyTaken,
+        KeyTruth.WaitsIfRoom,
     ];
 
     public static readonly IdempotencyKey Key = IdempotencyKey.Of("client", 1, 0);
@@ -27,6 +28,7 @@ internal sealed class KeyWorld : LedgerWorld
     private readonly GateKeys[] _gates;
     private readonly KeySettings _settings;
     private bool _hasLease = true;
+    private bool _isOverloaded;
     private long _calls;
 
     public KeyWorld(KeySettings settings, Rules rules)
@@ -54,6 +56,14 @@ internal sealed class KeyWorld : LedgerWorld
                 $"a client submits at {gate}", 8, () => true, dice => Submit(gate, dice.Pick(settings.Files)),
                 gate);
         }
+
+        if (!settings.IsBusy) return;
+        Offer("the log of the gates is full", 2, _ => Log.IsCrowded = true);
+        Offer("the log of a datacenter is full", 4, dice => dice.Pick(Jobs.Datacenters).IsLogFull = true);
+        Offer("the gates are overloaded", 2, _ => _isOverloaded = true);
+        Offer("all have room", 6, _ => MakeRoom());
+        Offer("another key is submitted", 6, () => Truth.HasRoom, _ => SubmitOtherKey());
+        Offer("the leader stops", 2, dice => StopLeader(dice.Between(0, Log.Count)));
     }
 
     public IdempotencyConfig Config => _settings.Config;
@@ -99,10 +109,13 @@ internal sealed class KeyWorld : LedgerWorld
     public void Submit(int gate, string payload, NodeId from = default)
     {
         var (caller, fingerprint) = (new Caller(from, ++_calls), FingerprintOf(payload));
+        var hasRoom = Truth.HasRoom;
         Truth.OnSubmitted(caller, payload);
-        var verdict = Step(gate, new KeyInput.Submitted(caller, Key, fingerprint, HasRoom: true));
+        var verdict = Step(gate, new KeyInput.Submitted(caller, Key, fingerprint, !_isOverloaded));
+        if (verdict == KeyVerdict.Duplicate && !Truth.IsSettled)
+            Truth.RequireWait(Truth.IsWaiting(caller), hasRoom && !_isOverloaded && Config.WaitForPending);
         var isKept = verdict == KeyVerdict.Free
-            ? TakeKey(gate, caller, payload)
+            ? !_isOverloaded && TakeKey(gate, caller, payload, hasRoom)
             : verdict is KeyVerdict.Duplicate or KeyVerdict.Refused;
         if (!isKept) Truth.OnPassedOn(caller);
         if (verdict == KeyVerdict.Unsure) Rules.Meet(Postponed);
@@ -151,7 +164,7 @@ internal sealed class KeyWorld : LedgerWorld
 
     public override void Pass(Duration time)
     {
-        var wasFree = Log.IsEmpty;
+        var wasFree = Log.IsEmpty && Log.HasRoom;
         base.Pass(time);
         if (wasFree && Log.IsEmpty) Truth.OnNothingProposed();
     }
@@ -160,6 +173,7 @@ internal sealed class KeyWorld : LedgerWorld
     public override void Finish()
     {
         var dice = new Rng(0);
+        MakeRoom();
         _hasLease = true;
         for (var round = 0; round < 100 && Standing.Standing != KeyStanding.Expired; round++)
         {
@@ -194,7 +208,7 @@ internal sealed class KeyWorld : LedgerWorld
             if (_gates[gate].NextDeadline <= Now) Step(gate, new KeyInput.Tick());
     }
 
-    private GateKeys NewGate(int gate) => new(new GateView(this, gate), Config, waitersMax: 3);
+    private GateKeys NewGate(int gate) => new(new GateView(this, gate), Config, KeyTruth.WaitersMax);
 
     private void Settle()
     {
@@ -202,11 +216,38 @@ internal sealed class KeyWorld : LedgerWorld
         while (!Log.IsEmpty) Commit(isLed: true);
     }
 
-    private bool TakeKey(int gate, Caller caller, string payload)
+    private void MakeRoom()
+    {
+        Log.IsCrowded = false;
+        _isOverloaded = false;
+        Jobs.Datacenters.ForEach(dc => dc.IsLogFull = false);
+    }
+
+    /// <summary>Its entry is never committed, so its caller waits as long as it may.</summary>
+    private void SubmitOtherKey()
+    {
+        var caller = new Caller(default, ++_calls);
+        var wanted = new IdempotencyReservedEvent(
+            IdempotencyKey.Of($"client-{_calls}", 1, 0), FingerprintOf("o"), NodeId.Of($"gate-{Leader}"));
+        Truth.OnSubmitted(caller, "o");
+        Step(Leader, new KeyInput.Checked(caller, wanted, null));
+    }
+
+    private void StopLeader(long kept)
+    {
+        Step(Leader, new KeyInput.Stopping());
+        Truth.RequireAllAnswered();
+        _gates[Leader] = NewGate(Leader);
+        ChangeLeader(kept);
+    }
+
+    private bool TakeKey(int gate, Caller caller, string payload, bool hasRoom)
     {
         var wanted = new IdempotencyReservedEvent(Key, FingerprintOf(payload), NodeId.Of($"gate-{gate}"));
         JobId? job = payload == KeySettings.Invalid ? null : new JobId(0, Log.NextOp);
-        if (Step(gate, new KeyInput.Checked(caller, wanted, job)) != KeyVerdict.Reserved) return false;
+        var isReserved = Step(gate, new KeyInput.Checked(caller, wanted, job)) == KeyVerdict.Reserved;
+        Truth.RequireWait(isReserved, hasRoom);
+        if (!isReserved) return false;
         JobCommand entry = job is null
             ? new JobCommand.JobRefused(wanted, "invalid")
             : new JobCommand.JobCreated(

@@ -34,6 +34,9 @@ internal sealed class KeyedDatacenter
     /// <summary>The connection from the leading gate.</summary>
     public string Link => $"gates > datacenter {Name}";
 
+    /// <summary>Whether its log has no room for an expiry.</summary>
+    public bool IsLogFull { get; set; }
+
     public bool RefusesNext { get; set; }
 
     /// <summary>Keys of jobs that have left.</summary>
@@ -118,6 +121,12 @@ internal sealed class KeyedDatacenter
         var (_, effects) = _world.Step(_machine, input, Name);
         foreach (var expiry in effects.OfType<ManagerKeyEffect.ProposeExpiry>())
         {
+            if (IsLogFull)
+            {
+                Step(new ManagerKeyInput.NotProposed());
+                continue;
+            }
+
             Apply(new DispatchCommand.KeysExpired(expiry.Retention));
             Step(new ManagerKeyInput.ExpiryCommitted());
         }

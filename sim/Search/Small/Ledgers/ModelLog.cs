@@ -15,7 +15,10 @@ internal sealed class ModelLog<TCommand>(int room)
 
     public bool IsEmpty => _proposed.Count == 0;
 
-    public bool HasRoom => _proposed.Count < room;
+    /// <summary>Whether the entries of other jobs take all its room.</summary>
+    public bool IsCrowded { get; set; }
+
+    public bool HasRoom => !IsCrowded && _proposed.Count < room;
 
     /// <summary>The op of the last committed entry.</summary>
     public long Op { get; private set; }

@@ -8,13 +8,14 @@ namespace Hyperscale.Det.Sim.Search.Small.Members;
 internal sealed class MemberWorld : SmallWorld
 {
     public static readonly string[] Counted =
-        [SwimGroup.NewsMoveOn, Agree, NoFalseSuspicion, Refutes, FindsTheDead, Returns];
+        [SwimGroup.NewsMoveOn, Agree, NoFalseSuspicion, Refutes, FindsTheDead, Returns, IgnoresStrangers];
 
     private const string Agree = "members-agree";
     private const string NoFalseSuspicion = "no-false-suspicion";
     private const string Refutes = "suspicion-is-refuted";
     private const string FindsTheDead = "finds-the-dead";
     private const string Returns = "a-restart-is-noticed";
+    private const string IgnoresStrangers = "ignores-strangers";
 
     private static readonly Duration Second = Duration.FromSeconds(1);
 
@@ -73,6 +74,7 @@ internal sealed class MemberWorld : SmallWorld
         // What was on its way has arrived by then.
         _group.Run(Second * 10);
         var (one, other) = ((int)_rng.Below(Size), (int)_rng.Between(1, Size - 1));
+        Rules.Require(IgnoresStrangers, !_group.PingFromOutside(one), () => $"{one} heeds a stranger");
         if (Size >= 3) CutLink(one, (one + other) % Size);
         Interrupt(one);
         Kill(one);

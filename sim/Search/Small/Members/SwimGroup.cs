@@ -69,6 +69,14 @@ internal sealed class SwimGroup
 
     public void Crash(int i) => Members[i] = null;
 
+    /// <summary>A node that is no member pings this one. Returns whether that has any effect.</summary>
+    public bool PingFromOutside(int i)
+    {
+        var before = Print();
+        Step(i, new SwimInput.Received(NodeId.Of("stranger"), new SwimMessage.Ping(default, 1, false, [])));
+        return _outbox.Count > 0 || Print() != before;
+    }
+
     public void Run(Duration time)
     {
         var end = Now + time;

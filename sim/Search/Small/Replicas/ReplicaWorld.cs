@@ -10,11 +10,12 @@ internal sealed class ReplicaWorld : SmallWorld
     public static readonly string[] Counted =
     [
         VsrTruth.OneHistory, VsrTruth.KeepsPromises, VsrTruth.ViewsKeepCommits, VsrTruth.RecoveryIsWhole,
-        Heals, OneViewChange, VsrTruth.StateSent, TwoViews,
+        Heals, OneViewChange, VsrTruth.StateSent, TwoViews, Resigns,
     ];
 
     private const string Heals = "heals";
     private const string OneViewChange = "one-view-change";
+    private const string Resigns = "resigns";
     private const string TwoViews = "a recovery meets two primaries";
 
     // Further ticks would only fill the network with copies.
@@ -56,6 +57,10 @@ internal sealed class ReplicaWorld : SmallWorld
             for (var to = 0; to < size; to++)
                 if (to != i) OfferMessages(i, to);
         }
+
+        if (!rng.Chance(1, 4)) return;
+        foreach (var i in Enumerable.Range(0, size))
+            Offer($"{i} resigns", 4, () => Replica(i) is not null, _ => Resign(i), i);
     }
 
     public override int Length { get; }
@@ -129,6 +134,16 @@ internal sealed class ReplicaWorld : SmallWorld
 
         bool Has() => _group.CountUnderWay(from, to) > 0;
         int First() => _group.IndexOf(from, to);
+    }
+
+    private void Resign(int i)
+    {
+        var replica = Replica(i)!;
+        var view = replica.IsPrimary ? replica.View + 1 : replica.View;
+        _group.Resign(i);
+        Rules.Require(
+            Resigns, !replica.IsPrimary && replica.View == view,
+            () => $"{i} has resigned, and must be a backup in view {view}: {_group}");
     }
 
     private byte Next() => unchecked(++_value);

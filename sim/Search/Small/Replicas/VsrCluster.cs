@@ -165,6 +165,8 @@ internal sealed class VsrCluster
     public VsrVerdict Propose(int i, byte value) =>
         Step(i, new VsrInput.Proposed(new byte[] { value }, new WallTime(Now.Nanoseconds / 1_000_000)));
 
+    public void Resign(int i) => Step(i, new VsrInput.Resigned());
+
     public void Suspect(int i, int other, bool isSuspect) =>
         Step(i, new VsrInput.Suspected(Names[other], isSuspect));
 
