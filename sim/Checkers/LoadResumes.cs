@@ -32,12 +32,11 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
 
     private void JudgeGaps(SimProcess last, WorkflowResult result)
     {
+        var job = last.Attempt.Slot.Job;
         var hits = World.Faults.Hits.Between(Harm.Any, Instant.Zero, World.Now, last.Host.Place.Datacenter);
-        if (Excuses(last.Attempt.Slot.Job, !hits.All(IsOrderlyOnWorker) && Excuse(Probe.ExcusedByFault)))
-            return;
-
         foreach (var earlier in result.Earlier.Where(one => one.IsResumed && last.Workflow.WarmUp is null))
         {
+            if (Excuses(job, !hits.All(IsOrderlyOnWorker) && Excuse(Probe.ExcusedByFault))) return;
             if (StartOf(earlier.Attempt + 1) - StartOf(earlier.Attempt) - earlier.Stats.Ran is not { } gap)
                 continue;
             Require(earlier.Gap > gap - StartsWithin && earlier.Gap < gap + StartsWithin,

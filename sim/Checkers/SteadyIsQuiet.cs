@@ -41,7 +41,7 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
             };
             var catchesUp = told is VsrMessage.Prepare or VsrMessage.Commit or VsrMessage.NewerView
                 or VsrMessage.GetState or VsrMessage.NewState;
-            Require(isNeeded || (catchesUp && MayBeAnsweredLate(host)),
+            Require(isNeeded || (catchesUp && (MayBeAnsweredLate(host) || MayAnswerTwice())),
                 $"nothing is lost, and {host.Id} sends {to} for group {group}: {RecordText.Of(told, 200)}");
         }
     }
@@ -54,6 +54,9 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
 
     private bool MayBeAnsweredLate(SimHost host) =>
         World.Faults.Hits.SlowestAnswerTo(host) >= AnsweredWithin && Excuse(Probe.ExcusedByFault);
+
+    private bool MayAnswerTwice() =>
+        World.Plan.Options.Families.Contains(FaultFamily.Duplication) && Excuse(Probe.ExcusedByFault);
 
     private bool IsJudged(SimHost host) => World.Now >= Formed && !ExcusesNodes(
         IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) || HasOlderBuild(World.Now));

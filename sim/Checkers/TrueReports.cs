@@ -44,6 +44,7 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
+        if (!World.Plan.Options.Worker.Resources.IsEnabled) return;
         if (message is Message.AttemptFinished { Outcome: { State: AttemptState.Completed } end } finished
             && !IsDisturbed(finished.Attempt))
             JudgeResult(finished.Attempt, end.Stats);

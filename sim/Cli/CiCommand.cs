@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Search.Census;
 using Hyperscale.Det.Sim.Search.Coyote;

@@ -1,20 +1,13 @@
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Replication;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Disk;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Cluster;

@@ -3,7 +3,6 @@ using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
-using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

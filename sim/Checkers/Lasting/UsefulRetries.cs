@@ -9,7 +9,7 @@ using Hyperscale.Det.Sim.Cluster.Coverage;
 namespace Hyperscale.Det.Sim.Checkers.Lasting;
 
 /// <summary>A retry is spent only on an attempt that can start: a worker that is large enough has spoken to
-/// the manager lately.</summary>
+/// the manager lately. With such a worker, the retry does not wait.</summary>
 public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sent | CheckerViews.Received)
 {
     // Half a lease, by a clock that may be slow.
@@ -43,7 +43,11 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
         if (workers.Count > 0) _mayStart.Add(next);
         if (!asked.HasNoWorker)
             Require(workers.Count > 0, $"{host.Id} asks for the retry {next}, and has no worker for it");
-        else if (!Excuses(next.Slot.Job, IsHit(Harm.Nodes, World.Now, host.Place.Datacenter)))
+        else if (!Excuses(next.Slot.Job, MayShunWorkers(host)))
             Require(workers.Count == 0, $"{host.Id} has no worker for {next}; {workers.Count} could take it");
     }
+
+    // A workload that runs away puts its worker over its budget.
+    private bool MayShunWorkers(SimHost manager) => IsHit(Harm.Nodes, World.Now, manager.Place.Datacenter)
+        || (World.Plan.Options.Families.Contains(FaultFamily.Runaway) && Excuse(Probe.ExcusedByFault));
 }

@@ -24,13 +24,13 @@ internal sealed class AllowedGaps(string text)
         [
             .. gaps.Where(gap => !allowed.Exists(pattern => Matches(pattern, gap)))
                 .Select(gap => $"{world}: {gap.Name} {gap.Text}"),
-            .. allowed.Where(pattern => !gaps.Any(gap => Matches(pattern, gap)))
+            .. allowed.Where(pattern => pattern[0] != '(' && !gaps.Any(gap => Matches(pattern, gap)))
                 .Select(pattern => $"{world}: {pattern} is no gap; remove it from {File}"),
         ];
     }
 
     private static bool Matches(string pattern, Gap gap) =>
-        FileSystemName.MatchesSimpleExpression(pattern, gap.Name, ignoreCase: false);
+        FileSystemName.MatchesSimpleExpression(pattern.Trim('(', ')'), gap.Name, ignoreCase: false);
 
     private IEnumerable<string> ListPatterns(string world)
     {

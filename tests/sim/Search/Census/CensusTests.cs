@@ -29,7 +29,7 @@ public sealed class CensusTests
     [Fact]
     public void An_exception_holds_for_its_world_and_must_be_needed()
     {
-        var allowed = new AllowedGaps("# A reason.\nkeys: A.* Gone\nvsr: B");
+        var allowed = new AllowedGaps("# A reason.\nkeys: A.* Gone (Rare)\nvsr: B");
 
         Assert.Equal(
             ["keys: B never occurs", $"keys: Gone is no gap; remove it from {AllowedGaps.File}"],
