@@ -113,9 +113,6 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>Whether its own disk hangs. For the ledgers that is the same as a full one.</summary>
     public bool DiskHangs => _disk.Hangs;
 
-    /// <inheritdoc cref="LedgerReplicas.WaitsForDisks"/>
-    public bool WaitsForDisks(int group) => _replicas.WaitsForDisks(group);
-
     /// <summary>Which disks store nothing and what to do: one sentence or none.</summary>
     public IEnumerable<string> DiskAdvice => FullDisks.ToList() switch
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -20,7 +19,7 @@ public sealed partial class SimHost
 
     // Null while there are none, so that a healthy node pays one comparison.
     private List<PlannedFault.Lasting>? _lasting;
-    private Message.ManagerHeartbeat? _staleHeartbeat;
+    private readonly FalseHeartbeats _lies = new();
     private Instant _timersLateUntil = Instant.Zero;
     private NodeId? _wrongId;
 
@@ -68,7 +67,7 @@ public sealed partial class SimHost
     {
         _lasting!.Remove(fault);
         if (_lasting.Count == 0) _lasting = null;
-        if (fault is PlannedFault.FalseCapacity) _staleHeartbeat = null;
+        if (fault is PlannedFault.FalseCapacity) _lies.Reset();
         if (fault is PlannedFault.StopLoad) EndLoadStop();
     }
 
@@ -111,43 +110,9 @@ public sealed partial class SimHost
             : at;
     }
 
-    private Message Falsified(Message message)
-    {
-        if (message is not Message.ManagerHeartbeat { IsPrimary: true } beat) return message;
-        return Strike<PlannedFault.FalseCapacity>()?.Lie switch
-        {
-            null => beat,
-            CapacityLie.Stale => (_staleHeartbeat ??= beat) with
-            {
-                Boot = beat.Boot,
-                Version = beat.Version,
-                View = beat.View,
-            },
-            CapacityLie.Idle => beat with
-            {
-                CoresFree = beat.CoresTotal,
-                LargestFree = beat.LargestWorkerCores,
-                Free = beat.Sizes,
-                Held = null,
-                QueuedWorkflows = 0,
-                Capacity = HeartbeatCapacity.Of(beat.CoresTotal, [], [], LocalNow),
-            },
-            CapacityLie.Full => beat with
-            {
-                CoresFree = 0,
-                LargestFree = 0,
-                Free = null,
-                QueuedWorkflows = CapacityLimits.CoresMax,
-                Capacity = HeartbeatCapacity.None with
-                {
-                    PendingWorkflowCount = CapacityLimits.CoresMax,
-                    PendingDurationSeconds = CapacityLimits.SecondsMax,
-                    PendingCoreSeconds = CapacityLimits.SecondsMax,
-                },
-            },
-            var lie => throw new UnreachableException($"unhandled {lie}"),
-        };
-    }
+    private Message Falsified(Message message) => message is Message.ManagerHeartbeat { IsPrimary: true } beat
+        ? _lies.Falsify(beat, Strike<PlannedFault.FalseCapacity>()?.Lie, LocalNow)
+        : message;
 
     private void OpenAs(NodeId wrong)
     {

@@ -255,12 +255,17 @@ public sealed partial class SimHost : ISimLogOwner
                 UseFile(use.Order);
                 break;
             case NodeEffect.AllowStop:
-                Post(new NodeInput.Shutdown());
-                _world.Scheduler.After(NodeProcess.FlushWithin, new StopDue(this, Life));
+                ShutDown();
                 break;
             default:
                 throw new UnreachableException($"unhandled {effect}");
         }
+    }
+
+    private void ShutDown()
+    {
+        Post(new NodeInput.Shutdown());
+        _world.Scheduler.After(NodeProcess.FlushWithin, new StopDue(this, Life));
     }
 
     private void UseFile(FileEffect order)

@@ -9,15 +9,10 @@ public sealed partial class LedgerReplicas
     /// <summary>Whether this node's disk is full, so that its records wait for room.</summary>
     public bool IsDiskFull { get; private set; }
 
-    /// <summary>Whether enough members have room on their disks to commit an entry.</summary>
-    public bool HasSpace(int group) =>
-        _members[group].Count(member => !HasFullDisk(member)) >= _byGroup[group]!.Quorum;
-
-    /// <summary>Whether the group can commit nothing, and a full disk is one of the reasons.</summary>
-    public bool WaitsForDisks(int group) => _members[group].Any(HasFullDisk)
-        && _members[group]
-            .Count(member => !HasFullDisk(member) && (member == _self || !_peers.IsSilent(member)))
-        < _replicas[group].Quorum;
+    /// <summary>False if the group can commit nothing, and a full disk is one of the reasons.</summary>
+    public bool HasSpace(int group) => !_members[group].Any(HasFullDisk)
+        || _members[group].Count(one => !HasFullDisk(one) && (one == _self || !_peers.IsSilent(one)))
+            >= _replicas[group].Quorum;
 
     /// <summary>The nodes that reported a full disk, among this one and those that share groups with
     /// it.</summary>

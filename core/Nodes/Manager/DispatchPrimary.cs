@@ -76,7 +76,7 @@ internal sealed partial class DispatchPrimary
     /// <summary>The workers that drain.</summary>
     public IEnumerable<DrainingNode> Draining => _watch.Draining;
 
-    /// <inheritdoc cref="WorkerFailures.AddTo"/>
+    /// <inheritdoc cref="WorkerFailures.AddTo(NodeReport)"/>
     public NodeReport AddFailures(NodeReport worker) => _starts.Failures.AddTo(worker);
 
     public bool IsRegistered(NodeId worker) => _workers.Contains(worker);

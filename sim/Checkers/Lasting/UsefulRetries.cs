@@ -49,5 +49,5 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
 
     // A workload that runs away puts its worker over its budget.
     private bool MayShunWorkers(SimHost manager) => IsHit(Harm.Nodes, World.Now, manager.Place.Datacenter)
-        || (World.Plan.Options.Families.Contains(FaultFamily.Runaway) && Excuse(Probe.ExcusedByFault));
+        || (World.Plan.Options.Workload.RunawayPerThousand > 0 && Excuse(Probe.ExcusedByFault));
 }

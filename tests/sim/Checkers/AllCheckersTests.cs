@@ -11,7 +11,9 @@ public sealed class AllCheckersTests
         var checkers = typeof(Checker).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Checker)) && !type.IsAbstract)
             // These have no rule: they only record a run, for its page, planted bugs and monitors.
-            .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents" or "PromiseWatcher"));
+            .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents" or "PromiseWatcher"))
+            // It needs an earlier cluster.
+            .Where(type => type.Name != "RebuildKeepsJobs");
 
         Assert.Empty(checkers.Except(AllCheckers.Create().Select(checker => checker.GetType())));
     }

@@ -32,7 +32,7 @@ internal sealed class SlotLookup(
         if (job.IsEnded || job.IsCancelling) return NodeVerdict.Stale;
 
         // A disk must not keep load running that a user has cancelled.
-        if (works.GetOrAdd(job).IsProposed(JobEntry.Cancel) && replicas.WaitsForDisks(key.Job.Group))
+        if (works.GetOrAdd(job).IsProposed(JobEntry.Cancel) && !replicas.HasSpace(key.Job.Group))
             Cancel(from, key, SlotSender.DescribeCancellation(job), turn);
         slot = works.GetSlot(job, key.Slot);
         return null;

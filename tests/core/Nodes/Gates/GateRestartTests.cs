@@ -24,6 +24,7 @@ public sealed class GateRestartTests
         _bench.IsDiskFast = false;
         _bench.Ask(new ClientRequest.SubmitJob(Specs.Job()));
         Assert.Empty(_bench.Replies);
+        _bench.IsDiskFast = true;
         _bench.Restart();
 
         Assert.Equal(0, _bench.Gate.Ledger.Count);

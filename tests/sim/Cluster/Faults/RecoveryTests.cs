@@ -45,7 +45,8 @@ public sealed class RecoveryTests
 
         var result = PlanRunner.Run(plan with { Topology = topology, FaultsEnd = hang });
 
-        Assert.Equal(16_384, result.Figures.HeldMax);
+        // They stop coming when the gate notices its disk, long before the queue is full.
+        Assert.InRange(result.Figures.HeldMax, 1, 2000);
         Assert.Null(result.Failure?.Message);
     }
 
