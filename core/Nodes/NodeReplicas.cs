@@ -104,8 +104,11 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     {
         if (_replicas.IsLogFull) return "the log is full, and no snapshot could shorten it";
         if (_replicas.Closing(group) is { } node) return $"{node} drains, and nobody can take its place";
-        return _replicas.HasSpace(group) ? null : string.Join("", DiskAdvice);
+        return FindDiskTrouble(group);
     }
+
+    /// <summary>Which disks keep the group from committing; null if none do.</summary>
+    public string? FindDiskTrouble(int group) => HasSpace(group) ? null : string.Concat(DiskAdvice);
 
     /// <summary>The nodes whose disks are full or hang, as far as this one knows.</summary>
     public IEnumerable<NodeId> FullDisks => _replicas.FullDisks;

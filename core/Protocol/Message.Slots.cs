@@ -264,5 +264,9 @@ public abstract partial record Message
         /// <summary>Whether the receiving gate's last echo is missing; never before protocol 4.12.</summary>
         [Field(24)]
         public bool MissesEcho { get; init; }
+
+        /// <summary>Which disks keep the datacenter's ledger from committing; null if none do.</summary>
+        [Field(25, Max = NodeReport.NoteLengthMax, IsClipped = true)]
+        public string? DiskTrouble { get; init; }
     }
 }

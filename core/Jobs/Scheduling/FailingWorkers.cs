@@ -25,10 +25,10 @@ public sealed partial class FailingWorkers
     public WorkerDoubt? FindDoubt(NodeId worker, Instant now) =>
         _doubts.TryGetValue(worker, out var doubt) && now - doubt.At < RanksLastFor ? doubt : null;
 
-    /// <summary>The workers that come last for this work. A load whose requests all fail is not retried, so
-    /// its next job makes the comparison.</summary>
+    /// <summary>The workers that come last for this work. Work may have no retry, and then its next
+    /// job makes the comparison.</summary>
     public IEnumerable<NodeId> ListAvoided(ulong work, Instant now) => _failures
-        .Where(one => one.Work.Id == work && one.Work.End == WorkEnd.AllRequestsFailed)
+        .Where(one => one.Work.Id == work && one.Work.End != WorkEnd.Failed)
         .Select(one => one.Work.Worker)
         .Union(_doubts.Keys.Where(worker => FindDoubt(worker, now) is not null));
 
@@ -52,9 +52,9 @@ public sealed partial class FailingWorkers
         _failures.RemoveAll(one => one.Work.Worker == worker);
     }
 
-    // Between two jobs, a user may have mended a command.
+    // Between two jobs, a user may have mended a script that failed.
     private static bool IsSameWork(EndedWork failed, EndedWork success) =>
-        failed.Id == success.Id && (failed.Slot == success.Slot || failed.End == WorkEnd.AllRequestsFailed);
+        failed.Id == success.Id && (failed.Slot == success.Slot || failed.End != WorkEnd.Failed);
 
     private void OnSucceeded(EndedWork success, Instant now)
     {
@@ -69,8 +69,9 @@ public sealed partial class FailingWorkers
         {
             var earlier = _doubts.GetValueOrDefault(work.Worker);
             var isRepeat = earlier?.Failed.Id == work.Id && now - earlier.At < RememberedFor;
-            _doubts[work.Worker] =
-                new(work, success.Worker, isRepeat || work.End == WorkEnd.DidNotStart, now);
+            // Between two jobs, an operator may have installed the program everywhere.
+            var isProven = work.End == WorkEnd.DidNotStart && work.Slot == success.Slot;
+            _doubts[work.Worker] = new(work, success.Worker, isRepeat || isProven, now);
         }
     }
 }
@@ -81,6 +82,6 @@ public enum WorkEnd : byte { Succeeded, Failed, DidNotStart, AllRequestsFailed }
 /// <param name="Id">Equal for the same workflow in any job.</param>
 public readonly record struct EndedWork(ulong Id, SlotKey Slot, NodeId Worker, WorkEnd End);
 
-/// <param name="IsSure">Whether the work did not even start, or this is the second time. One failure can be
-/// chance.</param>
+/// <param name="IsSure">Whether the work did not even start and its retry did, or this is the second time.
+/// One failure can be chance.</param>
 public sealed record WorkerDoubt(EndedWork Failed, NodeId SucceededOn, bool IsSure, Instant At);

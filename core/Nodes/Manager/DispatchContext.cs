@@ -73,8 +73,8 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     /// <summary>Why the log takes no further slots; null if it does.</summary>
     public string? WhyLogIsFull => replicas.WhyFull(ManagerNode.DispatchGroup);
 
-    /// <summary>Whether disks that are full or hang keep the ledger from committing.</summary>
-    public bool WaitsForDisks => !replicas.HasSpace(ManagerNode.DispatchGroup);
+    /// <inheritdoc cref="NodeReplicas.FindDiskTrouble"/>
+    public string? DiskTrouble => replicas.FindDiskTrouble(ManagerNode.DispatchGroup);
 
     /// <summary>The time on the clock of the ledger's entries.</summary>
     public WallTime Stamp() => replicas.Clock.At(Now);

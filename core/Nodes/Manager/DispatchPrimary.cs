@@ -214,6 +214,7 @@ internal sealed partial class DispatchPrimary
             _workers.Count, _workers.CoresTotal, free.Sum(), _workers.LargestCores, _waits.Queued)
         {
             Held = kept,
+            DiskTrouble = Context.DiskTrouble,
             Offered = [.. _placement.Offered().Take(CoreBid.CountMax)],
             LargestFree = free.DefaultIfEmpty(0).Max(),
             Sizes = CoresByWorker.Of(_workers.Sizes),

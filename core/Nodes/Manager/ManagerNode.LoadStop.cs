@@ -25,8 +25,8 @@ public sealed partial class ManagerNode
         var rest = isCurrent
             ? DrainRest.Of(running.Count, "job").Reason
             : $"it reaches no leader of {_datacenter}";
-        if (rest != "" && !_replicas.HasSpace(DispatchGroup))
-            rest = $"it cannot confirm the stop, because {string.Concat(_replicas.DiskAdvice)}";
+        if (rest != "" && _replicas.FindDiskTrouble(DispatchGroup) is { } trouble)
+            rest = $"it cannot confirm the stop, because {trouble}";
         _turn.Outbox.Emit(LoadStop.Answer(requestId, Id, rest));
         return NodeVerdict.Accepted;
     }

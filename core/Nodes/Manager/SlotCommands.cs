@@ -149,7 +149,7 @@ internal sealed partial class SlotCommands(
     {
         if (_cancelling.Contains(cancel.Slot, cancel.Fence))
         {
-            if (context.WaitsForDisks) attempts.StopUnstored(cancel.Slot, cancel.Reason);
+            if (context.DiskTrouble is not null) attempts.StopUnstored(cancel.Slot, cancel.Reason);
             return NodeVerdict.Duplicate;
         }
 

@@ -83,7 +83,7 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
         return worker with
         {
             Trouble = doubt.IsSure ? NodeReport.Failing : null,
-            Note = $"work of job {doubt.Failed.Slot.Job} failed here, but not on {doubt.SucceededOn}",
+            Note = $"work of job {doubt.Failed.Slot.Job} failed here, and later ran on {doubt.SucceededOn}",
         };
     }
 
@@ -103,7 +103,9 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
     private static ulong Identify(JobSpec job, int index)
     {
         var workflow = job.Workflows[index];
-        var what = workflow.Http is { } http ? RequestName.Of(http.Method, http.Url) : job.Name;
+        var what = workflow.Http is { } http
+            ? RequestName.Of(http.Method, http.Url)
+            : $"{job.Name} {workflow.Exec?.Command[0]}";
         return Rng.HashText($"{workflow.Name} {what}");
     }
 

@@ -9,7 +9,8 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers.Lasting;
 
 /// <summary><c>status --cluster</c> names a disk that has stored nothing for 10 s, and no other. Meanwhile
-/// <c>drain</c> lets no needed node stop, and a cancellation still stops the load.</summary>
+/// <c>drain</c> lets no needed node stop, a cancellation still stops the load, and jobs start in another
+/// datacenter.</summary>
 public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
 {
     // A node's clock may be fast.
@@ -17,11 +18,15 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
 
     // A manager tells the gates with its next heartbeat.
     private static readonly Duration KnownWithin = Duration.FromSeconds(18);
-    private static readonly Duration StopsWithin = Duration.FromSeconds(25);
+    private static readonly Duration ActsWithin = Duration.FromSeconds(25);
 
     private readonly Dictionary<SimHost, Instant> _waitsSince = [];
     private readonly Dictionary<SimHost, Instant> _hungUntil = [];
     private readonly SortedMap<JobId, Instant> _cancelledAt = [];
+
+    private bool OnlyManagerHangs =>
+        World.Plan.Faults is [PlannedFault.HalfBroken { Defect: Defect.HungDisk } fault]
+        && World.HostOf(fault.Node).Place.Role == NodeRole.Manager;
 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
@@ -42,11 +47,23 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
             _cancelledAt.TryAdd(cancel.Job, World.Now);
     }
 
+    public override void OnProcessStarted(SimProcess process)
+    {
+        // In other worlds, a job may have to wait for cores.
+        if (World.Plan is not { Profile: HalfBrokenPlans.Name, Topology.Datacenters.Count: > 1 }) return;
+        if (OnlyManagerHangs && process.Attempt.Attempt == 1)
+        {
+            var asked = World.Plan.Operations.OfType<PlannedOperation.Submit>().Max(submit => submit.At);
+            Require(World.Now <= Instant.Zero + asked + ActsWithin,
+                $"{process.Attempt} starts only now, and a datacenter was idle");
+        }
+    }
+
     public override void OnProcessEnded(SimProcess process)
     {
         if (!_cancelledAt.TryGetValue(process.Attempt.Slot.Job, out var at)) return;
         if (Excuses(process.Attempt.Slot.Job, IsHitBesides(FaultFamily.HalfBroken, at))) return;
-        Require(World.Now - at <= StopsWithin,
+        Require(World.Now - at <= ActsWithin,
             $"{process.Attempt} ends now; its job was cancelled at {at}");
     }
 

@@ -45,14 +45,15 @@ internal static class HalfBrokenPlans
         return plan with { Operations = [.. plan.Operations, .. looks] };
     }
 
-    /// <summary>An operator then drains another member of the ledger, and a user cancels a long load.
-    /// </summary>
+    /// <summary>An operator then drains another member of the ledger, and a user cancels a long load. A
+    /// second datacenter is idle.</summary>
     private static Plan WithHungDisk(Plan plan, Rng rng)
     {
-        var role = rng.Pick(["gate-", "/manager-"]);
+        var role = rng.Pick(["gate-", "dc-a/manager-"]);
         var members =
             WorldNames.Of(plan.Topology).Where(name => name.Contains(role, StringComparison.Ordinal))
             .OrderBy(_ => rng.Next()).ToList();
+        var idle = new PlanDatacenter("dc-b", 1, [2]);
         List<PlannedOperation> operations =
         [
             Submit(Second * 6, CreateJob(plan, "long", WorkflowKind.Http, Second * 120)),
@@ -64,6 +65,7 @@ internal static class HalfBrokenPlans
         ];
         return plan with
         {
+            Topology = plan.Topology with { Datacenters = [.. plan.Topology.Datacenters, idle] },
             Operations = operations,
             Faults = [new PlannedFault.HalfBroken(Second * 12, members[0], Defect.HungDisk)],
         };
@@ -94,7 +96,7 @@ internal static class HalfBrokenPlans
     }
 
     private static PlannedJob CreateJob(Plan plan, string name, WorkflowKind kind, Duration length) =>
-        new(name, 1, [], [], null, null, null, [new PlannedWorkflow(kind, Cores: 1, length, Second * 10, [])])
+        new(name, 1, ["dc-a"], [], null, null, null, [new(kind, Cores: 1, length, Second * 10, [])])
         {
             Target = plan.Targets[0].Host,
             Owner = "ci",

@@ -13,6 +13,9 @@ public sealed record DatacenterView(
     /// <summary>Cores of each worker; null if unknown.</summary>
     public CoresByWorker? Sizes { get; init; }
 
+    /// <inheritdoc cref="Message.ManagerHeartbeat.DiskTrouble"/>
+    public string? DiskTrouble { get; init; }
+
     /// <summary>How many workers have so many cores, as far as is known.</summary>
     public int WorkersWith(int cores) =>
         Sizes?.CountWith(cores) ?? (cores <= LargestWorkerCores ? Workers : 0);
@@ -126,6 +129,7 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
             ? new(name, true, told.Capacity is null, told.Workers, told.LargestWorkerCores)
             {
                 Sizes = told.Sizes,
+                DiskTrouble = told.DiskTrouble,
             }
             : new(name, false, false, 0, 0);
 

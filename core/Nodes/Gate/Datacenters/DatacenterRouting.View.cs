@@ -92,8 +92,10 @@ public sealed partial class DatacenterRouting
         var name = _names[datacenter.Name];
         var heard = _board.View(datacenter.Name, now);
         var capacity = _capacity.View(name, request.CoresRequired, now, isKept: !isPreview);
+        // A leader that can commit nothing answers no command, not even with a refusal.
+        var answers = heard is { IsFresh: true, DiskTrouble: null };
         var facts = new HeardDatacenter(
-            datacenter.Managers.Count, _board.AliveManagers(datacenter, now), heard.Workers, heard.IsFresh,
+            datacenter.Managers.Count, _board.AliveManagers(datacenter, now), heard.Workers, answers,
             heard.IsGathering, IsAwaited(datacenter, now), ResourcesOf(datacenter.Name, now));
         var signals = facts.Signals(
             _config.Slo, capacity.AvailableCores, _pressures[datacenter.Name].IsPressed,
@@ -103,7 +105,7 @@ public sealed partial class DatacenterRouting
             name,
             capacity with { Health = verdict.Health },
             verdict.Reason,
-            !heard.IsFresh || IsSilent(datacenter.Name, now),
+            !answers || IsSilent(datacenter.Name, now),
             datacenter.Managers.Count,
             datacenter.Managers.Count(manager => _routes.IsShut(manager, _board.HeardAt(manager), now)),
             PredictRttMs(datacenter.Name))
@@ -115,7 +117,12 @@ public sealed partial class DatacenterRouting
         };
     }
 
-    public bool IsConfigured(string name) => _names.ContainsKey(name);
+    /// <summary>Why the datacenter will not answer until an operator acts; null if it may.</summary>
+    public string? FindBlocker(string name, Instant now)
+    {
+        if (!_names.ContainsKey(name)) return $"{name} is no longer in the cluster";
+        return _board.View(name, now).DiskTrouble is { } disks ? $"{name} does not answer: {disks}" : null;
+    }
 
     /// <summary>Whether two heartbeats of the datacenter's leader are missing.</summary>
     public bool IsSilent(string name, Instant now) => _board.SilenceOf(name, now) > SilenceMax;
@@ -126,6 +133,7 @@ public sealed partial class DatacenterRouting
     /// missing.</remarks>
     public bool MayAnswer(string name, Instant askedAt, Instant now) =>
         _topology.Datacenter(name) is { } datacenter
+        && _board.View(name, now).DiskTrouble is null
         && _board.IsAnyHeardSince(datacenter, Instant.Later(askedAt, now - SilenceMax))
         && _board.SilenceOf(name, now) < SlotContact.SilentAfter;
 

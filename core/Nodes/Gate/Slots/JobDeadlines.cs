@@ -153,6 +153,7 @@ internal sealed partial class JobDeadlines(
     private string? ExplainWait(LedgerJob job, LedgerSlot slot, Instant now)
     {
         var datacenter = slot.Datacenter != "" ? slot.Datacenter : SlotEligibility.FindHome(job, slot);
+        if (datacenter is not null && routing.FindBlocker(datacenter, now) is { } blocker) return blocker;
         if (datacenter is not null && routing.IsSilent(datacenter, now))
             return $"{datacenter} does not answer";
 

@@ -233,8 +233,7 @@ internal sealed class JobStatuses(
         if (job.AwaitsBefore) return "waiting for the job's before steps";
         if (job.AwaitsAfter && !slot.IsOpen) return "its load will not start";
         if (job.IsCancelling && slot.IsOpen) return $"waiting for {slot.Datacenter} to stop";
-        if (slot.IsOpen && !routing.IsConfigured(slot.Datacenter))
-            return $"{slot.Datacenter} is no longer in the cluster; add it again, or cancel the job";
+        if (slot.IsOpen && routing.FindBlocker(slot.Datacenter, now) is { } blocker) return blocker;
         if (IsOutOfContact(life, now))
             return $"{slot.Datacenter} does not answer; {DescribeOutlook(new LedSlot(job, slot, life))}";
 

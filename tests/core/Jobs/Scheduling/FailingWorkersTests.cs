@@ -38,23 +38,25 @@ public sealed class FailingWorkersTests
     }
 
     [Fact]
-    public void A_command_that_was_mended_for_the_next_job_blames_nobody()
+    public void A_script_that_was_mended_for_the_next_job_blames_nobody()
     {
-        End(First, WorkEnd.DidNotStart);
+        End(First, WorkEnd.Failed);
         End(Second, WorkEnd.Succeeded, slot: 1);
 
         Assert.Empty(_failing.ListAvoided(Work, Now));
     }
 
-    [Fact]
-    public void A_load_whose_requests_all_failed_tries_another_worker_next()
+    [Theory]
+    [InlineData(WorkEnd.AllRequestsFailed)]
+    [InlineData(WorkEnd.DidNotStart)]
+    public void Work_without_a_retry_tries_another_worker_in_its_next_job(WorkEnd end)
     {
-        End(First, WorkEnd.AllRequestsFailed);
+        End(First, end);
         Assert.Equal([First], _failing.ListAvoided(Work, Now));
         Assert.Empty(_failing.ListAvoided(Work + 1, Now));
         End(Second, WorkEnd.Succeeded, slot: 1);
 
-        Assert.Equal(Second, _failing.FindDoubt(First, Now)?.SucceededOn);
+        Assert.False(_failing.FindDoubt(First, Now)?.IsSure);
     }
 
     [Theory]
