@@ -26,6 +26,7 @@ public sealed partial class SimHost : ISimLogOwner
     private NodeProcess? _process;
     private SimLog? _log;
     private SimDirectory _directory = new();
+    private Instant _filesIdleAt;
     private Instant _busyUntil = Instant.Zero;
     private bool _isInBatch;
     private bool _isRunScheduled;
@@ -279,7 +280,9 @@ public sealed partial class SimHost : ISimLogOwner
                 : read with { Piece = new byte[piece.Length] };
         }
 
-        if (told is not null) _world.Scheduler.After(FileTime, new FileUsed(this, Life, told));
+        // A real node carries out one order after the other.
+        _filesIdleAt = Instant.Later(_filesIdleAt, _world.Now) + FileTime;
+        if (told is not null) _world.Scheduler.At(_filesIdleAt, new FileUsed(this, Life, told));
     }
 
     private void SendTo(NodeId to, Message message)
