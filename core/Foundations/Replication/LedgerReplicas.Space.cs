@@ -11,8 +11,7 @@ public sealed partial class LedgerReplicas
 
     /// <summary>False if the group can commit nothing, and a full disk is one of the reasons.</summary>
     public bool HasSpace(int group) => !_members[group].Any(HasFullDisk)
-        || _members[group].Count(one => !HasFullDisk(one) && (one == _self || !_peers.IsSilent(one)))
-            >= _replicas[group].Quorum;
+        || _peers.CountStoring(_members[group]) + (IsDiskFull ? 0 : 1) >= _replicas[group].Quorum;
 
     /// <summary>The nodes that reported a full disk, among this one and those that share groups with
     /// it.</summary>

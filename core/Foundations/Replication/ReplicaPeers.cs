@@ -157,6 +157,10 @@ internal sealed partial class ReplicaPeers
 
     public bool IsUp(NodeId node) => !IsSilent(node) && !IsDiskFull(node) && !IsDraining(node);
 
+    /// <summary>How many peers among these nodes answer, and have room on their disks.</summary>
+    public int CountStoring(IEnumerable<NodeId> nodes) =>
+        nodes.Count(node => _peers.ContainsKey(node) && !IsSilent(node) && !IsDiskFull(node));
+
     /// <summary>Whether the peer is up and has the log of this view, also if it wants to leave it.</summary>
     public bool MayLead(NodeId node, int group, long view, Instant now) => IsUp(node) && Answers(node, now)
         && _peers[node].Following.Any(one => one.Group == group && one.View == view);
