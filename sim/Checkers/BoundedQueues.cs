@@ -18,6 +18,9 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
     // Time to work off the messages that a stalled disk or a clogged path held back.
     private static readonly Duration BurstLength = Duration.FromSeconds(20);
 
+    // Time to read what came during a long pause.
+    private static readonly Duration CatchUp = Duration.FromSeconds(1);
+
     public override void OnSample()
     {
         Require(World.Scheduler.Pending <= EventsMax, $"{World.Scheduler.Pending} events are pending");
@@ -27,7 +30,7 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
             var bound = World.Plan.Options.Host.MailboxMax;
             if (host.MailboxCount > bound && IsAfterRelease(host)) bound *= BurstTimes;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
-            var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil;
+            var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil + CatchUp;
             Require(!isFull, $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
             Bounded(host, host.Gate!.HeldCount, RecordsMax, "effects held back");
             Bounded(host, host.Log?.Pending ?? 0, RecordsMax, "records waiting for the disk");

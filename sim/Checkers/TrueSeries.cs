@@ -23,6 +23,10 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
     private readonly SortedMap<NodeId, Scraped> _gates = [];
     private Instant _scrapedAt = Instant.Zero;
 
+    // Managers that get their quorum back need time to find that a worker is gone.
+    private bool IsHealing => World.Now < Instant.Zero + World.Plan.FaultsEnd + UsersEndWithin
+        || (World.Now >= World.Faults.AllUpAt && World.Now - World.Faults.AllUpAt < UsersEndWithin);
+
     public override void OnStarted(SimHost host, RecoveredLog recovered) => _gates.Remove(host.Id);
 
     public override void OnSample()
@@ -70,8 +74,7 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
             var ended = World.Processes.Of(job.Id, slot.Datacenter).Select(one => one.EndedAt)
                 .DefaultIfEmpty(Instant.Never).Max();
             if (ended == Instant.Never || World.Now - ended <= UsersEndWithin) continue;
-            if (Excuses(job.Id, IsHit(Harm.Nodes | Harm.Settings, ended, slot.Datacenter)
-                && World.Now < Instant.Zero + World.Plan.FaultsEnd + UsersEndWithin))
+            if (Excuses(job.Id, IsHealing && IsHit(Harm.Nodes | Harm.Settings, ended, slot.Datacenter)))
                 continue;
 
             Require(!LoadSeries.Of(job).Any(one => one.Datacenter == slot.Datacenter && one.Users > 0),
