@@ -40,10 +40,9 @@ public sealed partial class VsrReplica
         if (_isDiskLost) return;
         Invariant.Holds(!IsPrimary);
         _wantsExit = true;
-        _exits.Add(config.Self);
         Broadcast(new VsrMessage.ExitView(View, _incarnation), afterPersist: true, outbox);
         _resendAt = Instant.Sooner(_resendAt, ResendAfter(now, config.Resend));
-        LeaveViewWithQuorum(now, outbox);
+        CountExit(config.Self, now, outbox);
     }
 
     private VsrVerdict OnExitView(
@@ -51,6 +50,11 @@ public sealed partial class VsrReplica
     {
         if (TellNewerView(from, exit, outbox)) return VsrVerdict.StaleView;
         if (exit.View > View) CatchUp(exit.View, now, outbox);
+        return CountExit(from, now, outbox);
+    }
+
+    private VsrVerdict CountExit(int from, Instant now, Outbox<VsrEffect> outbox)
+    {
         var isNews = _exits.Add(from);
         LeaveViewWithQuorum(now, outbox);
         return isNews ? VsrVerdict.Accepted : VsrVerdict.Duplicate;

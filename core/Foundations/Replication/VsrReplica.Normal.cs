@@ -196,26 +196,21 @@ public sealed partial class VsrReplica
         return isNews ? VsrVerdict.Accepted : VsrVerdict.Duplicate;
     }
 
-    /// <summary>Whether a backup in this view lacks commits that its primary assumes. That can happen after a
-    /// restart.</summary>
-    private bool MissesCommit(FollowedView followed) => followed.Committed < Commit;
-
-    /// <summary>Whether the primary must know what this follower reported.</summary>
-    internal bool IsNews(FollowedView followed) =>
-        IsPrimary && followed.View == View && (followed.WantsExit || MissesCommit(followed));
+    /// <summary>Whether this replica must know what its follower reported. After a restart, a backup can lack
+    /// commits that its primary assumes.</summary>
+    internal bool IsNews(FollowedView followed) => IsPrimary
+        ? followed.View == View && (followed.WantsExit || followed.Committed < Commit)
+        : followed.View > View && Status == VsrStatus.Normal;
 
     private VsrVerdict OnFollowed(VsrInput.Followed followed, Instant now, Outbox<VsrEffect> outbox)
     {
         var node = IndexOf(followed.Node);
         if (node < 0 || node == config.Self) return VsrVerdict.NotMember;
         if (!IsNews(followed.Told)) return VsrVerdict.Duplicate;
-        if (followed.Told.WantsExit)
-        {
-            _exits.Add(node);
-            LeaveViewWithQuorum(now, outbox);
-        }
-
-        if (!IsPrimary || !MissesCommit(followed.Told)) return VsrVerdict.Accepted;
+        // It led a view that it does not know, so its disk is an old copy. The answer will tell it so.
+        if (!IsPrimary) AnswerPrepareOk(outbox);
+        if (IsPrimary && followed.Told.WantsExit) CountExit(node, now, outbox);
+        if (!IsPrimary || followed.Told.Committed >= Commit) return VsrVerdict.Accepted;
         var backup = _backups[node];
         if (backup.Committed < Commit) return VsrVerdict.Duplicate;
         backup.Committed = followed.Told.Committed;

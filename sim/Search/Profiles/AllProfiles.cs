@@ -16,7 +16,7 @@ public static class AllProfiles
     public static IReadOnlyList<(string Profile, IReadOnlyList<ulong> Seeds)> InCi =>
     [
         ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
-        ("harsh", [RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(105)),
+        ("harsh", [.. RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(105)),
         ("one-fault", First(60)), ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
         ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(1200)),
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
@@ -25,8 +25,11 @@ public static class AllProfiles
         ("half-broken", First(40)), ("operators", First(40)),
     ];
 
-    // A job that fits only one datacenter must start there after the faults.
-    private static ulong RareHarsh => 7_000_525;
+    private static ulong[] RareHarsh =>
+    [
+        7_000_525, // A job that fits only one datacenter must start there after the faults.
+        9_200_112, // A primary that returns on an old disk must learn that, also if the first answer is lost.
+    ];
 
     private static ulong[] RareTotals =>
     [
