@@ -126,8 +126,11 @@ internal sealed partial class JobDeadlines(
     /// sent. These entries come before its deadline in the log.</summary>
     private bool TrySaveNumbers(LedgerJob job, Turn turn)
     {
-        if (!job.Terms.JudgesByCounts || job.IsCancelling || job.BestEffort.Completed < job.Terms.MinDcs)
-            return true;
+        // A result that is only proposed so far also comes before the deadline.
+        var results =
+            job.BestEffort.Completed + works.GetSlots(job).Count(slot => slot.Life.Proposed is not null);
+        if (!job.Terms.JudgesByCounts || job.IsCancelling || results < job.Terms.MinDcs) return true;
+
         foreach (var slot in works.GetSlots(job))
         {
             if (slot.Life.Proposed is not null || slot.Life.Workflows.Count == 0) continue;
