@@ -122,8 +122,11 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
         if (IsLacking(needs, mayUseKept)) return null;
         // The better worker for one need may be the only one for the next. That must not make a job wait.
         return Pack(needs, mayUseKept, ranksWorkers: true)
-            ?? (needs.Count > 1 ? Pack(needs, mayUseKept, ranksWorkers: false) : null);
+            ?? (needs.Count > 1 && RanksAnyLast(needs) ? Pack(needs, mayUseKept, ranksWorkers: false) : null);
     }
+
+    private bool RanksAnyLast(IReadOnlyList<CoreNeed> needs) =>
+        Array.Exists(_workers, worker => worker.IsPressed) || needs.Any(need => need.Avoids.Count > 0);
 
     private List<(int At, CoreNeed Need)>? Pack(
         IReadOnlyList<CoreNeed> needs, bool mayUseKept, bool ranksWorkers)
