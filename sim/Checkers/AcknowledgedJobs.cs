@@ -12,6 +12,7 @@ public sealed class AcknowledgedJobs() : Checker(
     "acknowledged-jobs", CheckerViews.Sent | CheckerViews.Effects)
 {
     private readonly SortedMap<int, ReplicaDisk> _disks = [];
+    private readonly SortedMap<int, int> _jobsByGroup = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -31,6 +32,9 @@ public sealed class AcknowledgedJobs() : Checker(
         {
             case NodeEffect.Append append:
                 _disks[host.Place.Index].Append(append.Record);
+                break;
+            case NodeEffect.Emit { Event: TelemetryEvent.JobAccepted { Job.Group: var group } }:
+                _jobsByGroup[group] = _jobsByGroup.GetValueOrDefault(group) + 1;
                 break;
             case NodeEffect.Reply { Response: ClientResponse.Accepted accepted }:
                 IsDurable(host, accepted.Job);
@@ -54,7 +58,7 @@ public sealed class AcknowledgedJobs() : Checker(
         switch (response)
         {
             case ClientResponse.NotFound missing:
-                Require(!World.Clients.Accepted.ContainsKey(missing.Job),
+                Require(!World.Clients.Accepted.ContainsKey(missing.Job) || MayBeDropped(missing.Job),
                     $"{missing.Job} was acknowledged and is not found");
                 break;
             case ClientResponse.Jobs { Missing.Count: 0 } jobs when request is ClientRequest.ListJobs list:
@@ -65,12 +69,16 @@ public sealed class AcknowledgedJobs() : Checker(
         }
     }
 
+    // Without an archive, a group keeps only its share of the ended jobs.
+    private bool MayBeDropped(JobId job) => _jobsByGroup.GetValueOrDefault(job.Group)
+        > World.Plan.Options.Gate.EndedJobsMax / World.Topology.LedgerGroups;
+
     private void IsWhole(ClientResponse.Jobs jobs, Instant askedAt)
     {
         var listed = new SortedKeys<JobId>(jobs.List.Select(job => job.Id));
         foreach (var job in World.Clients.Accepted.Values)
         {
-            Require(job.AcceptedAt > askedAt || listed.Contains(job.Id),
+            Require(job.AcceptedAt > askedAt || listed.Contains(job.Id) || MayBeDropped(job.Id),
                 $"{job.Id} was acknowledged at {job.AcceptedAt} and is not in a list asked for at {askedAt}");
         }
     }

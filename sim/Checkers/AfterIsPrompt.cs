@@ -29,7 +29,7 @@ public sealed class AfterIsPrompt() : BeforeAfterChecker("after-is-prompt")
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (LoneFault() is not PlannedFault.StopLoad stop) return;
+        if (World.Faults.Hits.FindLone(Harm.Any, Scope.Cluster) is not PlannedFault.StopLoad stop) return;
         if (response is ClientResponse.CancelAccepted { Job.Id: var cancelled }
             && askedAt - _askedAt.GetValueOrDefault(cancelled, askedAt) > EndWithin)
             _cancelledAt.TryAdd(cancelled, World.Now);
@@ -43,7 +43,9 @@ public sealed class AfterIsPrompt() : BeforeAfterChecker("after-is-prompt")
     {
         if (!process.Workflow.IsAfter) return;
         var asked = _askedAt[job.Id];
-        Require(World.Now - asked <= StartWithin + HitFor(Harm.Any, asked) || HasOlderBuild(asked),
+        var lost = HitFor(Harm.Outages | Harm.Service | Harm.Settings, asked, Scope.Cluster);
+        Excuses(job.Id, lost > Duration.Zero);
+        Require(World.Now - asked <= StartWithin + lost || HasOlderBuild(asked),
             $"the after steps of {job.Id} begin only now; its load has ended at {asked}");
     }
 }

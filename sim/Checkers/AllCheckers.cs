@@ -73,7 +73,8 @@ public static class AllCheckers
 
     private static Checker[] OfStatus() => [new ProgressRises(), new TrueStatus(), new TrueDecisions()];
 
-    private static Checker[] OfResources() => [new ResourceGuards(), new LeaksContained(), new TrueReports()];
+    private static Checker[] OfResources() =>
+        [new ResourceGuards(), new LeaksContained(), new TrueReports(), new TrueStrain()];
 
     private static Checker[] OfStoredData() =>
     [

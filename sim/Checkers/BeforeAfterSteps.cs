@@ -89,12 +89,13 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
     // In a healthy cluster they never wait. Without any manager, they cannot even ask for a core.
     private bool HasAfterWaited(JobId id) => JobOf(id) is { } job && !job.Of("after").Any()
         && (_asked.Contains(id) || (job.Load.Any() && job.Load.All(load => !load.IsRunning)))
-        && Excuses(id, IsHit(Harm.Nodes | Harm.Settings, FirstAsked(id)));
+        && Excuses(id, IsHit(Harm.Nodes | Harm.Settings, FirstAsked(id), Scope.Cluster));
 
     // A worker that stands still stops no workload, and leases count by clocks.
     private bool MayOutlastLease(SimProcess load) => Excuses(
         load.Attempt.Slot.Job,
-        IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(load.Attempt.Slot.Job), load.Host.Place.Datacenter));
+        IsHit(Harm.Clocks, World.Now, Scope.Gates.And(Scope.Around(load.Host)))
+            || IsHit(Harm.Stalls, load.StartedAt, Scope.Node(load.Host)));
 
     protected override void OnStarted(SimProcess process, BeforeAfterJob job)
     {

@@ -148,7 +148,7 @@ public sealed class BestEffort()
         foreach (var slot in job.Slots.Where(slot => slot.Outcome is null))
         {
             if (!_heardAt.TryGetValue(slot.KeyIn(job.Id), out var at)) continue;
-            if (Excuses(job.Id, IsHit(Harm.Nodes, at, FaultHits.Gates))) continue;
+            if (Excuses(job.Id, IsHit(Harm.Nodes, at, Scope.Gates))) continue;
             Require(job.GetKeptNumbers(slot).Count > 0 || World.Now - at < Duration.FromMilliseconds(500),
                 $"{job.Id} completed without the numbers that {slot.Datacenter} had sent at {at}");
         }
@@ -180,7 +180,7 @@ public sealed class BestEffort()
         var isLateEnough = job.Ended + Rounding >= job.Submitted + Duration.Shorter(deadline, MaxWaitOf(job));
         var asked = FirstAsked(job.Spec.Name);
         return isLateEnough
-            && Excuses(job.Id, IsHit(Harm.Nodes, asked, FaultHits.Gates) || HasOlderBuild(asked));
+            && Excuses(job.Id, IsHit(Harm.Nodes, asked, Scope.Gates) || HasOlderBuild(asked));
     }
 
     private WallTime? StartOf(LedgerJob job, LedgerSlot slot) =>
@@ -189,7 +189,7 @@ public sealed class BestEffort()
         : job.Submitted;
 
     // Stamps come from the clock of the current leader.
-    private bool HasWrongClock() => IsHit(Harm.Clocks, World.Now, FaultHits.Gates);
+    private bool HasWrongClock() => IsHit(Harm.Clocks, World.Now, Scope.Gates);
 
     private Duration MaxWaitOf(LedgerJob job) =>
         job.Terms.MaxWait ?? World.Plan.Options.Gate.Capacity.JobMaxWait;
@@ -197,7 +197,8 @@ public sealed class BestEffort()
     private void StopsWithItsJob(AttemptKey attempt)
     {
         if (!_endedAt.TryGetValue(attempt.Slot.Job, out var ended)) return;
-        var latest = Instant.Sooner(ended + HitFor(Harm.Any, ended), Instant.Later(ended, HealedAt)) + Slack;
+        var latest = Instant.Sooner(
+            ended + HitFor(Harm.Any, ended, Scope.Cluster), Instant.Later(ended, HealedAt)) + Slack;
         Require(World.Now <= latest, $"{attempt} still runs at {World.Now}; its job ended at {ended}");
     }
 }

@@ -43,7 +43,7 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
         foreach (var slots in open.GroupBy(slot => slot.Datacenter))
         {
             var until = slots.Max(slot => slot.LoadUntil);
-            var end = World.Now + Duration.Longer((until - host.Clock.WallAt(World.Now)) ?? default, default);
+            var end = World.Now + Duration.Longer((until - TrueClock.WallAt(World.Now)) ?? default, default);
             var key = (job.Id, slots.Key);
             _endsBy[key] = Instant.Sooner(end, _endsBy.GetValueOrDefault(key, Instant.Never));
         }
@@ -77,7 +77,8 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
         var last = World.Targets.All.SelectMany(target => target.SeenFrom(datacenter))
             .Where(batch => batch.Job == job).Select(batch => batch.At).DefaultIfEmpty(end).Max();
         // The time is told by wall clocks, and a worker that stands still ends no workload.
-        if (Excuses(job, IsHit(Harm.Clocks | Harm.Stalls, FirstAsked(job), datacenter, until: last))) return;
+        if (Excuses(job, IsHit(
+            Harm.Clocks | Harm.Stalls, FirstAsked(job), Scope.WayTo(datacenter), until: last))) return;
         Require(last <= end,
             $"a client was told that the load of {job} in {datacenter} ends by {end}; the target got "
             + $"requests at {last}");

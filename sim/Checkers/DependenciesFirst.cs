@@ -20,7 +20,8 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
             Require(_completed.TryGetValue((PartOf(process), workflow), out var completed),
                 $"{process.Host.Id} starts {attempt}, and w{workflow} has not completed");
             if (process.Workflow.Pause is not { } pause) continue;
-            if (Excuses(attempt.Slot.Job, IsHit(Harm.Clocks, completed, process.Host.Place.Datacenter)))
+            if (Excuses(
+                attempt.Slot.Job, IsHit(Harm.Clocks, completed, Scope.WayTo(process.Host.Place.Datacenter))))
                 continue;
 
             Require(World.Now - completed >= pause - Duration.FromMilliseconds(1),

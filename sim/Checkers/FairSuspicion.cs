@@ -21,6 +21,8 @@ public sealed class FairSuspicion() : Checker("fair-suspicion", CheckerViews.Sen
     // A new process speaks to one member at once, and then the news spreads.
     private static readonly Duration AliveWithin = Duration.FromSeconds(8);
 
+    // Members that take each other for dead speak only that often.
+    private static readonly Duration ExchangeEvery = Duration.FromSeconds(30);
     private static readonly Duration LookEvery = Duration.FromMilliseconds(250);
 
     private readonly SortedMap<NodeId, Instant> _changedAt = [];
@@ -35,27 +37,34 @@ public sealed class FairSuspicion() : Checker("fair-suspicion", CheckerViews.Sen
         if (World.Now < _lookedAt + LookEvery) return;
 
         _lookedAt = World.Now;
-        if (LoneFault() is not { } fault) return;
 
         foreach (var one in World.Hosts)
         {
             var swim = (one.Node as GateNode)?.Membership ?? (one.Node as ManagerNode)?.Membership;
-            foreach (var (member, state) in swim?.Others ?? [])
+            if (swim is null || IsStormy(Harm.Outages | Harm.Noise, Scope.Around(one), out var fault))
+                continue;
+
+            foreach (var (member, state) in swim.Others)
                 Judge(one, World.HostOf(member.Name), state, fault);
         }
     }
 
-    private void Judge(SimHost host, SimHost member, MemberState state, PlannedFault fault)
+    // A node that is cut off suspects everybody, and tells that when it is back.
+    private bool WasCutOff(SimHost host) =>
+        World.Faults.Hits.Between(Harm.Outages, World.Now - ExchangeEvery, World.Now, Scope.Around(host))
+            .Any(hit => hit.Until < World.Now || hit.Fault is PlannedFault.Partition { To.Count: > 1 }
+                || World.Topology.CopiesOf(host.Id) < 3);
+
+    private void Judge(SimHost host, SimHost member, MemberState state, PlannedFault? fault)
     {
         if (!_changedAt.TryGetValue(member.Id, out var changed)) return;
         var since = World.Now - Instant.Later(changed, _changedAt[host.Id]);
         var isRight = (member.IsRunning, state) switch
         {
             (true, MemberState.Alive) => true,
-            // A node that is cut off suspects everybody, and tells that when it is back.
-            (true, _) when fault is PlannedFault.Partition { To.Count: > 1 } => true,
+            (true, _) when WasCutOff(host) => true,
             (true, _) => since <= AliveWithin
-                && (changed >= Instant.Zero + fault.At || state == MemberState.Unconfirmed),
+                && (changed >= Instant.Zero + fault?.At || state == MemberState.Unconfirmed),
             (false, MemberState.Alive) => since <= SuspectedWithin,
             (false, MemberState.Suspect) => since <= DeadWithin,
             (false, _) => since >= SuspectedMin,

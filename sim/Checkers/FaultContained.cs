@@ -15,7 +15,9 @@ public sealed class FaultContained() : Checker("fault-contained", CheckerViews.S
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (LoneFault() is null) return;
+        if (request is not ClientRequest.SubmitJob) return;
+        if (IsStormy(Harm.Outages | Harm.Service, Scope.GatesAndClients, out var lone) || lone is null)
+            return;
         if (response is ClientResponse.Invalid { Faults: [{ Path: "$.files" } fault, ..] })
             throw Broken($"a job whose files most gates have is refused: {fault.Message}");
     }
@@ -23,7 +25,8 @@ public sealed class FaultContained() : Checker("fault-contained", CheckerViews.S
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is not Message.ManagerHeartbeat { IsPrimary: true }) return;
-        if (LoneFault() is not PlannedFault.Partition cut || !QuietFaults.CutsOffWorkers(cut)) return;
+        if (IsStormy(Harm.Outages, Scope.Inside(host.Place.Datacenter), out var lone)) return;
+        if (lone is not PlannedFault.Partition cut || !QuietFaults.CutsOffWorkers(cut)) return;
         var now = World.Now - Instant.Zero;
         Require(host.Id.Name != cut.From[0] || now < cut.At + HandedOverWithin || now >= cut.Until,
             $"{host.Id} still leads; it has reached no worker since {cut.At}, and the other managers do");

@@ -79,7 +79,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
     private bool MayBeMisled(JobId job) => Excuses(job, HasOlderBuild(WindowStart)
         || (World.Plan.Faults.OfType<PlannedFault.PoisonedDigest>().Any() && Excuse(Probe.ExcusedByFault)));
 
-    private bool MayNotHaveHeard(JobId job) => Excuses(job, IsHit(Harm.Any, WindowStart));
+    private bool MayNotHaveHeard(JobId job) => Excuses(job, IsHit(Harm.Any, WindowStart, Scope.Cluster));
 
     private int SlowTargetsOf(string datacenter) =>
         World.Targets.All.Count(target => !IsInnocent(target, datacenter));

@@ -65,7 +65,7 @@ public sealed class LeasedWork() : Checker(
     private void HasExpired(SimHost host, Message.AttemptFinished finished)
     {
         var job = finished.Attempt.Slot.Job;
-        if (Excuses(job, IsHit(Harm.Nodes | Harm.Settings, FirstAsked(job), host.Place.Datacenter))) return;
+        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), Scope.Around(host)))) return;
         Require(!finished.Outcome.Reason.StartsWith("lease expired", StringComparison.Ordinal),
             $"{finished.Attempt} has lost its lease, although its datacenter is well");
     }

@@ -3,8 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
-using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -33,24 +31,27 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
     private void JudgeGaps(SimProcess last, WorkflowResult result)
     {
         var job = last.Attempt.Slot.Job;
-        var hits = World.Faults.Hits.Between(Harm.Any, Instant.Zero, World.Now, last.Host.Place.Datacenter);
         foreach (var earlier in result.Earlier.Where(one => one.IsResumed && last.Workflow.WarmUp is null))
         {
-            if (Excuses(job, !hits.All(IsOrderlyOnWorker) && Excuse(Probe.ExcusedByFault))) return;
-            if (StartOf(earlier.Attempt + 1) - StartOf(earlier.Attempt) - earlier.Stats.Ran is not { } gap)
+            if (FindProcess(earlier.Attempt) is not { } cut
+                || FindProcess(earlier.Attempt + 1) is not { } next)
                 continue;
+            if (Excuses(job, MayStartLate(cut) || MayStartLate(next))) continue;
+
+            // A workload that hangs after its duration makes no load.
+            var gap =
+                next.StartedAt - cut.StartedAt - Duration.Shorter(earlier.Stats.Ran, cut.Workflow.Duration);
             Require(earlier.Gap > gap - StartsWithin && earlier.Gap < gap + StartsWithin,
                 $"{last.Attempt} tells a gap of {earlier.Gap} after attempt {earlier.Attempt}; it was {gap}");
         }
 
-        Instant? StartOf(int attempt) =>
-            World.Processes.Of(last.Attempt with { Attempt = attempt }) is [var first, ..]
-                ? first.StartedAt
-                : null;
-
-        static bool IsOrderlyOnWorker(Hit hit) =>
-            hit.Fault is PlannedFault.Stop stop && WorldNames.IsWorker(stop.Node);
+        SimProcess? FindProcess(int attempt) =>
+            World.Processes.Of(last.Attempt with { Attempt = attempt }) is [var first, ..] ? first : null;
     }
+
+    // The gap is measured between the managers' stamps of the two starts.
+    private bool MayStartLate(SimProcess process) => IsHit(
+        Harm.Outages | Harm.WallClocks, process.StartedAt, Scope.Around(process.Host), process.StartedAt);
 
     private void Judge(JobStatus job, SlotStatus slot, WorkflowResult result)
     {

@@ -45,7 +45,8 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
         {
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove((slot, first));
-            if (Excuses(slot.Job, IsHit(Harm.Any, beginning.At, beginning.Datacenter))) continue;
+            if (Excuses(slot.Job, IsHit(Harm.Nodes, beginning.At, Scope.WayTo(beginning.Datacenter))))
+                continue;
             Require(beginning.Started == beginning.Parts || IsOver(slot.Job),
                 $"{beginning.Started} of {beginning.Parts} parts of w{first} of {slot} began at "
                 + $"{beginning.At}; the others are late by more than {Within}");

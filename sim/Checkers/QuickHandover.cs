@@ -33,7 +33,8 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
     public override void OnProcessEnded(SimProcess process)
     {
         if (_askedAt.TryGetValue(process.Attempt, out var at))
-            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process)) || World.Now - at <= Within,
+            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process, Scope.Node(process.Host)))
+                || World.Now - at <= Within,
                 $"{process.Attempt} ends now; its worker was asked to stop at {at}");
     }
 
@@ -43,14 +44,14 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
             return;
 
         var last = next with { Attempt = next.Attempt - 1 };
-        Require(!_askedAt.ContainsKey(last) || IsExcused(World.Processes.Of(last)[^1]),
+        Require(!_askedAt.ContainsKey(last)
+            || IsExcused(World.Processes.Of(last)[^1], Scope.Inside(host.Place.Datacenter)),
             $"{next} costs a retry, although it follows a worker that was asked to stop");
     }
 
-    /// <summary>Whether anything else has hit the workload's datacenter.</summary>
-    private bool IsExcused(SimProcess process) => HasOlderBuild(process.StartedAt)
-        || (World.Faults.Hits.Between(Harm.Any, process.StartedAt, World.Now, process.Host.Place.Datacenter)
-                .Any(hit => hit.Fault is not (null or PlannedFault.Stop)
-                    || (hit.Fault is PlannedFault.Stop stop && !WorldNames.IsWorker(stop.Node)))
+    /// <summary>Whether anything else has hit these nodes.</summary>
+    private bool IsExcused(SimProcess process, Scope scope) => HasOlderBuild(process.StartedAt)
+        || (World.Faults.Hits.Between(Harm.Outages, process.StartedAt, World.Now, scope)
+                .Any(hit => hit.Fault is not PlannedFault.Stop stop || !WorldNames.IsWorker(stop.Node))
             && Excuse(Probe.ExcusedByFault));
 }

@@ -20,6 +20,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
     // Time to connect again, to recover a lost disk, and to fetch the log.
     private static readonly Duration BehindMax = Duration.FromSeconds(12);
 
+    private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
     private static readonly Duration LookEvery = Duration.FromMilliseconds(500);
 
     private readonly SortedMap<(string Home, int Group), (Instant LedAt, long FirstView)> _led = [];
@@ -31,24 +32,32 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
         if (World.Now < _lookedAt + LookEvery) return;
 
         _lookedAt = World.Now;
-        if (LoneFault() is not { } fault) return;
-        if (World.Now < Instant.Zero + fault.At - Duration.FromSeconds(1)) return;
         var groups = World.Hosts
             .SelectMany(one => one.Replicas.Select(replica => (Host: one, Replica: replica)))
             .Where(one => World.Topology.CopiesOf(one.Host.Id) >= 3)
             .GroupBy(one => (one.Host.Place.Datacenter, one.Replica.Group));
         foreach (var group in groups)
         {
-            JudgeLeader(group.Key, [.. group]);
+            var scope = Scope.Around(group.First().Host);
+            if (World.Now < Formed || IsStormy(Harm.Outages | Harm.Service, scope, out var fault))
+            {
+                _led.Remove(group.Key);
+                foreach (var (member, _) in group) _owed.Remove((member.Place.Index, group.Key.Group));
+                continue;
+            }
+
+            JudgeLeader(group.Key, [.. group], fault);
             var commit = group.Max(one => one.Replica.Commit);
             foreach (var (member, replica) in group) JudgeMember(member, replica, commit, fault);
         }
     }
 
-    private void JudgeLeader((string Home, int Group) key, List<(SimHost Host, VsrReplica Replica)> members)
+    private void JudgeLeader(
+        (string Home, int Group) key, List<(SimHost Host, VsrReplica Replica)> members, PlannedFault? fault)
     {
         var view = members.Max(one => one.Replica.View);
         var (ledAt, firstView) = _led.GetValueOrDefault(key, (World.Now, view));
+        if (fault is null) firstView = view;
         var isLed = members.Exists(one => one.Replica.View == view && one.Replica.HasCommittedInView
             && (one.Host.Node as GateNode)?.HasLease(key.Group, one.Host.LocalNow) != false);
         _led[key] = (isLed ? World.Now : ledAt, firstView);
@@ -59,10 +68,11 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
             $"one fault took group {key.Group} of {members[0].Host.Id} from view {firstView} to {view}");
     }
 
-    private void JudgeMember(SimHost host, VsrReplica replica, long commit, PlannedFault fault)
+    private void JudgeMember(SimHost host, VsrReplica replica, long commit, PlannedFault? fault)
     {
         var key = (host.Place.Index, replica.Group);
-        var isHampered = World.Now < Instant.Zero + (FaultDriver.EndOf(fault) ?? Duration.Zero);
+        var isHampered =
+            fault is not null && World.Now < Instant.Zero + (FaultDriver.EndOf(fault) ?? Duration.Zero);
         var isLevel = !_owed.TryGetValue(key, out var owed)
             || (replica.Status == VsrStatus.Normal && replica.Commit >= owed.Op);
         if (isLevel || isHampered) _owed[key] = (World.Now, commit);

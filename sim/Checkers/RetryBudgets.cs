@@ -45,9 +45,9 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
         foreach (var result in results.Where(one => one.Outcome.State == AttemptState.Failed))
         {
             var last = new AttemptKey(slot.Slot, result.Workflow, result.Attempts);
-            // Steps before and after the load are not repeated once they have run.
+            // Tools, and steps before and after the load, are not repeated once they have run.
             if (World.Processes.Of(last) is not [{ ExitCode: SimProcess.Failed, IsStopped: false } process]
-                || process.Workflow.IsOnce)
+                || process is { Workflow.IsOnce: true } or { Workflow.Tool: not null, Load.Requests: > 0 })
                 continue;
             Require(
                 result.Attempts > terms.RetryBudgetPerWorkflow

@@ -5,6 +5,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Values;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -37,11 +38,13 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
                 VsrMessage.Prepare prepare =>
                     Rises(_sent, path, prepare.Previous.Op + 1, prepare.Entries[^1].Op),
                 VsrMessage.Commit commit => Rises(_told, path, commit.Op, commit.Op),
+                // A primary tells a backup's new life of its view only with the next entry.
+                VsrMessage.StartView => World.Plan.Faults.Any(fault => fault is PlannedFault.DiskLoss),
                 _ => told is VsrMessage.PrepareOk,
             };
             var catchesUp = told is VsrMessage.Prepare or VsrMessage.Commit or VsrMessage.NewerView
                 or VsrMessage.GetState or VsrMessage.NewState;
-            Require(isNeeded || (catchesUp && (MayBeAnsweredLate(host) || MayAnswerTwice())),
+            Require(isNeeded || (catchesUp && (HasShortLogs || MayBeAnsweredLate(host) || MayAnswerTwice())),
                 $"nothing is lost, and {host.Id} sends {to} for group {group}: {RecordText.Of(told, 200)}");
         }
     }
@@ -59,7 +62,7 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
         World.Plan.Options.Families.Contains(FaultFamily.Duplication) && Excuse(Probe.ExcusedByFault);
 
     private bool IsJudged(SimHost host) => World.Now >= Formed && !ExcusesNodes(
-        IsHit(Harm.Nodes | Harm.Settings, World.Now, host.Place.Datacenter) || HasOlderBuild(World.Now));
+        IsHit(Harm.Nodes, World.Now, Scope.Around(host).WithOuterPaths()) || HasOlderBuild(World.Now));
 
     private static bool Rises(
         Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,

@@ -46,7 +46,7 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
         if (!reason.StartsWith("hung", StringComparison.Ordinal)) return;
 
         var process = World.Processes.Of(attempt)[^1];
-        if (Excuses(attempt.Slot.Job, IsHit(Harm.MonotonicClocks | Harm.Nodes, process.StartedAt, host)))
+        if (Excuses(attempt.Slot.Job, IsHit(Harm.MonotonicClocks, process.StartedAt, Scope.Node(host))))
             return;
         Require(_stoppedAt[attempt] + Rounding >= TimeoutOf(process),
             $"{attempt} is stopped as hung at {_stoppedAt[attempt]}; it had time until {TimeoutOf(process)}");
@@ -59,12 +59,13 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
         var stopped = _stoppedAt.GetValueOrDefault(process.Attempt, World.Now);
         var datacenter = process.Host.Place.Datacenter;
         var timeout = TimeoutOf(process);
-        Require(stopped <= timeout + Within + HitFor(Harm.Nodes | Harm.Clocks, timeout, datacenter),
+        Require(
+            stopped <= timeout + Within + HitFor(Harm.Nodes | Harm.Clocks, timeout, Scope.WayTo(datacenter)),
             $"{process.Attempt} is stopped at {stopped}; its time was over at {timeout}");
         if (!_cancelledAt.TryGetValue(process.Attempt.Slot.Job, out var cancelled)) return;
 
         var from = Instant.Later(cancelled, process.StartedAt);
-        Require(stopped <= from + Within + HitFor(Harm.Nodes | Harm.Settings, from, datacenter),
+        Require(stopped <= from + Within + HitFor(Harm.Nodes | Harm.Settings, from, Scope.WayTo(datacenter)),
             $"{process.Attempt} is stopped at {stopped}; its job was cancelled at {cancelled}");
     }
 
@@ -76,12 +77,13 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
         if (host.Node is not GateNode gate || !gate.Ledger.TryGet(ended.Job, out var job)) return;
         if (!ended.Reason.Contains("the longest that the job may wait", StringComparison.Ordinal)) return;
         if (job.Once is not null) return;
-        if (Excuses(job.Id, IsHit(Harm.Clocks | Harm.Settings, World.Now, FaultHits.Gates))) return;
+        if (Excuses(job.Id, IsHit(Harm.Clocks | Harm.Settings, World.Now, Scope.Gates))) return;
 
         var limit = job.Spec.MaxWait ?? World.Plan.Options.Gate.Capacity.JobMaxWait;
         var (waited, asked) = (job.Ended!.Value - job.Submitted, FirstAsked(job.Spec.Name));
         Require(
-            (waited + Rounding >= limit && waited <= limit + Within + HitFor(Harm.Nodes, asked))
+            (waited + Rounding >= limit
+                && waited <= limit + Within + HitFor(Harm.Nodes, asked, Scope.Cluster))
                 || HasOlderBuild(asked),
             $"{job.Id} gives up after {waited}; it may wait for {limit}");
     }

@@ -39,7 +39,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
         if (!_judged.Add(job.Id) || HasOlderBuild(FirstAsked(job.Spec.Name))) return;
         // A manager takes the age of an attempt that it inherits from the wall clock.
-        if (Excuses(job.Id, job.Slots.Any(slot => IsHit(Harm.WallClocks, World.Now, slot.Datacenter))))
+        if (Excuses(
+            job.Id, job.Slots.Any(slot => IsHit(Harm.WallClocks, World.Now, Scope.WayTo(slot.Datacenter)))))
             return;
 
         var report = JobReport.Of(job with
@@ -64,7 +65,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
 
         if (job.Slots[^1].Moved is not null
             && !Excuses(
-                job.Id, !TotalPlans.HasOneLoss(World.Plan) && IsHit(Harm.Any, FirstAsked(job.Spec.Name))))
+                job.Id, !TotalPlans.HasOneLoss(World.Plan)
+                    && IsHit(Harm.Any, FirstAsked(job.Spec.Name), Scope.Cluster)))
         {
             if (report.Conclusion == JobConclusion.Passed) CameInTime(job);
             SkipsNothingKnown(job);
@@ -75,7 +77,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
             && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
-        var isDoubted = World.Plan.Options.Workload.HasLoadMachines
+        var isReal = World.Plan.Options.Workload.HasLoadMachines || job.Spec.Workflows[0].Tool is not null;
+        var isDoubted = isReal
             ? report.Missing.Any(missing => missing.Cause == MissingCause.Unknown)
             : report.Missing.Any(missing => missing is { IsTolerated: false, Cause: not MissingCause.Late });
         Require(!isWhole || !isDoubted,

@@ -55,16 +55,22 @@ public sealed partial class TrueDecisions()
         var told = string.Join('\n', DecisionNotes.Of(job).Select(note => note.Text));
         var processes = job.Slots.Select(slot => slot.Datacenter).Distinct()
             .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter)).ToList();
-        var isCalm = !Excuses(job.Id, IsHit(Harm.Any, FirstAsked(job.Spec.Name)));
+        var asked = FirstAsked(job.Spec.Name);
         var isWhole = job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed);
         var completed = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
         Require(
             job.Slots[^1].Moved is not null || NumberIn(BestEffortLine(), told) == (isWhole ? 0 : completed),
             $"{job.Id} completed in {completed} of {job.Slots.Count} datacenters, and tells: {told}");
-        if (isWhole) JudgeRetries(job, processes, told, isCalm);
-        if (isWhole && !Excuses(job.Id, IsHit(Harm.Any & ~Harm.Workloads, FirstAsked(job.Spec.Name))))
-            JudgeThrottles(job, processes, told);
-        if (isCalm) JudgePlaces(job, told);
+        if (!Excuses(job.Id, IsHit(Harm.Outages | Harm.Service | Harm.Settings, asked, Scope.Cluster)))
+            JudgePlaces(job, told);
+        if (!isWhole) return;
+
+        var mayLoseStarts = job.Slots.Any(
+            slot => IsHit(Harm.Outages | Harm.Service, asked, Scope.Inside(slot.Datacenter)));
+        JudgeRetries(job, processes, told, isCalm: !Excuses(job.Id, mayLoseStarts));
+        var mayLoseSamples = processes.Exists(one =>
+            IsHit(Harm.Outages | Harm.MonotonicClocks, one.StartedAt, Scope.Around(one.Host), one.EndedAt));
+        if (!Excuses(job.Id, mayLoseSamples)) JudgeThrottles(job, processes, told);
     }
 
     private static int NumberIn(Regex line, string told) => line.Matches(told)

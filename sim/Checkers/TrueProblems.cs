@@ -18,7 +18,6 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     private static readonly Duration NamedWithin = Duration.FromSeconds(16);
 
     private readonly Dictionary<SimHost, Instant> _downSince = [];
-    private readonly Dictionary<string, Instant> _busyAt = [];
     private readonly Dictionary<string, (string? Problem, Instant Since)> _certificates = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -30,10 +29,8 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
-        if (input is not NodeInput.ResourcesSampled sampled) return;
-        if (sampled.Workloads.Count > 0 || sampled.Node?.MemoryUsedBytes * 2 > sampled.Node?.MemoryTotalBytes)
-            _busyAt[host.Id.Name] = World.Now;
-        if (sampled.Certificate is null) return;
+        if (input is not NodeInput.ResourcesSampled { Certificate: not null }) return;
+
         var problem = SimCertificates.Of(World, host).Problem;
         if (!_certificates.TryGetValue(host.Id.Name, out var known) || known.Problem != problem)
             _certificates[host.Id.Name] = (problem, World.Now);
@@ -61,30 +58,35 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
                 $"{cluster.Gate} says that {datacenter.Name} is {datacenter.State}; most managers are down");
         }
 
-        if (LoneFault() is { } fault) JudgeBlame(cluster, fault, askedAt);
+        if (World.Faults.Hits.FindLone(Harm.Any, Scope.Cluster) is { } fault)
+            JudgeBlame(cluster, fault, askedAt);
         JudgeCertificates(cluster, askedAt);
         JudgeCuts(cluster, askedAt);
         JudgeCalm(cluster, askedAt);
     }
 
-    /// <summary>Without a fault, no node is blamed.</summary>
+    /// <summary>No node is blamed if it and its way to the gates have no fault.</summary>
     private void JudgeCalm(ClusterJson cluster, Instant askedAt)
     {
-        var blamed = BlamedIn(cluster).FirstOrDefault();
-        if (ExcusesNodes(IsHit(Harm.Any, askedAt) || HasOlderBuild(askedAt))) return;
-        Require(blamed is null || askedAt < Instant.Zero + NamedWithin,
-            $"nothing is wrong, and {cluster.Gate} says that {blamed?.Id} is {blamed?.State}");
+        if (askedAt < Instant.Zero + NamedWithin) return;
+
+        var blamed = BlamedIn(cluster);
+        foreach (var node in cluster.Nodes!)
+        {
+            var scope = Scope.Gates.And(Scope.Around(World.HostOf(node.Id))).WithOuterPaths();
+            var hasExcuse =
+                IsHit(Harm.Outages | Harm.Service | Harm.Clocks, askedAt, scope) || HasOlderBuild(askedAt);
+            Require(ExcusesNodes(hasExcuse) || !blamed.Contains(node),
+                $"nothing is wrong, and {cluster.Gate} says that {node.Id} is {node.State}");
+        }
     }
 
-    /// <summary>Workloads may overload a worker without any fault.</summary>
-    private List<NodeJson> BlamedIn(ClusterJson cluster) =>
+    /// <summary><c>true-strain</c> and <c>broken-workers</c> judge what workloads do to a worker.</summary>
+    private static List<NodeJson> BlamedIn(ClusterJson cluster) =>
     [
         .. cluster.Nodes!.Where(node => node.IsProblem && node.State != node.Certificate?.Problem)
-            .Where(node => node.State != "pressed" && !(node.State == "overBudget" && WasBusy(node.Id))),
+            .Where(node => node.State is not ("pressed" or "failing" or "overBudget")),
     ];
-
-    private bool WasBusy(string node) =>
-        _busyAt.TryGetValue(node, out var at) && World.Now - at < NamedWithin;
 
     /// <summary>A cut between a gate and all managers of a datacenter is a problem, whichever gate is
     /// asked.</summary>

@@ -1,8 +1,10 @@
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -19,7 +21,7 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
     // By the clock of the node that got the answer.
     private readonly SortedMap<NodeId, SortedMap<NodeId, Instant>> _answers = [];
     private readonly SortedKeys<NodeId> _wereReady = [];
-    private readonly SortedMap<string, NodeId> _dropped = [];
+    private readonly Dictionary<(string Home, Duration FaultAt), NodeId> _dropped = [];
     private Instant _lookedAt = Instant.Zero;
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -37,26 +39,31 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
         {
             if (!one.IsRunning || one.Node is not IServingNode node) continue;
             var whyNot = node.WhyNotReady(one.LocalNow);
-            if (!ExcusesNodes(IsHit(Harm.Nodes | Harm.Settings, World.Now, one.Place.Datacenter)))
-                Require(whyNot is null || World.Now < Formed, $"nothing is wrong, and {whyNot}");
-            if (one.Replicas.FirstOrDefault() is { } kept) Judge(one, whyNot, kept.Quorum);
+            if (whyNot is null) JudgeReady(one);
+            if (HasShortLogs && one.Replicas.Any(replica => replica.Status == VsrStatus.CatchingUp)) continue;
+            if (IsStormy(Harm.Outages | Harm.Service, Scope.Around(one), out var fault)) continue;
+
+            Require(
+                whyNot is null || fault is not null || World.Now < Formed, $"nothing is wrong, and {whyNot}");
+            if (whyNot is not null && fault is not null) JudgeUnready(one, whyNot, fault);
         }
     }
 
-    private void Judge(SimHost host, string? whyNot, int quorum)
+    private void JudgeReady(SimHost host)
     {
-        if (whyNot is null)
-        {
-            _wereReady.Add(host.Id);
-            var answered = _answers[host.Id].Values.Count(at => host.LocalNow - at <= AnsweredWithin);
-            Require(answered + 1 >= quorum, $"{host.Id} is ready, but only {answered} others answer it");
-        }
-        else if (_wereReady.Contains(host.Id) && LoneFault() is not null
-            && World.Topology.CopiesOf(host.Id) >= 3)
-        {
-            _dropped.TryAdd(host.Place.Datacenter, host.Id);
-            var first = _dropped[host.Place.Datacenter];
-            Require(first == host.Id, $"one fault made {first} unready, and now {whyNot}");
-        }
+        if (host.Replicas.FirstOrDefault() is not { } kept) return;
+
+        _wereReady.Add(host.Id);
+        var answered = _answers[host.Id].Values.Count(at => host.LocalNow - at <= AnsweredWithin);
+        Require(answered + 1 >= kept.Quorum, $"{host.Id} is ready, but only {answered} others answer it");
+    }
+
+    private void JudgeUnready(SimHost host, string whyNot, PlannedFault fault)
+    {
+        if (!_wereReady.Contains(host.Id) || World.Topology.CopiesOf(host.Id) < 3) return;
+
+        var key = (host.Place.Datacenter, fault.At);
+        _dropped.TryAdd(key, host.Id);
+        Require(_dropped[key] == host.Id, $"one fault made {_dropped[key]} unready, and now {whyNot}");
     }
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
@@ -25,8 +26,9 @@ public sealed class TrueRefusals()
     private readonly SortedMap<JobId, List<Try>> _origins = [];
     private readonly SortedKeys<JobId> _started = [];
 
-    // A gate must turn some away in a surge, and if it has room for only a few keys.
+    // A gate must turn some away in a surge, and if it has room for only a few keys or entries.
     private bool MayBeFull => World.Plan.Options.Gate.Idempotency.MaxEntries <= FewKeys
+        || World.Plan.Options.Gate.ReplicaLimits != ReplicaLimits.Default
         || (World.Plan.Options.Families.Contains(FaultFamily.Surge)
             && World.Now < Instant.Zero + World.Plan.FaultsEnd);
 
@@ -64,7 +66,8 @@ public sealed class TrueRefusals()
             _calls.GetValueOrDefault((to, answer.CallId))?.Refusal =
                 $"{host.Id} at {World.Now}: {answer.Response}";
         if (message is Message.ClientAnswer { Response: var response }
-            && !ExcusesNodes(IsHit(Harm.Nodes | Harm.Settings, World.Now) || HasOlderBuild(World.Now))
+            && !ExcusesNodes(IsHit(Harm.Outages | Harm.Service | Harm.Settings, World.Now, Scope.Cluster)
+                || HasOlderBuild(World.Now))
             && response is ClientResponse.Unavailable refusal)
             Require(
                 World.Now < Formed

@@ -59,12 +59,13 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     }
 
     private bool IsDisturbed(SimHost host, Instant from) => ExcusesNodes(
-        IsHit(Harm.Nodes | Harm.MonotonicClocks, from, host.Place.Datacenter) || HasOlderBuild(from));
+        IsHit(Harm.Outages | Harm.Service, from, Scope.Inside(host.Place.Datacenter)) || HasOlderBuild(from));
 
     // A worker needs no other node to measure its workloads.
     private bool IsDisturbed(AttemptKey attempt) => World.Processes.Of(attempt) is not [.., var process]
         || Excuses(attempt.Slot.Job, HasOlderBuild(process.StartedAt)
-            || IsHit(Harm.Nodes | Harm.MonotonicClocks, process.StartedAt, process.Host));
+            || IsHit(Harm.Outages | Harm.Service | Harm.MonotonicClocks, process.StartedAt, Scope.Node(
+                process.Host)));
 
     // The guard gets no more samples then.
     private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;

@@ -74,7 +74,8 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
             var ended = World.Processes.Of(job.Id, slot.Datacenter).Select(one => one.EndedAt)
                 .DefaultIfEmpty(Instant.Never).Max();
             if (ended == Instant.Never || World.Now - ended <= UsersEndWithin) continue;
-            if (Excuses(job.Id, IsHealing && IsHit(Harm.Nodes | Harm.Settings, ended, slot.Datacenter)))
+            if (Excuses(
+                job.Id, IsHealing && IsHit(Harm.Nodes | Harm.Settings, ended, Scope.WayTo(slot.Datacenter))))
                 continue;
 
             Require(!LoadSeries.Of(job).Any(one => one.Datacenter == slot.Datacenter && one.Users > 0),

@@ -12,7 +12,6 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// requests. A client that watches learns of the end at once.</summary>
 public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | CheckerViews.Effects)
 {
-    private static readonly NodeClock TrueClock = new();
     private static readonly Duration ClockSlack = Duration.FromSeconds(1);
 
     // A worker and its manager each report every 2 s at most.
@@ -61,7 +60,7 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
             if (job.Ended is null || !_endedAt.TryGetValue(job.Id, out var ended)) continue;
 
             var from = Instant.Later(ended, job.AcceptedAt);
-            var isHit = IsHit(Harm.Any & ~Harm.Workloads, job.AcceptedAt, FaultHits.Gates, job.EndedAt);
+            var isHit = IsHit(Harm.Any & ~Harm.Workloads, job.AcceptedAt, Scope.GatesAndClients, job.EndedAt);
             if (Excuses(job.Id, isHit)) continue;
             Require(job.EndedAt <= from + ShownWithin,
                 $"{job.Id} ended at {ended}; the client that watches it learned that at {job.EndedAt}");
@@ -73,7 +72,8 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
         var (first, last) = (TrueClock.WallAt(FirstAsked(job.Spec.Name)), TrueClock.WallAt(World.Now));
         var end = job.Ended ?? job.Submitted;
         // One wrong clock is outvoted.
-        if (Excuses(job.Id, World.Faults.Hits.Lone is null && IsHit(Harm.Clocks, World.Now, FaultHits.Gates)))
+        if (Excuses(job.Id, World.Faults.Hits.FindLone(Harm.Any, Scope.Gates) is null
+            && IsHit(Harm.Clocks, World.Now, Scope.Gates)))
             return;
         Require(job.Submitted + ClockSlack >= first && end <= last + ClockSlack,
             $"{job.Id} says that it lasted from {job.Submitted} to {end}; it lies within {first} and {last}");
@@ -96,7 +96,7 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
         var shown = slot.Workflows.FirstOrDefault(one => one.Workflow == process.Attempt.Workflow);
         var isTrue = shown is { Phase: WorkflowPhase.Running } && shown.Attempt == process.Attempt.Attempt
             && shown.Worker == process.Host.Id.Name && shown.Stats.Requests >= (reported?.Requests ?? 0);
-        var hasExcuse = IsHit(Harm.Nodes | Harm.Settings, process.StartedAt, slot.Datacenter)
+        var hasExcuse = IsHit(Harm.Nodes | Harm.Settings, process.StartedAt, Scope.WayTo(slot.Datacenter))
             || HasOlderBuild(process.StartedAt);
         Require(Excuses(job.Id, hasExcuse) || isTrue,
             $"{process.Attempt} runs on {process.Host.Id} and has reported {reported?.Requests} requests; "

@@ -105,10 +105,10 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     /// gate that is hit may forget its reports.</summary>
     private Duration ReportedOf(SimProcess process)
     {
-        if (IsHit(Harm.Any, process.StartedAt, FaultHits.Gates)) return Duration.Zero;
+        if (IsHit(Harm.Outages, process.StartedAt, Scope.Gates)) return Duration.Zero;
 
         var hit = World.Faults.Hits
-            .Between(Harm.Any, process.StartedAt, World.Now, process.Host.Place.Datacenter)
+            .Between(Harm.Any, process.StartedAt, World.Now, Scope.WayTo(process.Host.Place.Datacenter))
             .Select(one => one.At).Append(process.EndedAt).Min();
         return Duration.Longer(hit - process.StartedAt - ReportsWithin, Duration.Zero);
     }

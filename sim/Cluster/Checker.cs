@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -20,6 +21,9 @@ namespace Hyperscale.Det.Sim.Cluster;
 /// <param name="views">The events that it watches.</param>
 public abstract class Checker(string name, CheckerViews views)
 {
+    /// <summary>A clock that no fault changes.</summary>
+    private protected static readonly NodeClock TrueClock = new();
+
     private readonly SortedMap<JobId, (long All, long Excused)> _checks = [];
     private bool? _isCalm;
     private bool? _isSteady;
@@ -49,6 +53,11 @@ public abstract class Checker(string name, CheckerViews views)
 
     /// <summary>Whether only targets and workloads misbehave. Nodes, disks and the network work.</summary>
     protected bool IsSteady => _isSteady ??= HasOnly(FaultFamilies.OfWorkloads);
+
+    /// <summary>Whether logs are so short that a distant backup falls behind them without a fault.</summary>
+    protected bool HasShortLogs => World.Plan.Options.Gate.ReplicaLimits is var limits
+        && (limits.KeptEntries < ReplicaLimits.Default.KeptEntries
+            || limits.KeptBytes < ReplicaLimits.Default.KeptBytes);
 
     /// <inheritdoc cref="SingleFault.Of"/>
     protected PlannedFault? OnlyFault => SingleFault.Of(World.Plan);
@@ -90,31 +99,23 @@ public abstract class Checker(string name, CheckerViews views)
         return true;
     }
 
-    /// <summary>Whether such a fault has hit the gates or the datacenter since then. That counts as an
-    /// excuse.</summary>
-    /// <param name="datacenter">Null for any.</param>
-    private protected bool IsHit(Harm harm, Instant from, string? datacenter = null, Instant? until = null) =>
-        World.Faults.Hits.Between(harm, from, until ?? World.Now, datacenter).FirstOrDefault() is { } hit
+    /// <summary>Whether such a fault has hit these nodes since then. That counts as an excuse.</summary>
+    private protected bool IsHit(Harm harm, Instant from, Scope scope, Instant? until = null) =>
+        World.Faults.Hits.Between(harm, from, until ?? World.Now, scope).FirstOrDefault() is { } hit
         && Excuse((hit.Harm & Harm.Clocks) == Harm.None ? Probe.ExcusedByFault : Probe.ExcusedByClock);
 
-    /// <summary>Whether such a fault has hit this node itself since then. That counts as an excuse.</summary>
-    private protected bool IsHit(Harm harm, Instant from, SimHost host) =>
-        World.Faults.Hits.Between(harm, from, World.Now, host.Place.Datacenter)
-            .Any(hit => hit.Fault is { } fault && PlanCheck.NodesOf(fault).Contains(host.Id.Name))
-        && Excuse(Probe.ExcusedByFault);
-
     /// <summary>Whether a fault of another family has hit since then. That counts as an excuse.</summary>
-    private protected bool IsHitBesides(FaultFamily family, Instant from, string? datacenter = null) =>
-        World.Faults.Hits.Between(Harm.Any, from, World.Now, datacenter)
+    private protected bool IsHitBesides(FaultFamily family, Instant from, Scope scope) =>
+        World.Faults.Hits.Between(Harm.Any, from, World.Now, scope)
             .Any(hit => hit.Fault?.Family != family)
         && Excuse(Probe.ExcusedByFault);
 
     /// <summary>How much of the time since then such faults have taken. A rule adds it to its
     /// bound.</summary>
-    private protected Duration HitFor(Harm harm, Instant from, string? datacenter = null)
+    private protected Duration HitFor(Harm harm, Instant from, Scope scope)
     {
         var time = Duration.Zero;
-        foreach (var hit in World.Faults.Hits.Between(harm, from, World.Now, datacenter))
+        foreach (var hit in World.Faults.Hits.Between(harm, from, World.Now, scope))
         {
             var (start, end) = (Instant.Later(hit.At, from), Instant.Sooner(hit.Until, World.Now));
             if (end > start) (time, from) = (time + (end - start), end);
@@ -123,12 +124,12 @@ public abstract class Checker(string name, CheckerViews views)
         return time;
     }
 
-    /// <summary>The first fault, while it is simple and alone. Any other fault counts as an excuse.</summary>
-    private protected PlannedFault? LoneFault()
+    /// <summary>Whether more than one simple fault hits these nodes now. That counts as an excuse.</summary>
+    /// <param name="lone">The simple fault, if there is only that one.</param>
+    private protected bool IsStormy(Harm harm, Scope scope, out PlannedFault? lone)
     {
-        var fault = World.Faults.Hits.Lone;
-        ExcusesNodes(fault is null && IsHit(Harm.Any, Instant.Zero));
-        return fault;
+        lone = World.Faults.Hits.FindLone(harm, scope);
+        return ExcusesNodes((lone is null && IsHit(harm, World.Now, scope)) || HasOlderBuild(World.Now));
     }
 
     /// <summary>Whether a node of an earlier release has run since then. That counts as an excuse.</summary>

@@ -11,8 +11,8 @@ internal enum Harm : byte
 {
     None = 0,
 
-    /// <summary>Nodes, disks or the network do not work as they should.</summary>
-    Nodes = 1,
+    /// <summary>A node, a disk or a path is out of order for some time.</summary>
+    Outages = 1,
 
     Workloads = 2,
 
@@ -26,6 +26,14 @@ internal enum Harm : byte
     /// <summary>A process stands still, or is slow.</summary>
     Stalls = 32,
 
+    /// <summary>Datagrams are lost, and messages are a little late or repeated.</summary>
+    Noise = 64,
+
+    /// <summary>A node runs and answers, but refuses work, does it badly or tells wrong numbers.</summary>
+    Service = 128,
+
+    Nodes = Outages | Noise | Service,
+
     Clocks = WallClocks | MonotonicClocks,
 
     Any = Nodes | Workloads | Settings | Clocks,
@@ -33,28 +41,25 @@ internal enum Harm : byte
 
 /// <summary>A time in which a fault disturbs a part of the cluster.</summary>
 /// <param name="Until">Includes the time that the cluster needs to get over it.</param>
-/// <param name="Homes">The datacenters that it hits, or <see cref="FaultHits.Gates"/>.</param>
-/// <param name="Fault">Null for a family that strikes all the time.</param>
+/// <param name="From">One end of the paths that it hits. A node that is hit is at both ends.</param>
+/// <param name="Fault">Null if the plan does not tell its time.</param>
 internal sealed record Hit(
-    Harm Harm, Instant At, Instant Until, IReadOnlyList<string> Homes, PlannedFault? Fault = null);
+    Harm Harm, Instant At, Instant Until, List<NodePlace> From, List<NodePlace> To,
+    PlannedFault? Fault = null);
 
 /// <summary>When and where the faults of a plan disturb the cluster. Rules use it to widen their bounds for
 /// the jobs that were hit, and for no others.</summary>
 internal sealed class FaultHits(World world)
 {
-    /// <summary>The home of gates and clients. What hits them hits every job.</summary>
-    public const string Gates = "";
-
     // Pauses between dials, views and retries grow while faults go on.
-    private static readonly Duration AftermathMin = Duration.FromSeconds(30);
-    private static readonly Duration AftermathMax = Duration.FromSeconds(90);
+    private static readonly Duration AftermathMin = Duration.FromSeconds(10);
+    public static readonly Duration AftermathMax = Duration.FromSeconds(30);
 
+    // Outages whose time no plan tells.
+    private readonly List<Hit> _seen = [];
     private (Plan? Plan, Instant AllUpAt) _madeFor;
     private List<Hit> _all = [];
-    private (PlannedFault? Fault, Instant Until) _lone;
-
-    /// <summary>The first fault, if it is a simple one and no other has hit so far.</summary>
-    public PlannedFault? Lone => All.Count > 0 && world.Now < _lone.Until ? _lone.Fault : null;
+    private (List<Hit> Hits, Instant Until)? _unfinished;
 
     /// <summary>Earliest first.</summary>
     public List<Hit> All
@@ -67,10 +72,31 @@ internal sealed class FaultHits(World world)
         }
     }
 
-    /// <param name="datacenter">Null for any.</param>
-    public IEnumerable<Hit> Between(Harm harm, Instant from, Instant until, string? datacenter) =>
-        All.TakeWhile(hit => hit.At <= until).Where(hit => (hit.Harm & harm) != Harm.None && hit.Until >= from
-            && (datacenter is null || hit.Homes.Contains(Gates) || hit.Homes.Contains(datacenter)));
+    // Most checks ask about the present, and a run has hundreds of hits.
+    private List<Hit> Unfinished
+    {
+        get
+        {
+            var all = All;
+            if (_unfinished is { } known && world.Now <= known.Until) return known.Hits;
+
+            var hits = all.FindAll(hit => hit.Until >= world.Now);
+            _unfinished = (hits, hits.Select(hit => hit.Until).Append(Instant.Never).Min());
+            return hits;
+        }
+    }
+
+    public IEnumerable<Hit> Between(Harm harm, Instant from, Instant until, Scope scope) =>
+        (from < world.Now ? All : Unfinished).TakeWhile(hit => hit.At <= until)
+            .Where(hit => (hit.Harm & harm) != Harm.None && hit.Until >= from && scope.IsHitBy(hit));
+
+    /// <summary>The fault that hits these nodes now, if it is simple and no other has met it.</summary>
+    public PlannedFault? FindLone(Harm harm, Scope scope) =>
+        Between(harm, world.Now, world.Now, scope).FirstOrDefault() is { Fault: { } fault } first
+        && Between(harm, first.At, world.Now, scope).All(hit => ReferenceEquals(hit.Fault, fault))
+        && SingleFault.IsSimple(fault, world.Plan)
+            ? fault
+            : null;
 
     /// <summary>Slow networks and disks keep a tail after the faults. A message then takes up to five times
     /// as long, and an answer may wait for two syncs.</summary>
@@ -81,59 +107,122 @@ internal sealed class FaultHits(World world)
         return (isFar ? network.WanLatencyMax * 10 : default) + (disk.SyncMin * (2L << disk.TailDoublings));
     }
 
+    public void AddOutage(NodePlace from, NodePlace to, Instant end)
+    {
+        var hit = new Hit(Harm.Outages, world.Now, AddAftermath(world.Now, end), [from], [to]);
+        All.Insert(All.FindLastIndex(one => one.At <= hit.At) + 1, hit);
+        _seen.Add(hit);
+        _unfinished = null;
+    }
+
+    public void OnProcessEnded(SimHost host)
+    {
+        var restart = world.Plan.Faults
+            .Where(fault =>
+                Instant.Zero + fault.At <= world.Now && PlanCheck.NodesOf(fault).Contains(host.Id.Name))
+            // A process that stands still stops later than planned.
+            .Max(fault => fault is PlannedFault.Stop stop && host.HamperedUntil > Instant.Zero + stop.At
+                ? stop.Restart
+                : RestartAfterAmbush(fault));
+        if (restart is null) return;
+
+        var (end, healed) = (world.Now + restart.Value, Instant.Zero + world.Plan.FaultsEnd);
+        AddOutage(host.Place, host.Place, world.Now < healed ? Instant.Sooner(end, healed) : end);
+    }
+
+    /// <summary>Null unless the fault waits for its moment. Such a fault hits only when it ends a
+    /// process.</summary>
+    private static Duration? RestartAfterAmbush(PlannedFault fault) => fault switch
+    {
+        PlannedFault.Crash { Point: not CrashPoint.Anywhere } crash => crash.Restart,
+        PlannedFault.DiskError error => error.Restart,
+        PlannedFault.WriteError error => error.Restart,
+        _ => null,
+    };
+
+    private static Instant AddAftermath(Instant at, Instant end) => end == Instant.Never
+        ? end
+        : end + Duration.Shorter(AftermathMin + (end - at), AftermathMax);
+
     private void Make()
     {
         var plan = world.Plan;
         _madeFor = (plan, world.Faults.AllUpAt);
+        _unfinished = null;
         _all =
         [
             .. plan.Options.Families.SelectMany(HitsOf)
-                .Concat(plan.Overrides.Take(1).Select(_ => ForGood(Harm.Settings)))
+                .Concat(plan.Overrides.Take(1).Select(_ => HitAll(Harm.Settings | Harm.Noise, Instant.Never)))
                 .Concat(plan.Faults.Where(fault => fault.At < plan.FaultsEnd).SelectMany(HitsOf))
-                .OrderBy(hit => hit.At),
+                .Concat(_seen).OrderBy(hit => hit.At),
         ];
-        var first = _all.FirstOrDefault()?.Fault;
-        var second = _all.Find(hit => !ReferenceEquals(hit.Fault, first));
-        _lone = (first is not null && SingleFault.IsSimple(first, plan)
-            ? first
-            : null, second?.At ?? Instant.Never);
     }
 
-    private static Hit ForGood(Harm harm) => new(harm, Instant.Zero, Instant.Never, [Gates]);
+    private Hit HitAll(Harm harm, Instant until) =>
+        new(harm, Instant.Zero, until, [.. world.Places], [.. world.Places]);
 
     private IEnumerable<Hit> HitsOf(FaultFamily family)
     {
-        var until = Instant.Zero + world.Plan.FaultsEnd + AftermathMax;
+        var until = Instant.Zero + world.Plan.FaultsEnd + AftermathMin;
         if (family is FaultFamily.Latency or FaultFamily.Loss or FaultFamily.Reordering
-            or FaultFamily.Corruption or FaultFamily.Drain)
-            yield return new Hit(Harm.Nodes, Instant.Zero, until, [Gates]);
+            or FaultFamily.Corruption)
+            yield return HitAll(Harm.Noise, until);
+        if (family is FaultFamily.Drain) yield return HitAll(Harm.Service, until);
         if (family is FaultFamily.Workload or FaultFamily.Runaway)
-            yield return new Hit(Harm.Workloads, Instant.Zero, until, [Gates]);
+            yield return HitAll(Harm.Workloads, until);
         if (family is FaultFamily.TightLimits or FaultFamily.Reconfiguration)
-            yield return ForGood(Harm.Settings);
+            yield return HitAll(Harm.Settings, Instant.Never);
     }
 
     private IEnumerable<Hit> HitsOf(PlannedFault fault)
     {
         // A slow target must not affect the cluster.
-        if (fault is PlannedFault.SlowTarget) yield break;
+        if (fault is PlannedFault.SlowTarget || RestartAfterAmbush(fault) is not null) yield break;
 
-        var (at, end) = (Instant.Zero + fault.At, EndOf(fault));
-        var until = end == Instant.Never
-            ? end
-            : end + Duration.Shorter(AftermathMin + (end - at), AftermathMax);
-        var stalls = fault is PlannedFault.Pause or PlannedFault.SlowProcess
-            or PlannedFault.StaysDown { How: Outage.Frozen };
-        var hit = new Hit(stalls ? Harm.Nodes | Harm.Stalls : Harm.Nodes, at, until, HomesOf(fault), fault);
+        var at = Instant.Zero + fault.At;
+        var until = AddAftermath(at, EndOf(fault));
+        var (from, to) = EndsOf(fault);
+        var hit = new Hit(HarmOf(fault), at, until, PlacesOf(from), PlacesOf(to), fault);
         yield return hit;
-        if (fault is PlannedFault.HalfBroken { Defect: Defect.NoProgram or Defect.NoRoom or Defect.NoRoute })
-            yield return hit with { Harm = Harm.Workloads };
+        if (SplitsGates(hit))
+        {
+            var gates = PlacesOf(world.Topology.Gates.Select(gate => gate.Name));
+            yield return hit with { Harm = Harm.Service, From = gates, To = gates };
+        }
+
+        // The gates restart when a datacenter leaves or returns.
+        if (fault is PlannedFault.Retired) yield return HitAll(Harm.Outages, until) with { At = at };
         // Nobody sets a clock right again.
         if (fault is PlannedFault.WallJump)
             yield return hit with { Harm = Harm.WallClocks, Until = Instant.Never };
         if (fault is PlannedFault.ClockRate or PlannedFault.ClockStep)
             yield return hit with { Harm = Harm.MonotonicClocks, Until = Instant.Never };
     }
+
+    /// <summary>Whether only some gates lose a datacenter, and so hand their jobs over. If a fault stops only
+    /// what the gates send, their connections break one by one.</summary>
+    private bool SplitsGates(Hit hit)
+    {
+        var ends = hit.From.Union(hit.To).ToList();
+        var gates = ends.Count(place => place.Role == NodeRole.Gate);
+        return gates > 0 && ends.Exists(place => place.Role == NodeRole.Manager)
+            && (gates < world.Topology.Gates.Count
+                || hit.Fault is not PlannedFault.Partition { OneWay: false });
+    }
+
+    private static Harm HarmOf(PlannedFault fault) => fault switch
+    {
+        PlannedFault.Pause or PlannedFault.SlowProcess or PlannedFault.LateTimers
+            or PlannedFault.StaysDown { How: Outage.Frozen } => Harm.Outages | Harm.Stalls,
+        PlannedFault.HalfBroken { Defect: Defect.NoProgram or Defect.NoRoom or Defect.NoRoute } =>
+            Harm.Service | Harm.Workloads,
+        PlannedFault.HalfBroken { Defect: Defect.Unreadable } or PlannedFault.ReadError
+            or PlannedFault.Straggler or PlannedFault.FalseCapacity or PlannedFault.PoisonedDigest
+            or PlannedFault.WallJump or PlannedFault.StaysDown { How: Outage.Drained } => Harm.Service,
+        PlannedFault.Replay or PlannedFault.EarlyTimers
+            or PlannedFault.ClockRate => Harm.Noise,
+        _ => Harm.Outages,
+    };
 
     private Instant EndOf(PlannedFault fault)
     {
@@ -143,33 +232,25 @@ internal sealed class FaultHits(World world)
         var healed = world.Plan.FaultsEnd;
         return Instant.Zero + Duration.Shorter(healed, fault switch
         {
-            PlannedFault.Crash { Point: CrashPoint.Anywhere } crash => crash.At + crash.Restart,
+            PlannedFault.Crash crash => crash.At + crash.Restart,
             PlannedFault.DiskLoss loss => loss.At + loss.Restart,
             PlannedFault.Pause pause => pause.At + pause.Length,
             PlannedFault.Stop stop => stop.At + stop.Within + stop.Restart,
             PlannedFault.ConnectionLoss or PlannedFault.ClockStep or PlannedFault.WallJump => fault.At,
-            // The others wait for a moment to strike, or last until the world heals.
+            // Some last until the world heals.
             _ => FaultDriver.EndOf(fault) ?? healed,
         });
     }
 
-    /// <summary>A cut that treats all gates alike hits only the datacenter on one of its sides. If it
-    /// stops only what the gates send, their connections break one by one, which is not alike.</summary>
-    private List<string> HomesOf(PlannedFault fault)
-    {
-        if (fault is not PlannedFault.Partition cut) return HomesOf(PlanCheck.NodesOf(fault));
-        if (cut.OneWay && cut.From.Contains(world.Topology.Gates[0].Name)) return [Gates];
-
-        foreach (var (side, other) in new[] { (cut.From, cut.To), (cut.To, cut.From) })
+    private static (IEnumerable<string> From, IEnumerable<string> To) EndsOf(PlannedFault fault) =>
+        fault switch
         {
-            var gates = world.Topology.Gates.Count(gate => other.Contains(gate.Name));
-            if (HomesOf(side) is [not Gates] home && (gates == 0 || gates == world.Topology.Gates.Count))
-                return home;
-        }
+            PlannedFault.Partition cut => (cut.From, cut.To),
+            PlannedFault.OfPaths paths => (paths.From, paths.To),
+            PlannedFault.ConnectionLoss loss => ([loss.A], [loss.B]),
+            _ => (PlanCheck.NodesOf(fault), PlanCheck.NodesOf(fault)),
+        };
 
-        return [Gates];
-    }
-
-    private List<string> HomesOf(IEnumerable<string> nodes) =>
-        [.. nodes.Select(node => world.HostOf(node).Place.Datacenter).Distinct()];
+    private List<NodePlace> PlacesOf(IEnumerable<string> nodes) =>
+        [.. nodes.Select(node => world.HostOf(node).Place)];
 }

@@ -165,6 +165,9 @@ public sealed class World : INetworkEnds
 
     int INetworkEnds.Life(int node) => _hosts[node].Life;
 
+    void INetworkEnds.OnStalled(NetworkPath path, Instant until) =>
+        Faults.Hits.AddOutage(Places[path.From], Places[path.To], until);
+
     void INetworkEnds.Post(int node, NodeInput input) =>
         _hosts[node].Post(Distort?.Invoke(_hosts[node], input) ?? input);
 
@@ -188,6 +191,7 @@ public sealed class World : INetworkEnds
 
     internal void OnProcessEnded(SimHost host, CrashExtent extent)
     {
+        Faults.Hits.OnProcessEnded(host);
         Checks.OnEnded(host, extent);
         Network.OnProcessEnded(host.Place.Index, extent);
         Processes.OnWorkerEnded(host);

@@ -83,7 +83,7 @@ public sealed class BrokenWorkers() : Checker("broken-workers", CheckerViews.Sen
         a.Slot == b.Slot && a.Workflow == b.Workflow;
 
     private static bool Spoils(SimHost worker, WorkflowSpec workflow) =>
-        (worker.Has(Defect.NoProgram) && workflow.Kind == WorkflowKind.Exec)
+        (worker.Has(Defect.NoProgram) && workflow.Kind != WorkflowKind.Http)
         || (worker.Has(Defect.NoRoom) && workflow.Files.Any(file => !worker.Files.IsWhole(file.Id)))
         || (worker.Has(Defect.NoRoute) && workflow.Kind == WorkflowKind.Http);
 
@@ -91,7 +91,8 @@ public sealed class BrokenWorkers() : Checker("broken-workers", CheckerViews.Sen
         _provenAt.TryGetValue(worker, out var proven) && at - proven >= KnownWithin;
 
     private bool IsExcused(SimHost worker) =>
-        ExcusesNodes(IsHitBesides(FaultFamily.HalfBroken, Instant.Zero, worker.Place.Datacenter));
+        ExcusesNodes(
+            IsHitBesides(FaultFamily.HalfBroken, Instant.Zero, Scope.WayTo(worker.Place.Datacenter)));
 
     private IEnumerable<SimHost> ListWorkers(string datacenter) =>
         World.Hosts.Where(host => host.Place.Role == NodeRole.Worker && host.Place.Datacenter == datacenter);

@@ -62,7 +62,8 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
     public override void OnProcessEnded(SimProcess process)
     {
         if (!_cancelledAt.TryGetValue(process.Attempt.Slot.Job, out var at)) return;
-        if (Excuses(process.Attempt.Slot.Job, IsHitBesides(FaultFamily.HalfBroken, at))) return;
+        if (Excuses(process.Attempt.Slot.Job, IsHitBesides(FaultFamily.HalfBroken, at, Scope.Cluster)))
+            return;
         Require(World.Now - at <= ActsWithin,
             $"{process.Attempt} ends now; its job was cancelled at {at}");
     }
@@ -89,7 +90,7 @@ public sealed class HungDisks() : Checker("hung-disks", CheckerViews.Effects)
     }
 
     private bool IsExcused(Instant askedAt) =>
-        ExcusesNodes(IsHitBesides(FaultFamily.HalfBroken, askedAt - KnownWithin));
+        ExcusesNodes(IsHitBesides(FaultFamily.HalfBroken, askedAt - KnownWithin, Scope.Cluster));
 
     private bool AreTwoOfThree(SimHost hung, NodeId other) => hung.Replicas.Any(replica =>
         World.Topology.ReplicasOf(hung.Id, replica.Group) is { Count: 3 } members && members.Contains(other));

@@ -48,6 +48,7 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
     }
 
     // A workload that runs away puts its worker over its budget.
-    private bool MayShunWorkers(SimHost manager) => IsHit(Harm.Nodes, World.Now, manager.Place.Datacenter)
+    private bool MayShunWorkers(SimHost manager) =>
+        IsHit(Harm.Nodes, World.Now, Scope.WayTo(manager.Place.Datacenter))
         || (World.Plan.Options.Workload.RunawayPerThousand > 0 && Excuse(Probe.ExcusedByFault));
 }

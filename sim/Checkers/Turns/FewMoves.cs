@@ -1,3 +1,5 @@
+using Hyperscale.Det.Sim.Cluster;
+
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>Unless a fault hits its job, a waiting slot moves only to where it can start. So it moves seldom
@@ -12,7 +14,7 @@ public sealed class FewMoves() : TurnChecker("few-moves")
     {
         // A job that fits nowhere is offered again and again, because a larger worker may come.
         if (!stay.IsMove || stay.Job.Places.Count < stay.Job.Slots.Length) return;
-        if (IsDisturbed(stay.Job.Id, stay.Job.SeenAt)) return;
+        if (IsDisturbed(stay.Job.Id, Harm.Settings, stay.Job.SeenAt, Scope.Cluster)) return;
         var from = stay.Before!;
         var earlier = new List<SlotStay>();
         for (var one = from; one is not null; one = one.Before) earlier.Insert(0, one);

@@ -1,7 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -61,9 +60,9 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         _lookedAt = World.Now;
         // An earlier release has other rules.
         var isOlder = HasOlderBuild(World.Now);
-        var hasExcuse = isOlder || IsHit(Harm.Nodes | Harm.Workloads, World.Now);
+        var hasExcuse = isOlder || IsHit(Harm.Outages | Harm.Service, World.Now, Scope.Cluster);
         var waiting = Unstarted.Where(job => !Excuses(job.Id, hasExcuse)).ToList();
-        if (isOlder || IsHit(Harm.Nodes, World.Now, FaultHits.Gates)) _hasRoomSince = [];
+        if (isOlder || IsHit(Harm.Outages | Harm.Service, World.Now, Scope.Gates)) _hasRoomSince = [];
         else Look(waiting);
     }
 
@@ -108,8 +107,10 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     /// <summary>After a fault, a workflow may also wait for a gate.</summary>
     private bool WaitsOnlyForCores(Waiter waiter, string datacenter) => waiter.IsGranted
-        ? !Excuses(waiter.Job.Id, IsHit(Harm.Nodes, waiter.Job.SeenAt, datacenter))
-        : !waiter.HasFailed && !IsDisturbed(waiter.Job.Id, waiter.Job.SeenAt, datacenter);
+        ? !Excuses(
+            waiter.Job.Id, IsHit(Harm.Outages | Harm.Service, waiter.Job.SeenAt, Scope.WayTo(datacenter)))
+        : !waiter.HasFailed && !IsDisturbed(
+            waiter.Job.Id, Harm.Workloads | Harm.Settings, waiter.Job.SeenAt, Scope.WayTo(datacenter));
 
     /// <summary>The datacenters in which the whole job would start at once; null if there are too
     /// few.</summary>
@@ -149,7 +150,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     private List<SimHost> WorkersOf(string datacenter) =>
     [
         .. World.Hosts.Where(host => host.Place.Role == NodeRole.Worker && host.Place.Datacenter == datacenter
-            && host.IsRunning && host.Node is not WorkerNode { OverBudget: not null }),
+            && host.IsRunning && !World.Processes.GetStrain(host).WasNearLimit(World.Now)),
     ];
 
     private static int[] SizesOf(List<SimHost> workers) => [.. workers.Select(host => host.Place.Cores)];

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
@@ -44,7 +45,7 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
             // A job with several datacenters moves only if all its slots can start.
             if (stay.Job.HasSeveralSlots || moved.ArrivedAt - stay.ArrivedAt < Known) continue;
             if (!stay.Job.MustMove(stay.Datacenter, moved.Datacenter)) continue;
-            if (IsDisturbed(stay.Job.Id, stay.Job.SeenAt)) continue;
+            if (IsDisturbed(stay.Job.Id, Harm.Any, stay.Job.SeenAt, Scope.Cluster)) continue;
             Require(!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id),
                 $"{moved.Job}, submitted at {moved.Job.SeenAt}, moved to free cores in {moved.Datacenter} at "
                 + $"{moved.ArrivedAt}; {stay.Job}, submitted at {stay.Job.SeenAt}, fits on them and still "

@@ -37,7 +37,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         if (StayOf(status.Id, 0) is not { IsWaiting: true } stay) return;
         if (stay.Datacenter != slot.Datacenter) return;
         _promises.TryAdd(stay.Key, []);
-        var at = World.Now + (until - host.Clock.WallAt(World.Now));
+        var at = World.Now + (until - TrueClock.WallAt(World.Now));
         _promises[stay.Key].Add(new Promise(stay, World.Now, Instant.Later(at, World.Now)));
     }
 
@@ -74,9 +74,12 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
             .Where(one => one.StartedAt < start && one.EndedAt >= from).ToList();
         var since = others.Append(slot).Select(one => one.Job.SeenAt)
             .Concat(processes.Select(one => FirstAsked(one.Attempt.Slot.Job))).Min();
-        if (IsDisturbed(slot.Job.Id, since, slot.Datacenter, until: start) || error <= Slack) return;
+        if (IsDisturbed(slot.Job.Id, Harm.Workloads | Harm.Clocks, since, Scope.WayTo(
+            slot.Datacenter), until: start) || error <= Slack) return;
 
         var older = others.Where(one => one.Job.Submitted <= slot.Job.Submitted).ToList();
+        // A manager plans only for so many jobs, and estimates the rest roughly.
+        if (older.Count >= World.Plan.Options.Manager.ForecastMax) return;
         // Younger jobs never delay the first in the queue.
         if ((older.Count == 0 ? [] : others).Exists(one => IsSurprise(one, slot, from))) return;
         if (processes.Exists(one => IsSurprise(one, from))) return;

@@ -33,7 +33,7 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
         if (host.LocalNow - decision.At > Slack / 2) return;
 
         foreach (var candidate in decision.View.Datacenters.Where(one => one.Capacity.IsFresh))
-            Judge(host, candidate.Capacity, decision.Request.CoresRequired);
+            Judge(host, accepted.Job, candidate.Capacity, decision.Request.CoresRequired);
     }
 
     public override void OnProcessStarted(SimProcess process)
@@ -44,7 +44,7 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
 
     private protected override void OnArrived(SlotStay stay) => _changedAt[stay.Datacenter] = World.Now;
 
-    private void Judge(SimHost gate, DatacenterCapacity told, int cores)
+    private void Judge(SimHost gate, JobId job, DatacenterCapacity told, int cores)
     {
         var name = told.Datacenter;
         var workers = World.Places.Where(one => one.Role == NodeRole.Worker && one.Datacenter == name)
@@ -54,7 +54,7 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
             .Where(one => one is { IsStopped: false, Workflow.IsOnce: false } && one.StartedAt <= ShownBy)
             .ToList();
         var since = running.Select(one => FirstAsked(one.Attempt.Slot.Job)).Append(ShownBy).Min();
-        if (cores > total || IsDisturbed(default, since, name)) return;
+        if (cores > total || IsDisturbed(job, Harm.Clocks, since, Scope.WayTo(name))) return;
 
         var freed = FreedAfter(running, total, cores);
         var least = freed == Duration.Zero ? freed : Duration.Longer(freed, QueueTakes(name, running, total));

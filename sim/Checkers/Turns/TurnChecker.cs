@@ -24,10 +24,6 @@ public abstract class TurnChecker(string name)
     private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
     private readonly SortedMap<string, Instant> _freedAt = [];
 
-    /// <summary>From when the whole cluster is healthy for good.</summary>
-    protected Instant HealthyFrom => World.Faults.Hits.All.Where(hit => hit.Until != Instant.Never)
-        .Select(hit => hit.Until).Append(Formed).Max();
-
     /// <summary>Open jobs of which nothing has started.</summary>
     private protected IEnumerable<QueuedJob> Unstarted => _unstarted.Values;
 
@@ -80,10 +76,11 @@ public abstract class TurnChecker(string name)
     public override void OnProcessEnded(SimProcess process) =>
         _freedAt[process.Host.Place.Datacenter] = World.Now;
 
-    /// <summary>Whether anything has disturbed the queues since then.</summary>
+    /// <summary>Whether a faulty node has disturbed the queues since then.</summary>
+    /// <param name="harm">What else excuses the rule.</param>
     private protected bool IsDisturbed(
-        JobId job, Instant from, string? datacenter = null, Instant? until = null) =>
-        Excuses(job, IsHit(Harm.Any, from, datacenter, until) || HasOlderBuild(from));
+        JobId job, Harm harm, Instant from, Scope scope, Instant? until = null) =>
+        Excuses(job, IsHit(Harm.Outages | Harm.Service | harm, from, scope, until) || HasOlderBuild(from));
 
     /// <summary>When a process last ended in a datacenter.</summary>
     private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);

@@ -296,7 +296,9 @@ public sealed class ClientDriver
         if (_unsettled.Count > 0) Unsettled += $"; {_unsettled.Count} keys have no final answer";
         IsSettled = open.Count == 0 && _unsettled.Count == 0 && _open.Count == 0 && _sending.Count == 0
             && _jobs.Values.All(job => job.Ended is not null)
-            && _world.Processes.RunningCount == 0;
+            && _world.Processes.RunningCount == 0
+            && _world.Plan.Operations.OfType<PlannedOperation.Submit>()
+                .All(one => Instant.Zero + one.At < _world.Now);
     }
 
     private bool Ask(

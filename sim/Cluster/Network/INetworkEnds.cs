@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 
 namespace Hyperscale.Det.Sim.Cluster.Network;
@@ -16,4 +17,7 @@ public interface INetworkEnds
     int Life(int node);
 
     void Post(int node, NodeInput input);
+
+    /// <summary>Chance holds up the stream of a path, or breaks it.</summary>
+    void OnStalled(NetworkPath path, Instant until);
 }

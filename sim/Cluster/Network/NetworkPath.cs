@@ -53,6 +53,16 @@ public sealed class NetworkPath
     /// <summary>Connections opened so far.</summary>
     public long Dials { get; set; }
 
+    /// <summary>Each pair of datacenters has its own distance.</summary>
+    public static Duration LeastLatency(Plan plan, int from, int to)
+    {
+        var options = plan.Options.Network;
+        if (from == to) return options.LocalLatency;
+        var pair = (ulong)((Math.Min(from, to) << 16) | Math.Max(from, to));
+        return Rng.Stream(plan.Seed, "distance", "", pair)
+            .Between(options.WanLatencyMin, options.WanLatencyMax);
+    }
+
     public long NextNumber() => Sent++;
 
     /// <summary>Random numbers for the pauses between the dials of the sender's next process.</summary>

@@ -19,6 +19,7 @@ public sealed partial class SimNetwork
 {
     // Even on loopback, two messages of a stream do not arrive at the same time.
     private static readonly Duration Gap = Duration.FromNanoseconds(1);
+    private static readonly Duration StallMin = Duration.FromSeconds(1);
 
     private readonly Scheduler _scheduler;
     private readonly NetworkOptions _options;
@@ -54,7 +55,7 @@ public sealed partial class SimNetwork
         {
             for (var to = 0; to < _nodes; to++)
             {
-                var least = LeastLatency(plan, sites[from], sites[to]);
+                var least = NetworkPath.LeastLatency(plan, sites[from], sites[to]);
                 _paths[(from * _nodes) + to] = new NetworkPath(
                     from, to, $"{names[from]}>{names[to]}", least, plan.Seed, _options);
             }
@@ -171,12 +172,14 @@ public sealed partial class SimNetwork
         {
             _coverage.Fired(FaultFamily.Loss);
             _coverage.Sometimes(Probe.MessageLost);
+            _ends.OnStalled(item.Path, _scheduler.Now + _options.StallLimit);
             LoseFrom(connection, item);
             return;
         }
 
         var arrival = item.Path.Arrival(item.Number, _isHealed, _scheduler.Now, _faultsEnd);
         arrival += change?.Delay ?? Duration.Zero;
+        if (arrival > _scheduler.Now + StallMin) _ends.OnStalled(item.Path, arrival);
         if (item.Path.Faults is not null && !PassesFaults(item, connection, ref arrival))
         {
             LoseFrom(connection, item);
@@ -201,6 +204,7 @@ public sealed partial class SimNetwork
 
         // The receiving process has ended, and its machine says so.
         direction.IsCut = true;
+        if (_isHealed) _ends.OnStalled(item.Path, _scheduler.Now);
         var back = PathOf(item.Path.To, item.Path.From);
         _scheduler.After(back.AsideLatency(), new EndNoticed(this, connection, item.Path.From));
     }
@@ -227,6 +231,7 @@ public sealed partial class SimNetwork
         if (!_isHealed && path.Befalls(Fate.Corrupt, number, _options.CorruptPerMillion))
         {
             _coverage.Fired(FaultFamily.Corruption);
+            _ends.OnStalled(path, _scheduler.Now);
             bytes = bytes.Corrupted(path.Draw(Fate.Corrupt, number));
         }
 
@@ -265,15 +270,5 @@ public sealed partial class SimNetwork
         for (var place = 0; place < _nodes; place++)
             if (_names[place].Name == name) return place;
         throw new ArgumentException($"'{name}' is no node of this world", nameof(name));
-    }
-
-    /// <summary>Each pair of datacenters has its own distance.</summary>
-    private static Duration LeastLatency(Plan plan, int from, int to)
-    {
-        var options = plan.Options.Network;
-        if (from == to) return options.LocalLatency;
-        var pair = (ulong)((Math.Min(from, to) << 16) | Math.Max(from, to));
-        return Rng.Stream(plan.Seed, "distance", "", pair)
-            .Between(options.WanLatencyMin, options.WanLatencyMax);
     }
 }

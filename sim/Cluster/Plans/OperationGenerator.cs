@@ -21,6 +21,7 @@ internal static class OperationGenerator
             var submit = operations.Count;
             var job = WithRaces(seed, i, WithParts(seed, topology, JobOf(i, topology, rng)));
             job = WithTargets(seed, WithLists(seed, topology, job));
+            if (profile.HasTools) job = WithTools(seed, job);
             if (profile.HasOnceSteps) job = BeforeAfterPlans.AddTo(job, seed);
             operations.Add(new PlannedOperation.Submit(at, client, job, Watches: rng.Chance(3, 4)));
             var after = at + (rng.Chance(1, 2)
@@ -56,6 +57,12 @@ internal static class OperationGenerator
             }
             : operation)];
     }
+
+    /// <summary>A load tool makes the load of some jobs.</summary>
+    private static PlannedJob WithTools(ulong seed, PlannedJob job) =>
+        Rng.Stream(seed, "tools", job.Name).Chance(1, 5)
+            ? job with { Workflows = [.. job.Workflows.Select(one => one with { Kind = WorkflowKind.Tool })] }
+            : job;
 
     private static List<int> FilesOf(ulong seed, PlannedJob job)
     {

@@ -53,7 +53,7 @@ public static class PlanGenerator
             ClientBuild = clientBuild,
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
-        return WithPatterns(plan, profile, families);
+        return LateJobs.AddTo(WithPatterns(plan, profile, families), profile);
     }
 
     private static Plan WithPatterns(Plan plan, Profile profile, SortedDictionary<FaultFamily, int> families)

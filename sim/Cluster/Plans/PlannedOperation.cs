@@ -159,7 +159,7 @@ public sealed record PlannedWorkflow(
         Cores,
         Duration,
         Timeout,
-        Vus: Kind == WorkflowKind.Http ? 4 : null,
+        Vus: Kind == WorkflowKind.Exec ? null : 4,
         Rate: null,
         DependsOn,
         Kind == WorkflowKind.Http
@@ -170,5 +170,6 @@ public sealed record PlannedWorkflow(
         Budget: index % 2 == 1 ? new ResourceBudget(null, null, null, RetryKilled: true) : null)
     {
         Pause = Pause,
+        Tool = Kind == WorkflowKind.Tool ? new ToolSpec(LoadTool.Wrk, null, $"http://{target}/", []) : null,
     };
 }

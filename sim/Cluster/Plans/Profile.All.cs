@@ -255,6 +255,7 @@ public sealed partial record Profile
         IntensityMax = 6,
         Families = [FaultFamily.Workload],
         AlwaysOn = [FaultFamily.Runaway],
+        HasTools = true,
     };
 
     public static readonly Profile Beyond = Smoke with

@@ -47,6 +47,9 @@ public sealed partial record Profile(
     /// <summary>Whether jobs bring files.</summary>
     public bool HasFiles { get; init; }
 
+    /// <summary>Whether some jobs run a load tool.</summary>
+    public bool HasTools { get; init; }
+
     /// <summary>Whether jobs have steps before and after their load.</summary>
     public bool HasOnceSteps { get; init; }
 

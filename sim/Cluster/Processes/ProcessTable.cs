@@ -40,6 +40,8 @@ public sealed class ProcessTable(World world)
     /// <summary>How a worker's host measures and throttles processes.</summary>
     public EnforcerKind EnforcerOf(int place) => _resources.KindOf(place);
 
+    internal MachineStrain GetStrain(SimHost worker) => _resources.GetStrain(worker);
+
     /// <inheritdoc cref="ResourceTable.SmallMachineOf"/>
     public SmallMachine? SmallMachineOf(int place) => _resources.SmallMachineOf(place);
 
@@ -57,7 +59,7 @@ public sealed class ProcessTable(World world)
             plan.Seed, attempt, workflow, plan.Options.Workload, world.IsHealed);
         if (behaviour.Fate == WorkloadFate.Completes && host.Strike<PlannedFault.Straggler>() is { } slow)
             behaviour = behaviour with { Length = behaviour.Length * slow.Times };
-        if (workflow.Kind == WorkflowKind.Exec && host.Has(Defect.NoProgram))
+        if (workflow.Kind != WorkflowKind.Http && host.Has(Defect.NoProgram))
             behaviour = behaviour with { Fate = WorkloadFate.DoesNotStart, Length = KillTime };
         var shape = ShapeOf(plan, attempt, workflow, world.IsHealed);
         var tree = _resources.Start(host, shape, workflow, behaviour.IsStubborn);
@@ -87,7 +89,7 @@ public sealed class ProcessTable(World world)
     {
         var (options, behaviour) = (world.Plan.Options.Workload, process.Behaviour);
         var makesLoad = process.Target is not null && behaviour.Fate != WorkloadFate.DoesNotStart;
-        if (options.HasLoadMachines && makesLoad)
+        if (options.HasLoadMachines && makesLoad && process.Workflow.Tool is null)
         {
             process.Machine = new MachineLoad(world, process);
             world.Scheduler.After(Duration.Zero, new TurnDue(this, process));
@@ -290,7 +292,9 @@ public sealed class ProcessTable(World world)
             recent = LatencyDigest.From([(poison.Latency.Nanoseconds / 1000, recent.Count)]);
         var key = (process.Attempt.Slot.Job, process.Host.Place.Datacenter);
         var known = _answers.GetValueOrDefault(key);
-        _answers[key] = (known.Count + recent.Count, Duration.Longer(known.Slowest, recent.Max));
+        // Managers do not take the latencies of tools.
+        if (process.Workflow.Tool is null)
+            _answers[key] = (known.Count + recent.Count, Duration.Longer(known.Slowest, recent.Max));
         process.RequestsTold = process.Load.Requests;
         var stats = process.Target is null || process.Behaviour.Fate == WorkloadFate.DoesNotStart
             ? AttemptStats.None

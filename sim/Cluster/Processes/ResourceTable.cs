@@ -31,6 +31,7 @@ public sealed class ResourceTable
     private readonly SimEnforcer[] _enforcers;
     private readonly SmallMachine?[] _small;
     private readonly bool[] _isLooking;
+    private readonly MachineStrain[] _strains;
     private readonly long[] _looks;
     private readonly (long IdsUsedAgain, long Adopted)[] _marked;
 
@@ -45,6 +46,7 @@ public sealed class ResourceTable
             ? new SmallMachine(world, machine, place, MemoryOf(world.Plan))
             : null)];
         _isLooking = new bool[world.Places.Count];
+        _strains = [.. world.Places.Select(_ => new MachineStrain())];
         _looks = new long[world.Places.Count];
         _marked = new (long, long)[world.Places.Count];
     }
@@ -74,7 +76,7 @@ public sealed class ResourceTable
     {
         var program = shape.ProgramFor(LimitsOf(workflow));
         if (isStubborn) program = program.Deaf();
-        var isCommand = workflow.Kind == WorkflowKind.Exec;
+        var isCommand = workflow.Kind != WorkflowKind.Http;
         var place = host.Place.Index;
         var family = _machines[place].Start(
             isCommand ? Supervisor with { Births = [new Birth(Duration.Zero, program)] } : program,
@@ -121,6 +123,8 @@ public sealed class ResourceTable
         process.Tree.Family.IsRampHeld = isHeld;
     }
 
+    internal MachineStrain GetStrain(SimHost worker) => _strains[worker.Place.Index];
+
     internal void OnLookDue(SimHost host, int life)
     {
         _isLooking[host.Place.Index] = false;
@@ -162,6 +166,9 @@ public sealed class ResourceTable
         }
 
         _enforcers[place].Refresh();
+        GetStrain(host).Note(
+            _world.Now, _world.Processes.RunningOn(place), host.Place.Cores,
+            (double)UsedOn(place) / MemoryOf(_world.Plan));
         var options = _world.Plan.Options;
         var rng = Rng.Stream(_world.Plan.Seed, "lost sample", host.Id.Name, (ulong)_looks[place]++);
         if (rng.Chance(options.Workload.LostSamplePerThousand, 1000))

@@ -24,9 +24,9 @@ public sealed class TargetTable
 
     /// <summary>The target of a workflow; null if it sends no requests.</summary>
     public SystemUnderTest? Of(WorkflowSpec workflow) =>
-        workflow.Http is not { } http ? null
+        (workflow.Http?.Url ?? workflow.Tool?.Url) is not { } url ? null
         // Job files also name other hosts.
-        : All.FirstOrDefault(one => http.Url.Contains($"/{one.Plan.Host}", StringComparison.Ordinal))
+        : All.FirstOrDefault(one => url.Contains($"/{one.Plan.Host}", StringComparison.Ordinal))
             ?? All.First();
 
     /// <summary>The counts of all targets for an attempt.</summary>
@@ -39,7 +39,8 @@ public sealed class TargetTable
     {
         if (process.Target is null || process.Machine is not null) return LatencyDigest.Empty;
         var due = process.Behaviour.RequestsAfter(now - process.StartedAt) - process.Load.Requests;
-        return process.Load.Take(Serve(process, due, process.Workflow.Http!.Timeout, now));
+        return process.Load.Take(
+            Serve(process, due, process.Workflow.Http?.Timeout ?? process.Workflow.Timeout, now));
     }
 
     internal TargetResponses Serve(SimProcess process, long requests, Duration timeout, Instant now)

@@ -39,7 +39,8 @@ public sealed class MutantTests
     public void Every_mutant_names_checkers_that_exist()
     {
         var names = AllCheckers.Create().Select(checker => checker.Name).Concat(LoadCheckers.Names)
-            .Concat(SmallProfile.All.SelectMany(profile => profile.Counted)).Append("no-exception").ToList();
+            .Concat(SmallProfile.All.SelectMany(profile => profile.Counted))
+            .Concat(["no-exception", "rebuild-keeps-jobs"]).ToList();
 
         Assert.All(
             MutantShelf.All,

@@ -18,6 +18,7 @@ internal sealed class DispatchHost(DispatchWorld world, NodeId id, Func<NodeId, 
     private Instant _startedAt;
     private long _perMille;
     private int _life;
+    private Instant _armedFor = Instant.Never;
 
     protected override Instant Clock => new((world.Now - _startedAt).Nanoseconds / 1000 * _perMille);
 
@@ -28,6 +29,7 @@ internal sealed class DispatchHost(DispatchWorld world, NodeId id, Func<NodeId, 
     public void Start(BootId boot)
     {
         _life++;
+        _armedFor = Instant.Never;
         _startedAt = world.Now;
         _perMille = world.Rng.Between(970, 1030);
         Start(make(id), (ulong)_life, boot);
@@ -59,6 +61,7 @@ internal sealed class DispatchHost(DispatchWorld world, NodeId id, Func<NodeId, 
         switch (effect)
         {
             case NodeEffect.Send send: world.Deliver(id, send.To, send.Message); break;
+            case NodeEffect.SendDatagram send: world.Deliver(id, send.To, send.Message); break;
             case NodeEffect.Snapshot snapshot: Write(snapshot); break;
             case NodeEffect.StartWorkload start: StartWorkload(start); break;
             case NodeEffect.StopWorkload stop: StopWorkload(stop); break;
@@ -94,12 +97,15 @@ internal sealed class DispatchHost(DispatchWorld world, NodeId id, Func<NodeId, 
     private void Arm()
     {
         var deadline = Node!.NextDeadline;
-        if (deadline == Instant.Never) return;
+        if (deadline == Instant.Never || deadline == _armedFor) return;
+        _armedFor = deadline;
         var life = _life;
         var wait = Duration.Longer(deadline - Clock, Duration.Zero);
         world.After(wait + Duration.FromMicroseconds(wait.Nanoseconds / 20_000 + 1), () =>
         {
-            if (life == _life) TickIfDue();
+            if (life != _life || deadline != _armedFor) return;
+            _armedFor = Instant.Never;
+            TickIfDue();
         });
     }
 

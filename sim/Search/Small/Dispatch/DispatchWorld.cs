@@ -12,20 +12,19 @@ namespace Hyperscale.Det.Sim.Search.Small.Dispatch;
 /// <summary>What goes wrong now and then, for some seconds.</summary>
 internal enum Spell : byte { Loss, Duplicates, Delays, SlowDisks, SlowGate }
 
-/// <summary>One datacenter: a manager and three workers, under a gate that keeps asking.</summary>
+/// <summary>One datacenter: one or three managers and three workers, under a gate that keeps asking.
+/// </summary>
 internal sealed class DispatchWorld : SmallWorld
 {
     public static readonly string[] Counted = [.. DispatchTruth.Counted, AllEnds];
 
     public static readonly NodeId Gate = NodeId.Of("gate-1");
-    public static readonly NodeId Manager = NodeId.Of("east/manager-1");
 
     private const string AllEnds = "all-ends";
     private const string Datacenter = "east";
     private const int JobsMax = 12;
 
     private static readonly Duration Second = Duration.FromSeconds(1);
-    private static readonly Topology Cluster = new("small", [Gate], [new(Datacenter, [Manager])]);
 
     private static readonly ManagerConfig Config =
         ManagerConfig.Default with { SnapshotEveryRecords = 20, ReservationTerm = Second * 15 };
@@ -45,12 +44,16 @@ internal sealed class DispatchWorld : SmallWorld
         Rng = Rng.Stream(seed, "world");
         Truth = new DispatchTruth(this);
         _gate = new ModelGate(this);
-        AddNode(Manager, id => new ManagerNode(id, Datacenter, Cluster, Config));
+        Managers =
+            [.. Enumerable.Range(1, Rng.Pick([1, 3])).Select(i => NodeId.Of($"{Datacenter}/manager-{i}"))];
+        var cluster = new Topology("small", [Gate], [new(Datacenter, Managers)]);
+        foreach (var manager in Managers)
+            AddNode(manager, id => new ManagerNode(id, Datacenter, cluster, Config));
         foreach (var (number, cores) in ((int[])[2, 2, 4]).Index())
         {
             AddNode(
                 NodeId.Of($"{Datacenter}/worker-{number + 1}"),
-                id => new WorkerNode(id, Datacenter, Cluster, WorkerConfig.Default(cores)));
+                id => new WorkerNode(id, Datacenter, cluster, WorkerConfig.Default(cores)));
         }
 
         Offer("time passes", 40, dice => PassUntil(_now + dice.Between(Duration.Zero, Second * 4)));
@@ -63,9 +66,11 @@ internal sealed class DispatchWorld : SmallWorld
 
     public override int Length => 70;
 
-    public override string Settings => "workers with 2, 2 and 4 cores";
+    public override string Settings => $"{Managers.Count} managers; workers with 2, 2 and 4 cores";
 
     public override Instant Now => _now;
+
+    public IReadOnlyList<NodeId> Managers { get; }
 
     public Rng Rng { get; }
 

@@ -86,7 +86,10 @@ internal sealed class ModelGate(DispatchWorld world)
         Send(new Message.SlotResultCommitted(slot, _fence));
     }
 
-    private void Send(Message message) => world.Deliver(DispatchWorld.Gate, DispatchWorld.Manager, message);
+    private void Send(Message message)
+    {
+        foreach (var manager in world.Managers) world.Deliver(DispatchWorld.Gate, manager, message);
+    }
 
     private bool IsAt(SlotKey slot, Stage stage) =>
         _orders[slot.Job] is var order && order.Stage == stage && order.Epoch == slot.Epoch;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Search.Small.Replicas;
 
 namespace Hyperscale.Det.Tests.Core.Foundations.Replication;
@@ -86,6 +87,19 @@ public sealed class VsrOldMessagesTests
         Assert.True(_cluster.Heal());
 
         Assert.Equal(known + 1, _cluster.Nodes[2].Replica!.Incarnation);
+    }
+
+    [Fact]
+    public void A_backup_that_is_followed_in_a_later_view_speaks_again()
+    {
+        CommitAtOneAndTwo();
+        var (backup, outbox) = (_cluster.Nodes[2].Replica!, new Outbox<VsrEffect>());
+        var later = new FollowedView(backup.Group, backup.View + 1, backup.Commit, WantsExit: false);
+
+        backup.Step(new VsrInput.Followed(_cluster.Names[0], later), _cluster.Now, outbox);
+
+        var sent = Assert.IsType<VsrEffect.Send>(Assert.Single(outbox.Effects));
+        Assert.IsType<VsrMessage.PrepareOk>(sent.Message);
     }
 
     [Fact]

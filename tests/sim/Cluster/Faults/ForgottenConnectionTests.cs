@@ -32,14 +32,14 @@ public sealed class ForgottenConnectionTests
         {
             Topology = CalmPlan.Smallest.Topology with { Datacenters = [new PlanDatacenter("dc-a", 3, [2])] },
             FaultsEnd = Second * 30,
-            // With a planned fault, the checkers do not expect a quiet cluster.
-            Faults = [new PlannedFault.Partition(Second * 9, Second * 10, ["client-1"], ["gate-1"], false)],
             Operations = [new PlannedOperation.Submit(Second * 5, 0, job, Watches: true)],
         };
         var world = new World(plan, AllCheckers.Create());
         world.RunUntil(Instant.Zero + (Second * 10));
 
         world.Network.ForgetConnections();
+        // No plan has this fault, so the checkers must be told.
+        foreach (var place in world.Places) world.Faults.Hits.AddOutage(place, place, world.Now + silenceMax);
 
         world.Run();
         return world.Processes.StartedCount;

@@ -78,7 +78,7 @@ public sealed class PlanTests
         Assert.Equal(
             13, plans.SelectMany(plan => plan.Faults).Select(fault => fault.GetType()).Distinct().Count());
         Assert.Equal(
-            5, plans.SelectMany(plan => plan.Operations).Select(one => one.GetType()).Distinct().Count());
+            6, plans.SelectMany(plan => plan.Operations).Select(one => one.GetType()).Distinct().Count());
     }
 
     [Theory]
