@@ -16,7 +16,7 @@ public sealed partial class VsrReplica
         if (node < 0 || node == config.Self) return VsrVerdict.NotMember;
         var changed = suspected.IsSuspect ? _suspects.Add(node) : _suspects.Remove(node);
         if (!changed) return VsrVerdict.Duplicate;
-        if (node != config.PrimaryOf(View)) LeaveViewWithQuorum(now, outbox);
+        if (node != config.PrimaryOf(View)) LeaveViewWithQuorum(heard: null, now, outbox);
         else if (suspected.IsSuspect) WantExit(now, outbox);
         return VsrVerdict.Accepted;
     }
@@ -56,33 +56,31 @@ public sealed partial class VsrReplica
     private VsrVerdict CountExit(int from, Instant now, Outbox<VsrEffect> outbox)
     {
         var isNews = _exits.Add(from);
-        LeaveViewWithQuorum(now, outbox);
+        LeaveViewWithQuorum(heard: from, now, outbox);
         return isNews ? VsrVerdict.Accepted : VsrVerdict.Duplicate;
     }
 
     /// <summary>Leaves the view if a quorum asks to. A primary also leaves if so many ask that it cannot get
     /// a lease, and the others are enough for another view. Otherwise it would lead but never answer a
     /// read.</summary>
-    private void LeaveViewWithQuorum(Instant now, Outbox<VsrEffect> outbox)
+    private void LeaveViewWithQuorum(int? heard, Instant now, Outbox<VsrEffect> outbox)
     {
         var isWish = _wantsExit && _exits.Count >= config.Quorum;
-        if (isWish || (IsPrimary && IsLeaseless)) JoinView(View + 1, now, outbox);
+        if (isWish || (IsPrimary && IsLeaseless(heard))) JoinView(View + 1, now, outbox);
     }
 
-    private bool IsLeaseless
+    /// <param name="heard">Has just spoken. A node that drains is suspected too, but it still votes.</param>
+    private bool IsLeaseless(int? heard)
     {
-        get
+        var (reachable, supporting) = (0, 0);
+        for (var i = 0; i < config.Replicas.Count; i++)
         {
-            var (reachable, supporting) = (0, 0);
-            for (var i = 0; i < config.Replicas.Count; i++)
-            {
-                if (_suspects.Contains(i)) continue;
-                reachable++;
-                if (!_exits.Contains(i)) supporting++;
-            }
-
-            return supporting < config.Quorum && reachable >= config.Quorum;
+            if (_suspects.Contains(i) && i != heard) continue;
+            reachable++;
+            if (!_exits.Contains(i)) supporting++;
         }
+
+        return supporting < config.Quorum && reachable >= config.Quorum;
     }
 
     /// <summary>The view made no progress for too long: ask for the next one.</summary>

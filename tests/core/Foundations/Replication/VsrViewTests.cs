@@ -59,12 +59,24 @@ public sealed class VsrViewTests
     }
 
     [Fact]
-    public void A_primary_that_reaches_too_few_for_another_view_stays_until_it_hears_of_one()
+    public void A_peer_that_is_only_passed_over_counts_for_another_view()
     {
         BeginViewOfOne();
         _cluster.Suspect(1, 2, isSuspect: true);
         _cluster.Suspect(1, 0, isSuspect: true);
+
         _cluster.Wish(1, from: 0);
+
+        Assert.Equal((VsrStatus.ViewChange, 2), (Replica(1).Status, Replica(1).View));
+    }
+
+    [Fact]
+    public void A_primary_that_reaches_too_few_for_another_view_stays_until_it_hears_of_one()
+    {
+        BeginViewOfOne();
+        _cluster.Wish(1, from: 0);
+        _cluster.Suspect(1, 0, isSuspect: true);
+        _cluster.Suspect(1, 2, isSuspect: true);
         Assert.Equal((VsrStatus.Normal, 1), (Replica(1).Status, Replica(1).View));
 
         _cluster.Suspect(1, 0, isSuspect: false);
