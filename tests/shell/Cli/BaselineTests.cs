@@ -94,6 +94,23 @@ public sealed class BaselineTests : IDisposable
         Assert.Equal(expected, code);
     }
 
+    [Theory]
+    [InlineData(1000, ChangeVerdict.WithinNoise)]
+    [InlineData(500, ChangeVerdict.Worse)]
+    public void Polling_runs_of_different_lengths_are_compared_by_their_rates(
+        int completed, ChangeVerdict verdict)
+    {
+        var judged = EarlierRun.Judge(new Baseline(Polling(5, 500).Report!, 0.1m), Polling(10, completed));
+
+        Assert.Equal(verdict, judged.Report!.Baseline!.Verdict);
+
+        static StatusJson Polling(int seconds, int completed) => Run(20).With(report => report with
+        {
+            PlannedSeconds = seconds,
+            Totals = report.Totals with { Iterations = new(completed, 0, 0, 0) { HasPolls = true } },
+        });
+    }
+
     private static StatusJson Judged(StatusJson run) =>
         EarlierRun.Judge(new Baseline(Run(20).Report!, 0.1m), run);
 

@@ -32,6 +32,15 @@ public sealed class MemoryWatchTests
     }
 
     [Fact]
+    public void Many_small_steps_of_a_leak_add_up()
+    {
+        var leak = Steady(2500);
+        for (var size = 2505; size <= 2600; size += 5) leak.Observe(size * MiB, Now);
+
+        Assert.Same(leak, Look(free: 500, Growing(900), leak));
+    }
+
+    [Fact]
     public void A_workload_above_its_own_limit_goes_first()
     {
         var over = Holder(500, Now, limit: 400);

@@ -30,9 +30,11 @@ public sealed class TrialResultTests
     public void Drops_beside_slow_answers_are_a_limit_of_the_target() => Assert.Equal(
         LoadVerdict.Crossed, (Crossed(ThresholdMetric.P95Ms, 900) with { Dropped = 500 }).Verdict);
 
-    [Fact]
-    public void A_crossed_threshold_on_drops_is_a_limit_of_the_generators() => Assert.Equal(
-        GeneratorTrouble.Dropped, (Crossed(ThresholdMetric.Dropped, 101) with { Dropped = 1 }).Trouble);
+    [Theory]
+    [InlineData(ThresholdMetric.Dropped)]
+    [InlineData(ThresholdMetric.DropRate)]
+    public void A_crossed_threshold_on_drops_is_a_limit_of_the_generators(ThresholdMetric metric) =>
+        Assert.Equal(GeneratorTrouble.Dropped, (Crossed(metric, 101) with { Dropped = 1 }).Trouble);
 
     [Fact]
     public void A_target_that_got_no_request_has_crossed_nothing() => Assert.Equal(
