@@ -33,7 +33,7 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
     public override void OnProcessEnded(SimProcess process)
     {
         if (_askedAt.TryGetValue(process.Attempt, out var at))
-            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process, Scope.Node(process.Host)))
+            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process))
                 || World.Now - at <= Within,
                 $"{process.Attempt} ends now; its worker was asked to stop at {at}");
     }
@@ -45,13 +45,13 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
 
         var last = next with { Attempt = next.Attempt - 1 };
         Require(!_askedAt.ContainsKey(last)
-            || IsExcused(World.Processes.Of(last)[^1], Scope.Inside(host.Place.Datacenter)),
+            || IsExcused(World.Processes.Of(last)[^1]),
             $"{next} costs a retry, although it follows a worker that was asked to stop");
     }
 
-    /// <summary>Whether anything else has hit these nodes.</summary>
-    private bool IsExcused(SimProcess process, Scope scope) => HasOlderBuild(process.StartedAt)
-        || (World.Faults.Hits.Between(Harm.Outages, process.StartedAt, World.Now, scope)
+    /// <summary>Whether anything else has hit the worker or its managers.</summary>
+    private bool IsExcused(SimProcess process) => HasOlderBuild(process.StartedAt)
+        || (World.Faults.Hits.Between(Harm.Outages, process.StartedAt, World.Now, Scope.Around(process.Host))
                 .Any(hit => hit.Fault is not PlannedFault.Stop stop || !WorldNames.IsWorker(stop.Node))
             && Excuse(Probe.ExcusedByFault));
 }

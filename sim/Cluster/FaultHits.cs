@@ -51,8 +51,8 @@ internal sealed record Hit(
 /// the jobs that were hit, and for no others.</summary>
 internal sealed class FaultHits(World world)
 {
-    // Pauses between dials, views and retries grow while faults go on.
-    private static readonly Duration AftermathMin = Duration.FromSeconds(10);
+    // A lease must end. Pauses between dials, views and retries grow while faults go on.
+    private static readonly Duration AftermathMin = Duration.FromSeconds(13);
     public static readonly Duration AftermathMax = Duration.FromSeconds(30);
 
     // Outages whose time no plan tells.

@@ -84,6 +84,8 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         if ((older.Count == 0 ? [] : others).Exists(one => IsSurprise(one, slot, from))) return;
         if (processes.Exists(one => IsSurprise(one, from))) return;
         if (!isLate && processes.Exists(one => one.EndedAt <= start && LeftGap(one))) return;
+        var hasPassed = !isLate && older.Exists(one => one.LeftAt > start);
+        if (hasPassed && processes.Exists(one => HasSuccessorAfter(one, start))) return;
         if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
         Require(older.Exists(one => isLate ? MayHaveMissedGap(promise, one) : MayHaveCaughtGap(slot, one)),
             $"{slot.Job} was told at {promise.ToldAt} that it gets cores in {slot.Datacenter} at "
@@ -111,6 +113,12 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         && _processes[stay.Datacenter].Exists(next => next.Attempt.Slot == process.Attempt.Slot
             && next.Workflow.Pause is null && next.Workflow.DependsOn.Contains(process.Attempt.Workflow)
             && next.StartedAt > process.EndedAt + UnderWay);
+
+    /// <summary>Whether a later workflow of its slot was still to come. The plan can only guess whose cores
+    /// it takes.</summary>
+    private bool HasSuccessorAfter(SimProcess process, Instant at) =>
+        World.Processes.Of(process.Attempt.Slot.Job, process.Host.Place.Datacenter)
+            .Any(next => next.StartedAt > at && next.Workflow.DependsOn.Contains(process.Attempt.Workflow));
 
     /// <summary>How far real times may be from planned ones after these starts. A small delay decides whether
     /// a job fits into a gap, so with several starts the order can change too.</summary>

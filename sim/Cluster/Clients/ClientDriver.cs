@@ -96,6 +96,7 @@ public sealed class ClientDriver
                 OnFinalList(response);
                 break;
             case Purpose.Other:
+                if (_isSettling && response is ClientResponse.Unavailable) UndrainAgain(host, open.Request);
                 break;
             default:
                 throw new UnreachableException($"unhandled {open.Purpose}");
@@ -253,6 +254,17 @@ public sealed class ClientDriver
         // A full client answers at once, which ends the watch.
         job.IsBeingWatched = job.Host.IsRunning;
         Ask(job.Host, new ClientRequest.WatchJob(job.Id, job.Revision), Purpose.Watch, operation: -1);
+    }
+
+    /// <summary>A full client can refuse the order, and an operator would not leave the node drained.
+    /// </summary>
+    private void UndrainAgain(SimHost host, ClientRequest request)
+    {
+        if (request is not ClientRequest.GetCluster { Drain: { IsDraining: false, Node: var node } }) return;
+
+        var place = _world.HostOf(node.Name).Place;
+        _world.Faults.Hits.AddOutage(place, place, _world.Now);
+        Later(_world.Now + (AskAgain / 3), "undrain", () => Ask(host, request, Purpose.Other, operation: -1));
     }
 
     private void SettleOn()
