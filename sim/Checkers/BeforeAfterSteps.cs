@@ -94,7 +94,7 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
     // A worker that stands still stops no workload, and leases count by clocks.
     private bool MayOutlastLease(SimProcess load) => Excuses(
         load.Attempt.Slot.Job,
-        IsHit(Harm.Clocks, World.Now, Scope.Gates.And(Scope.Around(load.Host)))
+        IsHit(Harm.Clocks, World.Now, Scope.WayTo(load.Host))
             || IsHit(Harm.Stalls, load.StartedAt, Scope.Node(load.Host)));
 
     protected override void OnStarted(SimProcess process, BeforeAfterJob job)

@@ -16,7 +16,7 @@ public sealed class FaultContained() : Checker("fault-contained", CheckerViews.S
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
         if (request is not ClientRequest.SubmitJob) return;
-        if (IsStormy(Harm.Outages | Harm.Service, Scope.GatesAndClients, out var lone) || lone is null)
+        if (IsStormy(Harm.Failures, Scope.GatesAndClients, out var lone) || lone is null)
             return;
         if (response is ClientResponse.Invalid { Faults: [{ Path: "$.files" } fault, ..] })
             throw Broken($"a job whose files most gates have is refused: {fault.Message}");

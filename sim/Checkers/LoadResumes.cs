@@ -50,8 +50,8 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
     }
 
     // The gap is measured between the managers' stamps of the two starts.
-    private bool MayStartLate(SimProcess process) => IsHit(
-        Harm.Outages | Harm.WallClocks, process.StartedAt, Scope.Around(process.Host), process.StartedAt);
+    private bool MayStartLate(SimProcess process) =>
+        IsHitBesidesStop(Harm.Outages | Harm.WallClocks, process.StartedAt, process.Host, process.StartedAt);
 
     private void Judge(JobStatus job, SlotStatus slot, WorkflowResult result)
     {

@@ -3,8 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
-using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -33,8 +31,7 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
     public override void OnProcessEnded(SimProcess process)
     {
         if (_askedAt.TryGetValue(process.Attempt, out var at))
-            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process))
-                || World.Now - at <= Within,
+            Require(Excuses(process.Attempt.Slot.Job, IsExcused(process)) || World.Now - at <= Within,
                 $"{process.Attempt} ends now; its worker was asked to stop at {at}");
     }
 
@@ -44,14 +41,11 @@ public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Ste
             return;
 
         var last = next with { Attempt = next.Attempt - 1 };
-        Require(!_askedAt.ContainsKey(last)
-            || IsExcused(World.Processes.Of(last)[^1]),
+        Require(!_askedAt.ContainsKey(last) || IsExcused(World.Processes.Of(last)[^1]),
             $"{next} costs a retry, although it follows a worker that was asked to stop");
     }
 
     /// <summary>Whether anything else has hit the worker or its managers.</summary>
     private bool IsExcused(SimProcess process) => HasOlderBuild(process.StartedAt)
-        || (World.Faults.Hits.Between(Harm.Outages, process.StartedAt, World.Now, Scope.Around(process.Host))
-                .Any(hit => hit.Fault is not PlannedFault.Stop stop || !WorldNames.IsWorker(stop.Node))
-            && Excuse(Probe.ExcusedByFault));
+        || IsHitBesidesStop(Harm.Outages, process.StartedAt, process.Host, World.Now);
 }

@@ -39,7 +39,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
         foreach (var group in groups)
         {
             var scope = Scope.Around(group.First().Host);
-            if (World.Now < Formed || IsStormy(Harm.Outages | Harm.Service, scope, out var fault))
+            if (World.Now < Formed || IsStormy(Harm.Failures, scope, out var fault))
             {
                 _led.Remove(group.Key);
                 foreach (var (member, _) in group) _owed.Remove((member.Place.Index, group.Key.Group));

@@ -27,7 +27,7 @@ public sealed class StopsWithoutGate()
     {
         if (message is not Message.AttemptFinished finished) return;
         var job = finished.Attempt.Slot.Job;
-        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), Scope.Gates.And(Scope.Around(host))))) return;
+        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), Scope.WayTo(host)))) return;
         Require(finished.Outcome.Reason != CauseTexts.DescribeNoGate(host.Place.Datacenter),
             $"{finished.Attempt} is stopped for lack of a gate, and all gates are well");
     }

@@ -61,12 +61,12 @@ public sealed partial class TrueDecisions()
         Require(
             job.Slots[^1].Moved is not null || NumberIn(BestEffortLine(), told) == (isWhole ? 0 : completed),
             $"{job.Id} completed in {completed} of {job.Slots.Count} datacenters, and tells: {told}");
-        if (!Excuses(job.Id, IsHit(Harm.Outages | Harm.Service | Harm.Settings, asked, Scope.Cluster)))
+        if (!Excuses(job.Id, IsHit(Harm.Failures | Harm.Settings, asked, Scope.Cluster)))
             JudgePlaces(job, told);
         if (!isWhole) return;
 
         var mayLoseStarts = job.Slots.Any(
-            slot => IsHit(Harm.Outages | Harm.Service, asked, Scope.Inside(slot.Datacenter)));
+            slot => IsHit(Harm.Failures, asked, Scope.Inside(slot.Datacenter)));
         JudgeRetries(job, processes, told, isCalm: !Excuses(job.Id, mayLoseStarts));
         var mayLoseSamples = processes.Exists(one =>
             IsHit(Harm.Outages | Harm.MonotonicClocks, one.StartedAt, Scope.Around(one.Host), one.EndedAt));

@@ -73,9 +73,9 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
         var blamed = BlamedIn(cluster);
         foreach (var node in cluster.Nodes!)
         {
-            var scope = Scope.Gates.And(Scope.Around(World.HostOf(node.Id))).WithOuterPaths();
+            var scope = Scope.WayTo(World.HostOf(node.Id)).WithOuterPaths();
             var hasExcuse =
-                IsHit(Harm.Outages | Harm.Service | Harm.Clocks, askedAt, scope) || HasOlderBuild(askedAt);
+                IsHit(Harm.Failures | Harm.Clocks, askedAt, scope) || HasOlderBuild(askedAt);
             Require(ExcusesNodes(hasExcuse) || !blamed.Contains(node),
                 $"nothing is wrong, and {cluster.Gate} says that {node.Id} is {node.State}");
         }

@@ -41,7 +41,7 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
             var whyNot = node.WhyNotReady(one.LocalNow);
             if (whyNot is null) JudgeReady(one);
             if (HasShortLogs && one.Replicas.Any(replica => replica.Status == VsrStatus.CatchingUp)) continue;
-            if (IsStormy(Harm.Outages | Harm.Service, Scope.Around(one), out var fault)) continue;
+            if (IsStormy(Harm.Failures, Scope.Around(one), out var fault)) continue;
 
             Require(
                 whyNot is null || fault is not null || World.Now < Formed, $"nothing is wrong, and {whyNot}");

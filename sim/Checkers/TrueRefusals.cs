@@ -66,7 +66,7 @@ public sealed class TrueRefusals()
             _calls.GetValueOrDefault((to, answer.CallId))?.Refusal =
                 $"{host.Id} at {World.Now}: {answer.Response}";
         if (message is Message.ClientAnswer { Response: var response }
-            && !ExcusesNodes(IsHit(Harm.Outages | Harm.Service | Harm.Settings, World.Now, Scope.Cluster)
+            && !ExcusesNodes(IsHit(Harm.Failures | Harm.Settings, World.Now, Scope.Cluster)
                 || HasOlderBuild(World.Now))
             && response is ClientResponse.Unavailable refusal)
             Require(

@@ -59,13 +59,12 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     }
 
     private bool IsDisturbed(SimHost host, Instant from) => ExcusesNodes(
-        IsHit(Harm.Outages | Harm.Service, from, Scope.Inside(host.Place.Datacenter)) || HasOlderBuild(from));
+        IsHit(Harm.Failures, from, Scope.Inside(host.Place.Datacenter)) || HasOlderBuild(from));
 
     // A worker needs no other node to measure its workloads.
     private bool IsDisturbed(AttemptKey attempt) => World.Processes.Of(attempt) is not [.., var process]
         || Excuses(attempt.Slot.Job, HasOlderBuild(process.StartedAt)
-            || IsHit(Harm.Outages | Harm.Service | Harm.MonotonicClocks, process.StartedAt, Scope.Node(
-                process.Host)));
+            || IsHit(Harm.Failures | Harm.MonotonicClocks, process.StartedAt, Scope.Node(process.Host)));
 
     // The guard gets no more samples then.
     private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;

@@ -10,7 +10,7 @@ public sealed class TrueStrain() : Checker("true-strain", CheckerViews.Sent)
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is not Message.WorkerHeartbeat { Resources: { } report }) return;
-        if (ExcusesNodes(IsHit(Harm.Outages | Harm.Service, World.Now, Scope.Node(host)))) return;
+        if (ExcusesNodes(IsHit(Harm.Failures, World.Now, Scope.Node(host)))) return;
 
         var strain = World.Processes.GetStrain(host);
         Require(report.OverBudget is null || strain.WasNearLimit(World.Now),

@@ -110,6 +110,13 @@ public abstract class Checker(string name, CheckerViews views)
             .Any(hit => hit.Fault?.Family != family)
         && Excuse(Probe.ExcusedByFault);
 
+    /// <summary>Whether such a fault has hit the worker or its managers. An orderly stop of the worker is no
+    /// excuse.</summary>
+    private protected bool IsHitBesidesStop(Harm harm, Instant from, SimHost worker, Instant until) =>
+        World.Faults.Hits.Between(harm, from, until, Scope.Around(worker))
+            .Any(hit => hit.Fault is not PlannedFault.Stop stop || !WorldNames.IsWorker(stop.Node))
+        && Excuse(Probe.ExcusedByFault);
+
     /// <summary>How much of the time since then such faults have taken. A rule adds it to its
     /// bound.</summary>
     private protected Duration HitFor(Harm harm, Instant from, Scope scope)
@@ -124,7 +131,7 @@ public abstract class Checker(string name, CheckerViews views)
         return time;
     }
 
-    /// <summary>Whether more than one simple fault hits these nodes now. That counts as an excuse.</summary>
+    /// <summary>Whether these nodes have worse than one simple fault. That counts as an excuse.</summary>
     /// <param name="lone">The simple fault, if there is only that one.</param>
     private protected bool IsStormy(Harm harm, Scope scope, out PlannedFault? lone)
     {

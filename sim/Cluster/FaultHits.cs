@@ -32,7 +32,9 @@ internal enum Harm : byte
     /// <summary>A node runs and answers, but refuses work, does it badly or tells wrong numbers.</summary>
     Service = 128,
 
-    Nodes = Outages | Noise | Service,
+    Failures = Outages | Service,
+
+    Nodes = Failures | Noise,
 
     Clocks = WallClocks | MonotonicClocks,
 
@@ -59,7 +61,6 @@ internal sealed class FaultHits(World world)
     private readonly List<Hit> _seen = [];
     private (Plan? Plan, Instant AllUpAt) _madeFor;
     private List<Hit> _all = [];
-    private (List<Hit> Hits, Instant Until)? _unfinished;
 
     /// <summary>Earliest first.</summary>
     public List<Hit> All
@@ -72,22 +73,8 @@ internal sealed class FaultHits(World world)
         }
     }
 
-    // Most checks ask about the present, and a run has hundreds of hits.
-    private List<Hit> Unfinished
-    {
-        get
-        {
-            var all = All;
-            if (_unfinished is { } known && world.Now <= known.Until) return known.Hits;
-
-            var hits = all.FindAll(hit => hit.Until >= world.Now);
-            _unfinished = (hits, hits.Select(hit => hit.Until).Append(Instant.Never).Min());
-            return hits;
-        }
-    }
-
     public IEnumerable<Hit> Between(Harm harm, Instant from, Instant until, Scope scope) =>
-        (from < world.Now ? All : Unfinished).TakeWhile(hit => hit.At <= until)
+        All.TakeWhile(hit => hit.At <= until)
             .Where(hit => (hit.Harm & harm) != Harm.None && hit.Until >= from && scope.IsHitBy(hit));
 
     /// <summary>The fault that hits these nodes now, if it is simple and no other has met it.</summary>
@@ -112,7 +99,6 @@ internal sealed class FaultHits(World world)
         var hit = new Hit(Harm.Outages, world.Now, AddAftermath(world.Now, end), [from], [to]);
         All.Insert(All.FindLastIndex(one => one.At <= hit.At) + 1, hit);
         _seen.Add(hit);
-        _unfinished = null;
     }
 
     public void OnProcessEnded(SimHost host)
@@ -123,7 +109,7 @@ internal sealed class FaultHits(World world)
             // A process that stands still stops later than planned.
             .Max(fault => fault is PlannedFault.Stop stop && host.HamperedUntil > Instant.Zero + stop.At
                 ? stop.Restart
-                : RestartAfterAmbush(fault));
+                : FindDelayedRestart(fault));
         if (restart is null) return;
 
         var (end, healed) = (world.Now + restart.Value, Instant.Zero + world.Plan.FaultsEnd);
@@ -132,7 +118,7 @@ internal sealed class FaultHits(World world)
 
     /// <summary>Null unless the fault waits for its moment. Such a fault hits only when it ends a
     /// process.</summary>
-    private static Duration? RestartAfterAmbush(PlannedFault fault) => fault switch
+    private static Duration? FindDelayedRestart(PlannedFault fault) => fault switch
     {
         PlannedFault.Crash { Point: not CrashPoint.Anywhere } crash => crash.Restart,
         PlannedFault.DiskError error => error.Restart,
@@ -148,7 +134,6 @@ internal sealed class FaultHits(World world)
     {
         var plan = world.Plan;
         _madeFor = (plan, world.Faults.AllUpAt);
-        _unfinished = null;
         _all =
         [
             .. plan.Options.Families.SelectMany(HitsOf)
@@ -177,7 +162,7 @@ internal sealed class FaultHits(World world)
     private IEnumerable<Hit> HitsOf(PlannedFault fault)
     {
         // A slow target must not affect the cluster.
-        if (fault is PlannedFault.SlowTarget || RestartAfterAmbush(fault) is not null) yield break;
+        if (fault is PlannedFault.SlowTarget || FindDelayedRestart(fault) is not null) yield break;
 
         var at = Instant.Zero + fault.At;
         var until = AddAftermath(at, EndOf(fault));

@@ -19,8 +19,8 @@ internal sealed class Scope(Predicate<NodePlace> contains, bool hasOuterPaths = 
     /// <summary>A datacenter and the gates.</summary>
     public static Scope WayTo(string datacenter) => Gates.And(Inside(datacenter));
 
-    public static Scope Managers(string datacenter) =>
-        new(place => place.Role == NodeRole.Manager && place.Datacenter == datacenter);
+    /// <summary>A node, its managers and the gates.</summary>
+    public static Scope WayTo(SimHost host) => Gates.And(Around(host));
 
     public static Scope Node(SimHost host) => new(place => place.Index == host.Place.Index);
 
@@ -28,14 +28,17 @@ internal sealed class Scope(Predicate<NodePlace> contains, bool hasOuterPaths = 
     public static Scope Around(SimHost host) =>
         host.Place.Role == NodeRole.Gate ? Gates : Managers(host.Place.Datacenter).And(Node(host));
 
-    public Scope And(Scope other) => new(place => contains(place) || other.Contains(place));
-
     /// <summary>Also the paths to other nodes. A leader that does not reach those hands over.</summary>
     public Scope WithOuterPaths() => new(contains, hasOuterPaths: true);
 
     public bool IsHitBy(Hit hit) => hasOuterPaths
         ? hit.From.Exists(contains) || hit.To.Exists(contains)
         : hit.From.Exists(contains) && hit.To.Exists(contains);
+
+    private static Scope Managers(string datacenter) =>
+        new(place => place.Role == NodeRole.Manager && place.Datacenter == datacenter);
+
+    private Scope And(Scope other) => new(place => contains(place) || other.Contains(place));
 
     private bool Contains(NodePlace place) => contains(place);
 }

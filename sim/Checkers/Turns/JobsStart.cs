@@ -60,9 +60,9 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         _lookedAt = World.Now;
         // An earlier release has other rules.
         var isOlder = HasOlderBuild(World.Now);
-        var hasExcuse = isOlder || IsHit(Harm.Outages | Harm.Service, World.Now, Scope.Cluster);
+        var hasExcuse = isOlder || IsHit(Harm.Failures, World.Now, Scope.Cluster);
         var waiting = Unstarted.Where(job => !Excuses(job.Id, hasExcuse)).ToList();
-        if (isOlder || IsHit(Harm.Outages | Harm.Service, World.Now, Scope.Gates)) _hasRoomSince = [];
+        if (isOlder || IsHit(Harm.Failures, World.Now, Scope.Gates)) _hasRoomSince = [];
         else Look(waiting);
     }
 
@@ -108,7 +108,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     /// <summary>After a fault, a workflow may also wait for a gate.</summary>
     private bool WaitsOnlyForCores(Waiter waiter, string datacenter) => waiter.IsGranted
         ? !Excuses(
-            waiter.Job.Id, IsHit(Harm.Outages | Harm.Service, waiter.Job.SeenAt, Scope.WayTo(datacenter)))
+            waiter.Job.Id, IsHit(Harm.Failures, waiter.Job.SeenAt, Scope.WayTo(datacenter)))
         : !waiter.HasFailed && !IsDisturbed(
             waiter.Job.Id, Harm.Workloads | Harm.Settings, waiter.Job.SeenAt, Scope.WayTo(datacenter));
 

@@ -74,8 +74,9 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
             .Where(one => one.StartedAt < start && one.EndedAt >= from).ToList();
         var since = others.Append(slot).Select(one => one.Job.SeenAt)
             .Concat(processes.Select(one => FirstAsked(one.Attempt.Slot.Job))).Min();
-        if (IsDisturbed(slot.Job.Id, Harm.Workloads | Harm.Clocks, since, Scope.WayTo(
-            slot.Datacenter), until: start) || error <= Slack) return;
+        var scope = Scope.WayTo(slot.Datacenter);
+        if (IsDisturbed(slot.Job.Id, Harm.Workloads | Harm.Clocks, since, scope, until: start)) return;
+        if (error <= Slack) return;
 
         var older = others.Where(one => one.Job.Submitted <= slot.Job.Submitted).ToList();
         // A manager plans only for so many jobs, and estimates the rest roughly.

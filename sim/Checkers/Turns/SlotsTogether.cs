@@ -33,7 +33,7 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove(job);
             var needed = DatacentersFor(job);
-            if (Excuses(job, IsHit(Harm.Outages | Harm.Service | Harm.Settings, beginning.At, Scope.Cluster)
+            if (Excuses(job, IsHit(Harm.Failures | Harm.Settings, beginning.At, Scope.Cluster)
                 || HasOlderBuild(FirstAsked(job)))) continue;
             Require(beginning.Datacenters.Count >= needed || IsOver(job) || HasLostRace(beginning),
                 $"{job} began at {beginning.At} in {string.Join(" and ", beginning.Datacenters)} alone; "

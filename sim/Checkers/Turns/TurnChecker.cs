@@ -80,7 +80,7 @@ public abstract class TurnChecker(string name)
     /// <param name="harm">What else excuses the rule.</param>
     private protected bool IsDisturbed(
         JobId job, Harm harm, Instant from, Scope scope, Instant? until = null) =>
-        Excuses(job, IsHit(Harm.Outages | Harm.Service | harm, from, scope, until) || HasOlderBuild(from));
+        Excuses(job, IsHit(Harm.Failures | harm, from, scope, until) || HasOlderBuild(from));
 
     /// <summary>When a process last ended in a datacenter.</summary>
     private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);

@@ -3,7 +3,7 @@ using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 
-/// <summary>More jobs, once the cluster has got over its faults. No rule excuses them, so they show what a
+/// <summary>More jobs, once the cluster has got over its faults. No outage excuses them, so they show what a
 /// fault has left behind, such as cores that nobody frees.</summary>
 internal static class LateJobs
 {

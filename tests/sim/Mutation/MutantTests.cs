@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Search.Profiles;
@@ -40,7 +41,7 @@ public sealed class MutantTests
     {
         var names = AllCheckers.Create().Select(checker => checker.Name).Concat(LoadCheckers.Names)
             .Concat(SmallProfile.All.SelectMany(profile => profile.Counted))
-            .Concat(["no-exception", "rebuild-keeps-jobs"]).ToList();
+            .Concat(["no-exception", ClusterRebuild.Rule]).ToList();
 
         Assert.All(
             MutantShelf.All,
