@@ -33,14 +33,15 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
         var job = last.Attempt.Slot.Job;
         foreach (var earlier in result.Earlier.Where(one => one.IsResumed && last.Workflow.WarmUp is null))
         {
-            if (FindProcess(earlier.Attempt) is not { } cut
-                || FindProcess(earlier.Attempt + 1) is not { } next)
+            // The first entry stands for all attempts up to its number.
+            var from = earlier.Attempt == result.Earlier[0].Attempt ? 1 : earlier.Attempt;
+            if (FindProcess(from) is not { } cut || FindProcess(earlier.Attempt + 1) is not { } next)
                 continue;
             if (Excuses(job, MayStartLate(cut) || MayStartLate(next))) continue;
 
-            // A workload that hangs after its duration makes no load.
-            var gap =
-                next.StartedAt - cut.StartedAt - Duration.Shorter(earlier.Stats.Ran, cut.Workflow.Duration);
+            // The numbers begin after the warm-up. A workload that hangs after its duration makes no load.
+            var ran = earlier.Stats.Ran + (cut.Workflow.WarmUp ?? Duration.Zero);
+            var gap = next.StartedAt - cut.StartedAt - Duration.Shorter(ran, cut.Workflow.Duration);
             Require(earlier.Gap > gap - StartsWithin && earlier.Gap < gap + StartsWithin,
                 $"{last.Attempt} tells a gap of {earlier.Gap} after attempt {earlier.Attempt}; it was {gap}");
         }

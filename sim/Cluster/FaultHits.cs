@@ -62,6 +62,10 @@ internal sealed class FaultHits(World world)
     private (Plan? Plan, Instant AllUpAt) _madeFor;
     private List<Hit> _all = [];
 
+    /// <summary>Whether a search holds messages and syncs back until the world heals. Set it before the
+    /// run.</summary>
+    public bool AreEventsHeld { get; set; }
+
     /// <summary>Earliest first.</summary>
     public List<Hit> All
     {
@@ -141,6 +145,7 @@ internal sealed class FaultHits(World world)
                 .Concat(plan.Faults.Where(fault => fault.At < plan.FaultsEnd).SelectMany(HitsOf))
                 .Concat(_seen).OrderBy(hit => hit.At),
         ];
+        if (AreEventsHeld) _all.Insert(0, HitAll(Harm.Outages, Instant.Zero + plan.FaultsEnd + AftermathMax));
     }
 
     private Hit HitAll(Harm harm, Instant until) =>

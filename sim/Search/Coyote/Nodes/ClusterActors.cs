@@ -43,6 +43,7 @@ internal sealed class ClusterActors : ActorWorld
         {
             Distort = bug is null ? null : (host, input) => bug.Distort(host, input, told.By(host)),
         };
+        _world.Faults.Hits.AreEventsHeld = true;
         _busyUntil = Instant.Zero + ClusterProgram.Formed;
         _world.RunUntil(_busyUntil - (WaitingEvents.Hop / 2));
         var usual = program.Orders;
