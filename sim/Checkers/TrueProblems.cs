@@ -4,13 +4,14 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>With one fault, <c>status --cluster</c> soon names the node that has it, and blames nobody
-/// else. A datacenter that has lost most of its managers never looks well. A certificate is a problem if
+/// else. A datacenter that has lost most of its managers has no leader. A certificate is a problem if
 /// it ends soon, and only then.</summary>
 public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps)
 {
@@ -54,7 +55,10 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
             });
         foreach (var datacenter in cluster.Datacenters.Where(one => HasNoQuorum(one.Name, askedAt)))
         {
-            Require(datacenter.IsProblem || datacenter.State == NodeJson.Unknown,
+            // Under other faults, the gate may still have the last word of a leader that had its quorum.
+            var mayBeLate = IsHitBesides(FaultFamily.Crash, askedAt, Scope.WayTo(datacenter.Name));
+            Require(datacenter.State is ClusterProblems.NoLeader or ClusterProblems.Gone or NodeJson.Unknown
+                || (datacenter.IsProblem && mayBeLate),
                 $"{cluster.Gate} says that {datacenter.Name} is {datacenter.State}; most managers are down");
         }
 

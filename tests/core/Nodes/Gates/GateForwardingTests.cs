@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -167,6 +168,19 @@ public sealed class GateForwardingTests
         Answer(call, new ClientResponse.Unavailable("too many requests", Duration.FromSeconds(1)));
 
         Assert.IsType(told, Assert.Single(_bench.Replies));
+    }
+
+    [Fact]
+    public void A_job_is_not_called_invalid_while_an_earlier_try_can_still_make_it()
+    {
+        _bench.Ask(new ClientRequest.SubmitJob(Specs.Job(), IdempotencyKey.Of("ci", 1, 1)));
+        _bench.When(new NodeInput.PeerLost(_owner));
+        _bench.Forget();
+        _bench.Pass(_bench.Config.ResendInterval);
+
+        Answer(Call(_bench.History), new ClientResponse.Invalid([new("cores", "no worker is so large")]));
+
+        Assert.Equal([new ClientResponse.OutcomeUnknown("no worker is so large")], _bench.Replies);
     }
 
     [Fact]
