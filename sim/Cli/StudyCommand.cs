@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Hyperscale.Det.Sim.Studies.Day;
 using Hyperscale.Det.Sim.Studies.Routing;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -9,7 +10,27 @@ internal static class StudyCommand
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
     public static Command Create() =>
-        new("study", "Compares policies and rules on simulated clusters.") { Routing(), Rules() };
+        new("study", "Compares policies and rules on simulated clusters.") { Day(), Routing(), Rules() };
+
+    private static Command Day()
+    {
+        var seed = SeedOption("The first day.");
+        var seeds = SimCommands.NumberOption("--seeds", 3, "How many days.", 1, 10_000);
+        var command = new Command("day", "Measures what each decision gains on an ordinary day.")
+        {
+            seed, seeds,
+        };
+        command.SetAction(parsed =>
+        {
+            var study = new DayStudy(
+                parsed.GetValue(seed), parsed.GetValue(seeds), DayStudy.HoursMax,
+                (ended, all) => Console.Error.WriteLine($"{ended} of {all} runs have ended"));
+            Console.Write(study.ToTable());
+            foreach (var alarm in study.FalseAlarms) Console.WriteLine($"false alarm: {alarm}");
+            return SimCommands.Ok;
+        });
+        return command;
+    }
 
     private static Command Routing()
     {
@@ -55,11 +76,7 @@ internal static class StudyCommand
     /// <summary>Adds the options that all studies have. Returns how to read them.</summary>
     private static Func<ParseResult, (StudyOptions Options, int Seeds)> AddOptions(Command command)
     {
-        var seed = new Option<ulong>("--seed")
-        {
-            Description = "Of the jobs and the network.",
-            DefaultValueFactory = _ => 1,
-        };
+        var seed = SeedOption("Of the jobs and the network.");
         var standard = new StudyOptions(Seed: 1);
         var jobs = SimCommands.NumberOption(
             "--jobs", standard.Jobs, "Jobs of each run.", StudyOptions.JobsMin, StudyOptions.JobsMax);
@@ -76,6 +93,9 @@ internal static class StudyCommand
             new(parsed.GetValue(seed), parsed.GetValue(jobs), parsed.GetValue(scale), parsed.GetValue(load)),
             parsed.GetValue(seeds));
     }
+
+    private static Option<ulong> SeedOption(string description) =>
+        new("--seed") { Description = description, DefaultValueFactory = _ => 1 };
 
     private static Action<long, long> Progress()
     {

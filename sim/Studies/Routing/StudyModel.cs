@@ -48,9 +48,6 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
     /// <summary>How many workers share the cores of each datacenter.</summary>
     public const int Workers = 4;
 
-    /// <summary>By how much a message may exceed half the round trip.</summary>
-    public const int JitterPercent = 15;
-
     /// <summary>Arrivals in the middle of a surge, in percent of normal.</summary>
     public const int SurgePercent = 150;
 

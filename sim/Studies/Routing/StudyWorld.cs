@@ -1,35 +1,39 @@
+using System.Diagnostics;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
-using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Studies.Hosts;
 
 namespace Hyperscale.Det.Sim.Studies.Routing;
 
-/// <summary>One run of the study: real gates, managers and workers.</summary>
-/// <remarks><see cref="World"/> also encodes messages, writes logs and runs checkers. A study needs many
-/// times as many jobs, so it leaves these out.</remarks>
-internal sealed class StudyWorld
+/// <summary>One run of the routing study. Disks take no time, and workloads only wait. Scenarios disturb the
+/// way between the gates and the affected datacenter.</summary>
+internal sealed class StudyWorld : StudyCluster
 {
+    // Within a datacenter.
+    private const int LocalRttMs = 1;
+
     // Longer than any job with its deadline. A job may wait for a day, and the run must end before that.
     private static readonly Duration StuckAfter = Duration.FromMinutes(10);
 
-    private readonly EventHeap _events = new();
-    private readonly Dictionary<NodeId, StudyHost> _hosts = [];
+    private readonly SortedDictionary<AttemptKey, (int Cores, Instant Since)> _workloads = [];
     private readonly RoutingPolicy _policy;
-    private long _sequence;
 
     /// <param name="onEnded">Called for each job that ends.</param>
-    public StudyWorld(StudyModel model, RoutingPolicy policy, Action onEnded)
+    public StudyWorld(StudyModel model, RoutingPolicy policy, Action onEnded) : base(model.Seed)
     {
         (Model, _policy) = (model, policy);
         Log = new StudyLog(model);
-        Network = new StudyNetwork(this);
         Users = new StudyUsers(this, policy, onEnded);
-        foreach (var (region, gate) in StudyModel.Cluster.Gates.Index())
-            Add(new GateNode(gate, StudyModel.Cluster, model.Options.Gate), region, Instant.Zero);
+        var (cluster, config) = (StudyModel.Cluster, model.Options.Gate);
+        foreach (var (region, gate) in cluster.Gates.Index())
+            Add(gate, () => new GateNode(gate, cluster, config), region, Instant.Zero, isGate: true);
         for (var place = 0; place < StudyModel.Places.Count; place++) AddDatacenter(place);
     }
 
@@ -37,59 +41,82 @@ internal sealed class StudyWorld
 
     public StudyLog Log { get; }
 
-    public StudyNetwork Network { get; }
-
     public StudyUsers Users { get; }
-
-    public Instant Now { get; private set; } = Instant.Zero;
 
     /// <summary>Runs until every job has ended or is stuck.</summary>
     public StudyMeasures Run()
     {
         Users.Start();
         var lastArrival = Model.LastArrival;
-        while (Users.Open > 0 && Now < Instant.Later(lastArrival, Users.LastEnd) + StuckAfter)
-        {
-            var next = _events.Take(out var at);
-            Now = at;
-            next.Fire();
-        }
-
-        foreach (var host in _hosts.Values) host.CheckInvariants();
+        RunWhile(() => Users.Open > 0 && Now < Instant.Later(lastArrival, Users.LastEnd) + StuckAfter);
         return Log.Measures(_policy) with { Stuck = Users.Open };
     }
 
-    public StudyHost HostOf(NodeId node) => _hosts[node];
+    public override void CarryOut(StudyHost host, NodeEffect effect)
+    {
+        switch (effect)
+        {
+            case NodeEffect.Reply reply: Users.OnReply(reply.RequestId, reply.Response); break;
+            case NodeEffect.StartWorkload start: Run(host, start.Attempt, start.Workflow); break;
+            case NodeEffect.StopWorkload stop: At(Now, () => Exit(host, stop.Attempt, exitCode: null)); break;
+            case NodeEffect.Emit emit:
+                if (host.IsGate) Users.OnTold(emit.Event);
+                break;
+            default: throw new UnreachableException($"unhandled {effect}");
+        }
+    }
 
-    public void At(Instant at, Action fire) =>
-        _events.Add(at, 0, ++_sequence, new PlainEvent(SimEvent.World, 0, "study", fire));
+    protected override long? FindRttMs(StudyHost from, StudyHost to, Message message)
+    {
+        if (from.IsGate && to.IsGate) return StudyModel.GateRttMs(from.Site, to.Site);
+        if (!from.IsGate && !to.IsGate) return LocalRttMs;
+        var (gate, place) = from.IsGate ? (from.Site, to.Site) : (to.Site, from.Site);
+        var rttMs = StudyModel.RttMs(gate, place);
+        if (place != StudyModel.Affected) return rttMs;
+        return Model.Scenario switch
+        {
+            RoutingScenario.Slow when Now >= Model.ChangeAt => rttMs + 200,
+            RoutingScenario.Heal when Now >= Model.ChangeAt && Now < Model.HealAt => rttMs + 200,
+            RoutingScenario.Unsteady when Model.IsBadSpell(Now) => rttMs + 2000,
+            RoutingScenario.Flapping when Model.IsBadSpell(Now) => null,
+            RoutingScenario.Jittery => rttMs + NetworkRng.Below(400),
+            RoutingScenario.Overloaded when message is ISlotCommand && NetworkRng.Below(2) == 0 => null,
+            _ => rttMs,
+        };
+    }
+
+    private void Run(StudyHost worker, AttemptKey attempt, WorkflowSpec workflow)
+    {
+        _workloads.Add(attempt, (workflow.Cores, Now));
+        var job = Users.OnRuns(attempt.Slot.Job, worker.Site);
+        var percent = Rng.Stream(Seed, "study-own", n: (ulong)job.Number).Between(80, 120);
+        var end = Now + (StudyModel.OwnOverhead * percent / 100) + workflow.Duration;
+        At(end, () => Exit(worker, attempt, exitCode: 0));
+    }
+
+    private void Exit(StudyHost worker, AttemptKey attempt, int? exitCode)
+    {
+        if (!_workloads.Remove(attempt, out var workload)) return;
+        Log.Held(worker.Site, workload.Cores, workload.Since, Now);
+        worker.Step(new NodeInput.WorkloadExited(attempt, exitCode, AttemptStats.None, default, null));
+    }
 
     private void AddDatacenter(int place)
     {
         var (cluster, config) = (StudyModel.Cluster, ManagerConfig.Default);
         var (name, managers) = cluster.Datacenters[place];
         // So that datacenters do not send their heartbeats together.
-        var phase = Rng.Stream(Model.Seed, "study-start", name).Below(config.HeartbeatInterval.Nanoseconds);
+        var phase = Rng.Stream(Seed, "study-start", name).Below(config.HeartbeatInterval.Nanoseconds);
         var worker = WorkerConfig.Default(Model.CoresOf(place) / StudyModel.Workers);
-        IEnumerable<INode> nodes =
-        [
-            .. managers.Select(manager => new ManagerNode(manager, name, cluster, config)),
-            .. Enumerable.Range(1, StudyModel.Workers)
-                .Select(n => new WorkerNode(NodeId.Of($"{name}/w-{n}"), name, cluster, worker)),
-        ];
-        foreach (var node in nodes)
+        foreach (var id in managers) AddNode(id, () => new ManagerNode(id, name, cluster, config));
+        foreach (var id in Enumerable.Range(1, StudyModel.Workers).Select(n => NodeId.Of($"{name}/w-{n}")))
+            AddNode(id, () => new WorkerNode(id, name, cluster, worker));
+
+        void AddNode(NodeId id, Func<INode> create)
         {
-            var host = Add(node, place, new Instant(phase));
+            var host = Add(id, create, place, new Instant(phase));
             if (Model.Scenario == RoutingScenario.Failing && place == StudyModel.Affected)
                 At(Model.ChangeAt, host.Crash);
         }
-    }
-
-    private StudyHost Add(INode node, int site, Instant startAt)
-    {
-        var host = new StudyHost(this, node, site);
-        _hosts.Add(node.Id, host);
-        At(startAt, host.Start);
-        return host;
     }
 }

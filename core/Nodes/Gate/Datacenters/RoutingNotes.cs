@@ -21,6 +21,10 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
            select left.Datacenter,
     ];
 
+    /// <summary>The datacenter that the job would have got if nothing was learned; null if it has got it.
+    /// </summary>
+    public string? Delaying => Others.FirstOrDefault(WouldWinUnlearned).Datacenter;
+
     private IEnumerable<DatacenterRoutingScore> Others =>
         decision.Ranking.Where(score => !chosen.Contains(score.Datacenter));
 
@@ -57,7 +61,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
     {
         var learned = decision.Ranking.Where(score => score.ObservedConfidence > 0).ToList();
         if (learned.Count == 0) yield break;
-        var beaten = Others.FirstOrDefault(WouldWinUnlearned).Datacenter;
+        var beaten = Delaying;
         if (beaten is null && !withUnused) yield break;
 
         var times = learned.OrderByDescending(score => score.Datacenter == beaten).Take(LearnedMax)
