@@ -6,7 +6,7 @@ public static class LoadTest
     /// <summary>Runs the job to its end, writes its reports, and throws unless it passed.</summary>
     /// <remarks>The job gets <c>errorRate &lt; 0.01</c>, unless it has a threshold on the <c>errorRate</c>
     /// of the whole job.</remarks>
-    /// <param name="cancellationToken">Also cancels the job, so that its load ends.</param>
+    /// <param name="cancellationToken">Also cancels the job if this call has made it.</param>
     /// <exception cref="JobNotPassedException">The job ended with another conclusion.</exception>
     /// <exception cref="HyperscaleException">The job could not run, or its result is unknown.</exception>
     public static async Task<JobResult> RunAsync(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 
@@ -66,6 +67,22 @@ public readonly partial record struct IdempotencyKey : IComparable<IdempotencyKe
         if (!IsPrintable(text) || text[0] == ' ' || text[^1] == ' ') return false;
         key = new IdempotencyKey(text);
         return true;
+    }
+
+    /// <summary>The text inside the quotes if all of it is one string of RFC 8941, as the standard for the
+    /// header wants. Any other text stays as it is.</summary>
+    public static string Unquote(string text)
+    {
+        if (text is not ['"', _, .., '"']) return text;
+        var inside = new StringBuilder();
+        for (var at = 1; at < text.Length - 1; at++)
+        {
+            if (text[at] == '"') return text;
+            if (text[at] == '\\' && (++at == text.Length - 1 || text[at] is not ('"' or '\\'))) return text;
+            inside.Append(text[at]);
+        }
+
+        return inside.ToString();
     }
 
     /// <summary>Splits a structured key. False for any key that <see cref="Of"/> would write in another

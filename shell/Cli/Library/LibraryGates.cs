@@ -110,7 +110,8 @@ internal sealed class LibraryGates : IGates
             if (EndsWithTheCall) await JobFollower.SendLastSeriesAsync(_client, accepted.Id, _context);
             return result;
         }
-        catch (OperationCanceledException) when (!EndsWithTheCall)
+        // Whoever has made the job of a repeat may still wait for it.
+        catch (OperationCanceledException) when (!EndsWithTheCall && job.RepeatOf(accepted) is null)
         {
             await EndAsync(accepted.Id, late.Token);
             throw;

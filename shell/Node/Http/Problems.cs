@@ -139,10 +139,8 @@ internal static class Problems
 
     public static ProblemJson KeyExpired(JobId? job) => Of(
         "idempotency-key-expired", StatusCodes.Status410Gone, "This Idempotency-Key has expired",
-        (job is { } known
-            ? $"the key was used for job {known}"
-            : "the key was used for an earlier job")
-        + "; nothing was changed; use a new key for a new job");
+        $"the key was used for {(job is { } known ? $"job {known}" : "an earlier job")}; that job has ended, "
+        + "and the key has expired; nothing was changed; use a new key for a new job");
 
     public static ProblemJson Rejected(ClientResponse.Rejected rejected) => Of(
         "rejected", StatusCodes.Status422UnprocessableEntity, "The job was rejected",

@@ -248,6 +248,22 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_signal_does_not_cancel_the_job_of_a_repeat()
+    {
+        var running = JobSamples.Status(JobState.Running, 1);
+        await using var api = await GateOfAsync(running, isRepeat: true);
+        await using var submit = CliProcess.Start(
+            "submit", _job, "--wait", "--idempotency-key", "commit-1", "--gate", $"{api.Url}");
+        await submit.LineAsync("running");
+        submit.Signal(PosixSignal.SIGTERM);
+        var result = await submit.EndAsync();
+
+        Assert.Equal(4, result.Code);
+        Assert.Contains($"job {running.Id} goes on", result.Complaints, StringComparison.Ordinal);
+        Assert.Empty(api.Gate.Asked.OfType<ClientRequest.CancelJob>());
+    }
+
+    [Fact]
     public async Task A_cancellation_waits_for_a_gate_that_starts_again()
     {
         var running = JobSamples.Status(JobState.Running, 1);
@@ -322,7 +338,7 @@ public sealed class ExitCodeTests : IDisposable
 
     /// <summary>A gate with one job; cancelling it ends it.</summary>
     private static async Task<Api> GateOfAsync(
-        JobStatus status, bool isCancellable = true, ApiOptions? options = null)
+        JobStatus status, bool isCancellable = true, ApiOptions? options = null, bool isRepeat = false)
     {
         var job = new WatchedJob(status);
         var api = await Api.StartAsync(options);
@@ -331,7 +347,7 @@ public sealed class ExitCodeTests : IDisposable
             switch (request)
             {
                 case ClientRequest.SubmitJob:
-                    return new ClientResponse.Accepted(status.Id);
+                    return new ClientResponse.Accepted(status.Id, isRepeat, IsDeduplicated: isRepeat);
                 case ClientRequest.ListJobs:
                     return new ClientResponse.Jobs(
                         [new(status.Id, status.Spec.Name, status.State, "", status.Submitted)], []);

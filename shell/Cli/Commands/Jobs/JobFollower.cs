@@ -14,7 +14,8 @@ using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
-/// <summary>Submits a job and waits until it has ended. The first signal cancels the job.</summary>
+/// <summary>Submits a job and waits until it has ended. The first signal cancels the job, if this
+/// command has made it.</summary>
 internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliContext context)
 {
     /// <summary>How long a cancelled job may take to end.</summary>
@@ -51,14 +52,15 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     }
 
     /// <summary>Shows the job until it has ended.</summary>
+    /// <param name="isOwn">False if somebody else may wait for the job, because they have made it.</param>
     /// <returns>Everything that is known of the ended job.</returns>
-    public async Task<StatusJson> FollowAsync(JobId job, IProgressView view)
+    public async Task<StatusJson> FollowAsync(JobId job, IProgressView view, bool isOwn)
     {
         using var stop = new CancellationTokenSource();
         gates.OnWait = view.Note;
         var following = view.FollowAsync(gates.FollowAsync(job, stop.Token));
         if (await Task.WhenAny(following, interrupts.UntilAskedAsync()) != following)
-            await CancelAsync(job, view, following, stop);
+            await (isOwn ? CancelAsync(job, view, following, stop) : LeaveAsync(job, following, stop));
         await following;
         gates.OnWait = context.WriteError;
         return await gates.GetAsync(job, CancellationToken.None, isPatient: true);
@@ -123,6 +125,17 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
             // A file that cannot be written does not cost the conclusion.
             ConclusionText.Draw(report, context);
         }
+    }
+
+    private static async Task LeaveAsync(JobId job, Task following, CancellationTokenSource stop)
+    {
+        await stop.CancelAsync();
+        // The view must have given the terminal back before the message.
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        throw new CliException(
+            ExitCode.JobCancelled,
+            $"stopped waiting; job {job} goes on, because an earlier submission made it. "
+            + $"To end it, run 'hyperscale cancel {job}'");
     }
 
     private async Task CancelAsync(

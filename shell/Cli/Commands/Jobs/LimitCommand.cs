@@ -93,7 +93,10 @@ internal sealed class LimitCommand
         return await _cluster.UseAsync(parsed, use, async client =>
         {
             var bookmark = BookmarkOf(parsed, plan, context);
-            var result = await new LimitRun(plan, bookmark, view, client, interrupts, context).SearchAsync();
+            var result = await new LimitRun(plan, bookmark, view, client, interrupts, context)
+            {
+                IsKeyShared = parsed.GetValue(_key) is not null && _cluster.GatesOf(parsed) is not null,
+            }.SearchAsync();
             string?[] notes = [ours is null ? file.NoteOn(target) : ConclusionText.TestTarget];
             result = result with { Notes = [.. result.Notes, .. notes.OfType<string>()] };
             if (isJson) context.Out.Write(AsJson(result));

@@ -27,6 +27,10 @@ internal sealed partial class LimitRun(
     private readonly LimitNotes _notes = new();
     private readonly NextIterations _nextRuns = new();
 
+    /// <summary>Whether another command may run the same search: the user gave the key and the gates.
+    /// </summary>
+    public bool IsKeyShared { get; init; }
+
     private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
     /// <exception cref="CliException">A gate refused a step, or no gate answered.</exception>
@@ -106,7 +110,7 @@ internal sealed partial class LimitRun(
         view.JobBegan(step, job.Purpose, load, first);
         var ended = first.IsTerminal
             ? first
-            : await _follower.FollowAsync(first.Id, new SilentProgress(context));
+            : await _follower.FollowAsync(first.Id, new SilentProgress(context), !isKnown || !IsKeyShared);
         var report = EndedReport.Of(ended);
         var result = TrialReport.Read(report, plan.Spec, plan.Jobs);
         _nextRuns.Add(report);

@@ -19,6 +19,9 @@ internal sealed record Submission(
     /// <summary>Whether this command has started the target.</summary>
     public bool IsTestTarget { get; init; }
 
+    /// <summary>Whether the cluster ends with this command, so that nobody else waits for its jobs.</summary>
+    public bool HasOwnCluster { get; init; }
+
     /// <summary>Null for the first submission with its key.</summary>
     public DecisionNote? RepeatOf(AcceptedJson accepted) => Key is null || !accepted.WasDuplicate
         ? null
@@ -39,7 +42,8 @@ internal sealed record Submission(
         CliContext context)
     {
         var plan = JobPlan.Of(Spec);
-        var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, IsJson, context));
+        var isOwn = HasOwnCluster || RepeatOf(accepted) is null;
+        var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, IsJson, context), isOwn);
         ended = Judge(ended, accepted, baseline);
         JobFollower.ShowResult(ended, plan, files, IsJson, context);
         return JobFollower.CodeOf(ended);

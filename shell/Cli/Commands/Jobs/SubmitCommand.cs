@@ -24,8 +24,9 @@ internal static class SubmitCommand
         var baseline = new BaselineOptions();
         var json = SharedOptions.Json("Print the accepted job as JSON; with --wait, the report");
         var command = new DescribedCommand("submit", "Submit a job to a running cluster", """
-            Prints the job's id once the cluster has stored the job. With --wait, Ctrl-C cancels the job, and
-            the exit code says how it ended. The result fits on one screen; --verbose shows all of it.
+            Prints the job's id once the cluster has stored the job. With --wait, the exit code says how it
+            ended, and Ctrl-C cancels it unless it is a repeat. The result fits on one screen; --verbose shows
+            all of it.
 
             If a gate does not answer, the job is sent to the next one. It is never started twice.
 

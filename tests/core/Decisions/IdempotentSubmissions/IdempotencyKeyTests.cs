@@ -27,6 +27,17 @@ public sealed class IdempotencyKeyTests
     [InlineData("a\u007f")]
     public void Other_text_is_no_key(string? text) => Assert.False(IdempotencyKey.TryParse(text, out _));
 
+    [Theory]
+    [InlineData("abc", "abc")]
+    [InlineData("\"abc\"", "abc")]
+    [InlineData("\"a\\\"b\\\\\"", "a\"b\\")]
+    [InlineData("\"\"", "\"\"")]
+    [InlineData("\"a\"b\"", "\"a\"b\"")]
+    [InlineData("\"a\\\"", "\"a\\\"")]
+    [InlineData("\"a\\b\"", "\"a\\b\"")]
+    public void Only_a_whole_quoted_string_loses_its_quotes(string text, string key) =>
+        Assert.Equal(key, IdempotencyKey.Unquote(text));
+
     [Fact]
     public void A_key_has_at_most_255_characters()
     {

@@ -24,13 +24,15 @@ public sealed class SubmissionKeyTests
         Assert.Null(Assert.IsType<ClientRequest.SubmitJob>(Assert.Single(api.Gate.Asked)).Key);
     }
 
-    [Fact]
-    public async Task A_repeat_is_answered_with_the_job_of_the_first()
+    [Theory]
+    [InlineData("order-1")]
+    [InlineData("\"order-1\"")]
+    public async Task A_repeat_is_answered_with_the_job_of_the_first(string header)
     {
         await using var api = await Api.StartAsync();
         api.Gate.Answers(
             new ClientResponse.Accepted(JobSamples.Id, WasDuplicate: true, IsDeduplicated: true));
-        using var response = await SubmitAsync(api, "order-1");
+        using var response = await SubmitAsync(api, header);
         var text = await response.Content.ReadAsStringAsync(Api.Cancellation);
 
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
