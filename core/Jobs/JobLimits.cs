@@ -16,6 +16,10 @@ public static class JobLimits
     public const int ThresholdsMax = 64;
     public const int CoresMax = CoreBid.CoresMax;
     public const int VusMax = 100_000;
+
+    /// <summary>The most users of a rate whose job has no <c>maxVus</c>.</summary>
+    public const int MaxVusDefault = 4096;
+
     public const int RateMax = 10_000_000;
     public const int UrlLengthMax = FieldLimits.UrlLengthMax;
     public const int HeadersMax = FieldLimits.PartsMax;

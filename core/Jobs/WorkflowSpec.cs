@@ -320,21 +320,15 @@ public sealed partial record ExecSpec(
 /// <param name="RetryKilled">Off by default, because the next attempt would probably be killed too.</param>
 [Encoded, JobBlock("budget")]
 public sealed partial record ResourceBudget(
-    [JobField(0, Seen.ByAll, "CPU limit; 100 is one core", Default = "800", Max = JobLimits.CpuPercentMax,
-        Example = "400")]
+    [JobField(0, Seen.ByAll, "CPU limit; 100 is one core",
+        Default = "200 for each of `cores`, at least 800", Max = JobLimits.CpuPercentMax, Example = "400")]
     [Field(1, Min = 1)] int? CpuPercent,
     [JobField(0, Seen.ByAll, "Memory limit in bytes", Default = "17179869184 (16 GiB)",
         Example = "2000000000")]
     [Field(2, Min = 1)] long? MemoryBytes,
-    [JobField(0, Seen.ByAll, "Limit of open files and sockets", Default = "10000",
+    [JobField(0, Seen.ByAll, "Limit of open files and sockets",
+        Default = "2 for each user and host, at least 10000",
         Max = JobLimits.FileDescriptorsMax, Example = "5000")]
     [Field(3, Min = 1)] int? FileDescriptors,
     [JobField(0, Seen.ByAll, "Retries the workflow after such a kill", Example = "true")]
-    [Field(4, Presence.Optional)] bool RetryKilled = false)
-{
-    /// <summary>Fills in the defaults.</summary>
-    public static ResourceLimits LimitsOf(ResourceBudget? budget) => new(
-        budget?.CpuPercent ?? ResourceLimits.Default.CpuPercent,
-        budget?.MemoryBytes ?? ResourceLimits.Default.MemoryBytes,
-        budget?.FileDescriptors ?? ResourceLimits.Default.FileDescriptors);
-}
+    [Field(4, Presence.Optional)] bool RetryKilled = false);

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 
@@ -10,7 +11,7 @@ namespace Hyperscale.Det.Load;
 internal sealed class RatePlan : ILoadPlan
 {
     /// <summary>Users at once in a datacenter, unless the job says otherwise.</summary>
-    public const int UsersMax = 4096;
+    public const int UsersMax = JobLimits.MaxVusDefault;
 
     /// <summary>Most accounts that take turns, unless the job says otherwise. Each keeps its
     /// connections.</summary>

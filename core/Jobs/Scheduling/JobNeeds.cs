@@ -27,7 +27,7 @@ public sealed class JobNeeds
     /// workflow count as used until the longest such chain has ended.</summary>
     private static Duration[] LengthsOf(IReadOnlyList<WorkflowSpec> workflows)
     {
-        Duration[] lengths = [.. workflows.Select(workflow => workflow.Duration)];
+        Duration[] lengths = [.. workflows.Select(ExpectedDuration.Of)];
         // Dependencies have no circle, so the longest chain limits the rounds.
         for (var isChanged = true; isChanged;)
         {
@@ -37,7 +37,7 @@ public sealed class JobNeeds
                 if (workflows[later].Pause > Duration.Zero) continue;
                 foreach (var earlier in workflows[later].DependsOn)
                 {
-                    var chain = workflows[earlier].Duration + lengths[later];
+                    var chain = ExpectedDuration.Of(workflows[earlier]) + lengths[later];
                     if (chain > lengths[earlier]) (lengths[earlier], isChanged) = (chain, true);
                 }
             }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
@@ -18,6 +19,15 @@ internal sealed partial class AttemptTracks(DispatchContext context)
     /// </summary>
     public bool IsCovered(AttemptKey attempt, Instant? askedAt) =>
         context.Ledger.SpecOf(attempt).LoadPart is not { MayMove: true } || All[attempt].KnownAt < askedAt;
+
+    /// <summary>For how long a live attempt will run in all, by its progress. A retry makes only the rest.
+    /// </summary>
+    public Duration GetExpectedDuration(AttemptKey attempt)
+    {
+        var (spec, stats) = (context.Ledger.SpecOf(attempt), All[attempt].Stats);
+        var ended = stats.Iterations is { } told ? told.Begun - told.Running : 0;
+        return ExpectedDuration.Of(context.Ledger[attempt].StartOf(spec).RestOf(spec), stats.Ran, ended);
+    }
 
     /// <summary>What the running attempts can use if a question that is sent now gets an answer.</summary>
     public IReadOnlyList<IterationBound> BoundsOf(SlotRecord slot)

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -12,7 +13,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <remarks>A restart loses all holds. A started slot then waits for cores, ahead of reserved ones.</remarks>
 [Fingerprinted]
 internal sealed partial class CorePlacement(
-    DispatchContext context, WorkerPool workers, ProposedStarts starts, Pauses pauses)
+    DispatchContext context, WorkerPool workers, ProposedStarts starts, Pauses pauses, AttemptTracks tracks)
 {
     // Ready workflows that may be placed now.
     private readonly PlaceableWork _placeable = new();
@@ -128,15 +129,19 @@ internal sealed partial class CorePlacement(
         foreach (var worker in ledger.LoadedWorkers.Where(workers.Contains))
             foreach (var attempt in ledger.LiveOn(worker))
                 yield return Of(
-                    attempt.Slot, attempt.Workflow, worker, now - (stamp - ledger[attempt].StartedAt));
+                    attempt.Slot, attempt.Workflow, worker, now - (stamp - ledger[attempt].StartedAt),
+                    tracks.GetExpectedDuration(attempt));
 
-        (ActiveDispatch, Duration) Of(SlotKey key, int workflow, NodeId worker, Instant at)
+        (ActiveDispatch, Duration) Of(
+            SlotKey key, int workflow, NodeId worker, Instant at, Duration? expected = null)
         {
             var slot = ledger[key];
             var spec = slot.Spec.Workflows[workflow];
+            var planned = ExpectedDuration.Of(spec);
+            var duration = expected ?? planned;
             return (
-                new ActiveDispatch(key.Job, workflow, worker, spec.Cores, at, spec.Duration, spec.Overtime),
-                slot.Needs.All[workflow].Length);
+                new ActiveDispatch(key.Job, workflow, worker, spec.Cores, at, duration, spec.Overtime),
+                slot.Needs.All[workflow].Length - planned + duration);
         }
     }
 

@@ -48,11 +48,11 @@ internal sealed partial class DispatchPrimary
         Context = context;
         _starts = new ProposedStarts(context, _workers);
         _pauses = new Pauses(context);
-        _placement = new CorePlacement(context, _workers, _starts, _pauses);
+        _tracks = new AttemptTracks(context);
+        _placement = new CorePlacement(context, _workers, _starts, _pauses, _tracks);
         _waits = new ExpectedWaits(context, _workers, _starts, _placement, _pauses);
         _answers = new ReservationAnswers(context, _placement, _waits);
         _progress = new ProgressTimes(context);
-        _tracks = new AttemptTracks(context);
         var lacks = new PartLacks(context, _starts, _placement, _tracks, _pauses);
         _contacts = new SlotContacts(context, _tracks, lacks, _waits, _answers, _placement, _progress);
         _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);

@@ -269,14 +269,14 @@ internal sealed partial class Workload(
     {
         var isWorkerTooSmall = kill.Violation == GuardDimension.Memory && workerBytes > 0
             && (exited.End?.Eviction is not null
-                || kill.Limit < ResourceBudget.LimitsOf(Spec.Budget).MemoryBytes);
+                || kill.Limit < WorkflowLimits.Of(Spec).MemoryBytes);
         return isWorkerTooSmall
             ? $"{kill.Message}; the worker has only {kill.Text(workerBytes)} of memory"
             : kill.Message;
     }
 
     private static ResourceLimits LimitsOf(WorkflowSpec workflow, long workerBytes) =>
-        ResourceConfig.Fit(ResourceBudget.LimitsOf(workflow.Budget), workerBytes);
+        ResourceConfig.Fit(WorkflowLimits.Of(workflow), workerBytes);
 
     // A tool that stops too slowly has had all of its duration.
     private bool HasMadeLoad(NodeInput.WorkloadExited exited) =>

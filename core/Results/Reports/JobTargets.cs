@@ -14,20 +14,13 @@ internal static class JobTargets
 
     /// <inheritdoc cref="Of(JobStatus)"/>
     public static IEnumerable<string> Of(WorkflowSpec workflow, bool isMasked) =>
-        UrlsOf(workflow, isMasked).Select(OriginOf).OfType<string>()
+        UrlsOf(workflow, isMasked).Select(WorkflowUrls.FindOrigin).OfType<string>()
             .Distinct(StringComparer.OrdinalIgnoreCase);
 
     // The first request of a scenario has its constants filled in, and only the owner may see these.
     private static IEnumerable<string?> UrlsOf(WorkflowSpec workflow, bool isMasked) =>
         workflow.Scenario is not { } scenario ? [workflow.Http?.Url ?? workflow.Tool?.Url]
-        : scenario.Steps.Where(step => !step.IsSetup).Select(step => step.Request.Url.Fill(_ => "*"))
+        : scenario.Steps.Where(step => !step.IsSetup)
+            .Select(step => step.Request.Url.Fill(_ => WorkflowUrls.Unknown))
             .Prepend(isMasked ? null : workflow.Http?.Url);
-
-    // A value that follows the host is mostly the path.
-    private static string? OriginOf(string? url) =>
-        url?.Split("://", 2) is [var scheme, var rest]
-        && rest.Split('/', '?', '#')[0].Split('@')[^1].TrimEnd('*') is not "" and var host
-        && !$"{scheme}{host}".Contains('*', StringComparison.Ordinal) && host[^1] is not ('.' or ':' or '-')
-            ? $"{(scheme is ['w', 's', .. var secure] ? $"http{secure}" : scheme)}://{host}"
-            : null;
 }

@@ -59,7 +59,7 @@ public sealed class ResourceTable
     public SmallMachine? SmallMachineOf(int place) => _small[place];
 
     internal ResourceLimits LimitsOf(WorkflowSpec workflow) =>
-        ResourceConfig.Fit(ResourceBudget.LimitsOf(workflow.Budget), MemoryOf(_world.Plan));
+        ResourceConfig.Fit(WorkflowLimits.Of(workflow), MemoryOf(_world.Plan));
 
     public EnforcerKind KindOf(int place) => _enforcers[place].Kind;
 

@@ -40,7 +40,7 @@ public sealed class SimProcess(
 
     public ResourceShape Shape { get; } = shape;
 
-    public ResourceLimits Limits { get; init; } = ResourceBudget.LimitsOf(workflow.Budget);
+    public ResourceLimits Limits { get; init; } = WorkflowLimits.Of(workflow);
 
     public SimHeldTree Tree { get; } = tree;
 
