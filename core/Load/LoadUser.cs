@@ -130,7 +130,7 @@ public sealed partial class LoadUser
     {
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
-        _meter.TimeOut(Step, error, waited, timing.BodyBytes, at);
+        _meter.Fail(Step, error, waited, timing.BodyBytes, at);
         _timer.RecordWait(null, waited, at);
         EndUnanswered(error, timing, at);
     }

@@ -198,9 +198,6 @@ public sealed record WorkerConfig(
     /// <summary>Settings of the guards.</summary>
     public ResourceConfig Resources { get; init; } = ResourceConfig.Default;
 
-    /// <summary>Settings of latency buckets.</summary>
-    public SloConfig Slo { get; init; } = SloConfig.Default;
-
     /// <summary>Settings of the files of jobs.</summary>
     public FileConfig Files { get; init; } = FileConfig.Default;
 

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
@@ -49,9 +48,9 @@ public abstract partial record NodeInput
     public sealed record WorkloadReported(
         [Field(1)] AttemptKey Attempt, [Field(2)] AttemptStats Stats) : NodeInput
     {
-        /// <summary>Latencies since the last report.</summary>
-        [Field(3)]
-        public LatencyDigest Recent { get; init; } = LatencyDigest.Empty;
+        // Field 3 must not be used again.
+        [Field(4)]
+        public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
     }
 
     /// <summary>A workload's whole process tree has ended. <paramref name="Fault"/> says why it could not
@@ -64,9 +63,9 @@ public abstract partial record NodeInput
         [Field(5)] string? Fault)
         : NodeInput
     {
-        /// <summary>Latencies since the last report.</summary>
-        [Field(6)]
-        public LatencyDigest Recent { get; init; } = LatencyDigest.Empty;
+        // Field 6 must not be used again.
+        [Field(20)]
+        public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
 
         /// <summary>Whether the workload ended by itself because its lease expired.</summary>
         [Field(7, Presence.Required)]

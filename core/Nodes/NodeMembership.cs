@@ -23,6 +23,9 @@ internal sealed partial class NodeMembership(
 
     public Swim Swim => _swim;
 
+    /// <summary>How many starts of members it has heard of.</summary>
+    public long Joins { get; private set; }
+
     /// <summary>By the node's last sample of itself; null if unknown.</summary>
     public long? DiskFreeBytes => _last?.DiskFreeBytes;
 
@@ -121,6 +124,7 @@ internal sealed partial class NodeMembership(
                 break;
             case SwimEffect.MemberChanged changed:
                 turn.Tell(EventOf(changed));
+                if (changed is { State: MemberState.Alive, IsNewLife: true }) Joins++;
                 var isSuspect = changed.State is MemberState.Suspect or MemberState.Dead;
                 replicas.Suspect(changed.Node, isSuspect, turn);
                 break;

@@ -47,8 +47,8 @@ public abstract record TelemetryEvent
     /// <summary>A target became slow for one datacenter, or recovered.</summary>
     public sealed record TargetJudged(string Datacenter, string Target, bool IsSlow) : TelemetryEvent;
 
-    /// <summary>An attempt's latencies are ignored, because too many workflows of its job report
-    /// them.</summary>
+    /// <summary>Latencies of an attempt are ignored, because the manager keeps those of too many
+    /// requests.</summary>
     public sealed record LatenciesDropped(AttemptKey Attempt) : TelemetryEvent;
 
     public sealed record SlotRefused(SlotKey Slot, string Datacenter, string Reason) : TelemetryEvent;

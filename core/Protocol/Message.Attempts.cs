@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -94,16 +93,9 @@ public abstract partial record Message
         [Field(2)] long Revision,
         [Field(3)] AttemptStats Stats) : Message
     {
-        /// <summary>Latencies of the current bucket, or of the one that has just ended.</summary>
-        [Field(4, Presence.Written)]
-        public LatencyBucket Bucket { get; init; } = LatencyBucket.None;
-
-        /// <summary>The whole bucket before, because its last report may have been lost.</summary>
-        [Field(5)]
-        public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
-
-        internal AttemptProgressed AfterRead(ref FieldReader reader) =>
-            ReportedBuckets.Check(this, ref reader);
+        // Fields 4 and 5 must not be used again.
+        [Field(6, CountMax = JobLimits.StepsMax)]
+        public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
     }
 
     /// <summary>Repeated until <see cref="AttemptResultCommitted"/> arrives.</summary>
@@ -111,29 +103,8 @@ public abstract partial record Message
         [Field(1)] AttemptKey Attempt,
         [Field(2, Codec = typeof(JobFields))] AttemptOutcome Outcome) : Message
     {
-        /// <summary>The last latency bucket, unless it ended long ago and was reported.</summary>
-        [Field(4)]
-        public LatencyBucket Bucket { get; init; } = LatencyBucket.None;
-
-        /// <summary>The bucket before, as in progress reports.</summary>
-        [Field(5)]
-        public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
-
-        /// <summary>Revision of the buckets, above those of all progress reports; 0 if none.</summary>
-        [Field(3)]
-        public long Revision { get; init; }
-
-        // The revision orders buckets, so it is only sent with one.
-        internal static void Write(FieldWriter writer, AttemptFinished finished)
-        {
-            writer.Nested(1, finished.Attempt, AttemptKey.Write);
-            writer.Nested(2, finished.Outcome, JobFields.Write);
-            if (finished.Bucket.IsEmpty && finished.Earlier.IsEmpty) return;
-            writer.Number(3, finished.Revision);
-            writer.Nested(4, finished.Bucket, LatencyBucket.Write);
-            if (!finished.Earlier.IsEmpty) writer.Nested(5, finished.Earlier, LatencyBucket.Write);
-        }
-
-        internal AttemptFinished AfterRead(ref FieldReader reader) => ReportedBuckets.Check(this, ref reader);
+        // Fields 3 to 5 must not be used again.
+        [Field(6, CountMax = JobLimits.StepsMax)]
+        public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
     }
 }

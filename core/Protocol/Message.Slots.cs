@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
@@ -91,6 +92,14 @@ public abstract partial record Message
         /// <summary>Cores that it is about to dispatch, unless older jobs want them.</summary>
         [Field(2, CountMax = CoreBid.CountMax)]
         public IReadOnlyList<CoreBid> Bids { get; init; } = [];
+
+        /// <summary>How much datacenters delay jobs (AD-45).</summary>
+        [Field(3, CountMax = RoutingReport.DatacentersMax)]
+        public IReadOnlyList<SharedDelay> Delays { get; init; } = [];
+
+        /// <summary>How requests do in each datacenter (AD-42).</summary>
+        [Field(4, CountMax = SloLimits.FindingsMax)]
+        public IReadOnlyList<SharedFinding> Findings { get; init; } = [];
     }
 
     // Manager to gate.
@@ -181,7 +190,7 @@ public abstract partial record Message
         [Field(1)] SlotKey Slot,
         [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : Message
     {
-        /// <summary>How long the datacenter had the slot, by its manager's clock.</summary>
+        /// <summary>How long the slot waited for cores or gates, and ran, by its manager's clock.</summary>
         [Field(3, Max = Duration.MillisecondsMax, InMilliseconds = true)]
         public Duration Held { get; init; }
     }

@@ -34,7 +34,7 @@ public readonly record struct JobMask(string? Reader)
         Slots = [.. job.Slots.Select(slot => Masked(slot, job.Spec))],
         Before = Masked(job.Before, job.Spec.Before),
         After = Masked(job.After, job.Spec.After),
-        // These lines name the first request of each workflow, with the values of variables.
+        // These lines name the requests of each workflow, with the values of variables.
         Slo = job.Spec.Workflows.Any(HasValuesInUrl) ? [] : job.Slo,
         Decisions = job.Spec.Workflows.Any(HasValuesInUrl)
             ? [.. job.Decisions.Where(note => note.Ad != DecisionNote.Slo)]

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -53,9 +52,7 @@ internal sealed class WorkloadProcess
     private bool _isTerminated;
     private bool _isKilled;
     private AttemptStats _stats = AttemptStats.None;
-
-    // Latencies that came with the end.
-    private LatencyDigest _recent = LatencyDigest.Empty;
+    private IReadOnlyList<StepOrigin> _origins = [];
     private int? _exitCode;
     private string? _fault;
     private byte[]? _values;
@@ -189,7 +186,7 @@ internal sealed class WorkloadProcess
         var output = _workflow.IsOnce ? _values ?? [] : _output.ToArray();
         _deliver(new NodeInput.WorkloadExited(_attempt, _exitCode, _stats, output, _fault)
         {
-            Recent = _recent,
+            Origins = _origins,
             IsOutOfLease = _isOutOfLease,
             End = _end,
         });
@@ -366,15 +363,15 @@ internal sealed class WorkloadProcess
             }
 
             _stats = load?.Stats ?? _stats;
-            var recent = load?.Recent ?? LatencyDigest.Empty;
+            _origins = load?.Origins ?? _origins;
             (_exitCode, _fault, _isOutOfLease) = (report.ExitCode, report.Fault, report.IsOutOfLease);
             if (_exitCode is not null || _fault is not null)
             {
-                (_recent, _values, _hasLostProcess) = (recent, report.Values, report.HasLostProcess);
+                (_values, _hasLostProcess) = (report.Values, report.HasLostProcess);
                 return;
             }
 
-            _deliver(new NodeInput.WorkloadReported(_attempt, _stats) { Recent = recent });
+            _deliver(new NodeInput.WorkloadReported(_attempt, _stats) { Origins = _origins });
         }
 
         if (lines.IsBroken) _fault = $"the workload's process sent a line of over {lines.LengthMax} bytes";

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -13,14 +14,15 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>Latencies that a datacenter reports come from jobs with targets, are not more than their answers,
-/// and are within their range. So nothing counts twice. If all attempts of a job reported their end to their
-/// manager, all its latencies are included, because the end contains the last two buckets.</summary>
+/// and are within their range. So nothing counts twice. If one leader has started all attempts of a job and
+/// heard their ends, all its latencies are included.</summary>
 public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Steps)
 {
     // For each job with targets, the attempts whose end each manager has heard since it leads.
     private readonly SortedMap<NodeId, SortedMap<JobId, SortedKeys<AttemptKey>>> _heard = [];
+    private readonly SortedMap<NodeId, Instant> _ledSince = [];
 
-    public override void OnStarted(SimHost host, RecoveredLog recovered) => _heard.Remove(host.Id);
+    public override void OnStarted(SimHost host, RecoveredLog recovered) => Forget(host);
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -30,7 +32,7 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
         foreach (var effect in effects)
         {
             // A manager that starts or stops leading forgets these.
-            if (effect is NodeEffect.Emit { Event: TelemetryEvent.GroupLed }) _heard.Remove(host.Id);
+            if (effect is NodeEffect.Emit { Event: TelemetryEvent.GroupLed }) Forget(host);
             if (effect is not NodeEffect.Send { Message: Message.ManagerHeartbeat beat }) continue;
             if (beat.Slo is { } slo) Judge(host, slo.Summary);
             return;
@@ -45,10 +47,10 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
         var (most, least, slowest) = (0L, 0L, Duration.Zero);
         foreach (var (job, ended) in jobs ?? [])
         {
-            var answers = World.Processes.AnswersOf(job, datacenter);
-            most += answers.Count;
-            slowest = Duration.Longer(slowest, answers.Slowest);
-            if (IsWhole(World.Processes.Of(job, datacenter), ended)) least += answers.Count;
+            var processes = World.Processes.Of(job, datacenter).Where(one => !one.Workflow.IsOnce).ToList();
+            most += processes.Sum(one => one.Measured.Count);
+            slowest = processes.Select(one => one.Measured.Max).Append(slowest).Max();
+            if (IsWhole(host, processes, ended)) least += processes.Sum(one => one.Measured.Count);
         }
 
         Require(told.Samples >= least && told.Samples <= most,
@@ -63,16 +65,19 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
     {
         if (message is Message.AttemptProgressed progressed) JudgedOf(manager, progressed.Attempt);
         if (message is not Message.AttemptFinished finished) return;
-        // If the manager gives an attempt up at the same time, its latencies count but its end does not.
         var ended = JudgedOf(manager, finished.Attempt);
-        if (verdict == NodeVerdict.Accepted && ended is not null && HasAllBuckets(finished.Attempt))
-            ended.Add(finished.Attempt);
+        if (verdict == NodeVerdict.Accepted) ended?.Add(finished.Attempt);
     }
 
-    /// <summary>Whether the end of an attempt comes so soon that it has all its buckets.</summary>
-    private bool HasAllBuckets(AttemptKey attempt) => World.Processes.Of(attempt).All(process =>
-        World.Now - process.StartedAt < World.Plan.Options.Manager.Slo.WindowDuration * 2 * 9 / 10
-        && World.Plan.Faults.OfType<PlannedFault.ClockStep>().All(step => step.Node != process.Host.Id.Name));
+    // Nobody knows the host of a link, so such a step does not count.
+    private static bool FollowsLinks(WorkflowSpec workflow) =>
+        workflow.Scenario?.Steps.Any(step => step.Request.Url.Parts is [{ IsName: true }, ..]) == true;
+
+    private void Forget(SimHost manager)
+    {
+        _heard.Remove(manager.Id);
+        _ledSince[manager.Id] = World.Now;
+    }
 
     /// <summary>Ended attempts of the job; null if it has no targets.</summary>
     private SortedKeys<AttemptKey>? JudgedOf(ManagerNode manager, AttemptKey attempt)
@@ -85,15 +90,15 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
         return ended;
     }
 
-    /// <summary>Whether the manager must know all latencies: each attempt had at most two buckets, which it
-    /// sent with its end, and none is too old.</summary>
-    private bool IsWhole(IReadOnlyList<SimProcess> processes, SortedKeys<AttemptKey> ended)
+    /// <summary>Whether the manager must know all latencies: it has heard each attempt from its start
+    /// to its end, and none is too old.</summary>
+    private bool IsWhole(SimHost manager, List<SimProcess> processes, SortedKeys<AttemptKey> ended)
     {
         var slo = World.Plan.Options.Manager.Slo;
         // Clocks of workers and managers may differ.
         var window = (slo.EvaluationWindow - slo.WindowDuration) * 9 / 10;
         return processes.All(process =>
-            process.Told is not null && ended.Contains(process.Attempt)
-            && World.Now - process.StartedAt < window);
+            process.Told is not null && !FollowsLinks(process.Workflow) && ended.Contains(process.Attempt)
+            && process.StartedAt > _ledSince[manager.Id] && World.Now - process.StartedAt < window);
     }
 }

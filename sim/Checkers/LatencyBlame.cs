@@ -14,7 +14,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// datacenter slow. A datacenter is slow for jobs on a target only if the target answers it slower than
 /// others.</summary>
 /// <remarks>Only clear cases are checked. A datacenter is innocent if its fastest and slowest answers never
-/// took longer than those of the others. It is guilty if, for a long time until now, all its answers were ten
+/// took longer than those of the others, and it met no more than the usual failures.
+/// It is guilty if, for a long time until now, all its answers were ten
 /// times slower than another one's, and slower than one of its jobs wanted. Only jobs with an <c>slo</c>
 /// report latencies.</remarks>
 public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effects)
@@ -86,6 +87,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
 
     private bool IsInnocent(SystemUnderTest target, string datacenter)
     {
+        if (target.HasFailedFor(datacenter)) return false;
         var own = target.SeenFrom(datacenter);
         if (own.Count == 0) return true;
         var (quickest, slowest) = (own.Max(seen => seen.Quickest), own.Max(seen => seen.Slowest));

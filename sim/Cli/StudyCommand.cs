@@ -23,7 +23,7 @@ internal static class StudyCommand
         command.SetAction(parsed =>
         {
             var study = new DayStudy(
-                parsed.GetValue(seed), parsed.GetValue(seeds), DayStudy.HoursMax,
+                parsed.GetValue(seed), parsed.GetValue(seeds),
                 (ended, all) => Console.Error.WriteLine($"{ended} of {all} runs have ended"));
             Console.Write(study.ToTable());
             foreach (var alarm in study.FalseAlarms) Console.WriteLine($"false alarm: {alarm}");

@@ -19,8 +19,8 @@ public sealed record AdaptiveRoutingConfig(
     public static readonly AdaptiveRoutingConfig Default = new(
         IsEnabled: true,
         EwmaAlpha: 0.2,
-        MinSamples: 10,
-        MaxStaleness: Duration.FromSeconds(300),
+        MinSamples: 3,
+        MaxStaleness: Duration.FromMinutes(30),
         LatencyCapMs: 60_000);
 
     /// <summary>Reads the settings that start with <see cref="Prefix"/>, or else with

@@ -29,8 +29,8 @@ public sealed record DatacenterCandidate(
     /// <summary>How fast the job's targets answer it.</summary>
     public TargetStanding Targets { get; init; }
 
-    /// <summary>All targets that answer it slower than others, also those of other jobs.</summary>
-    public IReadOnlyList<string> SlowTargets { get; init; } = [];
+    /// <summary>The job's targets that treat it worse than other datacenters.</summary>
+    public IReadOnlyList<SlowTarget> SlowTargets { get; init; } = [];
 
     public HealthSignals Signals { get; init; } = HealthSignals.Healthy;
 

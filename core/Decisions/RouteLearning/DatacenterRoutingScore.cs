@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
@@ -30,6 +31,9 @@ public readonly record struct DatacenterRoutingScore(
 {
     /// <summary>From how many jobs <see cref="ObservedLatencyMs"/> was learned.</summary>
     public long ObservedJobs { get; init; }
+
+    /// <summary>Since the last of these jobs.</summary>
+    public Duration ObservedAge { get; init; }
 
     /// <summary>Why the health is not better.</summary>
     public HealthReason Reason { get; init; }

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 
 /// <summary>Chooses the datacenters of a gate's jobs, and learns from their results how much time each
 /// datacenter adds (AD-45). It runs at a gate, not at a manager node.</summary>
-/// <remarks>It only improves placement. No ledger depends on it, and a restart loses it.</remarks>
+/// <remarks>It only improves placement. No ledger depends on it.</remarks>
 [Fingerprinted]
 public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, RouteVerdict>
 {
@@ -41,6 +41,12 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         DatacenterName datacenter, double rttMs, Instant now) =>
         (_latencies.GetBlendedLatency(datacenter, rttMs, now), _latencies.SamplesIn(datacenter));
 
+    /// <inheritdoc cref="ObservedLatencyTracker.Share"/>
+    public IEnumerable<SharedDelay> Share(Instant now) => _latencies.Share(now);
+
+    /// <summary>Rises when this gate itself has learned something.</summary>
+    public long Lessons => _latencies.Lessons;
+
     /// <summary>Whether a manager gets no new jobs. With a half-open circuit it gets some only if it was
     /// heard after the circuit opened. Until then, repeated older requests test it.</summary>
     /// <param name="heardAt">Null if it was never heard.</param>
@@ -59,10 +65,12 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
     {
         RouteInput.Submitted submitted => OnSubmitted(submitted, now, outbox),
         RouteInput.Dispatched dispatched => OnDispatched(dispatched, now),
+        RouteInput.Reserved reserved => OnReserved(reserved, now),
         RouteInput.Finished finished => OnFinished(finished, now),
         RouteInput.Reported reported => OnReported(reported, now, outbox),
         RouteInput.Released released => OnReleased(released, now),
         RouteInput.Abandoned abandoned => OnAbandoned(abandoned, now),
+        RouteInput.DelayHeard heard => OnDelayHeard(heard.Delay, now, outbox),
         RouteInput.Answered answered => OnAnswered(answered.Manager, now),
         RouteInput.Unanswered unanswered => OnUnanswered(unanswered.Manager, now),
         _ => throw new UnreachableException($"unhandled {input}"),
@@ -96,6 +104,17 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         return RouteVerdict.Accepted;
     }
 
+    /// <summary>A result comes minutes later, and more jobs would follow meanwhile. So a reservation counts
+    /// at once if it alone takes longer than usual.</summary>
+    private RouteVerdict OnReserved(RouteInput.Reserved reserved, Instant now)
+    {
+        if (reserved.Slot is not (var job, var slot, { } name)) return RouteVerdict.Unknown;
+        if (_dispatches.Reserve(job, slot, name) is { } sent
+            && (now - sent.At).Milliseconds > reserved.RttMs + RoutingScorer.UsualDelayMs)
+            _latencies.ObserveAtLeast(name, sent.Sequence, now - sent.At, now);
+        return RouteVerdict.Accepted;
+    }
+
     private RouteVerdict OnFinished(RouteInput.Finished finished, Instant now)
     {
         if (finished.Slot is not (var job, var slot, { } name)) return RouteVerdict.Unknown;
@@ -108,12 +127,22 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         if (TakeDispatch(reported.Slot) is not { Datacenter: var name } dispatch) return RouteVerdict.Unknown;
         // A failed or stopped job says nothing about the datacenter.
         if (!reported.HasCompleted || dispatch.Added is not { } added) return RouteVerdict.Accepted;
-        if (_latencies.Observe(name, dispatch.Sequence, added, now) == ObservationVerdict.Older)
-            return RouteVerdict.Accepted;
+        if (_latencies.Observe(name, dispatch.Sequence, added, now) == ObservationVerdict.Accepted)
+            TellLearned(name, outbox);
+        return RouteVerdict.Accepted;
+    }
 
+    private RouteVerdict OnDelayHeard(SharedDelay delay, Instant now, Outbox<RouteEffect> outbox)
+    {
+        if (_config.IsEnabled && _latencies.Merge(delay, now) == ObservationVerdict.Accepted)
+            TellLearned(DatacenterName.Of(delay.Datacenter), outbox);
+        return RouteVerdict.Accepted;
+    }
+
+    private void TellLearned(DatacenterName name, Outbox<RouteEffect> outbox)
+    {
         if (_config.IsEnabled) _observed[name.Text] = name;
         outbox.Emit(new RouteEffect.TellLearned(name));
-        return RouteVerdict.Accepted;
     }
 
     private RouteVerdict OnReleased(RouteInput.Released released, Instant now) =>

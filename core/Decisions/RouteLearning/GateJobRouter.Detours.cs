@@ -35,8 +35,8 @@ public sealed partial class GateJobRouter
 
     /// <summary>Replaces each primary that is slow, or is expected to be, with the next datacenter that is
     /// better.</summary>
-    /// <remarks>If a datacenter cannot be compared with others, one job with an slo goes elsewhere to
-    /// make the comparison. A job in several datacenters makes it by itself.</remarks>
+    /// <remarks>If a datacenter cannot be compared with others, jobs with an slo go elsewhere until one has
+    /// made the comparison. A job in several datacenters makes it by itself.</remarks>
     private List<LatencyDetour> AvoidSlow(
         RoutingRequest request, RoutingView view, int eligible, int primaries)
     {
@@ -73,6 +73,7 @@ public sealed partial class GateJobRouter
         if (isHomeSlow && !isOtherSlow) return DetourReason.Slow;
         if (isOtherSlow && !isHomeSlow) return null;
         if (other.Signals.LatencyHealth < home.Signals.LatencyHealth) return DetourReason.LatencyHealth;
+        if (other.Targets == TargetStanding.Uncompared) return null;
         if (home.Targets == TargetStanding.Uncompared && mayCompare) return DetourReason.Uncompared;
         // A datacenter without a prediction counts as one that just meets its targets.
         var gain = home.Signals.Prediction?.Score - (other.Signals.Prediction?.Score ?? 1);

@@ -1,4 +1,6 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
@@ -21,4 +23,17 @@ public readonly record struct ObservedLatencyState(
             now,
             sequence);
     }
+}
+
+/// <summary>What one gate tells another of a datacenter's overhead.</summary>
+/// <param name="Samples">Each gate counts on from what it has heard, so more samples are newer.</param>
+/// <param name="Age">Of the newest sample.</param>
+[Encoded]
+public sealed partial record SharedDelay(
+    [Field(1, Max = CapacityLimits.NameLengthMax)] string Datacenter,
+    [Field(2, Max = SharedDelay.NanosecondsMax)] Duration Mean,
+    [Field(3, Min = 1, Max = long.MaxValue / 2)] long Samples,
+    [Field(4, Max = SharedDelay.NanosecondsMax)] Duration Age)
+{
+    private const long NanosecondsMax = 86_400_000_000_000;
 }

@@ -10,13 +10,16 @@ public readonly record struct BlendedLatency(double BlendedMs, double ObservedMs
 {
     /// <summary>How many jobs were observed.</summary>
     public long Samples { get; init; }
+
+    /// <summary>Since the last of them.</summary>
+    public Duration Age { get; init; }
 }
 
 public enum ObservationVerdict : byte
 {
     Accepted,
 
-    /// <summary>A sample of a later dispatch was already counted.</summary>
+    /// <summary>A later sample was already counted.</summary>
     Older,
 }
 
@@ -27,20 +30,24 @@ public interface IBlendedLatencies
     BlendedLatency GetBlendedLatency(DatacenterName datacenter, double rttMs, Instant now);
 }
 
-/// <summary>Learns how much time datacenters add to jobs: from dispatch to result, minus the time for which
-/// the datacenter had the job.</summary>
-/// <remarks>Waiting for cores and running do not count. They depend on the jobs, not on the
-/// datacenter.</remarks>
+/// <summary>Learns how much time datacenters add to jobs: from dispatch to result, without waiting for
+/// cores and running. These depend on the jobs, not on the datacenter.</summary>
 [Fingerprinted]
 public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config) : IBlendedLatencies
 {
     /// <summary>How many datacenters are kept; the least recently updated is dropped.</summary>
     public const int DatacentersMax = 10_000;
 
+    // A mean is rounded when it is told.
+    private const double RoundingMs = 0.001;
+
     private readonly LaneTable<DatacenterName, ObservedLatencyState> _states = new(lanes: 1);
 
     /// <summary>The state of each datacenter, least recently updated first.</summary>
     public IEnumerable<(DatacenterName Datacenter, ObservedLatencyState State)> States => _states.In(0);
+
+    /// <summary>How many samples it has taken itself.</summary>
+    public long Lessons { get; private set; }
 
     /// <summary>Adds the result of a job.</summary>
     /// <param name="sequence">Rises with every dispatch.</param>
@@ -49,17 +56,24 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         DatacenterName datacenter, long sequence, Duration added, Instant now) =>
         Add(datacenter, sequence, added.Nanoseconds / 1_000_000.0, now);
 
+    /// <summary>A job that has only begun has taken this long already. That counts if it is news.</summary>
+    public void ObserveAtLeast(DatacenterName datacenter, long sequence, Duration added, Instant now)
+    {
+        var own = GetState(datacenter);
+        if (added.Nanoseconds / 1e6 > own.EwmaMs || GetFreshness(own, now) == 0)
+            Observe(datacenter, sequence, added, now);
+    }
+
     /// <summary>The datacenter did not answer. That counts as slow.</summary>
     public ObservationVerdict Penalize(DatacenterName datacenter, long sequence, Instant now) =>
         Add(datacenter, sequence, config.LatencyCapMs, now);
 
     /// <summary>Weight of the observations, from 0 to 1.</summary>
     public double ConfidenceIn(DatacenterName datacenter, Instant now) =>
-        _states.Find(datacenter) is var slot and >= 0 ? ConfidenceIn(_states.ValueAt(slot), now) : 0;
+        ConfidenceIn(GetState(datacenter), now);
 
     /// <summary>How many samples a datacenter has.</summary>
-    public long SamplesIn(DatacenterName datacenter) =>
-        _states.Find(datacenter) is var slot and >= 0 ? _states.ValueAt(slot).SampleCount : 0;
+    public long SamplesIn(DatacenterName datacenter) => GetState(datacenter).SampleCount;
 
     /// <inheritdoc/>
     public BlendedLatency GetBlendedLatency(DatacenterName datacenter, double rttMs, Instant now)
@@ -71,7 +85,33 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         var blended = (confidence * state.EwmaMs) + ((1 - confidence) * rttMs);
         // Rounding must not move the result outside of the two values.
         var (low, high) = state.EwmaMs < rttMs ? (state.EwmaMs, rttMs) : (rttMs, state.EwmaMs);
-        return new(Math.Clamp(blended, low, high), state.EwmaMs, confidence) { Samples = state.SampleCount };
+        return new(Math.Clamp(blended, low, high), state.EwmaMs, confidence)
+        {
+            Samples = state.SampleCount,
+            Age = now - state.LastUpdate,
+        };
+    }
+
+    /// <summary>What the other gates should know.</summary>
+    public IEnumerable<SharedDelay> Share(Instant now) =>
+        from one in States
+        where ConfidenceIn(one.State, now) > 0
+        select new SharedDelay(
+            one.Datacenter.Text, new Duration((long)(one.State.EwmaMs * 1e6)), one.State.SampleCount,
+            now - one.State.LastUpdate);
+
+    /// <summary>Takes what another gate has learned, if that is newer. If two gates have learned at the same
+    /// time, the longer delay wins, so that they agree.</summary>
+    public ObservationVerdict Merge(SharedDelay told, Instant now)
+    {
+        var name = DatacenterName.Of(told.Datacenter);
+        var own = GetState(name);
+        var meanMs = Math.Min(told.Mean.Nanoseconds / 1e6, config.LatencyCapMs);
+        var isNewer = ConfidenceIn(own, now) == 0 || told.Samples > own.SampleCount
+            || (told.Samples == own.SampleCount && meanMs > own.EwmaMs + RoundingMs);
+        if (!isNewer || told.Age >= config.MaxStaleness) return ObservationVerdict.Older;
+        Put(name, own with { EwmaMs = meanMs, SampleCount = told.Samples, LastUpdate = now - told.Age });
+        return ObservationVerdict.Accepted;
     }
 
     public void CheckInvariants()
@@ -87,28 +127,34 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
 
     private ObservationVerdict Add(DatacenterName datacenter, long sequence, double sampleMs, Instant now)
     {
-        var slot = _states.Find(datacenter);
-        if (slot >= 0 && sequence <= _states.ValueAt(slot).LastSequence) return ObservationVerdict.Older;
-        if (slot < 0)
-        {
-            if (_states.Count == DatacentersMax) _states.Remove(_states.OldestIn(0));
-            slot = _states.Add(datacenter, default, 0);
-        }
-
-        // Otherwise one new sample would bring back all trust in what was forgotten.
-        if (now - _states.ValueAt(slot).LastUpdate >= config.MaxStaleness) _states.ValueAt(slot) = default;
-        var counted = Math.Clamp(sampleMs, 0, config.LatencyCapMs);
-        _states.ValueAt(slot) = _states.ValueAt(slot).With(counted, config.EwmaAlpha, sequence, now);
-        _states.Move(slot, 0);
+        var own = GetState(datacenter);
+        if (own.SampleCount > 0 && sequence < own.LastSequence) return ObservationVerdict.Older;
+        // An old mean counts less, or a rare job could not correct it. A forgotten one earns no trust.
+        var freshness = GetFreshness(own, now);
+        if (freshness == 0) own = default;
+        var weight = config.EwmaAlpha + ((1 - config.EwmaAlpha) * (1 - freshness));
+        var state = own.With(Math.Clamp(sampleMs, 0, config.LatencyCapMs), weight, sequence, now);
+        // A job can tell twice: by its reservation, and by its result.
+        var isSameJob = own.SampleCount > 0 && sequence == own.LastSequence;
+        Put(datacenter, isSameJob ? state with { SampleCount = own.SampleCount } : state);
+        Lessons++;
         return ObservationVerdict.Accepted;
     }
 
-    private double ConfidenceIn(in ObservedLatencyState state, Instant now)
+    private ObservedLatencyState GetState(DatacenterName datacenter) =>
+        _states.Find(datacenter) is var slot and >= 0 ? _states.ValueAt(slot) : default;
+
+    private void Put(DatacenterName datacenter, ObservedLatencyState state)
     {
-        if (!config.IsEnabled) return 0;
-        var age = now - state.LastUpdate;
-        if (age >= config.MaxStaleness) return 0;
-        var freshness = 1 - ((double)Math.Max(0, age.Nanoseconds) / config.MaxStaleness.Nanoseconds);
-        return Math.Min(1, (double)state.SampleCount / config.MinSamples) * freshness;
+        _states.Remove(datacenter);
+        if (_states.Count == DatacentersMax) _states.Remove(_states.OldestIn(0));
+        _states.Add(datacenter, state, 0);
     }
+
+    private double ConfidenceIn(in ObservedLatencyState state, Instant now) => config.IsEnabled
+        ? Math.Min(1, (double)state.SampleCount / config.MinSamples) * GetFreshness(state, now)
+        : 0;
+
+    private double GetFreshness(in ObservedLatencyState state, Instant now) => Math.Clamp(
+        1 - ((double)(now - state.LastUpdate).Nanoseconds / config.MaxStaleness.Nanoseconds), 0, 1);
 }

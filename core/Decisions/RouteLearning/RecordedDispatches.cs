@@ -7,7 +7,11 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 /// <param name="Sequence">Rises with every dispatch of the gate.</param>
 /// <param name="Added">Time that the datacenter added to the slot's own time; null before the result.</param>
 public readonly record struct RecordedDispatch(
-    DatacenterName Datacenter, long Sequence, Instant At, Duration? Added);
+    DatacenterName Datacenter, long Sequence, Instant At, Duration? Added)
+{
+    /// <summary>Whether the datacenter has confirmed the reservation.</summary>
+    public bool IsReserved { get; init; }
+}
 
 /// <summary>A gate's record of when it sent slots to datacenters. Results then show how much time a
 /// datacenter adds.</summary>
@@ -40,8 +44,18 @@ public sealed partial class RecordedDispatches
         _deadlines.Set(key, deadline + KeptAfterDeadline);
     }
 
+    /// <summary>Records that a slot is reserved. Only the first time returns its dispatch.</summary>
+    public RecordedDispatch? Reserve(JobId job, int slot, DatacenterName datacenter)
+    {
+        var at = _dispatches.Find(new SlotId(job, slot));
+        if (at < 0 || _dispatches.ValueAt(at) is not { IsReserved: false } sent) return null;
+        if (sent.Datacenter != datacenter) return null;
+        _dispatches.ValueAt(at) = sent with { IsReserved = true };
+        return sent;
+    }
+
     /// <summary>Records the first report of a result.</summary>
-    /// <param name="held">How long the datacenter had the slot, by its own clock.</param>
+    /// <param name="held">How long the slot waited and ran, by the datacenter's clock.</param>
     public void Finished(JobId job, int slot, DatacenterName datacenter, Duration held, Instant now)
     {
         var at = _dispatches.Find(new SlotId(job, slot));

@@ -16,8 +16,12 @@ public abstract record RouteInput
     /// <param name="Deadline">Of its job.</param>
     public sealed record Dispatched(SentSlot Slot, Instant Deadline) : RouteInput;
 
+    /// <summary>The datacenter has confirmed the slot's reservation.</summary>
+    /// <param name="RttMs">The predicted round trip.</param>
+    public sealed record Reserved(SentSlot Slot, double RttMs) : RouteInput;
+
     /// <summary>The slot's result has arrived.</summary>
-    /// <param name="Held">How long the datacenter had the slot, by its own clock.</param>
+    /// <param name="Held">How long the slot waited and ran, by the datacenter's clock.</param>
     public sealed record Finished(SentSlot Slot, Duration Held) : RouteInput;
 
     /// <summary>That result is committed.</summary>
@@ -30,6 +34,9 @@ public abstract record RouteInput
     /// <param name="IsTimeout">Whether its deadline has ended it.</param>
     /// <param name="IsHeard">Whether the datacenter's heartbeats still arrive.</param>
     public sealed record Abandoned(SentSlot Slot, bool IsTimeout, bool IsHeard) : RouteInput;
+
+    /// <summary>Another gate has told what it has learned of a datacenter.</summary>
+    public sealed record DelayHeard(SharedDelay Delay) : RouteInput;
 
     /// <summary>A manager has answered, with whatever answer.</summary>
     public sealed record Answered(NodeId Manager) : RouteInput;

@@ -37,13 +37,14 @@ internal static partial class RoutingFields
         writer.Number(4, (long)score.Reason);
         if (score.SloLevel is { } level) writer.Number(5, (long)level);
         if (score.ObservedJobs > 0) writer.Number(6, score.ObservedJobs);
+        if (score.ObservedAge > Duration.Zero) writer.Number(7, score.ObservedAge.Nanoseconds);
     }
 
     public static DatacenterRoutingScore ReadScore(ref FieldReader reader)
     {
         var (datacenter, bucket, reason) = ("", DatacenterHealth.Unhealthy, HealthReason.None);
         SloLevel? level = null;
-        var (parts, jobs) = (new double[Parts], 0L);
+        var (parts, jobs, age) = (new double[Parts], 0L, 0L);
         while (reader.Next(out var field))
         {
             switch (field)
@@ -54,6 +55,7 @@ internal static partial class RoutingFields
                 case 4: reason = reader.Choice("reason", HealthReason.Resources); break;
                 case 5: level = reader.Choice("level", SloLevel.Critical); break;
                 case 6: jobs = reader.Number("jobs"); break;
+                case 7: age = reader.Number("age"); break;
                 default: break;
             }
         }
@@ -66,6 +68,7 @@ internal static partial class RoutingFields
             Reason = reason,
             SloLevel = level,
             ObservedJobs = jobs,
+            ObservedAge = new Duration(age),
         };
     }
 

@@ -55,7 +55,7 @@ public sealed partial class RoutingRequest
     /// <param name="coresRequired">Cores that the job needs at once in each datacenter.</param>
     /// <param name="preferred">Datacenters that come first if they have free cores.</param>
     /// <param name="only">If not empty, only these are used.</param>
-    /// <param name="targets">Scheme, host and port of each target.</param>
+    /// <param name="targets">Names of its targets, requests and scripts.</param>
     public RoutingRequest(
         int count,
         int coresRequired,

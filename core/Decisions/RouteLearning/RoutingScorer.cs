@@ -16,6 +16,10 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
     /// <summary>Shorter round trips count as this, or only latency would matter.</summary>
     public const double LatencyMinMs = 1;
 
+    /// <summary>What a healthy datacenter may add to a job beyond the round trip, mostly for its disks.
+    /// </summary>
+    public const double UsualDelayMs = 250;
+
     /// <summary>Computes the score of a candidate. Asks for its latency only once.</summary>
     /// <param name="isBootstrap">Whether the gate has no coordinate yet. Then the prediction is the same
     /// for all, and what was learned still counts.</param>
@@ -48,6 +52,7 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
             Reason = CandidateFilter.ReasonOf(candidate),
             SloLevel = candidate.SloLevel,
             ObservedJobs = latency.Samples,
+            ObservedAge = latency.Age,
         };
     }
 
@@ -62,8 +67,15 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
             Product(score.LoadFactor, score.PreferenceFactor, isBootstrap ? 0 : score.PredictedRttMs);
     }
 
-    public BlendedLatency GetBlendedLatency(DatacenterCandidate candidate, Instant now) =>
-        latencies.GetBlendedLatency(candidate.Name, candidate.RttMs, now);
+    /// <summary>A usual delay does not count. Otherwise a datacenter that has not run a job would always look
+    /// better, and jobs would wander.</summary>
+    public BlendedLatency GetBlendedLatency(DatacenterCandidate candidate, Instant now)
+    {
+        var latency = latencies.GetBlendedLatency(candidate.Name, candidate.RttMs, now);
+        return latency.ObservedMs <= candidate.RttMs + UsualDelayMs
+            ? latency with { BlendedMs = candidate.RttMs }
+            : latency;
+    }
 
     private static double Product(double load, double preference, double latencyMs) =>
         load * preference * Math.Max(LatencyMinMs, latencyMs);

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Decisions.SloHealth;
 /// <summary>Recent latencies of a request in one datacenter.</summary>
 /// <param name="Request">See <see cref="RequestName"/>.</param>
 /// <param name="Target">The strictest target of its jobs.</param>
-/// <param name="From">Age of the oldest latencies, in milliseconds.</param>
+/// <param name="Samples">Requests, with the failed ones. The percentiles are of the others.</param>
+/// <param name="From">Age of the oldest latencies.</param>
 /// <param name="Until">Age of the newest latencies.</param>
 public sealed record RequestLatency(
     string Request,
@@ -18,6 +19,11 @@ public sealed record RequestLatency(
     Duration From,
     Duration Until)
 {
+    public long Failed { get; init; }
+
+    /// <summary>Names the script that sends it; null for a step of a job file.</summary>
+    public string? Script { get; init; }
+
     public static RequestLatency Of(
         string request, LatencySlo target, LatencyObservation observed, Duration from, Duration until) =>
         new(
@@ -32,13 +38,16 @@ public sealed record RequestLatency(
         if (latency.Target.P99Ms is { } p99) writer.Number(4, p99);
         SloSummary.WriteMilliseconds(writer, 5, latency.P50Ms, latency.P95Ms, latency.P99Ms);
         writer.Number(6, latency.Samples);
-        writer.Number(7, latency.From.Milliseconds);
-        writer.Number(8, latency.Until.Milliseconds);
+        writer.Number(7, Duration.Shorter(latency.From, SloSummary.AgeMax).Milliseconds);
+        writer.Number(8, Duration.Shorter(latency.Until, SloSummary.AgeMax).Milliseconds);
+        if (latency.Failed > 0) writer.Number(9, latency.Failed);
+        if (latency.Script is { } script) writer.Text(10, script);
     }
 
     public static RequestLatency? Read(ref FieldReader reader)
     {
-        var (request, samples, from, until) = ("", 0L, 0L, 0L);
+        var (request, samples, from, until, failed) = ("", 0L, 0L, 0L, 0L);
+        string? script = null;
         int? p50 = null, p95 = null, p99 = null;
         (float P50, float P95, float P99) observed = default;
         while (reader.Next(out var field))
@@ -53,16 +62,23 @@ public sealed record RequestLatency(
                 case 6: samples = reader.Number("samples", 1); break;
                 case 7: from = reader.Number("from", 0, SloSummary.AgeMax.Milliseconds); break;
                 case 8: until = reader.Number("until", 0, SloSummary.AgeMax.Milliseconds); break;
+                case 9: failed = reader.Number("failed", 1); break;
+                case 10: script = reader.Text("script", RequestName.LengthMax); break;
                 default: break;
             }
         }
 
         reader.Require(1, "request");
         for (var field = 5; field <= 8; field++) reader.Require(field, $"field {field}");
+        if (failed > samples) reader.Fail($"{failed} of {samples} requests have failed");
         return reader.Fault is null
             ? new RequestLatency(
                 request, new LatencySlo(p50, p95, p99), observed.P50, observed.P95, observed.P99, samples,
                 Duration.FromMilliseconds(from), Duration.FromMilliseconds(until))
+            {
+                Failed = failed,
+                Script = script,
+            }
             : null;
     }
 
@@ -76,13 +92,4 @@ public sealed record RequestLatency(
 [Encoded]
 public sealed partial record DatacenterSlo(
     [Field(1)] SloSummary Summary,
-    [Field(2, CountMax = SloLimits.RequestsMax)] IReadOnlyList<RequestLatency> Requests)
-{
-    /// <summary>The latencies of a request; null if there are none.</summary>
-    public RequestLatency? Find(string request)
-    {
-        foreach (var told in Requests)
-            if (told.Request == request) return told;
-        return null;
-    }
-}
+    [Field(2, CountMax = SloLimits.RequestsMax)] IReadOnlyList<RequestLatency> Requests);

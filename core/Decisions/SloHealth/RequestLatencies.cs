@@ -3,37 +3,27 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-/// <summary>Recent latencies in a datacenter by request, for jobs with targets. Only the datacenter's primary
-/// keeps them.</summary>
+/// <summary>Recent latencies and failures in a datacenter by request, for jobs with targets. Only the
+/// datacenter's primary keeps them.</summary>
 [Fingerprinted]
 public sealed partial class RequestLatencies(SloConfig config)
-    : IMachine<LatencyInput, LatencyEffect, BucketVerdict>
+    : IMachine<LatencyInput, LatencyEffect, LatencyVerdict>
 {
-    // The current bucket may have started in the last window.
-    private const int WindowsMin = 2;
-
     private readonly SortedMap<string, Request> _requests = [];
-
-    // For all requests together.
-    [NotInFingerprint("follows from _requests")]
-    private int _owners;
 
     /// <summary>It has no timers: old windows are dropped when a heartbeat is due.</summary>
     public Instant NextDeadline => Instant.Never;
 
-    public BucketVerdict Step(LatencyInput input, Instant now, Outbox<LatencyEffect> outbox)
+    public LatencyVerdict Step(LatencyInput input, Instant now, Outbox<LatencyEffect> outbox)
     {
-        if (!config.IsEnabled) return BucketVerdict.Accepted;
+        if (!config.IsEnabled) return LatencyVerdict.Accepted;
         switch (input)
         {
             case LatencyInput.Measured measured:
-                var verdict = OnMeasured(measured, now);
-                if (verdict == BucketVerdict.Full)
-                    outbox.Emit(new LatencyEffect.TellDropped(measured.Attempt));
-                return verdict;
+                return OnMeasured(measured, now);
             case LatencyInput.HeartbeatDue:
-                outbox.Emit(new LatencyEffect.TellGates(Report(now)));
-                return BucketVerdict.Accepted;
+                outbox.Emit(new LatencyEffect(Report(now)));
+                return LatencyVerdict.Accepted;
             default:
                 throw new UnreachableException($"unhandled {input}");
         }
@@ -41,91 +31,60 @@ public sealed partial class RequestLatencies(SloConfig config)
 
     public void CheckInvariants()
     {
-        Invariant.Holds(_owners <= SloLimits.OwnersMax);
-        Invariant.Holds(_owners == _requests.Values.Sum(request => request.Recent.Owners));
+        Invariant.Holds(_requests.Count <= SloLimits.RequestsKeptMax);
         foreach (var request in _requests.Values) request.Recent.CheckInvariants();
     }
 
-    private BucketVerdict OnMeasured(LatencyInput.Measured measured, Instant now)
+    private LatencyVerdict OnMeasured(LatencyInput.Measured measured, Instant now)
     {
-        var ((slot, workflow, attempt), request, wanted, revision, bucket) = measured;
+        var (name, wanted, succeeded, failed, length) = measured;
         var target = config.Target.With(wanted.P50Ms, wanted.P95Ms, wanted.P99Ms);
-        if (target.IsNone || bucket.Latency.Count == 0) return BucketVerdict.Accepted;
+        if (target.IsNone || succeeded.Count + failed == 0) return LatencyVerdict.Accepted;
+        if (!_requests.TryGetValue(name, out var request))
+        {
+            if (_requests.Count == SloLimits.RequestsKeptMax) return LatencyVerdict.Full;
+            _requests.Add(name, request = new Request(new RequestWindows(config)));
+        }
 
-        var owner = new LatencyOwner(slot.Job, slot.Slot, slot.Epoch, workflow);
-        if (_owners == SloLimits.OwnersMax) Forget(now);
-        _requests.TryGetValue(request, out var known);
-        if (_owners == SloLimits.OwnersMax && known?.Recent.Knows(owner) != true) return BucketVerdict.Full;
-        if (known is null)
-            _requests.Add(request, known = new Request(new WindowedDigest<LatencyOwner>(config)));
-        known.Want(target, config.EvaluationWindow, now);
-        var before = known.Recent.Owners;
-        var verdict = known.Recent.Put(owner, attempt, revision, bucket, now);
-        _owners += known.Recent.Owners - before;
-        return verdict;
+        request.Want(target, config.EvaluationWindow, now);
+        request.Script = measured.Script;
+        request.Recent.Add(new RequestSum(succeeded, failed, now - length, now), now);
+        return LatencyVerdict.Accepted;
     }
 
     private DatacenterSlo Report(Instant now)
     {
-        Forget(now);
+        foreach (var request in _requests.Values) request.Recent.Forget(now);
+        foreach (var (name, _) in _requests.Where(one => one.Value.Recent.IsEmpty).ToList())
+            _requests.Remove(name);
         var all = new TDigest(config.TDigestDelta, config.TDigestMaxUnmerged);
         var ratios = new List<SloRatios>();
-        var told = new List<(long Count, string Name, Request Request)>();
-        foreach (var (name, request) in _requests)
+        foreach (var request in _requests.Values.Where(one => one.Recent.All.Succeeded.Count > 0))
         {
-            var recent = request.Recent.Recent(now);
-            if (recent.Count == 0) continue;
+            var recent = request.Recent.All.Succeeded.ToDigest();
             all.Merge(recent);
             ratios.Add(SloRatios.Of(LatencyObservation.Of(recent), request.Target));
-            told.Add((recent.Count, name, request));
         }
 
         var score = SloComplianceScore.Of(SloRatios.Mean(ratios), config);
         return new DatacenterSlo(
             SloSummary.Of(LatencyObservation.Of(all), score),
             [
-                .. told.OrderByDescending(one => one.Count).Take(SloLimits.RequestsMax)
-                    .Select(one => Newest(one.Name, one.Request, now)),
+                .. _requests.OrderByDescending(one => one.Value.Recent.All.Count).Take(SloLimits.RequestsMax)
+                    .Select(one => one.Value.ToLatency(one.Key, now)),
             ]);
     }
 
-    /// <summary>Uses only as many recent windows as needed, so that datacenters are compared for the same
-    /// time.</summary>
-    private RequestLatency Newest(string name, Request request, Instant now)
-    {
-        var newest = 1;
-        while (request.Recent.Recent(newest, now).Count == 0) newest++;
-        var oldest = Math.Min(WindowsMin, config.WindowsJudged);
-        while (oldest < config.WindowsJudged
-            && request.Recent.Recent(oldest, now).Count < config.MinSampleCount) oldest++;
-        return RequestLatency.Of(
-            name, request.Target, LatencyObservation.Of(request.Recent.Recent(oldest, now)),
-            from: config.WindowDuration * oldest, until: config.WindowDuration * (newest - 1));
-    }
-
-    private void Forget(Instant now)
-    {
-        List<string>? gone = null;
-        foreach (var (name, request) in _requests)
-        {
-            var before = request.Recent.Owners;
-            request.Recent.Forget(now);
-            _owners += request.Recent.Owners - before;
-            if (request.Recent.IsEmpty) (gone ??= []).Add(name);
-        }
-
-        if (gone is null) return;
-        foreach (var name in gone) _requests.Remove(name);
-    }
-
     [Fingerprinted]
-    private sealed partial class Request(WindowedDigest<LatencyOwner> recent)
+    private sealed partial class Request(RequestWindows recent)
     {
         private LatencySlo _current;
         private LatencySlo _previous;
         private Instant _currentUntil;
 
-        public WindowedDigest<LatencyOwner> Recent { get; } = recent;
+        public RequestWindows Recent { get; } = recent;
+
+        public string? Script { get; set; }
 
         /// <summary>The strictest target of its recent jobs.</summary>
         public LatencySlo Target => _current.Strictest(_previous);
@@ -135,6 +94,17 @@ public sealed partial class RequestLatencies(SloConfig config)
         {
             if (now >= _currentUntil) (_previous, _current, _currentUntil) = (_current, target, now + period);
             else _current = _current.Strictest(target);
+        }
+
+        public RequestLatency ToLatency(string name, Instant now)
+        {
+            var sum = Recent.Newest;
+            var observed = LatencyObservation.Of(sum.Succeeded.ToDigest()) with { Samples = sum.Count };
+            return RequestLatency.Of(name, Target, observed, now - sum.From, now - sum.Until) with
+            {
+                Failed = sum.Failed,
+                Script = Script,
+            };
         }
     }
 }

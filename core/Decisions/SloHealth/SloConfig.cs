@@ -6,8 +6,8 @@ namespace Hyperscale.Det.Decisions.SloHealth;
 /// <param name="IsEnabled">Whether latencies are reported and compared.</param>
 /// <param name="TDigestDelta">Compression of the managers' latency digests.</param>
 /// <param name="TDigestMaxUnmerged">How many samples a digest merges at once.</param>
-/// <param name="WindowDuration">Length of a latency bucket.</param>
-/// <param name="MaxWindows">How many buckets are kept.</param>
+/// <param name="WindowDuration">Length of a window of latencies.</param>
+/// <param name="MaxWindows">How many windows are kept.</param>
 /// <param name="EvaluationWindow">How far back latencies are judged.</param>
 /// <param name="Target">Default targets for percentiles that a job with targets does not set.</param>
 /// <param name="P50Weight">Weight of the p50 ratio in the score; the three weights add up to 1.</param>
@@ -221,6 +221,9 @@ public static class SloLimits
     /// <summary>Larger ratios and scores count as this.</summary>
     public const double RatioMax = 1_000_000;
 
-    /// <summary>Workflows that reported latencies lately.</summary>
-    public const int OwnersMax = 16_384;
+    /// <summary>Requests whose latencies a manager keeps.</summary>
+    public const int RequestsKeptMax = 1024;
+
+    /// <summary>Findings that a gate keeps for a datacenter, and that it tells the others at once.</summary>
+    public const int FindingsMax = 256;
 }

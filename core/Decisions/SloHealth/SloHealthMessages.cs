@@ -1,34 +1,38 @@
-using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-// ---- The latencies of a datacenter, at its leading manager: RequestLatencies. Its verdict is BucketVerdict.
+// ---- The latencies of a datacenter, at its leading manager: RequestLatencies
 
 public abstract record LatencyInput
 {
     private LatencyInput() { }
 
-    /// <summary>A worker has reported latencies of a job with an <c>slo</c>.</summary>
+    /// <summary>What is new in a worker's report about one request of a job with an <c>slo</c>.</summary>
     /// <param name="Request">See <see cref="RequestName"/>.</param>
     /// <param name="Wanted">The targets that the job names.</param>
-    /// <param name="Revision">Of the worker's report.</param>
+    /// <param name="Length">Of the load since the report before.</param>
     public sealed record Measured(
-        AttemptKey Attempt, string Request, LatencySlo Wanted, long Revision,
-        LatencyBucket Bucket) : LatencyInput;
+        string Request, LatencySlo Wanted, LatencyDigest Succeeded, long Failed, Duration Length)
+        : LatencyInput
+    {
+        /// <inheritdoc cref="RequestLatency.Script"/>
+        public string? Script { get; init; }
+    }
 
     /// <summary>The manager is about to send the gates a heartbeat.</summary>
     public sealed record HeartbeatDue : LatencyInput;
 }
 
-public abstract record LatencyEffect
+/// <summary>Puts the latencies into the heartbeat.</summary>
+public sealed record LatencyEffect(DatacenterSlo Latencies);
+
+public enum LatencyVerdict : byte
 {
-    private LatencyEffect() { }
+    Accepted,
 
-    /// <summary>Puts the latencies into the heartbeat.</summary>
-    public sealed record TellGates(DatacenterSlo Latencies) : LatencyEffect;
-
-    /// <summary>Tells operators that too many attempts report, so that those of this one are lost.</summary>
-    public sealed record TellDropped(AttemptKey Attempt) : LatencyEffect;
+    /// <summary>Too many other requests are kept.</summary>
+    Full,
 }
 
 // ---- The health of all datacenters, at each gate: LatencyComparisons
@@ -40,10 +44,8 @@ public abstract record SloInput
     /// <summary>The heartbeat of a leading manager has arrived.</summary>
     public sealed record Reported(string Datacenter, DatacenterSlo Latencies) : SloInput;
 
-    /// <summary>A job with these targets has left the datacenter out, so that they can be compared.</summary>
-    /// <param name="HasSlo">Whether its latencies are measured.</param>
-    public sealed record SentElsewhere(string Datacenter, IReadOnlyList<string> Targets, bool HasSlo)
-        : SloInput;
+    /// <summary>Another gate has told what it has found.</summary>
+    public sealed record FindingsHeard(IReadOnlyList<SharedFinding> Findings) : SloInput;
 }
 
 /// <summary>The effect: tells operators that a target became slow for a datacenter, or has
@@ -54,6 +56,6 @@ public enum SloVerdict : byte
 {
     Accepted,
 
-    /// <summary>Latencies are not judged, or the datacenter has reported none.</summary>
+    /// <summary>Latencies are not judged.</summary>
     Unknown,
 }

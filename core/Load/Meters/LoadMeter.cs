@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
@@ -29,9 +28,6 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     private Instant _began;
     private WallTime? _wall;
     private int _users;
-
-    // For the health of the datacenter (AD-42): of successes and timeouts, as other errors can be fast.
-    private TDigest _recent = new();
     private long _dropped;
     private long _runsLeft;
 
@@ -68,7 +64,6 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     {
         _steps[step].Respond(latency, bytes, Since(at));
         if (_steps[step].IsSetup) return;
-        TakeRecent(latency);
         _timeline?.Request(Since(at), isError: false, latency.Nanoseconds);
     }
 
@@ -78,13 +73,6 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         _steps[step].Fail(latency, bytes, Since(at));
         var kind = CountKind(KindsOf(step), error, 1);
         if (!_steps[step].IsSetup) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
-    }
-
-    /// <summary>A request that got no whole response in time.</summary>
-    public void TimeOut(int step, string error, Duration waited, long bytes, Instant at)
-    {
-        Fail(step, error, waited, bytes, at);
-        if (!_steps[step].IsSetup) TakeRecent(waited);
     }
 
     /// <summary>A request that left and has no whole response, which is no error of the target: the load cut
@@ -181,10 +169,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
             Began = _wall,
             Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
         };
-        (var recent, _recent) = (_recent, new TDigest());
         return new MeterCopy(
-            counts, [.. _steps.Select(step => step.Copy(Since(now)))], Listed(_setupKinds), _lag.Copy(),
-            recent)
+            counts, [.. _steps.Select(step => step.Copy(Since(now)))], Listed(_setupKinds), _lag.Copy())
         {
             Runs = Runs.Copy(),
         };
@@ -205,7 +191,4 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     private long Since(Instant at) => (at - _began).Nanoseconds;
 
     private SortedMap<string, long> KindsOf(int step) => _steps[step].IsSetup ? _setupKinds : _errorKinds;
-
-    private void TakeRecent(Duration latency) =>
-        _recent.Add(Math.Clamp(latency.Nanoseconds, 0, LatencyDigest.LatencyMax.Nanoseconds));
 }

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 
@@ -15,11 +14,8 @@ public sealed class MeterCopy
     /// <param name="counts">All that belongs to no step.</param>
     internal MeterCopy(
         AttemptStats counts, IReadOnlyList<StepMeter> steps, IReadOnlyList<ErrorCount> setupKinds,
-        HistogramRecorder lag, TDigest recent) =>
-        (_counts, _steps, _setupKinds, _lag, Recent) = (counts, steps, setupKinds, lag, recent);
-
-    /// <summary>The latencies since the copy before.</summary>
-    public TDigest Recent { get; }
+        HistogramRecorder lag) =>
+        (_counts, _steps, _setupKinds, _lag) = (counts, steps, setupKinds, lag);
 
     internal TrafficMeter? Runs { get; init; }
 

@@ -86,7 +86,10 @@ public sealed record LatenciesJson(
     double AgeSeconds,
     IReadOnlyList<string> SlowTargets)
 {
-    public static LatenciesJson Of(SloView slo) => new(
+    /// <summary>The same targets in words, with the age of each finding.</summary>
+    public IReadOnlyList<string>? Findings { get; init; }
+
+    public static LatenciesJson Of(SloView slo, string datacenter) => new(
         (slo.SlowTargets.Count > 0 ? DatacenterHealth.Degraded : DatacenterHealth.Healthy).ToString(),
         slo.SlowTargets.Count > 0 ? "slower_than_others" : "none",
         slo.Summary.P50Ms,
@@ -97,7 +100,10 @@ public sealed record LatenciesJson(
         slo.Level is { } level ? SloComplianceScore.NameOf(level) : null,
         1,
         slo.Summary.Age.Milliseconds / 1000.0,
-        slo.SlowTargets);
+        [.. slo.SlowTargets.Select(slow => slow.Target)])
+    {
+        Findings = [.. slo.SlowTargets.Select(slow => slow.Describe($"in {datacenter}"))],
+    };
 }
 
 /// <param name="Age">Since it was heard.</param>

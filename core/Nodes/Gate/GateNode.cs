@@ -199,7 +199,7 @@ public sealed partial class GateNode : IReplicaNode
         Message.SlotHeld held => _slots.Questions.OnSlotHeld(from, held, turn),
         Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
             OnReplication(from, message, turn),
-        Message.Membership membership => _membership.Receive(from, membership, turn),
+        Message.Membership membership => OnMembership(from, membership, turn),
         Message.OfFile { Told.File.IsArchive: true } told => _archive.Receive(from, told, turn),
         Message.OfFile told => _files.Receive(from, told, turn),
         _ => turn.Ignore(from, message, NodeVerdict.Misdirected),
@@ -240,6 +240,14 @@ public sealed partial class GateNode : IReplicaNode
         return verdict;
     }
 
+    private NodeVerdict OnMembership(NodeId from, Message.Membership message, Turn turn)
+    {
+        var joins = _membership.Joins;
+        var verdict = _membership.Receive(from, message, turn);
+        if (_membership.Joins > joins) _routing.TellAll(turn);
+        return verdict;
+    }
+
     private NodeVerdict OnManagerHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
         var verdict = _routing.OnHeartbeat(from, heartbeat, turn);
@@ -277,13 +285,14 @@ public sealed partial class GateNode : IReplicaNode
         if (from != told.Debits.Gate || !_topology.Gates.Contains(from))
             return turn.Ignore(from, told, NodeVerdict.Unknown);
         if (told.Bids.Count > 0) _slots.OnBids(from, told.Bids, turn.Now);
-        return _routing.Merge(told.Debits, turn.Now) ? NodeVerdict.Accepted : NodeVerdict.Stale;
+        return _routing.Merge(told, turn) ? NodeVerdict.Accepted : NodeVerdict.Stale;
     }
 
     private NodeVerdict OnStopAsked(NodeInput.StopAsked asked, Turn turn)
     {
         if (!_drain.AskToStop(turn.Now + asked.Within)) return NodeVerdict.Duplicate;
         _replicas.Drain(isDraining: true, turn);
+        _routing.TellAll(turn);
         return NodeVerdict.Accepted;
     }
 

@@ -97,10 +97,10 @@ internal sealed partial class AttemptDispatch(
     {
         if (!_tracks.TryGetValue(progressed.Attempt, out var track)) return NodeVerdict.Unknown;
         if (context.Ledger[progressed.Attempt].Worker != from) return NodeVerdict.Stale;
-        // The end of an earlier bucket can arrive after the start of the next one.
-        latencies.Take(progressed.Attempt, progressed.Revision, progressed.Earlier);
-        latencies.Take(progressed.Attempt, progressed.Revision, progressed.Bucket);
         if (progressed.Revision <= track.Revision) return NodeVerdict.Stale;
+        // The attempt's end may have brought these numbers already.
+        if (!_ending.ContainsKey(progressed.Attempt))
+            latencies.Take(progressed.Attempt, track.Stats, progressed.Stats, progressed.Origins);
         (track.Revision, track.Stats) = (progressed.Revision, progressed.Stats);
         (track.ReportedAt, track.IsUnsaved) = (context.Now, true);
         tracks.Unheard.Remove(progressed.Attempt);
@@ -122,18 +122,15 @@ internal sealed partial class AttemptDispatch(
         }
 
         tracks.Unheard.Remove(attempt);
-        // Repeated reports are ignored here, so that they do not count twice.
-        latencies.Take(attempt, finished.Revision, finished.Earlier);
-        latencies.Take(attempt, finished.Revision, finished.Bucket);
         if (_ending.ContainsKey(attempt))
         {
             _ending[attempt] = true;
             return NodeVerdict.Duplicate;
         }
 
-        return ProposeEnd(attempt, finished.Outcome, isAwaited: true)
-            ? NodeVerdict.Accepted
-            : NodeVerdict.Overloaded;
+        if (!ProposeEnd(attempt, finished.Outcome, isAwaited: true)) return NodeVerdict.Overloaded;
+        latencies.Take(attempt, _tracks[attempt].Stats, finished.Outcome.Stats, finished.Origins);
+        return NodeVerdict.Accepted;
     }
 
     /// <summary>Compares the attempts that a worker reports with the ledger.</summary>

@@ -1,42 +1,61 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>Steps the <see cref="RequestLatencies"/>, and carries out its effects.</summary>
+/// <summary>Gives the <see cref="RequestLatencies"/> what is new in the numbers of attempts.</summary>
+/// <remarks>These are the numbers of the result. They only grow, so a lost report loses nothing.</remarks>
 [Fingerprinted]
 internal sealed partial class AttemptLatencies(DispatchContext context)
 {
+    // More than any workload sends between two reports. So the sums of all jobs stay exact.
+    private const long CountMax = 1L << 30;
+
     private readonly RequestLatencies _machine = new(context.Config.Slo);
     private readonly Outbox<LatencyEffect> _effects = new();
 
-    /// <summary>Takes the latencies of a live attempt.</summary>
-    public void Take(AttemptKey key, long revision, LatencyBucket bucket)
+    /// <param name="before">The live attempt's numbers that were taken already.</param>
+    public void Take(
+        AttemptKey key, AttemptStats before, AttemptStats after, IReadOnlyList<StepOrigin> origins)
     {
-        var spec = context.Ledger[key.Slot].Spec;
-        if (spec.Slo is not { } slo || spec.Workflows[key.Workflow].Http is not { } http) return;
-        var (request, wanted) =
-            (RequestName.Of(http.Method, http.Url), new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms));
-        Step(new LatencyInput.Measured(key, request, wanted, revision, bucket));
-        foreach (var effect in _effects)
-            if (effect is LatencyEffect.TellDropped) context.Tell(new TelemetryEvent.LatenciesDropped(key));
+        var workflow = context.Ledger.SpecOf(key);
+        if (context.Ledger[key.Slot].Spec.Slo is not { } slo || !context.Config.Slo.IsEnabled) return;
+        if (workflow.IsOnce || after.Requests <= before.Requests) return;
+
+        var (wanted, length) = (new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), after.Ran - before.Ran);
+        var (script, isDropped) = (WorkflowRequests.FindScript(workflow), false);
+        if (after.Steps.Count == 0) Take(step: null, before, after);
+        foreach (var step in after.Steps)
+            Take(step.Name, before.Steps.FirstOrDefault(one => one.Name == step.Name), step);
+        if (isDropped && before.Requests == 0) context.Tell(new TelemetryEvent.LatenciesDropped(key));
+
+        void Take(string? step, RequestCounts? earlier, RequestCounts counts)
+        {
+            if (WorkflowRequests.Find(workflow, step, origins) is not { } request) return;
+            var added = counts.Succeeded.Since(earlier?.Succeeded ?? LatencyHistogram.Empty);
+            var failed = Math.Max(0, counts.Errors - (earlier?.Errors ?? 0));
+            if (added.Count + failed > CountMax) return;
+            var measured = new LatencyInput.Measured(
+                request, wanted, added.ToDigest(), failed, Duration.Longer(length, Duration.Zero));
+            isDropped |= Step(measured with { Script = script }) == LatencyVerdict.Full;
+        }
     }
 
     /// <summary>What a heartbeat tells the gates; null if latencies are not compared.</summary>
     public DatacenterSlo? Report()
     {
         Step(new LatencyInput.HeartbeatDue());
-        foreach (var effect in _effects)
-            if (effect is LatencyEffect.TellGates(var latencies)) return latencies;
-        return null;
+        return _effects.Effects.SingleOrDefault()?.Latencies;
     }
 
     public void CheckInvariants() => _machine.CheckInvariants();
 
-    private void Step(LatencyInput input)
+    private LatencyVerdict Step(LatencyInput input)
     {
         _effects.Clear();
-        _machine.Step(input, context.Now, _effects);
+        return _machine.Step(input, context.Now, _effects);
     }
 }

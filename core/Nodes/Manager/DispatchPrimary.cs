@@ -163,8 +163,9 @@ internal sealed partial class DispatchPrimary
     };
 
     /// <summary>An entry is committed and was applied to the ledger.</summary>
-    public void OnApplied(DispatchCommand command, DispatchVerdict verdict)
+    public void OnApplied(DispatchCommand command, WallTime stamp, DispatchVerdict verdict)
     {
+        if (verdict == DispatchVerdict.Accepted) _outcomes.CountDelay(command, stamp);
         switch (command)
         {
             case DispatchCommand.SlotReserved reserved: _slots.OnSlotReserved(reserved, verdict); break;

@@ -359,7 +359,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         }
 
         var verdict = Ledger.Apply(entry.Stamp, command);
-        _primary?.OnApplied(command, verdict);
+        _primary?.OnApplied(command, entry.Stamp, verdict);
         return null;
     }
 

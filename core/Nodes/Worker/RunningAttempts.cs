@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -98,9 +97,9 @@ internal sealed partial class RunningAttempts(
     public NodeVerdict OnReported(NodeInput.WorkloadReported reported, Turn turn)
     {
         if (Find(reported.Attempt) is not { } workload) return NodeVerdict.Unknown;
-        TakeNumbers(workload, reported.Stats, reported.Recent, turn);
+        (workload.Reported, workload.Origins) = (reported.Stats, reported.Origins);
         if (!_progressAt.TryGet(reported.Attempt, out _))
-            _progressAt.Set(reported.Attempt, Instant.Later(turn.Now, workload.Reports.NextAt));
+            _progressAt.Set(reported.Attempt, Instant.Later(turn.Now, workload.NextReportAt));
         return NodeVerdict.Accepted;
     }
 
@@ -109,8 +108,9 @@ internal sealed partial class RunningAttempts(
         if (!_workloads.Remove(exited.Attempt, out var workload)) return NodeVerdict.Unknown;
         CoresUsed -= workload.Spec.Cores;
         _progressAt.Remove(exited.Attempt);
-        TakeNumbers(workload, exited.Stats, exited.Recent, turn);
-        finished.Add(workload.Reports.Last(workload.OnExited(exited, _enforcer, turn), turn.Now), turn);
+        workload.Reported = exited.Stats;
+        var outcome = workload.OnExited(exited, _enforcer, turn);
+        finished.Add(new Message.AttemptFinished(exited.Attempt, outcome) { Origins = exited.Origins }, turn);
         return NodeVerdict.Accepted;
     }
 
@@ -195,7 +195,8 @@ internal sealed partial class RunningAttempts(
 
     public void SendDueProgress(Turn turn)
     {
-        while (lease.TryTakeReport(_progressAt, turn.Now, out var due)) SendProgress(_workloads[due], turn);
+        while (lease.TryTakeReport(_progressAt, turn.Now, out var due))
+            turn.Send(lease.Manager, _workloads[due].Report(turn.Now));
     }
 
     public void CheckInvariants()
@@ -231,15 +232,4 @@ internal sealed partial class RunningAttempts(
         OnExited(
             new NodeInput.WorkloadExited(workload.Attempt, null, AttemptStats.None, default, null), turn);
     }
-
-    private void TakeNumbers(Workload workload, AttemptStats stats, LatencyDigest recent, Turn turn)
-    {
-        workload.Reported = stats;
-        if (recent.Count == 0 || !config.Slo.IsEnabled) return;
-        if (workload.Reports.OwesBucket(turn.Now)) SendProgress(workload, turn);
-        workload.Reports.Add(recent, turn.Now);
-    }
-
-    private void SendProgress(Workload workload, Turn turn) =>
-        turn.Send(lease.Manager, workload.Reports.Next(workload.Stats, turn.Now));
 }

@@ -5,6 +5,7 @@ using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Worker;
@@ -29,6 +30,7 @@ internal sealed partial class Workload(
     private readonly Outbox<GuardEffect> _fromGuard = new();
     private readonly WorkerConfig _config = config;
     private string _stopReason = "";
+    private long _revision;
 
     public AttemptKey Attempt { get; } = attempt;
 
@@ -37,7 +39,8 @@ internal sealed partial class Workload(
     /// <summary>Null before it starts, and if guards are turned off.</summary>
     public ResourceGuard? Guard { get; private set; }
 
-    public ProgressReports Reports { get; } = new(attempt, spec.Part.Count, config.Slo);
+    /// <summary>The earliest time for the next report of progress.</summary>
+    public Instant NextReportAt { get; private set; } = Instant.Zero;
 
     public required SortedKeys<FileId> MissingFiles { get; init; }
 
@@ -58,6 +61,8 @@ internal sealed partial class Workload(
     public bool AwaitsTerm => MayMove && AbandonedAt == Instant.Never;
 
     public AttemptStats Reported { get; set; } = AttemptStats.None;
+
+    public IReadOnlyList<StepOrigin> Origins { get; set; } = [];
 
     /// <summary>What it has reported, with its measured resource use.</summary>
     public AttemptStats Stats => Guard is { } guard
@@ -93,6 +98,13 @@ internal sealed partial class Workload(
             Guard = new(limits, _config.Resources, turn.Now, generatesLoad: Spec.Kind != WorkflowKind.Exec);
         turn.Outbox.Emit(new NodeEffect.StartWorkload(
             Attempt, Spec, Guard is null ? null : _config.Resources.MemoryLimitOf(limits)));
+    }
+
+    public Message.AttemptProgressed Report(Instant now)
+    {
+        var parts = Spec.Part.Count;
+        NextReportAt = now + ProgressPace.IntervalOf(parts);
+        return new(Attempt, ++_revision, ProgressPace.Thinned(Stats, parts)) { Origins = Origins };
     }
 
     /// <summary>Stops it; false if it is already stopping.</summary>

@@ -75,6 +75,11 @@ public sealed partial class LatencyHistogram
         return true;
     }
 
+    /// <summary>Each latency counts as the middle of its bucket.</summary>
+    public LatencyDigest ToDigest() => LatencyDigest.From(Buckets.Select(bucket => (
+        Math.Clamp(HistogramBuckets.MiddleOf(bucket.Index), Min.Nanoseconds, Max.Nanoseconds) / 1_000,
+        bucket.Count)));
+
     /// <summary>Adds the latencies of both.</summary>
     public LatencyHistogram Merge(LatencyHistogram other)
     {

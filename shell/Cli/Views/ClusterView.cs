@@ -20,10 +20,8 @@ internal static class ClusterView
         Screen.Draw(NodeSheets.OfDatacenters(cluster), context);
         foreach (var line in hasAll ? cluster.Datacenters.SelectMany(SignalsOf) : [])
             context.Out.WriteLine(Figures.Clean(line));
-        foreach (var datacenter in cluster.Datacenters)
-            foreach (var target in datacenter.Latencies?.SlowTargets ?? [])
-                context.Out.WriteLine(
-                    Figures.Clean($"{target} responds slower in {datacenter.Name} than elsewhere"));
+        foreach (var line in cluster.Datacenters.SelectMany(FindingsOf))
+            context.Out.WriteLine(Figures.Clean(line));
         context.Out.WriteLine();
         var shown = hasAll ? cluster.Nodes! : NodeSheets.Fitting(cluster.Nodes!);
         Screen.Draw(NodeSheets.OfNodes(shown, cluster), context);
@@ -41,6 +39,11 @@ internal static class ClusterView
         if (cluster.Missing.Count == 0) return;
         context.WriteError($"no answer from {string.Join(", ", cluster.Missing)}");
     }
+
+    // An older gate names only the targets.
+    private static IEnumerable<string> FindingsOf(DatacenterJson datacenter) => datacenter.Latencies?.Findings
+        ?? (datacenter.Latencies?.SlowTargets ?? [])
+            .Select(target => $"{target} responds slower in {datacenter.Name} than elsewhere");
 
     /// <summary>Whether a draining node may stop, or why not.</summary>
     public static string Of(DrainingJson node) => node.Rest.Length == 0

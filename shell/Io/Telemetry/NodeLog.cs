@@ -114,7 +114,7 @@ internal static partial class NodeLog
     public static partial void TargetAlike(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(159, LogLevel.Warning,
-        "{Node}: discarded the latencies of {Attempt}: too many workflows report theirs")]
+        "{Node}: discarded the latencies of {Attempt}: too many different requests are measured")]
     public static partial void LatenciesDropped(ILogger logger, NodeId node, AttemptKey attempt);
 
     [LoggerMessage(130, LogLevel.Information,

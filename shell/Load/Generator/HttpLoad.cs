@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Http;
@@ -111,15 +110,13 @@ internal sealed class HttpLoad : IDisposable
         await Threads.RunAsync(() => cpu.Take() with { IsTargetLocal = _origins.AreLocal });
     }
 
-    /// <summary>What was measured so far; what it tells as recent is not recent any more.</summary>
+    /// <summary>What was measured so far.</summary>
     /// <param name="isLast">Whether the load has ended.</param>
     public MeasuredLoad Snapshot(bool isLast = false)
     {
-        var (numbers, recent) = (Threads.Numbers(), new TDigest());
-        foreach (var one in numbers) recent.Merge(one.Meter.Recent);
+        var numbers = Threads.Numbers();
         Fault = SharedLoad.FaultOf(numbers);
-        var stats = _load.Sum(numbers) with { Failures = _shown.Samples(), IsLast = isLast };
-        return new MeasuredLoad(stats, LatencyDigest.Of(recent));
+        return new MeasuredLoad(_load.Sum(numbers) with { Failures = _shown.Samples(), IsLast = isLast });
     }
 
     public void Dispose()

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
@@ -61,20 +60,21 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
     }
 }
 
-/// <summary>What a workload has measured.</summary>
-/// <param name="Stats">Cumulative.</param>
-/// <param name="Recent">Latencies since the last time.</param>
-internal sealed record MeasuredLoad(AttemptStats Stats, LatencyDigest Recent);
+/// <summary>What a workload has measured since its start.</summary>
+internal sealed record MeasuredLoad(AttemptStats Stats)
+{
+    public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
+}
 
 /// <summary><see cref="MeasuredLoad"/> as JSON.</summary>
 /// <param name="Stats">As nodes send it, because it is large.</param>
-internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
+internal sealed record WorkloadNumbers(byte[] Stats, IReadOnlyList<StepOrigin> Origins)
 {
     public static WorkloadNumbers Of(MeasuredLoad load)
     {
         var writer = new FieldWriter();
         AttemptStats.Write(writer, load.Stats);
-        return new WorkloadNumbers(writer.ToArray(), DigestNumbers.Of(load.Recent));
+        return new WorkloadNumbers(writer.ToArray(), load.Origins);
     }
 
     public bool TryRead([NotNullWhen(true)] out MeasuredLoad? load, out string error)
@@ -84,33 +84,15 @@ internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
         var stats = AttemptStats.Read(ref reader);
         error = reader.Fault ?? "";
         if (stats is null) return false;
-        if (!Recent.TryRead(out var recent) || recent.Count > stats.Timed)
+        // A manager would refuse every report with these.
+        if (Origins.Count > JobLimits.StepsMax || !Origins.All(origin => origin?.Fits() == true))
         {
-            error = "latencies that contradict each other";
+            error = "hosts of steps that are too many or too long";
             return false;
         }
 
-        load = new MeasuredLoad(stats, recent);
+        load = new MeasuredLoad(stats) { Origins = Origins };
         return true;
-    }
-}
-
-/// <summary><see cref="LatencyDigest"/> as JSON, in nanoseconds; centroids as mean, weight, mean, weight ...
-/// </summary>
-internal sealed record DigestNumbers(long Min, long Max, IReadOnlyList<long> Centroids)
-{
-    public static DigestNumbers Of(LatencyDigest digest) => new(
-        digest.Min.Nanoseconds,
-        digest.Max.Nanoseconds,
-        [.. digest.Centroids.SelectMany(c => new[] { c.MeanNanoseconds, c.Weight })]);
-
-    public bool TryRead(out LatencyDigest digest)
-    {
-        digest = LatencyDigest.Empty;
-        return Centroids.Count % 2 == 0 && Centroids.Count <= 2 * LatencyDigest.CentroidsMax
-            && LatencyDigest.TryCreate(
-                [.. Centroids.Chunk(2).Select(c => new Centroid(c[0], c[1]))],
-                Duration.FromNanoseconds(Min), Duration.FromNanoseconds(Max), out digest);
     }
 }
 

@@ -112,7 +112,6 @@ internal sealed record NodePlan(
             Release = Release,
             MemoryBytes = MachineReader.TotalBytes(),
             Resources = settings.Settings.Resources,
-            Slo = settings.Settings.Slo,
             Files = settings.Settings.Files,
         },
         NodeRole.Client => throw new UnreachableException("no configuration describes a client"),

@@ -144,7 +144,7 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
                 heartbeat.CoresFree,
                 heartbeat.LargestWorkerCores,
                 heartbeat.QueuedWorkflows),
-        seen.Latencies is { } latencies ? LatenciesJson.Of(latencies) : null)
+        seen.Latencies is { } latencies ? LatenciesJson.Of(latencies, seen.Name) : null)
     {
         Health = seen.Signals is { } signals ? HealthJson.Of(signals) : null,
         CpuPressure = PressureOf(seen, resources => resources.CpuPressure),

@@ -72,7 +72,10 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
         _parent = null;
         var isTransaction = _samples["responseMessage"].StartsWith(Transaction, StringComparison.Ordinal);
         var (label, end) = (_samples["label"], begin + milliseconds + Whole(_samples["IdleTime"]));
-        var sample = new ToolRequest(results.RowOf(label), end, null, milliseconds, Bytes);
+        var sample = new ToolRequest(results.RowOf(label), end, null, milliseconds, Bytes)
+        {
+            Origin = results.OriginOf(_samples["URL"]),
+        };
         if (isTransaction) results.Details?.AddValue(sample.Name, milliseconds);
         // It repeats its samples, unless the plan generates a parent sample: then they are sub-results.
         if (isTransaction && _begins.TryGetValue(thread, out var last) && last >= begin) return;

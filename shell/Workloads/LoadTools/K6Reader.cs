@@ -184,7 +184,11 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         }
 
         var step = group == "" ? name : $"{group}{GroupMark}{name}";
-        return new ToolRequest(step, at, null, milliseconds) { IsLoad = IsLoad };
+        return new ToolRequest(step, at, null, milliseconds)
+        {
+            IsLoad = IsLoad,
+            Origin = results.OriginOf(_points["url"]),
+        };
     }
 
     private string NameOrUrl() => _points["name"] is not "" and var name ? name : _points["url"];

@@ -55,9 +55,10 @@ internal sealed class LocustReader(bool isShared) : ResultReader
         // The end always cuts off some young requests.
         if (line.OpenMs > YoungMillisecondsMax)
             results.Note("a request was open at the end, and is not in the result", 1);
+        var origin = results.OriginOf(line.Origin);
         foreach (var milliseconds in line.Ms ?? [])
         {
-            results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes));
+            results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes) { Origin = origin });
             bytes = 0;
         }
 
@@ -90,7 +91,8 @@ internal sealed record LocustLine(
     string? Task = null,
     double? TaskMs = null,
     long Count = 0,
-    double SilentMs = 0);
+    double SilentMs = 0,
+    string? Origin = null);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LocustLine))]

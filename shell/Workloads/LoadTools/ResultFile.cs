@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
@@ -24,7 +23,7 @@ internal static class ResultFile
             results.Refuse(e is FileNotFoundException ? "the command has not written it" : e.Message);
         }
 
-        var load = new MeasuredLoad(results.ToStats(ran), LatencyDigest.Empty);
+        var load = new MeasuredLoad(results.ToStats(ran));
         var isFault = exitCode == 0 && results.Fault is not null;
         return new WorkloadReport(
             WorkloadNumbers.Of(load), exitCode, isFault ? $"results {path}: {results.Fault}" : null);

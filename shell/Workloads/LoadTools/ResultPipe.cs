@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
@@ -125,6 +124,8 @@ internal sealed class ResultPipe
 
     // Without a beginning, parts that ran one after the other would look like one whole load.
     private WorkloadNumbers Numbers(AttemptStats stats) =>
-        WorkloadNumbers.Of(new MeasuredLoad(
-            stats with { Began = stats.Began ?? _began }, LatencyDigest.Empty));
+        WorkloadNumbers.Of(new MeasuredLoad(stats with { Began = stats.Began ?? _began })
+        {
+            Origins = _results.Details?.Origins ?? [],
+        });
 }

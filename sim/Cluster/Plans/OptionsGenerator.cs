@@ -283,7 +283,6 @@ internal static class OptionsGenerator
                     [Duration.FromMilliseconds(200), Duration.FromMilliseconds(500)]),
                 GracePeriod = guards.Pick([Duration.FromSeconds(1), Duration.FromSeconds(2)]),
             },
-            Slo = SloOf(seed),
         };
     }
 

@@ -107,7 +107,7 @@ public abstract partial record PlannedFault
         protected override FaultFamily OwnFamily => FaultFamily.FalseCapacity;
     }
 
-    /// <summary>The digests of the worker's workloads have this latency for every request.</summary>
+    /// <summary>The worker's workloads measure this latency for every success.</summary>
     public sealed record PoisonedDigest(Duration At, Duration Until, string Node, Duration Latency)
         : Lasting(At, Until, Node)
     {

@@ -115,7 +115,7 @@ internal static class TypedSettings
                     Slo = gate.Slo,
                     Files = gate.Files,
                 },
-                Worker = options.Worker with { Resources = resources, Slo = gate.Slo, Files = gate.Files },
+                Worker = options.Worker with { Resources = resources, Files = gate.Files },
             },
         };
     }

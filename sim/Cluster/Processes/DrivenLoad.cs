@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
@@ -91,11 +90,7 @@ internal abstract class DrivenLoad
         _isOver = true;
     }
 
-    public (AttemptStats Stats, LatencyDigest Recent) Measure()
-    {
-        var numbers = _machine.Numbers(Now);
-        return (Load.Sum([numbers]), LatencyDigest.Of(numbers.Meter.Recent));
-    }
+    public AttemptStats Measure() => Load.Sum([_machine.Numbers(Now)]);
 
     /// <summary>What the target does with the user's request, which leaves now.</summary>
     protected abstract TargetResponses Serve(LoadUser user);

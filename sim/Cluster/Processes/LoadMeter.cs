@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
@@ -33,8 +32,7 @@ public sealed class LoadMeter
     };
 
     /// <summary>Adds the responses to further requests.</summary>
-    /// <returns>Latencies for judging datacenters: of successes and timeouts.</returns>
-    internal LatencyDigest Take(TargetResponses responses)
+    internal void Take(TargetResponses responses)
     {
         IReadOnlyList<(long Microseconds, long Count)> late =
             responses.TimedOut > 0 ? [(responses.Timeout.Nanoseconds / 1000, responses.TimedOut)] : [];
@@ -43,7 +41,6 @@ public sealed class LoadMeter
         Count("status 503", responses.Refused.Sum(response => response.Count));
         Count("timeout", responses.TimedOut);
         Count("no answer", responses.Unanswered);
-        return LatencyDigest.From([.. responses.Succeeded, .. late]);
     }
 
     private void Count(string error, long count)

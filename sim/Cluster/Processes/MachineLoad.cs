@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;

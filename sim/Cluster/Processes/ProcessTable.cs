@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -21,13 +20,8 @@ public sealed class ProcessTable(World world)
     private readonly ResourceTable _resources = new(world);
     private readonly Instant[] _leases = new Instant[world.Places.Count];
     private readonly NodeLooks _looks = new(world);
-    private readonly SortedMap<(JobId, string), (long Count, Duration Slowest)> _answers = [];
     private readonly SortedMap<(JobId, string), List<SimProcess>> _ofJobs = [];
     private readonly List<SimProcess>[] _running = [.. world.Places.Select(_ => new List<SimProcess>())];
-
-    /// <summary>All answers that the workloads of a job in a datacenter have measured.</summary>
-    public (long Count, Duration Slowest) AnswersOf(JobId job, string datacenter) =>
-        _answers.GetValueOrDefault((job, datacenter));
 
     /// <summary>Every workload that was started for this attempt.</summary>
     public IReadOnlyList<SimProcess> Of(AttemptKey attempt) =>
@@ -165,9 +159,10 @@ public sealed class ProcessTable(World world)
         // A worker that is awake stops its workloads sooner.
         if (process is { IsRunning: true, IsDone: false, Host.IsPaused: true }) EndIfOutOfLease(process);
         if (!process.IsRunning) return;
-        var (stats, recent) = Measure(process);
+        var stats = Measure(process);
         process.Reported = stats;
-        process.Host.Post(new NodeInput.WorkloadReported(process.Attempt, stats) { Recent = recent });
+        process.Host.Post(
+            new NodeInput.WorkloadReported(process.Attempt, stats) { Origins = OriginsOf(process) });
         if (!process.IsRunning) return;
         world.Scheduler.After(world.Plan.Options.Workload.ReportInterval, new ReportDue(this, process));
     }
@@ -235,7 +230,7 @@ public sealed class ProcessTable(World world)
 
     private void OnEnded(SimProcess process)
     {
-        var (stats, recent) = LastNumbers(process);
+        var stats = LastNumbers(process);
         var (exitCode, fault) = EndOf(process, stats);
         process.Target?.ChangeLoad(-process.Behaviour.RequestsPerSecond);
         process.Tree.Dispose();
@@ -249,7 +244,7 @@ public sealed class ProcessTable(World world)
         };
         process.Host.Post(new NodeInput.WorkloadExited(process.Attempt, exitCode, stats, output, fault)
         {
-            Recent = recent,
+            Origins = OriginsOf(process),
             IsOutOfLease = process.IsOutOfLease,
             End = process.Behaviour.Fate == WorkloadFate.DoesNotStart ? null : end,
         });
@@ -270,40 +265,37 @@ public sealed class ProcessTable(World world)
             _ => (0, null),
         };
 
-    private (AttemptStats Stats, LatencyDigest Recent) LastNumbers(SimProcess process)
+    private AttemptStats LastNumbers(SimProcess process)
     {
         if (process.IsCutShort)
         {
             world.Targets.Load(process, world.Now);
-            return (process.Reported, LatencyDigest.Empty);
+            return process.Reported;
         }
 
         process.Machine?.Stop();
-        var (stats, recent) = Measure(process);
-        var hasNumbers = process.Target is not null && process.Behaviour.Fate != WorkloadFate.DoesNotStart;
-        return (hasNumbers ? stats with { IsLast = true } : stats, recent);
+        var stats = Measure(process);
+        return HasNumbers(process) ? stats with { IsLast = true } : stats;
     }
 
-    private (AttemptStats Stats, LatencyDigest Recent) Measure(SimProcess process)
+    private AttemptStats Measure(SimProcess process)
     {
-        var made = process.Machine?.Measure();
-        var recent = made?.Recent ?? world.Targets.Load(process, world.Now);
-        if (recent.Count > 0 && process.Host.Strike<PlannedFault.PoisonedDigest>() is { } poison)
-            recent = LatencyDigest.From([(poison.Latency.Nanoseconds / 1000, recent.Count)]);
-        var key = (process.Attempt.Slot.Job, process.Host.Place.Datacenter);
-        var known = _answers.GetValueOrDefault(key);
-        // Managers do not take the latencies of tools.
-        if (process.Workflow.Tool is null)
-            _answers[key] = (known.Count + recent.Count, Duration.Longer(known.Slowest, recent.Max));
+        world.Targets.Load(process, world.Now);
         process.RequestsTold = process.Load.Requests;
-        var stats = process.Target is null || process.Behaviour.Fate == WorkloadFate.DoesNotStart
-            ? AttemptStats.None
-            : made?.Stats ?? process.Load.StatsAfter(world.Now - process.StartedAt) with
-            {
-                Began = process.Host.Clock.WallAt(world.Now) + (process.StartedAt - world.Now),
-            };
-        return (stats, recent);
+        if (!HasNumbers(process)) return AttemptStats.None;
+        var stats = process.Machine?.Measure() ?? process.Load.StatsAfter(world.Now - process.StartedAt) with
+        {
+            Began = process.Host.Clock.WallAt(world.Now) + (process.StartedAt - world.Now),
+        };
+        process.Measured = stats.Succeeded;
+        return stats;
     }
+
+    private static bool HasNumbers(SimProcess process) =>
+        process.Target is not null && process.Behaviour.Fate != WorkloadFate.DoesNotStart;
+
+    private static StepOrigin[] OriginsOf(SimProcess process) =>
+        WorkflowUrls.FindOrigin(process.Workflow.Tool?.Url) is { } origin ? [new("GET /", origin)] : [];
 
     /// <summary>The resource use of a workload; depends only on its attempt.</summary>
     public static ResourceShape ShapeOf(Plan plan, AttemptKey attempt, WorkflowSpec workflow, bool isHealed)

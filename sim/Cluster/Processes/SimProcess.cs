@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Sim.Cluster.Targets;
 using Hyperscale.Det.Sim.Engine;
 
@@ -41,6 +42,9 @@ public sealed class SimProcess(
     public ResourceShape Shape { get; } = shape;
 
     public ResourceLimits Limits { get; init; } = WorkflowLimits.Of(workflow);
+
+    /// <summary>The latencies of its successes, when it last measured them.</summary>
+    public LatencyHistogram Measured { get; internal set; } = LatencyHistogram.Empty;
 
     public SimHeldTree Tree { get; } = tree;
 

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -34,13 +33,15 @@ public sealed class TargetTable
         default(TargetCount), (sum, target) => sum.With(target.CountOf(attempt)));
 
     /// <summary>Sends the requests of a workload that are due.</summary>
-    /// <returns>The latencies of the new answers.</returns>
-    internal LatencyDigest Load(SimProcess process, Instant now)
+    internal void Load(SimProcess process, Instant now)
     {
-        if (process.Target is null || process.Machine is not null) return LatencyDigest.Empty;
+        if (process.Target is null || process.Machine is not null) return;
         var due = process.Behaviour.RequestsAfter(now - process.StartedAt) - process.Load.Requests;
-        return process.Load.Take(
-            Serve(process, due, process.Workflow.Http?.Timeout ?? process.Workflow.Timeout, now));
+        var responses = Serve(process, due, process.Workflow.Http?.Timeout ?? process.Workflow.Timeout, now);
+        var count = responses.Succeeded.Sum(one => one.Count);
+        if (count > 0 && process.Host.Strike<PlannedFault.PoisonedDigest>() is { } poison)
+            responses = responses with { Succeeded = [(poison.Latency.Nanoseconds / 1000, count)] };
+        process.Load.Take(responses);
     }
 
     internal TargetResponses Serve(SimProcess process, long requests, Duration timeout, Instant now)

@@ -56,8 +56,7 @@ internal sealed class DayLoad
 
     public void Stop() => _requests?.Stop();
 
-    public (AttemptStats Stats, Decisions.SloHealth.LatencyDigest Recent) Measure() =>
-        _requests?.Measure() ?? (AttemptStats.None with { Ran = Age }, Decisions.SloHealth.LatencyDigest.Empty);
+    public AttemptStats Measure() => _requests?.Measure() ?? AttemptStats.None with { Ran = Age };
 
     /// <summary>The job with 12,000 users needs nearly all its cores, and a socket for each user.</summary>
     public WorkloadReading Read()

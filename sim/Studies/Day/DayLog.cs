@@ -28,7 +28,7 @@ internal sealed class DayLog(DayWorld world)
     private static readonly Duration WaitMin = Duration.FromSeconds(15);
 
     // The cluster may go on to blame a datacenter for so long after its trouble.
-    private static readonly Duration BlameMax = Duration.FromMinutes(70);
+    private static readonly Duration BlameMax = Duration.FromMinutes(40);
 
     private readonly Dictionary<DayJob, Run> _runs = [];
     private readonly HashSet<DayJob> _doubled = [];

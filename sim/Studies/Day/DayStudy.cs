@@ -8,8 +8,6 @@ namespace Hyperscale.Det.Sim.Studies.Day;
 /// against a router that knows the truth.</summary>
 public sealed class DayStudy
 {
-    public const int HoursMax = DayPlan.HoursMax;
-
     private static readonly Gain[] Gains =
     [
         new("AD-40", "double loads", DayVariant.WithoutKeys, day => day.DoubleLoads),
@@ -23,7 +21,7 @@ public sealed class DayStudy
     private readonly ILookup<DayVariant, DayMeasures> _days;
 
     /// <param name="onRun">Gets the number of ended runs and of all runs, from any thread.</param>
-    public DayStudy(ulong firstSeed, int seeds, int hours, Action<int, int>? onRun = null)
+    public DayStudy(ulong firstSeed, int seeds, Action<int, int>? onRun = null)
     {
         var runs = (from n in Enumerable.Range(0, seeds)
                     from variant in Enum.GetValues<DayVariant>()
@@ -32,7 +30,7 @@ public sealed class DayStudy
         var atOnce = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
         Parallel.ForEach(runs, atOnce, run =>
         {
-            measures[run] = Measure(run.Seed, run.Variant, hours);
+            measures[run] = Measure(run.Seed, run.Variant);
             onRun?.Invoke(measures.Count, runs.Count);
         });
         _days = runs.ToLookup(run => run.Variant, run => measures[run]);
@@ -42,7 +40,7 @@ public sealed class DayStudy
     public IEnumerable<string> FalseAlarms =>
         _days[DayVariant.Ordinary].Concat(_days[DayVariant.Calm]).SelectMany(day => day.FalseAlarms);
 
-    public static DayMeasures Measure(ulong seed, DayVariant variant, int hours = HoursMax) =>
+    public static DayMeasures Measure(ulong seed, DayVariant variant, int hours = DayPlan.HoursMax) =>
         new DayWorld(new DayPlan(seed, variant == DayVariant.Calm, hours), variant).Run();
 
     /// <summary>The means of a day, as Markdown.</summary>

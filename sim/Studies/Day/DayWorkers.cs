@@ -33,10 +33,7 @@ internal sealed class DayWorkers(DayWorld world)
         var used = loads.Sum(load => load.MemoryBytes);
         if (used > MemoryBytes) world.Log.Spoil(loads.Select(load => load.Job));
         foreach (var load in loads.Where(load => load.Age.Milliseconds / 1000 % ReportSeconds == 0))
-        {
-            var (stats, recent) = load.Measure();
-            worker.Step(new NodeInput.WorkloadReported(load.Attempt, stats) { Recent = recent });
-        }
+            worker.Step(new NodeInput.WorkloadReported(load.Attempt, load.Measure()));
 
         var machine = new NodeReading(world.Now, 0, Math.Min(used, MemoryBytes), MemoryBytes);
         worker.Step(new NodeInput.ResourcesSampled([.. loads.Select(load => load.Read())], machine));
@@ -73,13 +70,11 @@ internal sealed class DayWorkers(DayWorld world)
         _running.Remove(load);
         world.Log.End(load, isWhole: exitCode == 0);
         load.Stop();
-        var (stats, recent) = load.Measure();
-        load.Worker.Step(
-            new NodeInput.WorkloadExited(load.Attempt, exitCode, stats with { IsLast = true }, default, null)
-            {
-                Recent = recent,
-                End = end,
-            });
+        var stats = load.Measure() with { IsLast = true };
+        load.Worker.Step(new NodeInput.WorkloadExited(load.Attempt, exitCode, stats, default, null)
+        {
+            End = end,
+        });
     }
 
     private void Crash(DayLoad cause)

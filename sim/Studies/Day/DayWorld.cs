@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -94,7 +95,7 @@ internal sealed class DayWorld : StudyCluster
                 if (new RoutingNotes(decision, [.. decision.Primaries]).Delaying is { } delaying)
                     Log.OnBlamed(delaying, host: null);
                 break;
-            case TelemetryEvent.GuardLevelChanged { To: > Decisions.ResourceGuards.GuardLevel.Warn } changed:
+            case TelemetryEvent.GuardLevelChanged { To: > GuardLevel.Warn } changed:
                 OnGuarded(changed.Attempt);
                 break;
             default: break;

@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
@@ -227,8 +228,15 @@ internal static class MessageGens
         Gen.Select(
             Boot, Counter, NetworkCoordinateTests.Any,
             (boot, version, place) => new Message.HeartbeatEchoed(boot, version, place)),
-        Gen.Select(CapacityGens.Debits, Bids, (debits, bids) =>
-            new Message.DebitsTold(debits) { Bids = bids }),
+        Gen.Select(CapacityGens.Debits, Bids, SloGens.Request.List[0, 2], (debits, bids, requests) =>
+            new Message.DebitsTold(debits)
+            {
+                Bids = bids,
+                Delays = requests.ConvertAll(one => new SharedDelay("a", one.From, one.Samples, one.Until)),
+                Findings = requests.ConvertAll(one => one.Failed == 0
+                    ? new SharedFinding("east", one)
+                    : new SharedFinding("west", one) { ComparedAge = one.From, Better = requests[0] }),
+            }),
         ResourceGens.AnyView.List[0, 4].Select(views => new Message.ResourcesGossiped(
             [.. views.DistinctBy(view => view.Manager).OrderBy(view => view.Manager)])));
 
@@ -287,38 +295,17 @@ internal static class MessageGens
             JobGens.AttemptStats,
             (attempt, revision, stats) => new Message.AttemptProgressed(attempt, revision, stats)
             {
-                Bucket = BucketOf(stats.Timed, revision),
-                Earlier = EarlierOf(stats.Timed, revision),
+                Origins = OriginsOf(revision),
             }),
         Gen.Select(
             JobGens.AttemptKey,
             JobGens.AttemptOutcome,
-            Gen.Long[0, 1_000_000],
-            (attempt, outcome, revision) => outcome.Stats.Timed is 0 or > LatencyBucket.CountMax
-                ? new Message.AttemptFinished(attempt, outcome)
-                : new Message.AttemptFinished(attempt, outcome)
-                {
-                    Revision = revision,
-                    Bucket = BucketOf(outcome.Stats.Timed, revision),
-                    Earlier = EarlierOf(outcome.Stats.Timed, revision),
-                }));
+            Gen.Long[0, 2],
+            (attempt, outcome, count) =>
+                new Message.AttemptFinished(attempt, outcome) { Origins = OriginsOf(count) }));
 
-    private static LatencyBucket BucketOf(long timed, long number) => new(
-        number,
-        timed switch
-        {
-            0 or > LatencyBucket.CountMax => LatencyDigest.Empty,
-            var count when HasEarlier(count, number) => LatencyDigest.From([(2_500, count - (count / 2))]),
-            _ => LatencyDigest.From([(700, timed / 3), (3_500, timed - (timed / 3))]),
-        });
-
-    private static LatencyBucket EarlierOf(long timed, long number) =>
-        HasEarlier(timed, number)
-            ? new LatencyBucket(number - 1, LatencyDigest.From([(1_500, timed / 2)]))
-            : LatencyBucket.None;
-
-    private static bool HasEarlier(long count, long number) =>
-        count is >= 2 and <= LatencyBucket.CountMax && number > 0 && number % 3 == 0;
+    private static List<StepOrigin> OriginsOf(long number) =>
+        [.. new StepOrigin[] { new("GET /", ""), new("pay", "https://shop.test") }.Take((int)(number % 3))];
 
     private static readonly Gen<Message> OfReplicas = Gen.OneOf<Message>(
         Gen.Select(

@@ -73,7 +73,6 @@ public sealed class HttpWorkloadTests
         Assert.Equal(0, exited.ExitCode);
         Assert.Equal(4, exited.Stats.Requests);
         Assert.Equal([new ErrorCount("timeout", exited.Stats.Requests)], exited.Stats.ErrorKinds);
-        AssertRecent(attempts, exited.Stats);
     }
 
     [Fact]
@@ -128,19 +127,5 @@ public sealed class HttpWorkloadTests
         var cumulative = reports.Append(final).ToList();
         foreach (var (earlier, later) in cumulative.Zip(cumulative.Skip(1)))
             Assert.True(earlier.Requests <= later.Requests);
-        AssertRecent(attempts, final);
-    }
-
-    private static void AssertRecent(Attempts attempts, AttemptStats final)
-    {
-        // What is told as recent adds up to the successes and timeouts that there were.
-        var timeouts = final.ErrorKinds.Where(kind => kind.Kind == "timeout").Sum(kind => kind.Count);
-        var recent = attempts.Told.Sum(told => told switch
-        {
-            NodeInput.WorkloadReported reported => reported.Recent.Count,
-            NodeInput.WorkloadExited exited => exited.Recent.Count,
-            _ => 0,
-        });
-        Assert.Equal(final.Succeeded.Count + timeouts, recent);
     }
 }

@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using System.Text;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
@@ -40,7 +39,7 @@ public sealed class WorkloadFaultTests : IDisposable
     public async Task Numbers_told_before_a_crash_are_kept()
     {
         var stats = new AttemptStats(5, 1, 0, 10, LatencyHistogram.From([(100, 4)]), [new("timeout", 1)]);
-        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.From([(100, 1)])));
+        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats));
         var line = Encoding.UTF8.GetString(new WorkloadReport(numbers, null, null).ToLine());
         await using var attempts = new Attempts(Program($"echo '{line.Trim()}' >&3; exit 1"));
         var exited = await attempts.RunAsync(Attempts.Http("http://127.0.0.1:1/", 100, vus: 1));
@@ -55,12 +54,11 @@ public sealed class WorkloadFaultTests : IDisposable
     [InlineData(-1, 0, 0)]
     [InlineData(1, 2, 0)]
     [InlineData(1, 0, 2)]
-    [InlineData(1, 0, 1)]
     public void Numbers_that_contradict_each_other_are_refused(long requests, long errors, long latencies)
     {
         var stats = new AttemptStats(
             requests, errors, 0, 0, LatencyHistogram.From([(100, latencies)]), []);
-        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.From([(100, 2)])));
+        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats));
         Assert.False(numbers.TryRead(out _, out var error));
         Assert.NotEqual("", error);
     }

@@ -9,44 +9,53 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 /// <content>Latencies of jobs and what they say about datacenters.</content>
 public sealed partial class DatacenterRouting
 {
+    // Of each kind, for each datacenter.
+    private const int LinesMax = 5;
+
     /// <summary>What is known of a datacenter's latencies; null if nothing is, or it is too old.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _slo.ViewOf(datacenter, now);
 
     /// <summary>The latencies of a job's requests in its datacenters, as text.</summary>
     public IReadOnlyList<string> SloLines(JobSpec spec, IEnumerable<string> datacenters, Instant now)
     {
-        var requests = RequestsOf(spec.Workflows).Distinct(StringComparer.Ordinal).ToList();
+        if (_slo.IsEmpty && spec.Slo is null) return [];
+        var names = WorkflowRequests.ListNames(spec.Workflows);
         var lines = new List<string>();
         foreach (var datacenter in datacenters)
         {
-            foreach (var request in requests)
-                if (_slo.Find(datacenter, request, now) is { } known)
-                    lines.Add($"{datacenter}: {Describe(known)}");
-            foreach (var target in requests.Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal))
-                if (_slo.StandingOf(datacenter, [target], now) == TargetStanding.Slow)
-                    lines.Add($"{datacenter}: {target} responds slower here than in other datacenters");
+            lines.AddRange(_slo.ListRecent(datacenter, now)
+                .Where(one => names.Contains(one.Script ?? one.Request)).Take(LinesMax)
+                .Select(latency => $"{datacenter}: {Describe(latency)}"));
+            lines.AddRange(_slo.ListSlowTargets(datacenter, names, now).Take(LinesMax)
+                .Select(slow => $"{datacenter}: {slow.Describe("here")}"));
         }
 
         return lines;
     }
 
-    /// <summary>Tells operators of targets that became slow for the datacenter, or recovered.</summary>
     private void RecordLatencies(Message.ManagerHeartbeat heartbeat, Turn turn)
     {
-        if (!heartbeat.IsPrimary || heartbeat.Slo is not { } slo) return;
+        if (heartbeat is { IsPrimary: true, Slo: { } slo })
+            Step(new SloInput.Reported(heartbeat.Datacenter, slo), turn);
+    }
+
+    /// <summary>Tells operators of targets that became slow for a datacenter, or recovered.</summary>
+    private void Step(SloInput input, Turn turn)
+    {
         var findings = new Outbox<TargetFinding>();
-        _slo.Step(new SloInput.Reported(heartbeat.Datacenter, slo), turn.Now, findings);
+        _slo.Step(input, turn.Now, findings);
         foreach (var finding in findings)
             turn.Tell(new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));
     }
 
-    /// <summary>Names of the requests that workflows send.</summary>
-    private static IEnumerable<string> RequestsOf(IReadOnlyList<WorkflowSpec> workflows) =>
-        workflows.Select(workflow => workflow.Http).OfType<HttpSpec>()
-            .Select(request => RequestName.Of(request.Method, request.Url));
-
-    private static string Describe(RequestLatency latency) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{latency.Request}: p50 {latency.P50Ms:F1} ms, p95 {latency.P95Ms:F1} ms, "
-        + $"p99 {latency.P99Ms:F1} ms of {latency.Samples} requests");
+    private static string Describe(RequestLatency latency)
+    {
+        var succeeded = latency.Samples - latency.Failed;
+        if (succeeded == 0) return $"{latency.Request}: all {latency.Samples} requests failed";
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{latency.Request}: p50 {latency.P50Ms:F1} ms, p95 {latency.P95Ms:F1} ms, "
+            + $"p99 {latency.P99Ms:F1} ms of {succeeded} requests"
+            + $"{(latency.Failed > 0 ? $"; {latency.Failed} more failed" : "")}");
+    }
 }

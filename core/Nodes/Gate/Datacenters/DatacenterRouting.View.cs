@@ -51,8 +51,7 @@ public sealed partial class DatacenterRouting
     private static RoutingRequest RequestOf(JobSpec spec, int cores, bool isPlaced)
     {
         var (count, preferred, only) = spec.Datacenters.AtStart();
-        var hosts = RequestsOf(spec.Workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal);
-        return new(count, cores, preferred, only, [.. hosts])
+        return new(count, cores, preferred, only, WorkflowRequests.ListNames(spec.Workflows))
         {
             HasSlo = spec.Slo is not null,
             IsPlaced = isPlaced,
@@ -111,7 +110,7 @@ public sealed partial class DatacenterRouting
             PredictRttMs(datacenter.Name))
         {
             SloLevel = slo?.Level,
-            SlowTargets = slo?.SlowTargets ?? [],
+            SlowTargets = _slo.ListSlowTargets(datacenter.Name, request.Targets, now),
             Targets = _slo.StandingOf(datacenter.Name, request.Targets, now),
             Signals = signals,
         };

@@ -56,9 +56,6 @@ public sealed partial class DatacenterRouting
         _vivaldi = new Vivaldi(default, seed: 0);
     }
 
-    /// <summary>When there is something to tell the other gates.</summary>
-    public Instant NextDeadline => _capacity.NextDeadline;
-
     public void Start(NodeId self, BootId boot, ulong seed, Instant now)
     {
         _self = self;
@@ -84,6 +81,7 @@ public sealed partial class DatacenterRouting
         Echo(from, heartbeat, turn);
         RecordPressure(from, heartbeat, turn);
         RecordLatencies(heartbeat, turn);
+        RepeatLater(turn.Now);
         return verdict;
     }
 
@@ -94,12 +92,6 @@ public sealed partial class DatacenterRouting
         Step(new RouteInput.Submitted(request, ViewOf(request, isPreview: false, turn.Now)), turn.Now);
         var decision = CarryOutRouteEffects(turn);
         Invariant.Holds(decision is not null);
-        foreach (var detour in decision.Detours)
-        {
-            var sent = new SloInput.SentElsewhere(detour.Left, request.Targets, request.HasSlo);
-            _slo.Step(sent, turn.Now, new());
-        }
-
         return decision;
     }
 
@@ -124,8 +116,11 @@ public sealed partial class DatacenterRouting
     public void OnUnanswered(NodeId manager, Instant now) => Step(new RouteInput.Unanswered(manager), now);
 
     /// <summary>The datacenter has reserved the slot.</summary>
-    public void OnReserved(JobId job, int slot, bool hasCores, Instant now) =>
+    public void OnReserved(JobId job, int slot, string datacenter, bool hasCores, Instant now)
+    {
         Step(new CapacityInput.Reserved(job, slot, hasCores), now);
+        Step(new RouteInput.Reserved(Sent(job, slot, datacenter), PredictRttMs(datacenter)), now);
+    }
 
     /// <summary>The manager answered, with whatever answer.</summary>
     public void OnAnswered(NodeId manager, Instant now)
@@ -162,19 +157,6 @@ public sealed partial class DatacenterRouting
         Step(new RouteInput.Abandoned(Sent(job, slot, datacenter), isTimeout, isHeard), now);
     }
 
-    /// <summary>Takes another gate's dispatches; false if newer ones are known.</summary>
-    public bool Merge(DebitReport debits, Instant now) =>
-        Step(new CapacityInput.DebitsHeard(debits), now) == CapacityVerdict.Accepted;
-
-    /// <summary>Tells the other gates of new debits.</summary>
-    public void FireDue(Turn turn)
-    {
-        if (NextDeadline <= turn.Now) SendDebits(new CapacityInput.Tick(), [], turn);
-    }
-
-    public void SendBids(IReadOnlyList<CoreBid> bids, Turn turn) =>
-        SendDebits(new CapacityInput.Bidding(), bids, turn);
-
     public void CheckInvariants()
     {
         _capacity.CheckInvariants();
@@ -210,16 +192,6 @@ public sealed partial class DatacenterRouting
                 from, _names[heartbeat.Datacenter], heartbeat.View, heartbeat.Boot.Starts, heartbeat.Version,
                 heartbeat.CoresTotal, heartbeat.CoresFree, heartbeat.Capacity);
             Step(new CapacityInput.Reported(report), now);
-        }
-    }
-
-    private void SendDebits(CapacityInput input, IReadOnlyList<CoreBid> bids, Turn turn)
-    {
-        Step(input, turn.Now);
-        foreach (var effect in _debits)
-        {
-            var told = new Message.DebitsTold(effect.Debits) { Bids = bids };
-            foreach (var gate in _topology.Gates.Where(gate => gate != _self)) turn.Send(gate, told);
         }
     }
 

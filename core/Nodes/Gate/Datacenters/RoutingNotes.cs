@@ -69,7 +69,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
             .Select(score => string.Create(
                 CultureInfo.InvariantCulture,
                 $"{score.Datacenter} delays jobs by {score.ObservedLatencyMs:F0} ms "
-                + $"({score.ObservedJobs} seen)"));
+                + $"({score.ObservedJobs} seen, the last {SlowTarget.DescribeAge(score.ObservedAge)})"));
         yield return Note(
             DecisionNote.Learning,
             $"learning: {string.Join(", ", times)}. "
@@ -84,10 +84,12 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         foreach (var name in decision.Order.Except(Spilled))
         {
             if (CandidateOf(name) is not { Targets: TargetStanding.Slow } slow) continue;
-            var what = decision.Request.Targets.FirstOrDefault(slow.SlowTargets.Contains) ?? "every target";
+            var what = slow.SlowTargets is [var first, ..]
+                ? first.Describe($"in {name}")
+                : $"every target that was compared does worse in {name} than elsewhere";
             yield return Note(
                 DecisionNote.Slo,
-                $"slo: {what} responds slower in {name} than elsewhere"
+                $"slo: {what}"
                 + (chosen.Contains(name)
                     ? ". The job runs there all the same"
                     : $", so {name} is not chosen first"));

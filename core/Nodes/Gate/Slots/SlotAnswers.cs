@@ -18,7 +18,7 @@ internal sealed class SlotAnswers(
         slot.Life.OnReserved(new CoreWait(reserved.Wait, reserved.Ahead), turn.Now);
         var isNews = slot.Life.Proposed is null;
         var hasCores = slot.Life.Phase is LifePhase.Holding;
-        if (isNews) routing.OnReserved(slot.Job.Id, slot.Stored.Slot, hasCores, turn.Now);
+        if (isNews) routing.OnReserved(slot.Job.Id, slot.Stored.Slot, slot.Datacenter, hasCores, turn.Now);
         driver.OnReserved(slot, turn);
         return isNews ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
     }

@@ -181,7 +181,7 @@ function datacenterPanel(datacenter, wait, nodes) {
     (health?.signals ?? []).filter(signal => signal.state !== 'healthy').map(signal =>
       el('p', { class: 'warn' }, `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
     isOlder ? el('p', { class: 'faint' }, 'Its workers are not listed: its leader runs an older release.') : null,
-    (latencies?.slowTargets ?? []).map(target => el('p', { class: 'warn' }, `${target} responds slower here than elsewhere`)));
+    (latencies?.findings ?? []).map(finding => el('p', { class: 'warn' }, finding)));
 }
 
 async function showCluster(main, signal) {

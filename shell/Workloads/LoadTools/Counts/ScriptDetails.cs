@@ -15,6 +15,9 @@ internal readonly record struct ToolRequest(
 {
     /// <summary>False in the <c>setup</c> and <c>teardown</c> of a script.</summary>
     public bool IsLoad { get; init; } = true;
+
+    /// <summary>Its scheme, host and port; null if the tool does not tell.</summary>
+    public string? Origin { get; init; }
 }
 
 /// <summary>The steps, metrics and timeline of a script.</summary>
@@ -37,6 +40,13 @@ internal sealed class ScriptDetails(TimeProvider clock)
 
     /// <summary>When the load began; null before that.</summary>
     public WallTime? Began => _load is var (first, _) ? new WallTime(first) : null;
+
+    public IReadOnlyList<StepOrigin> Origins =>
+    [
+        .. from one in _steps.All
+           where one.Value.Origin is not null
+           select new StepOrigin(one.Key, one.Value.Origin!),
+    ];
 
     public WallTime WallOf(double stamp) => new(TimeOf(stamp));
 
@@ -68,6 +78,7 @@ internal sealed class ScriptDetails(TimeProvider clock)
         var isError = request.Error is not null;
         long? latency = request.Milliseconds is { } known ? ToolResults.Nanoseconds(known) : null;
         step.Requests++;
+        if (request.Origin is { } origin) step.Origin = (step.Origin ?? origin) == origin ? origin : "";
         step.Bytes = ToolResults.Sum(step.Bytes, request.Bytes, JobLimits.BytesReceivedMax);
         if (isError) step.Errors++;
         if (latency is not null) (isError ? step.Failed : step.Succeeded).Record(latency.Value);
@@ -130,6 +141,7 @@ internal sealed class ScriptDetails(TimeProvider clock)
 
     private sealed class Step
     {
+        public string? Origin { get; set; }
         public long Requests { get; set; }
         public long Errors { get; set; }
         public long Bytes { get; set; }

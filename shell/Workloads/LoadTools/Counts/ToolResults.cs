@@ -35,6 +35,7 @@ internal sealed class ToolResults(ToolPlan? plan = null)
     private readonly HistogramRecorder _answered = new();
     private readonly ToolNotes _notes = new();
     private long _bytes;
+    private string? _origin;
 
     /// <summary>What is wrong with the results; null if nothing is.</summary>
     public string? Fault { get; private set; }
@@ -72,6 +73,16 @@ internal sealed class ToolResults(ToolPlan? plan = null)
     public string RowOf(string text) => RowName.Of(Mask.Of(text));
 
     public string RowOf(string method, string name) => RowName.Of(method, Mask.Of(name));
+
+    /// <summary>Scheme, host and port of a URL; null if it has none that may be shown.</summary>
+    public string? OriginOf(string? url)
+    {
+        // Most requests go to the host of the one before.
+        if (_origin is { } last && url?.StartsWith(last, StringComparison.Ordinal) == true
+            && url.AsSpan(last.Length) is [] or ['/' or '?', ..]) return last;
+        if (WorkflowUrls.FindOrigin(url) is not { Length: <= StepOrigin.LengthMax } origin) return null;
+        return Mask.Of(origin) == origin ? _origin = origin : null;
+    }
 
     /// <summary>Counts a request in the totals, in its step and in the timeline.</summary>
     public void Add(ToolRequest request)

@@ -50,17 +50,17 @@ def tell_users(count, wanted=None):
 
 
 class Requests:
-    """Those with the same name and error that ended in the same second."""
+    """Those with the same name, host and error that ended in the same second."""
 
     def __init__(self):
         self.at = 0
         self.bytes = 0
         self.latencies = []
 
-    def lines(self, name, error):
+    def lines(self, name, origin, error):
         for first in range(0, len(self.latencies), LATENCIES_PER_LINE):
             yield as_json(
-                at=self.at, name=name, error=error, bytes=0 if first else self.bytes,
+                at=self.at, name=name, origin=origin, error=error, bytes=0 if first else self.bytes,
                 ms=self.latencies[first:first + LATENCIES_PER_LINE])
 
 
@@ -75,9 +75,9 @@ class Results:
         self.counts = Counter()
         self.tasks = Counter()
 
-    def add(self, name, milliseconds, length, error):
+    def add(self, name, origin, milliseconds, length, error):
         at = int(time.time() * 1000)
-        same = self.requests[at // 1000, name, error]
+        same = self.requests[at // 1000, name, origin, error]
         same.at = at
         same.bytes += length
         same.latencies.append(milliseconds)
@@ -93,7 +93,7 @@ class Results:
             self.write()
 
     def write(self):
-        lines = [line for (_, name, error), same in self.requests.items() for line in same.lines(name, error)]
+        lines = [line for (_, *which), same in self.requests.items() for line in same.lines(*which)]
         lines += [as_json(name=name, **{verdict: count}) for (name, verdict), count in self.checks.items()]
         at = int(time.time() * 1000)
         lines += [as_json(at=at, task=task, taskMs=ms, count=n) for (task, ms), n in self.tasks.items()]
@@ -139,6 +139,12 @@ def is_timeout(exception):
         or "timed out" in str(exception)
 
 
+def origin_of(url):
+    scheme, separator, rest = str(url).partition("://")
+    host = rest.split("/", 1)[0].split("?", 1)[0].rpartition("@")[2]
+    return f"{scheme}://{host}" if separator and len(scheme + host) < MESSAGE_LENGTH else None
+
+
 # The worker takes the ids out of a path, and knows a path by its first slash.
 def name_of(request_type="", name="", url=None, **_):
     name = str(name)
@@ -158,7 +164,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
         results.count("failure", one_line(str(exception)))
     is_timed = response_time is not None and (not exception or status > 0 or is_timeout(exception))
     milliseconds = round(min(max(0.0, float(response_time)), 1e9), 3) if is_timed else None
-    results.add(name_of(url=url, **others), milliseconds, max(0, int(response_length or 0)), error)
+    length = max(0, int(response_length or 0))
+    results.add(name_of(url=url, **others), origin_of(url), milliseconds, length, error)
     if TARGET and not Load.has_target and isinstance(url, str) and "://" in url:
         Load.has_target = urlsplit(url).netloc.lower() == TARGET
         Load.has_other_target = True

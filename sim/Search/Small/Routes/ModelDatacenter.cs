@@ -62,9 +62,6 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
 
     public ModelUse Use { get; set; } = ModelUse.Low;
 
-    /// <summary>Whether its worker repeats outdated reports with slow answers.</summary>
-    public bool RepeatsOldLatencies { get; set; }
-
     public int Cores { get; private set; } = cores;
 
     /// <summary>Until their results have reached the gate.</summary>
@@ -75,7 +72,10 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
     /// <summary>How many times slower than usual the target answers it.</summary>
     public int Slowness { get; set; } = 1;
 
-    /// <summary>Whether the target has ever been slower for it than for another one.</summary>
+    /// <summary>Whether the target refuses all its requests.</summary>
+    public bool IsRefused { get; set; }
+
+    /// <summary>Whether the target has ever been worse for it than for another one.</summary>
     public bool WasSlower { get; set; }
 
     public bool IsSilent { get; set; }
@@ -90,7 +90,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
         Jobs.Clear();
         IsSilent = false;
         Overhead = UsualOverhead;
-        Slowness = 1;
+        (Slowness, IsRefused) = (1, false);
         Cores = 64;
         Use = ModelUse.Low;
     }
@@ -174,7 +174,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
         {
             CoresFree = truth.Free,
             Capacity = truth.IsGathering ? null : HeartbeatCapacity.Of(Cores, active, pending, now),
-            Slo = ((LatencyEffect.TellGates)told[0]).Latencies,
+            Slo = told[0].Latencies,
         };
     }
 
@@ -184,14 +184,12 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
     private void Measure(ModelJob job, Instant now)
     {
         var (slo, http) = (job.Spec.Slo!, job.Work.Http!);
-        var bucket = (now - job.Start).Nanoseconds / Slo.WindowDuration.Nanoseconds;
-        var latency = LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 1000)]);
+        var (latency, failed) = IsRefused
+            ? (LatencyDigest.Empty, 1000)
+            : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 990)]), 10);
         var measured = new LatencyInput.Measured(
-            new AttemptKey(new SlotKey(job.Id, 0, 1), 0, 1), RequestName.Of(http.Method, http.Url),
-            new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), _beats, new LatencyBucket(bucket, latency));
+            RequestName.Of(http.Method, http.Url), new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), latency,
+            failed, RouterWorld.Beat);
         _latencies.Step(measured, now, new());
-        if (!RepeatsOldLatencies) return;
-        var slow = new LatencyBucket(0, LatencyDigest.From([(UsualLatencyMicroseconds * 100, 10_000)]));
-        _latencies.Step(measured with { Revision = 0, Bucket = slow }, now, new());
     }
 }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -15,7 +16,7 @@ internal sealed class RouterWorld : SmallWorld
     [
         Eligible, FreeCores, SpillsNear, LearnedOverheads.Rule, LeavesSlow, AvoidsSlowTarget, TrueHealth,
         AvoidsPressure, RoutingGate.FairBlame, RoutingGate.TrueCores, RoutingGate.TruePressure,
-        RoutingGate.TrueCircuits, RoutingGate.TellsDebits,
+        RoutingGate.TrueCircuits, RoutingGate.TellsDebits, LearningLasts,
     ];
 
     public static readonly Duration Beat = Duration.FromSeconds(5);
@@ -27,6 +28,7 @@ internal sealed class RouterWorld : SmallWorld
     private const string LeavesSlow = "leaves-a-slow-datacenter";
     private const string AvoidsPressure = "avoids-pressure";
     private const string AvoidsSlowTarget = "avoids-a-slow-target";
+    private const string LearningLasts = "learning-lasts";
     private const int LettersMax = 8;
 
     private static readonly Duration Second = Duration.FromSeconds(1);
@@ -39,12 +41,15 @@ internal sealed class RouterWorld : SmallWorld
     private readonly List<ModelJob> _asked = [];
     private readonly SloSpec _slo;
     private readonly (int Slowness, DatacenterHealth Health) _ailment;
+    private readonly bool _refuses;
+    private readonly ulong _seed;
     private Instant _now;
     private long _jobs;
 
     public RouterWorld(ulong seed, Rules rules)
         : base(rules)
     {
+        _seed = seed;
         var rng = Rng.Stream(seed, "settings");
         Datacenters = [.. Enumerable.Range(0, (int)rng.Between(2, 4)).Select(i => new ModelDatacenter(
             $"dc-{(char)('a' + i)}", rng.Pick([4, 8, 16]), managers: rng.Pick([1, 3, 3]),
@@ -57,6 +62,7 @@ internal sealed class RouterWorld : SmallWorld
         ]);
         _slo = rng.Pick([Wanted, new(40, null, null), new(null, 60, null), new(null, null, 60)]);
         var gates = Enumerable.Range(0, rng.Pick([1, 2, 3])).Select(i => NodeId.Of($"gate-{i}")).ToList();
+        _refuses = rng.Chance(1, 3);
         Topology = new Topology("small", gates, [.. Datacenters.Select(one => one.Topology)], 1);
         _gates = gates.ConvertAll(name => new RoutingGate(this, name, starts: 1, seed));
         OfferJudged("heartbeats come", 20, _ => Pass(Second / 1000));
@@ -65,7 +71,7 @@ internal sealed class RouterWorld : SmallWorld
         OfferJudged("minutes pass", 1, dice => Pass(Second * dice.Between(200, 400)));
         OfferJudged("the target changes for all", 2, dice => SlowTarget(Datacenters, dice.Pick([1, 10])));
         OfferJobs();
-        OfferGates(seed);
+        OfferGates();
         Datacenters.ForEach(OfferChanges);
     }
 
@@ -83,6 +89,7 @@ internal sealed class RouterWorld : SmallWorld
     public override void Finish()
     {
         Renew();
+        if (_gates.Count > 1) JudgeRestarts();
         _gates.RemoveRange(1, _gates.Count - 1);
         var slow = Stream(10, null)[^1];
         slow.Overhead = Second * 3;
@@ -92,10 +99,11 @@ internal sealed class RouterWorld : SmallWorld
             LeavesSlow, got <= 10,
             () => $"{slow.Name} adds {slow.Overhead} to each job, and gets {got} of 40");
         var far = Stream(20, _slo)[^1];
-        SlowTarget([far], 10);
+        SlowTarget([far], _refuses ? 1 : 10, _refuses);
         Rules.Require(
             AvoidsSlowTarget, !Stream(60, _slo)[50..].Contains(far),
-            () => $"the target answers {far.Name} 10 times slower than others, and it still gets its jobs");
+            () => $"the target {(_refuses ? "refuses" : "is 10 times slower for")} {far.Name}, "
+                + "and it still gets its jobs");
         Renew();
         JudgeHealth();
     }
@@ -127,7 +135,7 @@ internal sealed class RouterWorld : SmallWorld
         OfferJudged("a job is refused", 4, _ => Leave(_asked[0], Departure.Refused), () => _asked.Count > 0);
     }
 
-    private void OfferGates(ulong seed)
+    private void OfferGates()
     {
         OfferJudged("debits arrive", 40, _ => Deliver(_letters[^1]), () => _letters.Count > 0);
         OfferJudged("old debits arrive", 15, dice => Deliver(dice.Pick(_letters)), () => _letters.Count > 0);
@@ -135,11 +143,7 @@ internal sealed class RouterWorld : SmallWorld
         OfferJudged("an old heartbeat arrives", 10, dice => dice.Pick(_gates).HearAgain(dice));
         OfferJudged("a link is cut", 2, dice => dice.Pick(_gates).CutOffFrom = dice.Pick(Datacenters));
         OfferJudged("all links work", 4, _ => _gates.ForEach(gate => gate.CutOffFrom = null));
-        OfferJudged("a gate restarts", 2, dice =>
-        {
-            var i = DrawGate(dice);
-            _gates[i] = new RoutingGate(this, _gates[i].Name, _gates[i].Starts + 1, seed);
-        });
+        OfferJudged("a gate restarts", 2, dice => Restart(DrawGate(dice)));
         OfferJudged("requests time out", 8, dice =>
         {
             var gate = dice.Pick(_gates);
@@ -154,6 +158,7 @@ internal sealed class RouterWorld : SmallWorld
         var name = one.Name;
         OfferJudged($"{name} changes", 3, dice => one.Overhead = Second * dice.Pick([1, 5, 80]) / 4);
         OfferJudged($"the target changes for {name}", 1, dice => SlowTarget([one], dice.Pick([1, 1, 10])));
+        OfferJudged($"the target refuses {name}", 1, _ => SlowTarget([one], 1, refuses: true));
         OfferJudged($"the use of {name} changes", 5, dice => one.Use = new(dice.Pick(uses), dice.Pick(uses)));
         OfferJudged($"{name} falls silent", 1, _ => one.IsSilent = true);
         OfferJudged($"{name} is back", 6, _ => one.IsSilent = false, () => one.IsSilent);
@@ -190,7 +195,7 @@ internal sealed class RouterWorld : SmallWorld
 
     private void Renew()
     {
-        _gates[0].CutOffFrom = null;
+        _gates.ForEach(gate => gate.CutOffFrom = null);
         foreach (var one in Datacenters)
         {
             foreach (var job in one.Jobs) _gates[job.Gate].OnEndedWithout(job, isTimeout: false);
@@ -199,7 +204,43 @@ internal sealed class RouterWorld : SmallWorld
 
         // No heartbeat matters until all that the gate has learned is forgotten.
         _now += Duration.FromMinutes(40);
+        _letters.Clear();
         Pass(Beat * 12);
+    }
+
+    private void Restart(int gate) =>
+        _gates[gate] = new RoutingGate(this, _gates[gate].Name, _gates[gate].Starts + 1, _seed);
+
+    /// <summary>One gate learns of a delay, and all of a slow target. Long after those jobs, all gates
+    /// restart in turn. Each must still know both.</summary>
+    private void JudgeRestarts()
+    {
+        var bad = Datacenters[0];
+        bad.Overhead = Second * 3;
+        SlowTarget([bad], 10);
+        foreach (var one in Datacenters[..2]) Submit(JobOf(1, Second * 20, Wanted, [], [one.Name]));
+        Pass(Second * 30);
+        _letters.ForEach(Deliver);
+        Pass(Duration.FromMinutes(7));
+        for (var gate = 0; gate < _gates.Count; gate++)
+        {
+            Restart(gate);
+            _gates.SelectMany(one => one.TellAll()).ToList().ForEach(Deliver);
+        }
+
+        Pass(Beat);
+        foreach (var gate in _gates)
+        {
+            var decision = gate.Route(JobOf(1, Second, Wanted, [], []).ToSpec());
+            var standing = decision.View.Datacenters[0].Targets;
+            var delayMs = decision.Ranking.First(one => one.Datacenter == bad.Name).ObservedLatencyMs;
+            Rules.Require(
+                LearningLasts, standing == TargetStanding.Slow && delayMs > 2900,
+                () => $"after a rolling restart, {gate.Name} sees {bad.Name} as {standing}, "
+                    + $"with a delay of {delayMs:0} ms");
+        }
+
+        Renew();
     }
 
     /// <summary>Two targets answer one datacenter slower than another.</summary>
@@ -207,7 +248,6 @@ internal sealed class RouterWorld : SmallWorld
     {
         var slow = Datacenters[0];
         SlowTarget([slow], _ailment.Slowness);
-        Datacenters[1].RepeatsOldLatencies = true;
         foreach (var one in Datacenters[..2])
             foreach (var target in (string[])["shop.test", "bank.test"])
                 Submit(JobOf(1, Second * 400, Wanted, [], [one.Name]) with { Target = target });
@@ -242,11 +282,11 @@ internal sealed class RouterWorld : SmallWorld
         return Submit(JobOf(1, Beat * 2, slo, [], []))!;
     })];
 
-    private void SlowTarget(List<ModelDatacenter> where, int times)
+    private void SlowTarget(List<ModelDatacenter> where, int times, bool refuses = false)
     {
-        foreach (var one in where) one.Slowness = times;
+        foreach (var one in where) (one.Slowness, one.IsRefused) = (times, refuses);
         // A gate compares the latencies of some minutes, which need not be of the same moment.
-        foreach (var one in Datacenters) one.WasSlower |= one.Slowness > 1;
+        foreach (var one in Datacenters) one.WasSlower |= one.Slowness > 1 || one.IsRefused;
     }
 
     private ModelDatacenter? Submit(PlannedJob planned, int gate = 0, bool fails = false)

@@ -9,11 +9,11 @@ using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Search.Small.Routes;
 
-/// <summary>A gate's debits on their way to another gate, beside the true ones by datacenter.</summary>
+/// <summary>A gate's gossip on its way to another gate, beside the true debits by datacenter.</summary>
 /// <param name="Order">Rises with each letter of the sender.</param>
 internal sealed record DebitLetter(
-    NodeId To, (ulong Start, int Number) Order, DebitReport Report,
-    Dictionary<string, List<ModelDebit>> Truth);
+    NodeId To, (ulong Start, int Number) Order, Message.DebitsTold Message,
+    Dictionary<string, List<ModelDebit>> Truth, List<SharedOverhead> Overheads);
 
 /// <summary>The real routing of one gate from its start to its end, beside what it must believe.</summary>
 internal sealed class RoutingGate
@@ -105,8 +105,10 @@ internal sealed class RoutingGate
 
     public void Hear(DebitLetter letter)
     {
-        var from = letter.Report.Gate;
-        Routing.Merge(letter.Report, Now);
+        var (from, turn) = (letter.Message.Debits.Gate, NewTurn());
+        Routing.Merge(letter.Message, turn);
+        JudgeBlame(turn);
+        _learned.OnTold(letter.Overheads, Now);
         if (letter.Order.CompareTo(_newestLetters.GetValueOrDefault(from)) <= 0) return;
         _newestLetters[from] = letter.Order;
         foreach (var (name, debits) in letter.Truth) _cores[name].OnTold(from, debits);
@@ -118,16 +120,21 @@ internal sealed class RoutingGate
         var turn = NewTurn();
         if (bids) Routing.SendBids([], turn);
         else Routing.FireDue(turn);
-        List<DebitLetter> letters =
-        [
-            .. turn.Outbox.Effects.OfType<NodeEffect.Send>().Select(send => new DebitLetter(
-                send.To, (Starts, ++_letters), ((Message.DebitsTold)send.Message).Debits,
-                _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits()))),
-        ];
-        var tellsAll = letters.Count == _world.Topology.Gates.Count - 1;
+        var letters = ListLetters(turn);
+        var tellsAll = letters.DistinctBy(letter => letter.To).Count() == _world.Topology.Gates.Count - 1;
         if (bids || Now - _untoldSince >= TellsWithin)
             Rules.Require(TellsDebits, tellsAll, () => $"{Name} does not tell all gates of its debits");
         if (tellsAll) _untoldSince = null;
+        return letters;
+    }
+
+    /// <summary>Returns what it sends when it hears that another gate has started.</summary>
+    public List<DebitLetter> TellAll()
+    {
+        var turn = NewTurn();
+        Routing.TellAll(turn);
+        var letters = ListLetters(turn);
+        if (letters.Count > 0) _untoldSince = null;
         return letters;
     }
 
@@ -145,7 +152,10 @@ internal sealed class RoutingGate
         var hasCores = job.Start == Now;
         Routing.OnAnswered(job.Place.Leader, Now);
         _errors[job.Place.Leader].OnAnswered(Now);
-        Routing.OnReserved(job.Id, 0, hasCores, Now);
+        Routing.OnReserved(job.Id, 0, job.Place.Name, hasCores, Now);
+        var rttMs = Routing.Preview(new RoutingRequest(1, 1, [], []), Now).View.Datacenters
+            .First(one => one.Name.Text == job.Place.Name).RttMs;
+        if (_sent.Contains(job.Id)) _learned.OnReserved(job, rttMs, Now);
         if (hasCores) GetCores(job.Place).OnAdmitted(job);
         else GetCores(job.Place).OnReleased(job);
     }
@@ -232,9 +242,22 @@ internal sealed class RoutingGate
         Routing.OnHeartbeat(heartbeat.From, heartbeat.Message, turn);
         _errors[heartbeat.From].HeardAt = Now;
         foreach (var effect in turn.Outbox)
-        {
             if (effect is NodeEffect.Send { Message: Message.HeartbeatEchoed echo })
                 heartbeat.Datacenter.OnEchoed(Name, echo);
+        JudgeBlame(turn);
+    }
+
+    private List<DebitLetter> ListLetters(Turn turn) =>
+    [
+        .. turn.Outbox.Effects.OfType<NodeEffect.Send>().Select(send => new DebitLetter(
+            send.To, (Starts, ++_letters), (Message.DebitsTold)send.Message,
+            _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits()), _learned.Share(Now))),
+    ];
+
+    private void JudgeBlame(Turn turn)
+    {
+        foreach (var effect in turn.Outbox)
+        {
             if (effect is NodeEffect.Emit { Event: TelemetryEvent.TargetJudged(var name, _, true) })
                 Rules.Require(
                     FairBlame, _world.Datacenters.Exists(one => one.Name == name && one.WasSlower),

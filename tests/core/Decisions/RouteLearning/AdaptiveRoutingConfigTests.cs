@@ -11,7 +11,7 @@ public sealed class AdaptiveRoutingConfigTests
     [Fact]
     public void What_is_not_given_keeps_its_default()
     {
-        Assert.Equal(new AdaptiveRoutingConfig(true, 0.2, 10, Duration.FromSeconds(300), 60_000), Read());
+        Assert.Equal(new AdaptiveRoutingConfig(true, 0.2, 3, Duration.FromMinutes(30), 60_000), Read());
         Assert.Empty(_faults);
         Assert.Empty(_warnings);
     }

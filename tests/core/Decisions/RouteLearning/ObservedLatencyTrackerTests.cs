@@ -10,7 +10,9 @@ public sealed class ObservedLatencyTrackerTests
 {
     private static readonly DatacenterName East = DatacenterName.Of("east");
 
-    private readonly ObservedLatencyTracker _tracker = new(AdaptiveRoutingConfig.Default);
+    private readonly ObservedLatencyTracker _tracker = new(
+        AdaptiveRoutingConfig.Default with { MinSamples = 10, MaxStaleness = Duration.FromSeconds(300) });
+
     private long _sequence;
 
     [Fact]
@@ -29,11 +31,58 @@ public sealed class ObservedLatencyTrackerTests
     }
 
     [Fact]
+    public void A_slow_reservation_counts_at_once_and_its_result_is_no_second_job()
+    {
+        _tracker.ObserveAtLeast(East, 1, Duration.FromSeconds(1), At(0));
+        _tracker.ObserveAtLeast(East, 2, Duration.FromMilliseconds(900), At(0));
+        Assert.Equal(1000, Mean());
+
+        ObserveAs(1, 6000);
+        Assert.Equal((2000, 1), (Mean(), _tracker.SamplesIn(East)));
+    }
+
+    [Fact]
+    public void An_old_mean_counts_less_against_a_new_sample()
+    {
+        ObserveAs(1, 1000);
+        ObserveAs(2, 0, at: 150);
+
+        Assert.Equal(400, Mean(), precision: 6);
+    }
+
+    [Theory]
+    [InlineData(3, 100, 10, 100)]
+    [InlineData(2, 900, 10, 900)]
+    [InlineData(2, 100, 10, 500)]
+    [InlineData(1, 900, 10, 500)]
+    [InlineData(3, 100, 300, 500)]
+    public void Another_gate_wins_with_more_samples_or_with_as_many_and_a_longer_delay(
+        int samples, int ms, int age, double mean)
+    {
+        ObserveAs(1, 500);
+        ObserveAs(2, 500);
+
+        var told = new SharedDelay("east", Duration.FromMilliseconds(ms), samples, Duration.FromSeconds(age));
+        _tracker.Merge(told, At(0));
+
+        Assert.Equal(mean, Mean());
+    }
+
+    [Fact]
+    public void What_comes_back_from_another_gate_does_not_become_younger()
+    {
+        ObserveAs(1, 500);
+        var told = Assert.Single(_tracker.Share(At(100)));
+
+        Assert.Equal(ObservationVerdict.Older, _tracker.Merge(told, At(200)));
+        Assert.Empty(_tracker.Share(At(300)));
+    }
+
+    [Fact]
     public void A_job_that_was_dispatched_before_one_that_counted_does_not_count()
     {
         Assert.Equal(ObservationVerdict.Accepted, ObserveAs(5, 100));
         Assert.Equal(ObservationVerdict.Older, ObserveAs(4, 900, at: 10));
-        Assert.Equal(ObservationVerdict.Older, ObserveAs(5, 900, at: 10));
         Assert.Equal(ObservationVerdict.Older, _tracker.Penalize(East, 3, At(10)));
 
         var state = Assert.Single(_tracker.States).State;

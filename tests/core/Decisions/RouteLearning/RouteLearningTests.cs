@@ -25,21 +25,21 @@ public sealed class RouteLearningTests
     [InlineData(4)]
     [InlineData(10)]
     [InlineData(100)]
-    public void A_datacenter_whose_overhead_triples_is_left_in_20_jobs_and_taken_again_in_600_s_once_it_heals(
+    public void A_datacenter_whose_overhead_triples_is_left_in_20_jobs_and_taken_again_in_half_an_hour(
         double jobsPerSecond)
     {
-        (_overhead["a"], _overhead["b"], _jobsPerSecond) = (40, 60, jobsPerSecond);
+        (_overhead["a"], _overhead["b"], _jobsPerSecond) = (200, 220, jobsPerSecond);
         var views = new[] { Dc("a", 40), Dc("b", 60) };
         Run(40 * jobsPerSecond, views);
         Assert.Equal("a", Run(20, views));
 
-        _overhead["a"] = 120;
+        _overhead["a"] = 600;
         // The hold-down was over long before.
         Run(20, views);
         Assert.Equal("b", Run(1, views));
 
-        _overhead["a"] = 40;
-        Run(600 * jobsPerSecond, views);
+        _overhead["a"] = 200;
+        Run(1800 * jobsPerSecond, views);
         Assert.Equal("a", Run(1, views));
     }
 

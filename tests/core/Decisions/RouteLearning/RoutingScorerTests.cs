@@ -12,17 +12,17 @@ public sealed class RoutingScorerTests
     [Fact]
     public void A_score_is_the_product_of_its_parts()
     {
-        _latencies.Observed["a"] = 80;
+        _latencies.Observed["a"] = 800;
         var score = Score(
             Dc("a", rtt: 40, free: 40, managers: 4, circuits: 1),
             Request(preferred: ["a"]));
 
-        Assert.Equal((80.0, 80.0, 1.0), Latencies(score));
+        Assert.Equal((800.0, 800.0, 1.0), Latencies(score));
         Assert.Equal(40, score.PredictedRttMs);
         Assert.Equal((0.6, 0.25), (score.Utilization, score.CircuitPressure));
         Assert.Equal(1 + 0.3 + 0.05, score.LoadFactor, 1e-12);
         Assert.Equal(0.9, score.PreferenceFactor);
-        Assert.Equal(80 * 1.35 * 0.9, score.Score, 1e-9);
+        Assert.Equal(800 * 1.35 * 0.9, score.Score, 1e-9);
     }
 
     [Fact]
@@ -54,14 +54,16 @@ public sealed class RoutingScorerTests
         Assert.All(all, dc => Assert.Equal(3, _latencies.Asked.Count(name => name == dc.Name.Text)));
     }
 
-    [Fact]
-    public void What_the_decision_tells_is_the_blended_latency_that_was_given()
+    [Theory]
+    [InlineData(261, 261)]
+    [InlineData(260, 10)]
+    public void A_decision_tells_the_blended_latency_unless_the_delay_is_usual(int observed, double told)
     {
-        _latencies.Observed["a"] = 77;
+        _latencies.Observed["a"] = observed;
         var router = new GateJobRouter(CapacityConfig.Default, HysteresisConfig.Default, _latencies);
         var decision = router.RouteJob(Request(), View(Dc("a", rtt: 10)), At(0));
 
-        Assert.Equal((77.0, 77.0, 1.0), Latencies(decision.Ranking[0]));
+        Assert.Equal((told, observed, 1.0), Latencies(decision.Ranking[0]));
     }
 
     [Fact]

@@ -9,6 +9,8 @@ public sealed class LatencyComparisonsTests
     private const string Shop = "http://shop:80";
     private const string Mail = "http://mail:80";
 
+    private static readonly SloSummary Summary = new(1, 1, 1, 100, 1, Duration.Zero);
+
     private readonly LatencyComparisons _slo = new(SloConfig.Default);
 
     [Fact]
@@ -71,7 +73,7 @@ public sealed class LatencyComparisonsTests
         Hear("west", 0, Met(Shop, p95: 10, path: "/list"));
         Hear("east", 0, Met(Shop, p95: 900, path: "/search"));
 
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
+        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1, path: "/search"));
     }
 
     [Fact]
@@ -83,24 +85,123 @@ public sealed class LatencyComparisonsTests
         Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
     }
 
-    [Fact]
-    public void Without_a_comparison_one_job_goes_elsewhere_in_half_an_hour()
+    [Theory]
+    [InlineData(10, TargetStanding.Slow, TargetStanding.Met)]
+    [InlineData(800, TargetStanding.Alike, TargetStanding.Alike)]
+    public void A_job_that_runs_elsewhere_minutes_later_makes_the_comparison(
+        float later, TargetStanding east, TargetStanding west)
     {
         Hear("east", 0, Met(Shop, p95: 900));
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
+        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1000));
 
-        _slo.Step(new SloInput.SentElsewhere("east", [Shop], HasSlo: false), At(1), new());
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
+        Hear("west", 1000, Met(Shop, later));
 
-        _slo.Step(new SloInput.SentElsewhere("east", [Shop], HasSlo: true), At(1), new());
-        for (var second = 2; second < 1801; second += 5)
-        {
-            Hear("east", second, Met(Shop, p95: 900));
-            Assert.Equal(TargetStanding.Unknown, StandingOf("east", second));
-        }
+        Assert.Equal((east, west), (StandingOf("east", 1001), StandingOf("west", 1001)));
+    }
 
-        Hear("east", 1801, Met(Shop, p95: 900));
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1801));
+    [Fact]
+    public void Only_jobs_that_send_a_request_go_elsewhere_to_compare_it()
+    {
+        Hear("east", 0, Met(Shop, p95: 900, path: "/export"));
+
+        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 1));
+        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1, path: "/export"));
+    }
+
+    [Fact]
+    public void A_target_that_recovers_for_all_blames_no_datacenter_that_shows_it_later()
+    {
+        Hear("west", 120, Met(Shop, p95: 900, from: 120));
+        Hear("east", 120, Met(Shop, p95: 900, from: 120));
+
+        Assert.Empty(Hear("west", 180, Met(Shop, p95: 10, from: 50)));
+        Assert.Empty(Hear("east", 180, Met(Shop, p95: 900, from: 110)));
+        Assert.Equal(TargetStanding.Alike, StandingOf("east", 181));
+    }
+
+    [Fact]
+    public void Two_slow_datacenters_do_not_excuse_each_other_before_a_third_that_was_fast_meanwhile()
+    {
+        Hear("east", 60, Met(Shop, p95: 900));
+        Hear("south", 60, Met(Shop, p95: 900));
+
+        Assert.Equal(2, Hear("west", 61, Met(Shop, p95: 10)).Count);
+    }
+
+    [Theory]
+    [InlineData(9, 0, TargetStanding.Met)]
+    [InlineData(10, 0, TargetStanding.Slow)]
+    [InlineData(24, 5, TargetStanding.Alike)]
+    [InlineData(26, 5, TargetStanding.Slow)]
+    [InlineData(100, 0, TargetStanding.Slow)]
+    [InlineData(100, 100, TargetStanding.Alike)]
+    public void Failures_count_like_slowness_by_comparison(int own, int other, TargetStanding standing)
+    {
+        Hear("west", 0, Met(Shop, p95: 10) with { Failed = other });
+        Hear("east", 0, Met(Shop, p95: 10) with { Failed = own });
+
+        Assert.Equal(standing, StandingOf("east", 1));
+        Assert.All(_slo.ListSlowTargets("east", null, At(1)), slow => Assert.True(slow.IsFailing));
+    }
+
+    [Fact]
+    public void A_datacenter_whose_requests_all_fail_does_not_look_fast()
+    {
+        Hear("west", 0, Met(Shop, p95: 0) with { Failed = 100 });
+        Hear("east", 0, Met(Shop, p95: 900));
+
+        Assert.Equal(TargetStanding.Alike, StandingOf("east", 1));
+    }
+
+    [Fact]
+    public void A_script_is_steered_by_a_host_that_its_job_does_not_name()
+    {
+        Hear("west", 0, Met(Mail, p95: 10) with { Script = "script a.js" });
+        Hear("east", 0, Met(Mail, p95: 900) with { Script = "script a.js" });
+
+        Assert.Equal(TargetStanding.Slow, _slo.StandingOf("east", [Shop, "script a.js"], At(1)));
+        Assert.Equal(TargetStanding.Unknown, _slo.StandingOf("east", [Shop, "script b.js"], At(1)));
+    }
+
+    [Fact]
+    public void A_gate_that_starts_gets_a_finding_with_its_age_and_no_longer_life()
+    {
+        Hear("west", 0, Met(Shop, p95: 10));
+        Hear("east", 0, Met(Shop, p95: 900));
+        var started = new LatencyComparisons(SloConfig.Default);
+
+        started.Step(new SloInput.FindingsHeard(_slo.Share(At(600))), At(5), new());
+
+        Assert.Equal(
+            [new SlowTarget(Shop, IsFailing: false, Duration.FromSeconds(1799))],
+            started.ListSlowTargets("east", null, At(1204)));
+        Assert.Empty(started.ListSlowTargets("east", null, At(1205)));
+    }
+
+    [Fact]
+    public void A_gate_that_hears_the_datacenter_first_still_takes_the_comparison()
+    {
+        var other = new LatencyComparisons(SloConfig.Default);
+        Hear("west", 0, Met(Shop, p95: 10));
+        Hear("east", 0, Met(Shop, p95: 900));
+        other.Step(new SloInput.Reported("east", new(Summary, [Met(Shop, p95: 900)])), At(600), new());
+
+        other.Step(new SloInput.FindingsHeard(_slo.Share(At(600))), At(600), new());
+
+        Assert.Equal(TargetStanding.Slow, other.StandingOf("east", [Shop], At(601)));
+    }
+
+    [Fact]
+    public void An_old_finding_of_another_gate_does_not_take_back_a_recovery()
+    {
+        Hear("west", 0, Met(Shop, p95: 10));
+        Hear("east", 0, Met(Shop, p95: 900));
+        var old = _slo.Share(At(100));
+        Hear("east", 90, Met(Shop, p95: 10));
+
+        _slo.Step(new SloInput.FindingsHeard(old), At(100), new());
+
+        Assert.Equal(TargetStanding.Met, StandingOf("east", 101));
     }
 
     [Fact]
@@ -108,8 +209,8 @@ public sealed class LatencyComparisonsTests
     {
         Hear("west", 0, Met(Shop, p95: 10));
         Hear("east", 0, Met(Shop, p95: 900));
-        Hear("west", 50, Met(Shop, p95: 10, until: 10));
-        Hear("east", 50, Met(Shop, p95: 900, from: 10));
+        Hear("west", 50, Met(Shop, p95: 10, from: 110, until: 50));
+        Hear("east", 50, Met(Shop, p95: 900, from: 110, until: 50));
 
         Assert.Equal(TargetStanding.Slow, StandingOf("east", 1799));
         Assert.Equal(TargetStanding.Unknown, StandingOf("east", 1800));
@@ -164,7 +265,7 @@ public sealed class LatencyComparisonsTests
 
         var view = _slo.ViewOf("east", At(4))!;
         Assert.Equal((Duration.FromSeconds(3), Duration.FromSeconds(27)), (view.Summary.Age, view.Left));
-        Assert.Equal([Shop], view.SlowTargets);
+        Assert.Equal([new SlowTarget(Shop, IsFailing: false, Duration.FromSeconds(3))], view.SlowTargets);
         Assert.NotNull(_slo.ViewOf("east", At(31)));
         Assert.Null(_slo.ViewOf("east", At(32)));
         Assert.Null(_slo.ViewOf("nowhere", At(4)));
@@ -173,7 +274,7 @@ public sealed class LatencyComparisonsTests
     [Fact]
     public void Of_too_many_targets_the_one_judged_longest_ago_makes_room()
     {
-        for (var i = 0; i <= LatencyComparisons.TargetsMax; i++)
+        for (var i = 0; i <= SloLimits.FindingsMax; i++)
             Hear("east", i, Met($"http://t{i}:80", p95: 10));
         _slo.CheckInvariants();
 
@@ -197,14 +298,13 @@ public sealed class LatencyComparisonsTests
         Assert.Equal(broken, _slo.HealthOf("east", At(180)).Broken);
     }
 
-    private TargetStanding StandingOf(string datacenter, int at, string target = Shop) =>
-        _slo.StandingOf(datacenter, [target], At(at));
+    private TargetStanding StandingOf(string datacenter, int at, string target = Shop, string path = "/") =>
+        _slo.StandingOf(datacenter, [target, $"GET {target}{path}"], At(at));
 
     private IReadOnlyList<TargetFinding> Hear(string datacenter, int at, params RequestLatency[] requests)
     {
-        var summary = new SloSummary(1, 1, 1, 100, 1, Duration.Zero);
         var told = new Outbox<TargetFinding>();
-        _slo.Step(new SloInput.Reported(datacenter, new DatacenterSlo(summary, requests)), At(at), told);
+        _slo.Step(new SloInput.Reported(datacenter, new DatacenterSlo(Summary, requests)), At(at), told);
         _slo.CheckInvariants();
         return told.Effects;
     }

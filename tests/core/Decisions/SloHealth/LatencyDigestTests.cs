@@ -120,38 +120,30 @@ public sealed class LatencyDigestTests
 
     public static TheoryData<string> Kinds => AtNight.AllBut("heavy-tailed", Samples.Kinds);
 
-    /// <summary>As workers do, who merge what each report brings, and managers, who merge the workers of each
-    /// window, and then the windows.</summary>
+    /// <summary>As managers do, who merge each report into its window, and then the windows.</summary>
     [Theory]
     [MemberData(nameof(Kinds))]
     public void Ranks_of_many_workers_over_many_windows_are_off_by_little(string kind)
     {
-        const int Shards = 64;
-        const int Windows = 5;
-        const int Reports = 60;
+        const int Reports = 2000;
         var samples = Samples.Of(kind, 1_000_000);
-        var windowed = new WindowedDigest<int>(SloConfig.Default);
-        var now = Instant.Zero;
-        foreach (var (i, told) in samples.Chunk(samples.Length / (Shards * Windows)).Index())
+        var (latencies, told) = (new RequestLatencies(SloConfig.Default), new Outbox<LatencyEffect>());
+        var (now, interval) = (Instant.Zero, SloConfig.Default.EvaluationWindow / (Reports + 1));
+        foreach (var report in samples.Chunk(samples.Length / Reports))
         {
-            var (window, shard) = (i / Shards, i % Shards);
-            now = Instant.Zero + (SloConfig.Default.WindowDuration * window);
-            var kept = LatencyDigest.Empty;
-            foreach (var report in told.Chunk(told.Length / Reports))
-                kept = kept.Merge(LatencyDigest.Of(Taken(report)));
-            var verdict = windowed.Put(
-                shard, incarnation: 1, revision: window, new LatencyBucket(window, kept), now);
-            Assert.Equal(BucketVerdict.Accepted, verdict);
+            var digest = LatencyDigest.Of(Taken(report));
+            now += interval;
+            latencies.Step(new LatencyInput.Measured("a", new(1, 1, 1), digest, 0, interval), now, told);
         }
 
-        var all = windowed.Recent(now);
+        latencies.Step(new LatencyInput.HeartbeatDue(), now, told);
+        var all = told[0].Latencies.Summary;
         for (var i = 0; i < samples.Length; i++) samples[i] = Math.Min(samples[i], Max.Nanoseconds);
         Array.Sort(samples);
 
-        Assert.Equal(samples.Length, all.Count);
-        Assert.InRange(Samples.ErrorOfRank(samples, 0.5, all.Quantile(0.5)), 0, MergedErrors[0]);
-        Assert.InRange(Samples.ErrorOfRank(samples, 0.99, all.Quantile(0.99)), 0, MergedErrors[1]);
-        Assert.InRange(Samples.ErrorOfRank(samples, 0.999, all.Quantile(0.999)), 0, MergedErrors[2]);
+        Assert.Equal((uint)samples.Length, all.Samples);
+        Assert.InRange(Samples.ErrorOfRank(samples, 0.5, Math.Round(all.P50Ms * 1e6)), 0, MergedErrors[0]);
+        Assert.InRange(Samples.ErrorOfRank(samples, 0.99, Math.Round(all.P99Ms * 1e6)), 0, MergedErrors[1]);
     }
 
     [Fact]

@@ -16,13 +16,17 @@ internal static class SloGens
 
     private static readonly Gen<int?> Target = Gen.Int[1, LatencySlo.TargetMsMax].Nullable();
 
-    private static readonly Gen<RequestLatency> Request = Gen.Select(
+    public static readonly Gen<RequestLatency> Request = Gen.Select(
         Gen.Int[0, 9], Gen.Select(Target, Target, Target), Summary, Gen.Long[1, 1000],
         Gen.Int[0, 60_000], Gen.Int[0, 60_000], (i, target, latency, samples, from, until) =>
             new RequestLatency(
                 $"GET http://target-{i}:80/", new LatencySlo(target.Item1, target.Item2, target.Item3),
                 latency.P50Ms, latency.P95Ms, latency.P99Ms, samples, Duration.FromMilliseconds(from),
-                Duration.FromMilliseconds(until)));
+                Duration.FromMilliseconds(until))
+            {
+                Failed = samples / (i + 1) * (i % 2),
+                Script = i % 3 == 0 ? $"script {i}.js" : null,
+            });
 
     public static readonly Gen<DatacenterSlo> Datacenter = Gen.Select(
         Summary, Request.List[0, 4], (summary, requests) => new DatacenterSlo(summary, requests));

@@ -171,6 +171,7 @@ internal sealed class ManagerBench
         {
             Resources = Reports.GetValueOrDefault(worker),
             Draining = Draining.GetValueOrDefault(worker),
+            Minor = WorkersMinor,
         });
     }
 
@@ -192,6 +193,9 @@ internal sealed class ManagerBench
 
     /// <summary>What each draining worker still has to do.</summary>
     public Dictionary<NodeId, string> Draining { get; } = [];
+
+    /// <summary>The minor version of the protocol that workers speak.</summary>
+    public int WorkersMinor { get; init; }
 
     /// <summary>What each worker's heartbeats list.</summary>
     public Dictionary<NodeId, List<AttemptInventory>> Inventories { get; } = [];

@@ -27,7 +27,8 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public static readonly SloView Slow = new(
         new SloSummary(50, 390, 500, 5000, 1.3f, Duration.Zero), SloLevel.Violating,
-        SlowTargets: ["http://shop.test:80"], Left: Duration.FromSeconds(30));
+        SlowTargets: [new("http://shop.test:80", IsFailing: false, Duration.FromSeconds(90))],
+        Left: Duration.FromSeconds(30));
 
     public ScriptedGate() => Cluster = new ClusterMonitor(
         Cluster1, Time, (datacenter, _) => datacenter == "dc-a" ? Slo : null, Duration.FromSeconds(30))

@@ -1,6 +1,5 @@
 using System.Text;
 using CsCheck;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
@@ -305,7 +304,7 @@ public sealed class ResultReaderTests
         }
 
         reader.End(results);
-        var load = new MeasuredLoad(results.Review(Duration.Zero).AtEnd(isWhole: true), LatencyDigest.Empty);
+        var load = new MeasuredLoad(results.Review(Duration.Zero).AtEnd(isWhole: true));
         var numbers = WorkloadNumbers.Of(load);
         Assert.True(numbers.TryRead(out _, out var error), error);
     }

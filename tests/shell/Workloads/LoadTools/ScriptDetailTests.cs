@@ -1,5 +1,4 @@
 using System.Text;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
@@ -56,6 +55,23 @@ public sealed class ScriptDetailTests
             ],
             RowsOf(stats));
         Assert.Equal([new CheckCount("buy", "paid", 0, 1)], stats.Checks);
+    }
+
+    [Fact]
+    public void Each_step_knows_its_host_unless_it_has_several()
+    {
+        var k6 = ReadResults(K6, Columns + """
+            http_req_duration,~1000,2,,,GET,http://a/,,200,http://a/
+            http_req_duration,~1000,2,,,GET,http://ab/,,200,http://ab/
+            http_req_duration,~1000,2,,,GET,https://user:secret@b:8443/x?y,,200,https://user:secret@b:8443/x?y
+            http_req_duration,~1000,2,,,POST,pay,,200,pay
+            """);
+        var locust = ReadResults(ToolRuns.Of(LoadTool.Locust), """
+            {"at":~1400,"name":"GET /items","origin":"http://a:81","ms":[1.5]}
+            """);
+
+        Assert.Equal([new("GET /", ""), new StepOrigin("GET /x", "https://b:8443")], k6.Details!.Origins);
+        Assert.Equal([new StepOrigin("GET /items", "http://a:81")], locust.Details!.Origins);
     }
 
     [Fact]
@@ -212,7 +228,7 @@ public sealed class ScriptDetailTests
     private static List<(string Name, long Requests, long Errors)> RowsOf(AttemptStats stats) =>
         [.. stats.Steps.Select(step => (step.Name, step.Requests, step.Errors))];
 
-    private static AttemptStats Read(ToolConfig run, string rows, string message = "")
+    private static ToolResults ReadResults(ToolConfig run, string rows, string message = "")
     {
         var clock = new Clock();
         var results = ToolAdapter.Of(run.Spec.Tool).NewResults(run, clock);
@@ -223,9 +239,13 @@ public sealed class ScriptDetailTests
         reader.ReadMessage(Encoding.UTF8.GetBytes(message), results);
         reader.End(results);
         results.Details!.End();
+        return results;
+    }
 
-        var stats = results.Review(Duration.Zero).AtEnd(isWhole: false);
-        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.Empty));
+    private static AttemptStats Read(ToolConfig run, string rows, string message = "")
+    {
+        var stats = ReadResults(run, rows, message).Review(Duration.Zero).AtEnd(isWhole: false);
+        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats));
         Assert.True(numbers.TryRead(out _, out var error), error);
         Assert.Equal(stats.Requests, stats.Steps.Sum(step => step.Requests));
         Assert.Equal(stats.Requests, stats.Timeline.Intervals.Sum(interval => interval.Requests));

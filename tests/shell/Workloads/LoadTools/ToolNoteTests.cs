@@ -1,5 +1,4 @@
 using System.Text;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
@@ -85,7 +84,7 @@ public sealed class ToolNoteTests
 
         Assert.Equal(new CheckCount("", "ok", 1, 1), stats.Checks[0]);
         Assert.Equal((257, 301), (stats.Checks.Count, stats.Checks.Sum(check => check.Passed)));
-        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.Empty));
+        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats));
         Assert.True(numbers.TryRead(out _, out var error), error);
     }
 

@@ -112,7 +112,8 @@ public sealed class NodeFaultTests
         Run(plan, inputs);
 
         Assert.Single(inputs.Of<NodeInput.WorkloadExited>(Second * 7, Second * 11));
-        Assert.Equal(Second * 500, inputs.Of<NodeInput.WorkloadReported>(default, Second * 11)[0].Recent.Min);
+        var reported = inputs.Of<NodeInput.WorkloadReported>(default, Second * 11)[0];
+        Assert.Equal(Second * 500, reported.Stats.Succeeded.Min);
     }
 
     [Fact]

@@ -131,7 +131,7 @@ public sealed class DatacenterRoutingTests
 
         _routing.OnDispatched(dispatch, Cluster.Datacenters[1], At(1));
         Assert.Equal(3, _routing.DebitedIn("west", At(1)));
-        _routing.OnReserved(job, 0, hasCores, At(1));
+        _routing.OnReserved(job, 0, "west", hasCores, At(1));
 
         Assert.Equal(debited, _routing.DebitedIn("west", At(1)));
     }

@@ -192,7 +192,7 @@ public sealed class GateRoutingTests
     {
         var bench = new GateBench(GateBench.OneManagerEach, GateBench.WithoutRetries with
         {
-            Routing = AdaptiveRoutingConfig.Default with { MinSamples = 1 },
+            Routing = AdaptiveRoutingConfig.Default with { MaxStaleness = Duration.FromSeconds(300) },
         });
         Locate(bench, eastRttMs: 10, westRttMs: 60);
         Assert.Equal("east", Preview(bench, cores: 2).Ranking[0].Datacenter);

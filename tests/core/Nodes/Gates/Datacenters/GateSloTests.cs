@@ -14,7 +14,7 @@ public sealed class GateSloTests
 {
     private const string Pay = "GET http://shop.test:80/pay";
 
-    private readonly GateBench _bench = new(GateBench.OneManagerEach);
+    private GateBench _bench = new(GateBench.OneManagerEach);
     private long _version;
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class GateSloTests
     }
 
     [Fact]
-    public void Where_nothing_can_be_compared_one_later_job_goes_elsewhere()
+    public void Where_nothing_can_be_compared_a_later_job_goes_elsewhere()
     {
         Beat(GateBench.West, p95Ms: null);
         Beat(GateBench.East, p95Ms: 900);
@@ -49,7 +49,6 @@ public sealed class GateSloTests
         Assert.Equal("east", RouteOf(JudgedJob() with { Slo = null }).Primaries.Single());
         var compared = RouteOf(JudgedJob());
         Assert.Equal((RoutingReason.Probe, "west"), (compared.Reason, compared.Primaries.Single()));
-        Assert.Equal("east", RouteOf(JudgedJob()).Primaries.Single());
         // The target was slow for that one, too.
         Beat(GateBench.West, p95Ms: 900);
         Beat(GateBench.East, p95Ms: 900);
@@ -69,10 +68,28 @@ public sealed class GateSloTests
         Assert.Equal(
             [
                 $"east: {Pay}: p50 1.0 ms, p95 900.0 ms, p99 900.0 ms of 100 requests",
-                "east: http://shop.test:80 responds slower here than in other datacenters",
+                "east: http://shop.test:80 responds slower here than elsewhere (measured 0 s ago)",
             ],
             status.Job.Slo);
         Assert.Equal(status.Job.Slo, explained.Job.Status.Slo);
+    }
+
+    [Fact]
+    public void A_gate_tells_what_it_has_found_when_it_stops_and_now_and_then()
+    {
+        _bench = new GateBench(GateBench.OneManagerEach with { Gates = GateBench.TwoGates.Gates });
+        Beat(GateBench.West, p95Ms: 20);
+        Beat(GateBench.East, p95Ms: 900);
+
+        _bench.Pass(Seconds(29));
+        Assert.Equal(0, CountTold());
+        _bench.Pass(Seconds(1));
+        Assert.Equal(1, CountTold());
+        _bench.When(new NodeInput.StopAsked(Seconds(5)));
+        Assert.Equal(2, CountTold());
+
+        int CountTold() => _bench.Sent.Count(sent =>
+            sent.Message is Message.DebitsTold { Findings: [{ Datacenter: "east", Better: not null }, _] });
     }
 
     private ClientResponse Reply(ClientRequest request) =>

@@ -157,7 +157,6 @@ public sealed partial class LatencyRankTests
 
         public void Report(bool isLast)
         {
-            var recent = DigestOf(microseconds[_reported..(_reported + PerRound)]);
             _reported += PerRound;
             var stats = AttemptStats.None with
             {
@@ -165,8 +164,8 @@ public sealed partial class LatencyRankTests
                 Succeeded = LatencyHistogram.From(microseconds[.._reported].Select(us => (us, 1L))),
             };
             Bench.When(isLast
-                ? new NodeInput.WorkloadExited(attempt, 0, stats, default, null) { Recent = recent }
-                : new NodeInput.WorkloadReported(attempt, stats) { Recent = recent });
+                ? new NodeInput.WorkloadExited(attempt, 0, stats, default, null)
+                : new NodeInput.WorkloadReported(attempt, stats));
         }
 
         /// <summary>What it told of its attempt since the last time.</summary>
@@ -178,8 +177,5 @@ public sealed partial class LatencyRankTests
             _taken = sent.Count;
             return news;
         }
-
-        private static LatencyDigest DigestOf(long[] values) =>
-            LatencyDigest.From(values.Select(value => (value, 1L)));
     }
 }

@@ -34,10 +34,16 @@ public sealed class RoutingNotesTests
     [Fact]
     public void A_datacenter_that_is_slow_for_the_target_is_named()
     {
-        var slow = Dc("near", 10, targets: TargetStanding.Slow) with { SlowTargets = ["shop"] };
+        var slow = Dc("near", 10, targets: TargetStanding.Slow) with
+        {
+            SlowTargets = [new SlowTarget("shop", IsFailing: false, Duration.FromSeconds(750))],
+        };
 
         Assert.Equal(
-            ["slo: shop responds slower in near than elsewhere, so near is not chosen first (AD-42)"],
+            [
+                "slo: shop responds slower in near than elsewhere (measured 12 min ago), so near is not "
+                + "chosen first (AD-42)",
+            ],
             Lines(new(1, 1, [], [], ["shop"]) { HasSlo = true }, slow, Dc("far", 50)));
     }
 
