@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;

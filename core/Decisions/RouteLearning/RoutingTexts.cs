@@ -21,7 +21,7 @@ public static class RoutingTexts
         RoutingReason.NoneEligible => "no datacenter can run the job",
         RoutingReason.FullDetour => "another datacenter this time; the usual one has no free cores",
         RoutingReason.SloForced =>
-            "another datacenter this time; the target responds to the usual one slowly",
+            "another datacenter this time; the target is slow or fails in the usual one",
         RoutingReason.SloPredicted => "another datacenter this time; its workers are under less pressure",
         RoutingReason.Preferred => "the job prefers this datacenter, and it has free cores",
         _ => throw new UnreachableException($"unhandled {reason}"),

@@ -99,7 +99,7 @@ public sealed partial class LatencyComparisons(SloConfig config)
         foreach (var latency in slo.Requests.Where(one => one.Samples >= config.MinSampleCount))
         {
             known.Put(Renew(known.Requests.GetValueOrDefault(latency.Request), latency, now));
-            isChanged |= CompareAll(latency.Request, now);
+            isChanged |= CompareAll(known, latency, now);
         }
 
         known.Health.Observe(known.FindBlame(now) ?? default, now);
@@ -143,20 +143,30 @@ public sealed partial class LatencyComparisons(SloConfig config)
 
     /// <summary>A new measurement can also decide about the earlier ones of other datacenters.</summary>
     /// <returns>Whether the request misses its targets anywhere.</returns>
-    private bool CompareAll(string request, Instant now)
+    private bool CompareAll(DatacenterFindings reporter, RequestLatency latency, Instant now)
     {
         var all = (from known in _known.Values
-                   let finding = known.Requests.GetValueOrDefault(request)
+                   let finding = known.Requests.GetValueOrDefault(latency.Request)
                    where finding is not null && finding.GetStanding(now) != TargetStanding.Unknown
                    select (Known: known, Finding: finding)).ToList();
         foreach (var (known, own) in all.Where(one => one.Finding.IsMissed))
         {
+            if (known != reporter && !MayChange(own, latency, now)) continue;
             var others = all.Where(one => one.Known != known).Select(one => one.Finding).ToList();
             known.Put(own with { Last = Compare(own, others, now) });
         }
 
         return all.Exists(one => one.Finding.IsMissed);
     }
+
+    // Otherwise each heartbeat would compare every datacenter with every other one.
+    private bool MayChange(RequestFinding finding, RequestLatency other, Instant now) =>
+        finding.GetStanding(now) switch
+        {
+            TargetStanding.Uncompared => true,
+            TargetStanding.Alike => RequestComparison.Of(finding.Latency, other, config).IsWorse,
+            TargetStanding.Unknown or TargetStanding.Met or TargetStanding.Slow => false,
+        };
 
     /// <summary>Only a measurement that is at least as new can blame a datacenter: an older one may be from
     /// before the target became slow for all. But an older one can excuse it.</summary>

@@ -100,16 +100,6 @@ public sealed class LatencyDigest
         return true;
     }
 
-    /// <summary>Adds the latencies of both.</summary>
-    public LatencyDigest Merge(LatencyDigest other)
-    {
-        if (other.Count == 0) return this;
-        if (Count == 0) return other;
-        var sum = ToDigest();
-        sum.Merge(other.ToDigest());
-        return Of(sum);
-    }
-
     /// <summary>The latency that <paramref name="perMillion"/> of a million latencies do not exceed, by
     /// nearest rank; zero if empty.</summary>
     public Duration Quantile(int perMillion) => new(Whole(ToDigest().QuantilePerMillion(perMillion)));

@@ -105,12 +105,12 @@ internal static partial class NodeLog
     public static partial void StaleObservationsDecayed(ILogger logger, NodeId node, string datacenter);
 
     [LoggerMessage(148, LogLevel.Warning,
-        "{Node}: {Target} responds to {Datacenter} slower than other datacenters; jobs on this target prefer "
-        + "the others while they have free cores")]
+        "{Node}: {Target} is slower or fails more often in {Datacenter} than elsewhere; jobs on this "
+        + "target prefer the others while they have free cores")]
     public static partial void TargetSlow(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(149, LogLevel.Information,
-        "{Node}: {Target} no longer responds to {Datacenter} slower than other datacenters")]
+        "{Node}: {Target} no longer counts as worse in {Datacenter} than elsewhere")]
     public static partial void TargetAlike(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(159, LogLevel.Warning,

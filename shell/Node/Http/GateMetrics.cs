@@ -99,7 +99,7 @@ internal sealed class GateMetrics(IGateApi gate)
         Add("slo_score", "Recent latencies compared with their targets; 1 is on target, lower is better",
             slo => slo.Summary.Score);
         Add("slo_routing_factor", "Always 1: latencies do not change the routing score", _ => 1);
-        Add("slo_health", "2 if a target is slower from this datacenter than from others, else 0",
+        Add("slo_health", "2 if a target is slower or fails more often from here than elsewhere, else 0",
             slo => slo.SlowTargets.Count > 0 ? 2 : 0);
     }
 

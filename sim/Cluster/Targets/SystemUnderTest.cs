@@ -35,7 +35,8 @@ public sealed class SystemUnderTest(PlannedTarget plan)
     public IReadOnlyList<SeenLatency> SeenFrom(string datacenter) =>
         _seen.TryGetValue(datacenter, out var seen) ? seen : [];
 
-    /// <summary>Whether a datacenter has ever met more failures than the usual errors.</summary>
+    /// <summary>Whether a datacenter has ever met more than the usual errors. Timeouts do not count:
+    /// its latencies show them.</summary>
     public bool HasFailedFor(string datacenter) => _failed.Contains(datacenter);
 
     /// <summary>How many times slower it answers a datacenter now.</summary>
@@ -101,8 +102,7 @@ public sealed class SystemUnderTest(PlannedTarget plan)
         }
 
         var inTime = responses.TakeWhile(response => response.Microseconds < most).ToList();
-        var isTroubled = !isReached || inTime.Count < responses.Count
-            || errors + unanswered > Plan.ErrorsPerThousand;
+        var isTroubled = !isReached || errors + unanswered > Plan.ErrorsPerThousand;
         if (requests > 0 && isTroubled) _failed.Add(datacenter);
         return new TargetResponses(
             inTime,

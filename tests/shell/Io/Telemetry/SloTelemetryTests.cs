@@ -23,14 +23,14 @@ public sealed class SloTelemetryTests
             new AttemptKey(new SlotKey(new JobId(1, 2), 0, 1), 3, 1)));
 
         Assert.Equal(
-            "manager-1: http://shop.test:80 responds to dc-a slower than other datacenters; jobs on this "
-            + "target prefer the others while they have free cores",
+            "manager-1: http://shop.test:80 is slower or fails more often in dc-a than elsewhere; jobs on "
+            + "this target prefer the others while they have free cores",
             await lines.NextAsync(""));
         Assert.Equal(
-            "manager-1: http://shop.test:80 no longer responds to dc-a slower than other datacenters",
+            "manager-1: http://shop.test:80 no longer counts as worse in dc-a than elsewhere",
             await lines.NextAsync(""));
         Assert.EndsWith(
-            ": too many workflows report theirs", await lines.NextAsync(""), StringComparison.Ordinal);
+            ": too many different requests are measured", await lines.NextAsync(""), StringComparison.Ordinal);
         var metrics = registry.Write();
         foreach (var health in new[] { "Degraded", "Healthy" })
             Assert.Contains($"health=\"{health}\"", metrics, StringComparison.Ordinal);

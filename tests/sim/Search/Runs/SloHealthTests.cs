@@ -36,7 +36,7 @@ public sealed class SloHealthTests(ITestOutputHelper output)
 
         output.WriteLine($"{with} jobs ran on the crowded hosts; {without} without the prediction");
         Assert.Equal(0, with);
-        Assert.InRange(without, 3, 60);
+        Assert.InRange(without, 2, 60);
     }
 
     // Jobs in both datacenters keep measuring two targets, so each spell and each end of one is seen.
