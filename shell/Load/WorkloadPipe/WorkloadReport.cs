@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Platform.Ports;

@@ -7,7 +7,6 @@ using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Load.Previews;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Sim.Cluster.Targets;
 

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 

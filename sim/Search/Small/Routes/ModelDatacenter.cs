@@ -4,7 +4,6 @@ using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 

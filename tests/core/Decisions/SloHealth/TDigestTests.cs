@@ -60,8 +60,13 @@ public sealed class TDigestTests
             (kind, n, shards, at) =>
             {
                 var samples = Samples.Of(kind, n);
-                var kept = samples.Chunk(Math.Max(1, n / shards)).Select(part => LatencyDigest.Of(Of(part)))
-                    .Aggregate(LatencyDigest.Empty, (sum, part) => sum.Merge(part));
+                var sum = new TDigest();
+                foreach (var part in samples.Chunk(Math.Max(1, n / shards)))
+                {
+                    LatencyDigest.Of(Of(part)).AddTo(sum);
+                }
+
+                var kept = LatencyDigest.Of(sum);
                 Array.Sort(samples);
 
                 Assert.Equal(Samples.AtNearestRank(samples, at), kept.Quantile(at).Nanoseconds);
