@@ -4,8 +4,8 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 
-/// <summary>The datacenters that one gate would give a job. Each gate learns by itself, so gates can differ.
-/// </summary>
+/// <summary>The datacenters that one gate would give a job. Gates can differ, because their round trips
+/// do.</summary>
 [Encoded]
 public sealed partial record GateChoice(
     [Field(1, Max = NodeId.LengthMax)] string Gate,

@@ -2,6 +2,7 @@ using System.Globalization;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results.Reports;
 
@@ -59,27 +60,40 @@ public static class DecisionNotes
         JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs)
     {
         if (job.Spec.Slo is not { } slo) yield break;
-        var latencies = runs.OrderBy(run => run.Datacenter, StringComparer.Ordinal)
-            .GroupBy(run => run.Datacenter, run => run.Stats.Latency, StringComparer.Ordinal)
-            .Select(same => (Name: same.Key, All: same.Aggregate((a, b) => a.Merge(b)))).ToList();
+        // Gates judge each step by itself.
+        var steps = (from run in runs.OrderBy(run => run.Datacenter, StringComparer.Ordinal)
+                     from step in ListLatencies(run.Stats)
+                     group step.Latency by (step.Name, run.Datacenter) into same
+                     select (same.Key.Name, same.Key.Datacenter, All: same.Aggregate((a, b) => a.Merge(b))))
+            .ToList();
         (int Percent, int? Milliseconds)[] targets = [(50, slo.P50Ms), (95, slo.P95Ms), (99, slo.P99Ms)];
         foreach (var (percent, wanted) in targets)
         {
-            var slow = latencies
-                .Select(one => (one.Name, Ms: one.All.Quantile(percent * 10_000).Milliseconds))
-                .Where(one => one.Ms > wanted).ToList();
-            if (slow.Count == 0) continue;
+            var share = percent * 10_000;
+            var slowest = steps
+                .Select(one => (one.Name, one.Datacenter, Ms: one.All.Quantile(share).Milliseconds))
+                .Where(one => one.Ms > wanted).GroupBy(one => one.Name, StringComparer.Ordinal)
+                .MaxBy(same => same.Max(one => one.Ms));
+            if (slowest is null) continue;
 
-            var target = JobTargets.Of(workflow, job.IsMasked).ToList() is [var only]
-                ? only
-                : $"workflow '{workflow.Name}'";
             yield return new(DecisionNote.Slo,
-                $"slo: the job wants p{percent} within {wanted} ms, but {target} takes "
-                + $"{Listed(slow.Select(one => $"{one.Ms} ms in {one.Name}"))}. "
+                $"slo: the job wants p{percent} within {wanted} ms, but {Describe(slowest.Key)} takes "
+                + $"{Listed(slowest.Select(one => $"{one.Ms} ms in {one.Datacenter}"))}. "
                 + "An slo only steers later jobs, and is not a threshold");
             yield break;
         }
+
+        // A script can send a step to any host, whatever URL its job has.
+        string Describe(string step) =>
+            step != "" && (workflow.Kind != WorkflowKind.Http || steps.Exists(one => one.Name != step))
+                ? $"step '{step}' of workflow '{workflow.Name}'"
+                : JobTargets.Of(workflow, job.IsMasked).ToList() is [var only]
+                    ? only
+                    : $"workflow '{workflow.Name}'";
     }
+
+    private static IEnumerable<(string Name, LatencyHistogram Latency)> ListLatencies(AttemptStats stats) =>
+        stats.Steps.Select(step => (step.Name, step.Latency)).DefaultIfEmpty(("", stats.Latency));
 
     private static IEnumerable<DecisionNote> OfBestEffort(JobStatus job)
     {

@@ -67,7 +67,7 @@ internal static class RoutingDecisionView
         ];
         return others.Count == 0
             ? null
-            : $"Any gate can get the job, and each learns by itself: {string.Join("; ", others)}.";
+            : $"Any gate can get the job: {string.Join("; ", others)}.";
     }
 
     private static Sheet Candidates(IReadOnlyList<CandidateJson> candidates, IReadOnlyList<string> chosen) =>

@@ -51,11 +51,11 @@ public sealed partial class DatacenterRouting
     private static string Describe(RequestLatency latency)
     {
         var succeeded = latency.Samples - latency.Failed;
-        if (succeeded == 0) return $"{latency.Request}: all {latency.Samples} requests failed";
+        if (succeeded == 0) return $"{latency.Request}: all {latency.Samples} recent requests failed";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{latency.Request}: p50 {latency.P50Ms:F1} ms, p95 {latency.P95Ms:F1} ms, "
-            + $"p99 {latency.P99Ms:F1} ms of {succeeded} requests"
+            + $"p99 {latency.P99Ms:F1} ms of {succeeded} recent requests of all jobs"
             + $"{(latency.Failed > 0 ? $"; {latency.Failed} more failed" : "")}");
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
@@ -51,6 +52,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         [
             .. OfLatencies(),
             .. Spilled.Select(left => OfSpill(left, Chosen, WaitIn(left) - LongestWait)),
+            .. OfDegraded(),
             .. OfLearning(withUnused),
         ];
         return notes.Take(DecisionNote.StoredMax).ToArray();
@@ -99,6 +101,12 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
                 yield return Note(DecisionNote.Slo, $"slo: the job goes to {to} in place of {left}, "
                     + (why == DetourReason.Uncompared ? "to compare latencies" : "whose workers are busier"));
     }
+
+    private IEnumerable<DecisionNote> OfDegraded() =>
+        from left in Others
+        where IsPreferred(left) && left.Bucket >= DatacenterHealth.Degraded && !LacksCores(left.Datacenter)
+        select Note(
+            DecisionNote.Learning, $"fallback: {left.Datacenter} is degraded, so the job goes to {Chosen}");
 
     // An incumbent comes first among the full ones. Without one, the better score would have won.
     private bool IsHome(DatacenterRoutingScore score) =>

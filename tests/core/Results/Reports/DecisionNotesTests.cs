@@ -28,6 +28,19 @@ public sealed class DecisionNotesTests
             @"^slo: .*p95 within 50 ms, but .*shop.* takes 200 ms in dc-1\. .*not a threshold", line);
     }
 
+    [Fact]
+    public void Among_several_steps_the_slowest_is_named_and_no_host()
+    {
+        var stats = Took(10) with { Steps = [Step("home", 10), Step("image", 400), Step("pay", 90)] };
+
+        var line = Assert.Single(Lines(Job(stats, Took(10))));
+
+        Assert.Matches(@"but step 'image' of workflow 'w' takes (399|40[01]) ms in dc-0\. ", line);
+
+        static StepStats Step(string name, int milliseconds) =>
+            new(name, Took(milliseconds).Requests, 0, 0, Took(milliseconds).Succeeded, Took(1).Failed);
+    }
+
     [Theory]
     [InlineData(GuardDimension.Cpu, 0, "warned for 9 s near its budget.cpuPercent; a warning changes no")]
     [InlineData(GuardDimension.Cpu, 4, "throttled for 4 s at its budget.cpuPercent, so its numbers include")]

@@ -67,7 +67,7 @@ public sealed class GateSloTests
 
         Assert.Equal(
             [
-                $"east: {Pay}: p50 1.0 ms, p95 900.0 ms, p99 900.0 ms of 100 requests",
+                $"east: {Pay}: p50 1.0 ms, p95 900.0 ms, p99 900.0 ms of 100 recent requests of all jobs",
                 "east: http://shop.test:80 responds slower here than elsewhere (measured 0 s ago)",
             ],
             status.Job.Slo);

@@ -1,4 +1,5 @@
 using CsCheck;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
@@ -30,6 +31,15 @@ public sealed class RoutingNotesTests
             ],
             Lines(Request(), full, Dc("far", 50)));
     }
+
+    [Fact]
+    public void A_job_is_told_why_it_does_not_get_its_preferred_datacenter() =>
+        Assert.Equal(
+            ["fallback: near is degraded, so the job goes to far (AD-45)"],
+            Lines(
+                Request(preferred: ["near"]),
+                Dc("near", 10, health: DatacenterHealth.Degraded),
+                Dc("far", 50)));
 
     [Fact]
     public void A_datacenter_that_is_slow_for_the_target_is_named()
