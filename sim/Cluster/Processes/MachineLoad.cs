@@ -2,8 +2,6 @@ using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
-using Hyperscale.Det.Load.Previews;
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Sim.Cluster.Targets;
 
