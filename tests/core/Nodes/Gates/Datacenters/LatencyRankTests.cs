@@ -26,7 +26,6 @@ public sealed partial class LatencyRankTests
     private const int PerRound = 250;
     private const int PerWorker = PerRound * RoundsOfReports;
 
-    // 25 seconds each: the reports of an attempt are of two buckets.
     private static readonly Duration Round = Seconds(25);
 
     private readonly ManagerBench _manager = new();
@@ -66,7 +65,7 @@ public sealed partial class LatencyRankTests
     private static void IsNear(double[] exact, double nanoseconds) =>
         Assert.InRange(Samples.ErrorOfRank(exact, 0.99, nanoseconds), 0, 0.01);
 
-    [GeneratedRegex(@"p99 ([0-9.]+) ms of ([0-9]+) requests")]
+    [GeneratedRegex(@"p99 ([0-9.]+) ms of ([0-9]+) recent requests")]
     private static partial Regex Told();
 
     private static Message Through(Message message)
