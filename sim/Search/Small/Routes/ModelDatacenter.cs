@@ -185,7 +185,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
         var (slo, http) = (job.Spec.Slo!, job.Work.Http!);
         var (latency, failed) = IsRefused
             ? (LatencyDigest.Empty, 1000)
-            : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 990)]), 10);
+            : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 990)]), Slowness > 1 ? 10 : 0);
         var measured = new LatencyInput.Measured(
             RequestName.Of(http.Method, http.Url), new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), latency,
             failed, RouterWorld.Beat);

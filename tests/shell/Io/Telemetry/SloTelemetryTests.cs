@@ -30,7 +30,9 @@ public sealed class SloTelemetryTests
             "manager-1: http://shop.test:80 no longer counts as worse in dc-a than elsewhere",
             await lines.NextAsync(""));
         Assert.EndsWith(
-            ": too many different requests are measured", await lines.NextAsync(""), StringComparison.Ordinal);
+            ": too many different requests are measured",
+            await lines.NextAsync(""),
+            StringComparison.Ordinal);
         var metrics = registry.Write();
         foreach (var health in new[] { "Degraded", "Healthy" })
             Assert.Contains($"health=\"{health}\"", metrics, StringComparison.Ordinal);
