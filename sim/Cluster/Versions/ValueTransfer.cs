@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Sim.Cluster.Versions;
 
 /// <summary>Copies values from one build of core to another: messages as bytes, all others field by
 /// field.</summary>
-/// <remarks>A field that only the source has is left out. One that only the target has is empty.</remarks>
+/// <remarks>A field that only the source has is left out. One that only the target has is empty, or has
+/// its default.</remarks>
 internal sealed class ValueTransfer(Assembly from, Assembly to)
 {
     private readonly Type _message = from.Like(typeof(Message));
@@ -87,7 +88,12 @@ internal sealed class ValueTransfer(Assembly from, Assembly to)
             if (type.IsValueType) return RuntimeHelpers.GetUninitializedObject(type);
             if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))
                 return Array.CreateInstance(type.GetGenericArguments()[0], 0);
-            throw new MissingFieldException($"the other build has no {field.DeclaringType}.{field.Name}");
+            // An earlier build can have a field that this one has dropped.
+            return GetStatic("Empty") ?? GetStatic("Default") ?? throw new MissingFieldException(
+                $"the other build has no {field.DeclaringType}.{field.Name}");
+
+            object? GetStatic(string name) =>
+                type.GetField(name)?.GetValue(null) ?? type.GetProperty(name)?.GetValue(null);
         }
     }
 }
