@@ -18,7 +18,11 @@ public sealed class TargetAddressTests
     [InlineData("::1")]
     public async Task Localhost_works_whichever_loopback_address_listens(string address)
     {
-        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok, IPAddress.Parse(address));
+        // The load tries 127.0.0.1 first, where another test could else listen on the same port.
+        using var refusing = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        refusing.Bind(new IPEndPoint(First, 0));
+        var port = address == "::1" ? ((IPEndPoint)refusing.LocalEndPoint!).Port : 0;
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok, IPAddress.Parse(address), port);
         var stats = await Loads.RunAsync(Loads.Counted($"http://localhost:{target.Port}/", 4, vus: 2));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(4, stats.Requests);
@@ -56,8 +60,8 @@ public sealed class TargetAddressTests
     [Fact]
     public async Task An_address_that_does_not_answer_is_left_for_the_next_one_by_all_connections()
     {
-        using var silent = new SilentListener(IPAddress.IPv6Loopback);
-        using var target = new ScriptedTarget(_ => ScriptedResponse.OkAndClose, First, silent.Port);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.OkAndClose, First);
+        using var silent = new SilentListener(IPAddress.IPv6Loopback, target.Port);
         var stats = await RunAsync(
             target.Port, () => target.Requests.Count >= 10, () => [IPAddress.IPv6Loopback, First], users: 2,
             timeoutMilliseconds: 3000);
@@ -140,10 +144,10 @@ public sealed class TargetAddressTests
         private readonly Socket _listener;
         private readonly List<Socket> _queue = [];
 
-        public SilentListener(IPAddress address)
+        public SilentListener(IPAddress address, int port)
         {
             _listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            _listener.Bind(new IPEndPoint(address, 0));
+            _listener.Bind(new IPEndPoint(address, port));
             _listener.Listen(0);
             for (var i = 0; i < 4; i++)
             {
@@ -153,8 +157,6 @@ public sealed class TargetAddressTests
                     .ContinueWith(connecting => connecting.Exception, TaskScheduler.Default).Wait(500);
             }
         }
-
-        public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
         public void Dispose()
         {
