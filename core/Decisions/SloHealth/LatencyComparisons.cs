@@ -134,9 +134,13 @@ public sealed partial class LatencyComparisons(SloConfig config)
         var wantedAt = strictest == latency.Target ? now : before?.WantedAt ?? now;
         latency = latency with { Target = strictest };
         var isMissed = RequestComparison.Of(latency, other: null, config).IsWorse;
+        var from = now - latency.From;
         return new RequestFinding(latency, now, wantedAt)
         {
             IsMissed = isMissed,
+            MissedSince = before is null ? from
+                : before.IsMissed ? before.MissedSince
+                : Instant.Later(from, before.Until),
             Last = isMissed ? before?.Last : null,
         };
     }
@@ -168,8 +172,9 @@ public sealed partial class LatencyComparisons(SloConfig config)
             TargetStanding.Unknown or TargetStanding.Met or TargetStanding.Slow => false,
         };
 
-    /// <summary>Only a measurement that is at least as new can blame a datacenter: an older one may be from
-    /// before the target became slow for all. But an older one can excuse it.</summary>
+    /// <summary>Only a measurement that is at least as new, and lies mostly after the trouble began, can
+    /// blame a datacenter. Another one may be from before the target became slow for all, but it can excuse.
+    /// </summary>
     private Compared? Compare(RequestFinding own, List<RequestFinding> others, Instant now)
     {
         var standing = own.GetStanding(now);
@@ -177,6 +182,7 @@ public sealed partial class LatencyComparisons(SloConfig config)
         var isExcused = standing == TargetStanding.Alike
             && !RequestComparison.Of(own.Latency, own.Last?.Own, config).IsWorse;
         var witnesses = others.FindAll(other => other.Until + SameTimeWithin >= own.Until
+            && other.Middle >= own.MissedSince
             && (!isExcused || other.From <= own.From + SameTimeWithin));
         if (witnesses.Count > 0) return new Compared(own.Latency, own.Until, FindBetter(witnesses));
         if (isExcused || standing == TargetStanding.Slow) return own.Last;

@@ -31,6 +31,9 @@ internal sealed partial record RequestFinding(RequestLatency Latency, Instant He
     /// <summary>Whether the request misses its targets, whatever other datacenters see.</summary>
     public required bool IsMissed { get; init; }
 
+    /// <summary>Since when it misses them, as far as reports can tell.</summary>
+    public required Instant MissedSince { get; init; }
+
     /// <summary>The last comparison with other datacenters; null if there was none.</summary>
     public Compared? Last { get; init; }
 
@@ -39,6 +42,8 @@ internal sealed partial record RequestFinding(RequestLatency Latency, Instant He
     public Instant From => HeardAt - Latency.From;
 
     public Instant Until => HeardAt - Latency.Until;
+
+    public Instant Middle => From + ((Until - From) / 2);
 
     public TargetStanding GetStanding(Instant now) =>
         now - Until >= LatencyComparisons.HoldsFor ? TargetStanding.Unknown

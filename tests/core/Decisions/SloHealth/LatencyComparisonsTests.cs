@@ -37,6 +37,20 @@ public sealed class LatencyComparisonsTests
         Assert.Equal(TargetStanding.Unknown, StandingOf("east", 2, Mail));
     }
 
+    [Fact]
+    public void A_measurement_that_is_mostly_from_before_the_trouble_blames_nobody()
+    {
+        Hear("east", 0, Met(Shop, p95: 10));
+        Hear("east", 10, Met(Shop, p95: 900));
+
+        // The target may be slow for all, and only a few of these latencies would show it.
+        Hear("west", 29, Met(Shop, p95: 10));
+        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 29));
+
+        Hear("west", 30, Met(Shop, p95: 10));
+        Assert.Equal(TargetStanding.Slow, StandingOf("east", 30));
+    }
+
     // The target of p95 is 200 ms, and it may be exceeded twice.
     [Theory]
     [InlineData(399, 10, TargetStanding.Met)]
