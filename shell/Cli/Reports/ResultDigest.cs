@@ -54,10 +54,14 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
                 + Figures.Counted(totals.Requests, "request");
         var length = ResultSheet.LengthOf(_report, plan);
         var time = totals.LoadSeconds > 0 && length.Milliseconds > 0 ? $" in {Figures.Length(length)}" : "";
-        var to = targets.Count == 0 ? "" : $" to {string.Join(", ", targets.Take(TargetsMax))}";
+        // Only the script knows where its requests go.
+        var hasScript = plan.Workflows.Any(workflow => workflow.Tool?.Script is not null);
+        var how = hasScript ? "; the job file names" : " to";
+        var to = targets.Count == 0 ? "" : $"{how} {string.Join(", ", targets.Take(TargetsMax))}";
         if (targets.Count > TargetsMax) to += $" and {Figures.Count(targets.Count - TargetsMax)} more";
         var places = _report.Datacenters.Count;
-        return $"sent: {requests}{time}{to}{(places > 1 ? $", from {places} datacenters" : "")}";
+        var from = places > 1 ? $", from {places} datacenters" : "";
+        return $"sent: {requests}{time}{(hasScript ? from + to : to + from)}";
     }
 
     /// <summary>A row for each step, or for a workflow without steps. Null for a job that only runs commands.

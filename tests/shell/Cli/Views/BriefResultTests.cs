@@ -1,4 +1,5 @@
 using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Node.Json;
@@ -42,6 +43,17 @@ public sealed class BriefResultTests
         conclusion: passed; no errors in 6000 requests
         """,
         string.Join('\n', AsRunShows(ExampleResults.Of("ramp.yaml")).Skip(3)));
+
+    [Fact]
+    public void It_does_not_claim_to_know_where_a_script_has_sent_its_requests()
+    {
+        var script = JobPlan.Of(LocalJob.Open(Path.Combine(Examples.Directory, "shop-k6.yaml"))
+            .Read(ExampleResults.Target, JobPictures.Plain(TextWriter.Null)));
+
+        Assert.Equal(
+            "sent: 6000 requests, from 2 datacenters; the job file names http://127.0.0.1:43465",
+            new ResultDigest(ExampleResults.Of("ramp.yaml"), script, new(9, 9, 9, 9, 9, 9), 100).Sent());
+    }
 
     [Fact]
     public void A_single_row_has_no_total() => Assert.DoesNotContain(
