@@ -27,8 +27,8 @@ public abstract record CapacityInput
     /// <summary>Another gate has told of its debits.</summary>
     public sealed record DebitsHeard(DebitReport Debits) : CapacityInput;
 
-    /// <summary>This gate bids for cores, and sends its debits with the bids.</summary>
-    public sealed record Bidding : CapacityInput;
+    /// <summary>This gate has other news for its peers, and sends its debits along.</summary>
+    public sealed record Gossiping : CapacityInput;
 
     public sealed record Tick : CapacityInput;
 }

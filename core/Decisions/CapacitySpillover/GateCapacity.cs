@@ -58,7 +58,7 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
             case CapacityInput.DebitsHeard heard:
                 return _cores.Merge(heard.Debits, now) ? CapacityVerdict.Accepted : CapacityVerdict.Stale;
             case CapacityInput.Tick when now < NextDeadline: return verdict;
-            case CapacityInput.Tick or CapacityInput.Bidding: TellDebits(now, outbox); break;
+            case CapacityInput.Tick or CapacityInput.Gossiping: TellDebits(now, outbox); break;
             default: throw new UnreachableException($"unhandled {input}");
         }
 

@@ -35,6 +35,9 @@ public readonly record struct DatacenterRoutingScore(
     /// <summary>Since the last of these jobs.</summary>
     public Duration ObservedAge { get; init; }
 
+    /// <inheritdoc cref="ObservedLatencyState.IsPenalized"/>
+    public bool IsPenalized { get; init; }
+
     /// <summary>Why the health is not better.</summary>
     public HealthReason Reason { get; init; }
 

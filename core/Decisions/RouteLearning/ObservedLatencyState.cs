@@ -11,6 +11,10 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 public readonly record struct ObservedLatencyState(
     double EwmaMs, double Variance, long SampleCount, Instant LastUpdate, long LastSequence)
 {
+    /// <summary>Whether the mean comes mostly from dispatches without an answer, so nobody measured it.
+    /// </summary>
+    public bool IsPenalized { get; init; }
+
     /// <summary>Adds a sample. The first one sets the mean.</summary>
     public ObservedLatencyState With(double sampleMs, double alpha, long sequence, Instant now)
     {
@@ -35,5 +39,9 @@ public sealed partial record SharedDelay(
     [Field(3, Min = 1, Max = long.MaxValue / 2)] long Samples,
     [Field(4, Max = SharedDelay.NanosecondsMax)] Duration Age)
 {
+    /// <inheritdoc cref="ObservedLatencyState.IsPenalized"/>
+    [Field(5)]
+    public bool IsPenalized { get; init; }
+
     private const long NanosecondsMax = 86_400_000_000_000;
 }

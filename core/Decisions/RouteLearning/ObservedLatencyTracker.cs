@@ -13,6 +13,9 @@ public readonly record struct BlendedLatency(double BlendedMs, double ObservedMs
 
     /// <summary>Since the last of them.</summary>
     public Duration Age { get; init; }
+
+    /// <inheritdoc cref="ObservedLatencyState.IsPenalized"/>
+    public bool IsPenalized { get; init; }
 }
 
 public enum ObservationVerdict : byte
@@ -66,7 +69,7 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
 
     /// <summary>The datacenter did not answer. That counts as slow.</summary>
     public ObservationVerdict Penalize(DatacenterName datacenter, long sequence, Instant now) =>
-        Add(datacenter, sequence, config.LatencyCapMs, now);
+        Add(datacenter, sequence, measuredMs: null, now);
 
     /// <summary>Weight of the observations, from 0 to 1.</summary>
     public double ConfidenceIn(DatacenterName datacenter, Instant now) =>
@@ -89,6 +92,7 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         {
             Samples = state.SampleCount,
             Age = now - state.LastUpdate,
+            IsPenalized = state.IsPenalized,
         };
     }
 
@@ -98,7 +102,10 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         where ConfidenceIn(one.State, now) > 0
         select new SharedDelay(
             one.Datacenter.Text, new Duration((long)(one.State.EwmaMs * 1e6)), one.State.SampleCount,
-            now - one.State.LastUpdate);
+            now - one.State.LastUpdate)
+        {
+            IsPenalized = one.State.IsPenalized,
+        };
 
     /// <summary>Takes what another gate has learned, if that is newer. If two gates have learned at the same
     /// time, the longer delay wins, so that they agree.</summary>
@@ -110,7 +117,13 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         var isNewer = ConfidenceIn(own, now) == 0 || told.Samples > own.SampleCount
             || (told.Samples == own.SampleCount && meanMs > own.EwmaMs + RoundingMs);
         if (!isNewer || told.Age >= config.MaxStaleness) return ObservationVerdict.Older;
-        Put(name, own with { EwmaMs = meanMs, SampleCount = told.Samples, LastUpdate = now - told.Age });
+        Put(name, own with
+        {
+            EwmaMs = meanMs,
+            SampleCount = told.Samples,
+            LastUpdate = now - told.Age,
+            IsPenalized = told.IsPenalized,
+        });
         return ObservationVerdict.Accepted;
     }
 
@@ -125,7 +138,8 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         }
     }
 
-    private ObservationVerdict Add(DatacenterName datacenter, long sequence, double sampleMs, Instant now)
+    /// <param name="measuredMs">Null if no answer came.</param>
+    private ObservationVerdict Add(DatacenterName datacenter, long sequence, double? measuredMs, Instant now)
     {
         var own = GetState(datacenter);
         if (own.SampleCount > 0 && sequence < own.LastSequence) return ObservationVerdict.Older;
@@ -133,7 +147,10 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         var freshness = GetFreshness(own, now);
         if (freshness == 0) own = default;
         var weight = config.EwmaAlpha + ((1 - config.EwmaAlpha) * (1 - freshness));
-        var state = own.With(Math.Clamp(sampleMs, 0, config.LatencyCapMs), weight, sequence, now);
+        var sampleMs = Math.Clamp(measuredMs ?? config.LatencyCapMs, 0, config.LatencyCapMs);
+        var state = own.With(sampleMs, weight, sequence, now);
+        var isStillPenalized = own.IsPenalized && state.EwmaMs > 2 * sampleMs;
+        state = state with { IsPenalized = measuredMs is null || isStillPenalized };
         // A job can tell twice: by its reservation, and by its result.
         var isSameJob = own.SampleCount > 0 && sequence == own.LastSequence;
         Put(datacenter, isSameJob ? state with { SampleCount = own.SampleCount } : state);

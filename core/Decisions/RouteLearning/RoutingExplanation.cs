@@ -158,8 +158,8 @@ public static class RoutingExplanation
     {
         var latency = string.Create(
             CultureInfo.InvariantCulture,
-            $"latency {score.BlendedLatencyMs:F1} ms (observed {score.ObservedLatencyMs:F1} ms with "
-            + $"confidence {score.ObservedConfidence:F2}, predicted {score.PredictedRttMs:F1} ms)");
+            $"latency {score.BlendedLatencyMs:F1} ms (learned {score.ObservedLatencyMs:F1} ms with "
+            + $"weight {score.ObservedConfidence:F2}, rtt {score.PredictedRttMs:F1} ms)");
         var others = string.Create(
             CultureInfo.InvariantCulture,
             $"load {score.LoadFactor:F2} x preference {score.PreferenceFactor:F2}");

@@ -38,13 +38,14 @@ internal static partial class RoutingFields
         if (score.SloLevel is { } level) writer.Number(5, (long)level);
         if (score.ObservedJobs > 0) writer.Number(6, score.ObservedJobs);
         if (score.ObservedAge > Duration.Zero) writer.Number(7, score.ObservedAge.Nanoseconds);
+        if (score.IsPenalized) writer.Number(8, 1);
     }
 
     public static DatacenterRoutingScore ReadScore(ref FieldReader reader)
     {
         var (datacenter, bucket, reason) = ("", DatacenterHealth.Unhealthy, HealthReason.None);
         SloLevel? level = null;
-        var (parts, jobs, age) = (new double[Parts], 0L, 0L);
+        var (parts, jobs, age, isPenalized) = (new double[Parts], 0L, 0L, false);
         while (reader.Next(out var field))
         {
             switch (field)
@@ -56,6 +57,7 @@ internal static partial class RoutingFields
                 case 5: level = reader.Choice("level", SloLevel.Critical); break;
                 case 6: jobs = reader.Number("jobs"); break;
                 case 7: age = reader.Number("age"); break;
+                case 8: isPenalized = reader.Number("penalized") != 0; break;
                 default: break;
             }
         }
@@ -69,6 +71,7 @@ internal static partial class RoutingFields
             SloLevel = level,
             ObservedJobs = jobs,
             ObservedAge = new Duration(age),
+            IsPenalized = isPenalized,
         };
     }
 

@@ -53,6 +53,7 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
             SloLevel = candidate.SloLevel,
             ObservedJobs = latency.Samples,
             ObservedAge = latency.Age,
+            IsPenalized = latency.IsPenalized,
         };
     }
 

@@ -19,9 +19,9 @@ public static class RoutingTexts
         RoutingReason.CooldownPenalty => "changed datacenters; one did not take a job",
         RoutingReason.Probe => "another datacenter this time, to compare latencies",
         RoutingReason.NoneEligible => "no datacenter can run the job",
-        RoutingReason.FullDetour => "another datacenter this time; the usual one has no free cores",
+        RoutingReason.FullDetour => "another datacenter this time; the first choice has no free cores",
         RoutingReason.SloForced =>
-            "another datacenter this time; the target is slow or fails in the usual one",
+            "another datacenter this time; the target is slow or fails in the first choice",
         RoutingReason.SloPredicted => "another datacenter this time; its workers are under less pressure",
         RoutingReason.Preferred => "the job prefers this datacenter, and it has free cores",
         _ => throw new UnreachableException($"unhandled {reason}"),

@@ -232,7 +232,10 @@ internal static class MessageGens
             new Message.DebitsTold(debits)
             {
                 Bids = bids,
-                Delays = requests.ConvertAll(one => new SharedDelay("a", one.From, one.Samples, one.Until)),
+                Delays = requests.ConvertAll(one => new SharedDelay("a", one.From, one.Samples, one.Until)
+                {
+                    IsPenalized = one.Failed > 0,
+                }),
                 Findings = requests.ConvertAll(one => one.Failed == 0
                     ? new SharedFinding("east", one)
                     : new SharedFinding("west", one) { ComparedAge = one.From, Better = requests[0] }),

@@ -38,7 +38,7 @@ public sealed partial class DatacenterRouting
     {
         if (_topology.Gates.Count == 1) return;
         if (_repeatAt <= turn.Now) TellAll(turn);
-        if (_routes.Lessons != _toldLessons) Tell(new CapacityInput.Bidding(), [], [], turn);
+        if (_routes.Lessons != _toldLessons) Tell(new CapacityInput.Gossiping(), [], [], turn);
         if (_capacity.NextDeadline <= turn.Now) Tell(new CapacityInput.Tick(), [], [], turn);
     }
 
@@ -46,11 +46,11 @@ public sealed partial class DatacenterRouting
     public void TellAll(Turn turn)
     {
         _repeatAt = Instant.Never;
-        if (HasLearned(turn.Now)) Tell(new CapacityInput.Bidding(), [], _slo.Share(turn.Now), turn);
+        if (HasLearned(turn.Now)) Tell(new CapacityInput.Gossiping(), [], _slo.Share(turn.Now), turn);
     }
 
     public void SendBids(IReadOnlyList<CoreBid> bids, Turn turn) =>
-        Tell(new CapacityInput.Bidding(), bids, [], turn);
+        Tell(new CapacityInput.Gossiping(), bids, [], turn);
 
     /// <summary>A heartbeat has come, so the gate may know something that is worth a repeat.</summary>
     private void RepeatLater(Instant now)

@@ -68,10 +68,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
         var times = learned.OrderByDescending(score => score.Datacenter == beaten).Take(LearnedMax)
             .OrderBy(score => score.Datacenter, StringComparer.Ordinal)
-            .Select(score => string.Create(
-                CultureInfo.InvariantCulture,
-                $"{score.Datacenter} delays jobs by {score.ObservedLatencyMs:F0} ms "
-                + $"({score.ObservedJobs} seen, the last {SlowTarget.DescribeAge(score.ObservedAge)})"));
+            .Select(DescribeDelay);
         yield return Note(
             DecisionNote.Learning,
             $"learning: {string.Join(", ", times)}. "
@@ -80,6 +77,12 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
     private static DecisionNote Note(int ad, string text) =>
         new(ad, ClippedText.Of(text, DecisionNote.LengthMax));
+
+    private static string DescribeDelay(DatacenterRoutingScore score) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{score.Datacenter} {(score.IsPenalized ? "was silent, so its delay counts as" : "delays jobs by")} "
+        + $"{score.ObservedLatencyMs:F0} ms "
+        + $"({score.ObservedJobs} seen, the last {SlowTarget.DescribeAge(score.ObservedAge)})");
 
     private IEnumerable<DecisionNote> OfLatencies()
     {

@@ -99,6 +99,22 @@ public sealed class ObservedLatencyTrackerTests
         Assert.Equal(60_000, Mean());
     }
 
+    [Fact]
+    public void A_mean_is_a_penalty_until_it_is_near_what_jobs_measure()
+    {
+        var other = new ObservedLatencyTracker(AdaptiveRoutingConfig.Default);
+        _tracker.Penalize(East, 1, At(0));
+        for (var job = 2; Mean() > 200; job++)
+        {
+            other.Merge(Assert.Single(_tracker.Share(At(0))), At(0));
+            Assert.True(other.GetBlendedLatency(East, 1, At(0)).IsPenalized);
+            ObserveAs(job, 100);
+        }
+
+        ObserveAs(1000, 10);
+        Assert.False(_tracker.GetBlendedLatency(East, 1, At(0)).IsPenalized);
+    }
+
     [Theory]
     [InlineData(1, 0, 0.1)]
     [InlineData(5, 0, 0.5)]

@@ -72,11 +72,13 @@ internal sealed class PlainLatencies : IBlendedLatencies
 
     public SortedDictionary<string, double> Observed { get; } = new(StringComparer.Ordinal);
 
+    public bool IsPenalized { get; set; }
+
     public BlendedLatency GetBlendedLatency(DatacenterName datacenter, double rttMs, Instant now)
     {
         Asked.Add(datacenter.Text);
         return Observed.TryGetValue(datacenter.Text, out var observed)
-            ? new BlendedLatency(observed, observed, 1)
+            ? new BlendedLatency(observed, observed, 1) { IsPenalized = IsPenalized }
             : new BlendedLatency(rttMs, 0, 0);
     }
 }

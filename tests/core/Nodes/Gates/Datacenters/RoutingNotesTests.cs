@@ -71,6 +71,18 @@ public sealed class RoutingNotesTests
     }
 
     [Fact]
+    public void A_penalty_for_silence_is_not_told_as_a_measurement()
+    {
+        _latencies.Observed["near"] = 12_000;
+        _latencies.IsPenalized = true;
+
+        Assert.StartsWith(
+            "learning: near was silent, so its delay counts as 12000 ms",
+            Assert.Single(Lines(Request(), Dc("near", 10), Dc("far", 50))),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Learning_claims_a_change_only_if_a_gate_that_learned_nothing_chooses_otherwise() =>
         Gen.Select(Gen.Int[1, 300], Gen.Int[1, 300], Gen.Int[1, 900], Gen.Int[1, 900]).Sample((a, b, x, y) =>
         {
