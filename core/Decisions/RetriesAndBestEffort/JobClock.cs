@@ -14,6 +14,9 @@ internal sealed partial class JobClock(JobTimes job)
     private Instant? _loadUntil;
     private Instant? _enoughAt;
 
+    // Results that came in time may have been lost with the last leader. Datacenters repeat them until then.
+    private Instant? _repeatsUntil;
+
     public JobTimes Job { get; private set; } = job;
 
     /// <summary>Whether it still waits for its first cores.</summary>
@@ -27,6 +30,7 @@ internal sealed partial class JobClock(JobTimes job)
     /// <summary>Takes the job's new state, and starts the clocks that it lacks.</summary>
     public void Follow(JobTimes job, Instant now)
     {
+        _repeatsUntil ??= job.Slots.Any(slot => slot.Age is not null) ? now + BestEffortManager.EndTerm : now;
         // A part that has moved may wait for cores as long as a new job.
         if (job.WaitsSince != Job.WaitsSince) _waitsUntil = null;
         (Job, _loadUntil) = (job, now + job.LoadLeft);
@@ -80,7 +84,9 @@ internal sealed partial class JobClock(JobTimes job)
     {
         var started = _slots.Take(enough.Of).Select(slot => slot?.StartedAt ?? Instant.Never)
             .Order().ElementAt(enough.MinDcs - 1);
-        return started == Instant.Never ? waitsUntil : started + Job.Term;
+        return started == Instant.Never
+            ? waitsUntil
+            : Instant.Later(started + Job.Term, _repeatsUntil ?? started);
     }
 
     /// <summary>Each slot has its own deadline; the job ends with the last one.</summary>

@@ -30,6 +30,7 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
     private readonly HeardSlot[] _heard = new HeardSlot[settings.Datacenters];
     private Instant? _enoughAt;
     private Instant? _cancelledAt;
+    private Instant _repeatsUntil;
     private bool _isOver;
     private bool _isDue;
     private JobState? _end;
@@ -68,6 +69,7 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
         _newsAt = now;
         for (var slot = 0; slot < _heard.Length; slot++) _heard[slot] = new HeardSlot(now);
         if (_enoughAt is not null) _enoughAt = now;
+        if (_startedAt.Any(at => at is not null)) _repeatsUntil = now + Duration.FromSeconds(5);
     }
 
     public void OnHeard(int slot, SlotActivity? activity, Instant now) => _heard[slot].Add(activity, now);
@@ -148,6 +150,7 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
         if (_end is not null) return;
         fingerprint.Add(_cancelledAt ?? Instant.Never);
         fingerprint.Add(_newsAt);
+        fingerprint.Add(_repeatsUntil);
     }
 
     private JobState? EndNow()
@@ -170,7 +173,9 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
         var waitsUntil = WaitsSince + (settings.IsAfter ? AfterWait : MaxWait);
         var starts = _startedAt.Where(at => at is not null).Order();
         if (Effort is { MinDcs: { } needed })
-            return starts.ElementAtOrDefault(needed - 1) + Term ?? waitsUntil;
+            return starts.ElementAtOrDefault(needed - 1) + Term is { } end
+                ? Instant.Later(end, _repeatsUntil)
+                : waitsUntil;
         return Enumerable.Range(0, _heard.Length).Where(slot => _hasCompleted[slot] is null)
             .Select(slot => _startedAt[slot] is null ? waitsUntil : _heard[slot].GetDeadline(waitsUntil))
             .DefaultIfEmpty(Instant.Zero).Max();
