@@ -52,8 +52,9 @@ public sealed record Topology(
     }
 
     /// <summary>How many nodes keep each ledger of this gate or manager, itself included.</summary>
-    public int CopiesOf(NodeId member) =>
-        Enumerable.Range(0, Members.Count).Select(view => PrimaryOf(member, 0, view)).Distinct().Count();
+    public int CopiesOf(NodeId member) => Gates.Contains(member)
+        ? Math.Min(Gates.Count, ReplicasPerGroup)
+        : ReplicasOf(member, group: 0).Count;
 
     /// <summary>Every configured node.</summary>
     public IReadOnlyList<ClusterMember> Members =>
