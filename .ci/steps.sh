@@ -1,5 +1,5 @@
 # What run and nightly share: the load tools, and the sum of all results.
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
+export COYOTE_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT

@@ -36,7 +36,6 @@ internal static class CiCommand
             var passes = TappedCore.Load()
                 .Call(
                     typeof(CiCommand), nameof(RunParts), parsed.GetValue(only) ?? all, parsed.GetValue(jobs));
-            Console.WriteLine(passes is true ? "every rule held" : "some checks failed; see above");
             return passes is true ? SimCommands.Ok : SimCommands.Failed;
         });
         return command;
@@ -51,14 +50,16 @@ internal static class CiCommand
             SmallProfile => SmallWorlds,
             _ => Loads,
         });
-        var passes = true;
+        var (passes, run) = (true, new Runner(jobs, new FailureReport(mutant: null)));
+        var coyote = new CoyoteReport(Console.Out, ".", mutant: null);
         if (parts.Contains(SmallWorlds))
-            foreach (var set in sets[SmallWorlds]) passes &= RunWithCensus(set.Profile, [set], [], jobs);
+            foreach (var set in sets[SmallWorlds]) passes &= RunWithCensus(set.Profile, [set], [], run);
         if (parts.Contains(Clusters))
-            passes &= RunWithCensus(Clusters, sets[Clusters], TypeCensus.Machines.Where(IsInClusters), jobs);
-        if (parts.Contains(Loads)) passes &= Run(sets[Loads], jobs);
-        if (parts.Contains(Coyote))
-            foreach (var suite in Suite.All) passes &= Explore(suite, jobs);
+            passes &= RunWithCensus(Clusters, sets[Clusters], TypeCensus.Machines.Where(IsInClusters), run);
+        if (parts.Contains(Loads)) passes &= Run(sets[Loads], run);
+        if (parts.Contains(Coyote)) passes &= Explore(coyote, jobs);
+        Console.WriteLine(passes ? "every rule held" : "some checks failed; see above");
+        if (!run.Failures.TellFirst()) coyote.TellFirst();
         return passes;
     }
 
@@ -71,12 +72,13 @@ internal static class CiCommand
 
     /// <param name="expected">Machines that count even if no seed steps them.</param>
     private static bool RunWithCensus(
-        string world, IEnumerable<(string, IReadOnlyList<ulong>)> sets, IEnumerable<Type> expected, int jobs)
+        string world, IEnumerable<(string, IReadOnlyList<ulong>)> sets, IEnumerable<Type> expected,
+        Runner run)
     {
         var census = new TypeCensus();
         foreach (var machine in expected) census.Expect(machine);
         TypeCensus.Current = census;
-        var passes = Run(sets, jobs);
+        var passes = Run(sets, run);
         TypeCensus.Current = null;
 
         var faults = AllowedGaps.Read().ListFaults(world, census.ListGaps());
@@ -86,9 +88,9 @@ internal static class CiCommand
         return passes && faults.Count == 0;
     }
 
-    private static bool Run(IEnumerable<(string, IReadOnlyList<ulong>)> sets, int jobs)
+    private static bool Run(IEnumerable<(string, IReadOnlyList<ulong>)> sets, Runner run)
     {
-        var reports = sets.Select(set => Run(set, jobs)).ToList();
+        var reports = sets.Select(set => Run(set, run)).ToList();
         var clusters = reports.Select(report => report.Tally).OfType<ClusterTally>();
         foreach (var row in ClusterTally.ListExcuses(clusters))
             Console.WriteLine($"    {row[0]} excuses {row[2]} of {row[1]} jobs");
@@ -103,11 +105,11 @@ internal static class CiCommand
         return idle.Count == 0;
     }
 
-    private static SeedReport Run((string Profile, IReadOnlyList<ulong> Seeds) set, int jobs)
+    private static SeedReport Run((string Profile, IReadOnlyList<ulong> Seeds) set, Runner run)
     {
-        var runs = new SeedRuns(AllProfiles.Named(set.Profile)!, jobs, TwiceEvery)
+        var runs = new SeedRuns(AllProfiles.Named(set.Profile)!, run.Jobs, TwiceEvery)
         {
-            OnDone = new FailureReport(mutant: null).Print,
+            OnDone = run.Failures.Print,
         };
         var report = runs.Run(set.Seeds);
         var verdict = ReportText.Verdict([.. report.Failures.Select(one => one.Failure.Checker)]);
@@ -116,13 +118,26 @@ internal static class CiCommand
         return report;
     }
 
-    private static bool Explore(Suite suite, int jobs)
+    /// <summary>A search takes one thread, so the batches of all suites share the threads.</summary>
+    private static bool Explore(CoyoteReport report, int jobs)
     {
-        var (report, began) = (new CoyoteReport(Console.Out, ".", mutant: null), Stopwatch.GetTimestamp());
-        var sampled = SuiteRunner.Run(SuiteRunner.SamplesInCi(suite), jobs);
-        var goals = suite.Goals.ToDictionary(goal => $"{goal}", goal => sampled.Reached($"{goal}"));
-        var passes = report.OfSample(suite, sampled) && IsAllUsed(goals);
-        Console.WriteLine($"    took {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s");
+        var began = Stopwatch.GetTimestamp();
+        var searched = SuiteRunner.RunEach(Suite.All.SelectMany(SuiteRunner.SearchesInCi), jobs);
+        var passes = Suite.All.SelectMany(suite => suite.Searches, (suite, program) => (suite.Name, program))
+            .Zip(searched).All(one => report.OfCompleteSearch(one.First.Name, one.First.program, one.Second));
+        var schedules = searched.Sum(one => one.Schedules);
+        foreach (var suite in Suite.All)
+        {
+            var sampled = SuiteRunner.Run(SuiteRunner.SamplesInCi(suite), jobs);
+            var goals = suite.Goals.ToDictionary(goal => $"{goal}", goal => sampled.Reached($"{goal}"));
+            passes &= report.OfSample(suite, sampled) && IsAllUsed(goals);
+            schedules += sampled.Schedules;
+        }
+
+        var took = Stopwatch.GetElapsedTime(began);
+        Console.WriteLine($"coyote: {schedules} schedules in {took.TotalSeconds:F0} s");
         return passes;
     }
+
+    private sealed record Runner(int Jobs, FailureReport Failures);
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Hyperscale.Det.Sim.Search.Coyote;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Coyote.Suites;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -21,7 +22,8 @@ internal sealed class CoyoteOptions(string? active)
     }.AcceptOnlyFromAmong([Strategy.PortfolioName, .. Strategy.All.Select(strategy => strategy.Name)]);
 
     private readonly Option<int> _iterations = SimCommands.NumberOption(
-        "--iterations", 500, "Coyote: schedules of each suite's clusters.", 1, 10_000_000);
+        "--iterations", 500,
+        "Coyote: schedules of each suite's clusters; with --bound, a limit for each search.", 1, 10_000_000);
 
     private readonly Option<int> _seed =
         SimCommands.NumberOption("--seed", 1, "Coyote: seed of the first schedule.", 0, int.MaxValue);
@@ -34,6 +36,11 @@ internal sealed class CoyoteOptions(string? active)
     private readonly Option<int> _complete = SimCommands.NumberOption(
         "--complete", 0,
         "Coyote: runs all schedules of each suite's decisions, with up to so many failures of each kind.",
+        0, 3);
+
+    private readonly Option<int> _bound = SimCommands.NumberOption(
+        "--bound", 0,
+        "Coyote: runs all schedules of each suite's real nodes that depart so often from the usual order.",
         0, 3);
 
     private readonly Option<bool> _coverage = new("--coverage")
@@ -56,7 +63,7 @@ internal sealed class CoyoteOptions(string? active)
 
     /// <summary>All options but <see cref="Replay"/>.</summary>
     public Option[] OfSearch =>
-        [_suite, _strategy, _iterations, _seed, _planted, _complete, _coverage, _jobs, _folder];
+        [_suite, _strategy, _iterations, _seed, _planted, _complete, _bound, _coverage, _jobs, _folder];
 
     /// <summary>Returns the exit code.</summary>
     public int Run(ParseResult parsed)
@@ -64,9 +71,9 @@ internal sealed class CoyoteOptions(string? active)
         if (parsed.GetValue(Replay) is { } file) return Follow(file);
         // A bad folder must not cost the result of a long search.
         parsed.GetRequiredValue(_folder).Create();
-        Option[] ofSamples = [_strategy, _iterations, _planted];
-        if (IsGiven(parsed, _complete) && Array.Find(ofSamples, one => IsGiven(parsed, one)) is { } unused)
-            return RunCommand.Refuse($"{unused.Name} has no effect with --complete; leave it out");
+        var conflict = FindConflict(parsed, _complete, _strategy, _iterations, _planted, _bound)
+            ?? FindConflict(parsed, _bound, _strategy, _planted);
+        if (conflict is not null) return RunCommand.Refuse(conflict);
         if (parsed.GetValue(_jobs) < 1) return RunCommand.Refuse("--jobs is at least 1");
         var report = new CoyoteReport(Console.Out, parsed.GetRequiredValue(_folder).ToString(), active);
         var passes = true;
@@ -74,27 +81,33 @@ internal sealed class CoyoteOptions(string? active)
         {
             List<Explored> results = [];
             passes &= Explore(parsed, suite, report, results);
-            if (parsed.GetValue(_coverage)) report.OfCoverage(suite.Name, Explored.Sum(results).Report!);
+            if (parsed.GetValue(_coverage) && results.Count > 0)
+                report.OfCoverage(suite.Name, Explored.Sum(results).Report!);
         }
 
+        report.TellFirst();
         return passes ? SimCommands.Ok : SimCommands.Failed;
     }
+
+    private static string? FindConflict(ParseResult parsed, Option search, params Option[] others) =>
+        IsGiven(parsed, search) && Array.Find(others, one => IsGiven(parsed, one)) is { } unused
+            ? $"{unused.Name} has no effect with {search.Name}; leave it out"
+            : null;
 
     private static bool IsGiven(ParseResult parsed, Option option) =>
         parsed.GetResult(option) is { Implicit: false };
 
-    private static int Follow(FileInfo file)
+    private int Follow(FileInfo file)
     {
-        var text = File.ReadAllText(file.FullName);
-        if (SavedSchedule.Read(text, Suite.Programs, out var fault) is not { } schedule)
+        if (TestMethods.Read(File.ReadAllText(file.FullName), out var fault) is not { } schedule)
             return RunCommand.Refuse($"{file}: {fault}");
-        var failure = schedule.Replay(step => Console.WriteLine($"== {step}"), Console.Out);
+        var story = new FailureStory { Reader = step => Console.WriteLine($"== {step}") };
+        var failure = schedule.Replay(story, Console.Out);
         if (failure?.Checker == EngineRun.Unfinished)
             return RunCommand.Refuse(
                 $"{file}: the nodes leave this schedule; use the version and mutant that saved it");
-        // The stack trace, if a machine has thrown.
-        if (failure?.Checker is "invariants" or "no-exception") Console.WriteLine(failure.Detail);
-        Console.WriteLine(failure is null ? "the schedule keeps the rules" : $"broken: {failure.Message}");
+        if (failure is null) Console.WriteLine("the schedule keeps the rules");
+        else schedule.Tell(Console.Out, failure, CoyoteReport.GetReplayCommand($"{file}", active));
         return failure is null ? SimCommands.Ok : SimCommands.Failed;
     }
 
@@ -104,18 +117,24 @@ internal sealed class CoyoteOptions(string? active)
     {
         var (count, seed) = (parsed.GetValue(_iterations), (uint)parsed.GetValue(_seed));
         var strategy = Strategy.All.SingleOrDefault(one => one.Name == parsed.GetValue(_strategy));
-        if (IsGiven(parsed, _complete))
-        {
-            return Run(suite.Decisions.Select(program => Batch.Complete(program, parsed.GetValue(_complete))))
-                .Zip(suite.Decisions).All(one => report.OfCompleteSearch(suite.Name, one.Second, one.First));
-        }
-
+        if (IsGiven(parsed, _complete)) return Search(suite.Decisions, parsed.GetValue(_complete));
+        if (IsGiven(parsed, _bound)) return Search(suite.Searches, parsed.GetValue(_bound));
         if (!parsed.GetValue(_planted))
             return report.OfSample(suite, Sum(SuiteRunner.Samples(suite.Clusters, count, seed, strategy)));
         var passes = true;
         foreach (var bug in suite.Bugs)
             passes &= report.OfHunt(suite.Name, bug, Sum(SuiteRunner.Hunt(bug, count, seed, strategy)));
         return passes;
+
+        bool Search(IReadOnlyList<TestProgram> programs, int faults)
+        {
+            if (programs.Count == 0) Console.WriteLine($"{suite.Name}: has no such programs");
+            var batches = programs.Select(program => Batch.Complete(program, faults, seed)).ToList();
+            if (IsGiven(parsed, _iterations))
+                batches.ForEach(batch => batch.Configuration.WithTestingIterations((uint)count));
+            return Run(batches).Zip(programs)
+                .All(one => report.OfCompleteSearch(suite.Name, one.Second, one.First));
+        }
 
         Explored Sum(IEnumerable<Batch> batches) => Explored.Sum(Run(batches));
 

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Coyote;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Coyote.Suites;
 using Microsoft.Coyote;
@@ -10,7 +12,17 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <param name="mutant">The one that is active in core; null for the real core.</param>
 internal sealed class CoyoteReport(TextWriter output, string folder, string? mutant)
 {
-    private const int LastSteps = 40;
+    private (SavedSchedule Schedule, RunFailure Failure, string Command)? _first;
+
+    /// <summary>Ends the output with the story of the first schedule that broke a rule, if one did.</summary>
+    public void TellFirst()
+    {
+        if (_first is var (schedule, failure, command)) schedule.Tell(output, failure, command);
+    }
+
+    public static string GetReplayCommand(string path, string? mutant) =>
+        $"hyperscale-sim explore --coyote --replay {PathArgument.Of(path)}"
+        + (mutant is null ? "" : $" --mutant {mutant}");
 
     /// <param name="name">Of the suite, or of the test. The saved schedule has it too.</param>
     public bool OfSample(string name, Explored result)
@@ -37,9 +49,12 @@ internal sealed class CoyoteReport(TextWriter output, string folder, string? mut
     public bool OfCompleteSearch(string name, TestProgram program, Explored result)
     {
         if (IsBroken(name, result)) return false;
+        var (count, end) = result.IsCutOff
+            ? ("the first", "the search did not end, so raise --iterations")
+            : ("all", "the search has ended");
         output.WriteLine(
-            $"{name}: all {result.Schedules} schedules of '{program.Name}' keep the rules; they pass "
-            + $"{result.States} states");
+            $"{name}: {count} {result.Schedules} schedules of '{program.Name}' keep the rules; they pass "
+            + $"{result.States} states in {result.Took.TotalSeconds:F0} s; {end}");
         output.WriteLine($"    at most: {result.Bounds}");
         return true;
     }
@@ -68,22 +83,23 @@ internal sealed class CoyoteReport(TextWriter output, string folder, string? mut
     private bool IsBroken(string name, Explored result)
     {
         if (result.Failure is null) return false;
-        output.WriteLine($"{name}: broken in schedule {result.Schedules}: {result.Failure.Message}");
+        var of = result.Broken is { Program.Name: var program } ? $" of '{program}'" : "";
+        output.WriteLine($"{name}: broken in schedule {result.Schedules}{of}: {result.Failure.Message}");
         if (result.Broken is not { } schedule) return true;
-        List<string> steps = [];
-        schedule.Replay(steps.Add);
-        output.WriteLine(
-            $"    the {(steps.Count > LastSteps ? "last " : "")}steps of '{schedule.Program.Name}':");
-        foreach (var step in steps.TakeLast(LastSteps)) output.WriteLine($"        {step}");
-        Save(schedule, name);
+        var command = Save(schedule, name);
+        _first ??= (schedule, result.Failure, command);
         return true;
     }
 
-    private void Save(SavedSchedule schedule, string name)
+    /// <summary>Returns the command that replays it.</summary>
+    private string Save(SavedSchedule schedule, string name)
     {
         var path = Path.Combine(folder, $"{name}.schedule");
         File.WriteAllText(path, schedule.Write());
-        var option = mutant is null ? "" : $" --mutant {mutant}";
-        output.WriteLine($"    hyperscale-sim explore --coyote --replay {PathArgument.Of(path)}{option}");
+        if (TestMethods.Write(schedule) is { } trace)
+            File.WriteAllText(Path.ChangeExtension(path, "trace"), trace);
+        var command = GetReplayCommand(path, mutant);
+        output.WriteLine($"    {command}");
+        return command;
     }
 }

@@ -63,14 +63,11 @@ internal static class NightlyCommand
     private static int Run(SeedRange seeds, SeedRange planned, int jobs, FileInfo? results)
     {
         using var writer = RunCommand.Open(results);
-        var batches = new List<BatchResult>();
+        var (batches, failures) = (new List<BatchResult>(), new FailureReport(mutant: null));
         foreach (var profile in Profiles.Where(CanRun))
         {
             Console.WriteLine($"running seeds {seeds} of profile {profile.Name}");
-            var runs = new SeedRuns(profile, jobs, TwiceEvery)
-            {
-                OnDone = new FailureReport(mutant: null).Print,
-            };
+            var runs = new SeedRuns(profile, jobs, TwiceEvery) { OnDone = failures.Print };
             var report = runs.Run(seeds.First, (long)seeds.Size());
             batches.Add(BatchResult.Of(report, seeds, planned, mutant: null));
         }
@@ -79,6 +76,7 @@ internal static class NightlyCommand
         writer?.Write(file.Write());
         var merged = new MergedResults([("", file)], expected: null);
         MergeText.Print(merged, problems: []);
+        failures.TellFirst();
         return merged.Failures.Count == 0 ? SimCommands.Ok : SimCommands.Failed;
     }
 }

@@ -32,6 +32,12 @@ internal sealed class PlanChoice(string aboutSeed, string aboutPlan)
     public string NameOf(ParseResult parsed) =>
         parsed.GetValue(_plan)?.ToString() ?? $"{parsed.GetValue(_profile)} seed {parsed.GetValue(_seed)}";
 
+    /// <summary>The command that replays the chosen world.</summary>
+    public string GetCommand(ParseResult parsed, string? mutant) => parsed.GetValue(_plan) is { } file
+        ? $"hyperscale-sim replay --plan {PathArgument.Of($"{file}")}"
+            + (mutant is null ? "" : $" --mutant {mutant}")
+        : FailureLine.Of(parsed.GetValue(_seed)!.Value, parsed.GetRequiredValue(_profile), mutant);
+
     /// <summary>Null, with a message for the user, if the plan is invalid.</summary>
     public IWorldPlan? Read(ParseResult parsed) => parsed.GetValue(_plan) is { } file
         ? PlanCommand.Read(file)

@@ -42,10 +42,10 @@ internal sealed class ReplayCommand(string? active)
             + $"use --html-from 0 to {(end - Instant.Zero).Milliseconds / 1000}");
     }
 
-    private static int Replay(IWorldPlan plan, FileInfo? trace)
+    private int Replay(ParseResult parsed, IWorldPlan plan)
     {
-        using var writer = trace?.CreateText();
-        return Report(plan, plan.Run(writer));
+        using var writer = parsed.GetValue(_trace)?.CreateText();
+        return Report(parsed, plan, plan.Run(writer));
     }
 
     private Command Build()
@@ -88,7 +88,7 @@ internal sealed class ReplayCommand(string? active)
         if (_choice.Read(parsed) is not { } plan) return SimCommands.Usage;
         Option[] watching = [_html, _againstPlan, _againstReal];
         if (Array.Find(watching, one => parsed.GetResult(one) is { Implicit: false }) is not { } option)
-            return Replay(plan, parsed.GetValue(_trace));
+            return Replay(parsed, plan);
         var otherFile = parsed.GetValue(_againstPlan);
         if ((otherFile is null ? plan : PlanCommand.Read(otherFile)) is not { } other)
             return SimCommands.Usage;
@@ -107,7 +107,7 @@ internal sealed class ReplayCommand(string? active)
         var (title, core) = (_choice.NameOf(parsed), active is null ? "" : $", mutant {active}");
         var run = watched.Run(
             cluster.Plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
-        var code = Report(cluster, result);
+        var code = Report(parsed, cluster, result);
         WarnOfEmptyPage(from, Instant.Zero + result.Simulated);
         if (!isCompared)
         {
@@ -144,9 +144,9 @@ internal sealed class ReplayCommand(string? active)
         return new StreamWriter(file.FullName, options);
     }
 
-    private static int Report(IWorldPlan plan, WorldResult result)
+    private int Report(ParseResult parsed, IWorldPlan plan, WorldResult result)
     {
-        ReportText.Print(plan, result);
+        ReportText.Print(plan, result, _choice.GetCommand(parsed, active));
         return result.Failure is null ? SimCommands.Ok : SimCommands.Failed;
     }
 

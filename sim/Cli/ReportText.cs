@@ -10,9 +10,8 @@ internal static class ReportText
 {
     public static void Print(SeedReport report, int twice)
     {
-        foreach (var rows in report.Tally.Tables) PrintTable([.. rows]);
-        var never = report.Tally.NeverMet.ToList();
-        if (never.Count > 0) Say($"never met: {string.Join(", ", never)}");
+        // A failed seed has met only a part, and the tables would hide its rule.
+        if (report.Failures.Count == 0) PrintCoverage(report.Tally);
         Say($"{report.Seeds} seeds of profile {report.Profile}, {Times(twice)}: {report.Events} events, "
             + report.Tally.Totals);
         Say($"{report.Took.TotalSeconds:F1} s on {report.Jobs} threads: {report.EventsPerSecond:F0} events/s "
@@ -26,18 +25,21 @@ internal static class ReportText
         : $"{checkers.Count} seeds failed: "
             + string.Join(", ", checkers.CountBy(name => name).Select(rule => $"{rule.Key} {rule.Value}"));
 
-    public static void Print(IWorldPlan plan, WorldResult result)
+    /// <param name="command">It repeats the run.</param>
+    public static void Print(IWorldPlan plan, WorldResult result, string command)
     {
         Say($"seed {plan.Seed}, profile {plan.Profile}");
         foreach (var line in plan.Lines()) Say(line);
         Say($"{result.Events} events in {result.Simulated} of virtual time, hash {result.Hash:x16}");
-        if (result.Failure is null)
-        {
-            Say("every rule held");
-            return;
-        }
+        if (result.Failure is { } failure) FailureReport.Tell(plan, failure, command);
+        else Say("every rule held");
+    }
 
-        Say(result.Failure.Detail);
+    private static void PrintCoverage(ITally tally)
+    {
+        foreach (var rows in tally.Tables) PrintTable([.. rows]);
+        var never = tally.NeverMet.ToList();
+        if (never.Count > 0) Say($"never met: {string.Join(", ", never)}");
     }
 
     private static void PrintTable(List<object[]> rows)

@@ -47,12 +47,11 @@ internal static class RunCommand
             }
 
             var every = parsed.GetValue(twice);
-            var runs = new SeedRuns(worlds, parsed.GetValue(jobs), every)
-            {
-                OnDone = new FailureReport(active).Print,
-            };
-            var file = parsed.GetValue(results);
-            return Run(runs, parsed.GetValue(from), parsed.GetValue(seeds), every, file, active);
+            var (file, failures) = (parsed.GetValue(results), new FailureReport(active));
+            var runs = new SeedRuns(worlds, parsed.GetValue(jobs), every) { OnDone = failures.Print };
+            var code = Run(runs, parsed.GetValue(from), parsed.GetValue(seeds), every, file, active);
+            failures.TellFirst();
+            return code;
         });
         return command;
     }

@@ -23,7 +23,7 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 
     private static IEnumerable<Batch> Batches => Suite.All.SelectMany(suite =>
         suite.Decisions.Select(program => Batch.Complete(program, faults: 1))
-            .Concat(SuiteRunner.SamplesInCi(suite)));
+            .Concat(SuiteRunner.SearchesInCi(suite)).Concat(SuiteRunner.SamplesInCi(suite)));
 
     /// <summary>The broken rule and the run's hash. It has only common types, because the caller is another
     /// copy of the simulator.</summary>

@@ -28,6 +28,7 @@ public sealed class CommandTests : IDisposable
     [InlineData("--iterations 3", "--iterations needs --coyote")]
     [InlineData("--coyote --views 2", "--views has no effect with --coyote")]
     [InlineData("--coyote --complete 1 --planted", "--planted has no effect with --complete")]
+    [InlineData("--coyote --bound 1 --strategy pct", "--strategy has no effect with --bound")]
     [InlineData("--coyote --strategy luck", "fair-pct")]
     public async Task A_wrong_option_is_refused_with_the_reason(string options, string reason)
     {
@@ -35,6 +36,17 @@ public sealed class CommandTests : IDisposable
 
         Assert.Equal(SimCommands.Usage, exitCode);
         Assert.Contains(reason, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_search_says_its_bound_and_that_it_has_not_ended()
+    {
+        var (exitCode, output) = await Search("--bound", "2", "--iterations", "3");
+
+        Assert.True(exitCode == SimCommands.Ok, output);
+        Assert.Contains("the first 3 schedules", output, StringComparison.Ordinal);
+        Assert.Contains("the search did not end", output, StringComparison.Ordinal);
+        Assert.Contains("at most: departures: 2,", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,7 +86,7 @@ public sealed class CommandTests : IDisposable
     public async Task A_trace_that_does_not_fit_is_refused(string text, string changed, string reason)
     {
         await Search("--planted");
-        var file = Assert.Single(_folder.GetFiles()).FullName;
+        var file = Assert.Single(_folder.GetFiles("*.schedule")).FullName;
         File.WriteAllText(file, File.ReadAllText(file).Replace(text, changed, StringComparison.Ordinal));
 
         var (exitCode, output) = await SimCall.Run("explore", "--coyote", "--replay", file);
@@ -93,12 +105,16 @@ public sealed class CommandTests : IDisposable
     {
         var found = await Search(search);
         Assert.True(found.ExitCode == exitCode, found.Output);
-        var file = Assert.Single(_folder.GetFiles()).FullName;
+        var file = Assert.Single(_folder.GetFiles("*.schedule")).FullName;
 
         var again = await SimProcess.Run(["explore", "--coyote", "--replay", file, .. replay]);
 
         Assert.True(again.ExitCode == SimCommands.Failed, again.Output);
         Assert.Contains(rule, again.Output, StringComparison.Ordinal);
         Assert.Contains("<- request 1: SubmitJob", again.Output, StringComparison.Ordinal);
+        Assert.Matches(
+            @"(?s)\nthe last steps:.* gate-1 \(GateNode\) .*\n"
+            + @"to repeat it:\s+hyperscale-sim explore [^\n]+\s*$",
+            again.Output);
     }
 }

@@ -69,7 +69,8 @@ public sealed class SearchTests
         var saved = Batch.Complete(broken, faults: 0).Run().Broken!;
         List<string> steps = [];
 
-        Assert.Null((saved with { Program = broken with { OnEvent = null } }).Replay(steps.Add));
+        var mended = saved with { Program = broken with { OnEvent = null } };
+        Assert.Null(mended.Replay(new() { Reader = steps.Add }));
         Assert.StartsWith("the trace ends after 1 choices", steps[^1], StringComparison.Ordinal);
     }
 
@@ -118,7 +119,7 @@ public sealed class SearchTests
         var found = SuiteRunner.Run(SuiteRunner.Hunt(bug, schedules: 500, seed: 1, strategy), jobs: 1);
 
         Assert.Equal(bug.Breaks, found.Failure?.Checker);
-        Assert.Equal(found.Failure!.Message, found.Broken!.Replay(_ => { })?.Message);
+        Assert.Equal(found.Failure!.Message, found.Broken!.Replay(new())?.Message);
     }
 
     [Fact]
@@ -147,7 +148,7 @@ public sealed class SearchTests
 
     [Fact]
     public void A_saved_schedule_names_only_one_program() =>
-        Assert.Distinct(Suite.Programs.Select(program => program.Name));
+        Assert.Distinct(Suite.AllPrograms.Select(program => program.Name));
 
     [Fact]
     public void A_cluster_has_formed_when_its_jobs_come()

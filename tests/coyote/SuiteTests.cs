@@ -26,6 +26,9 @@ public abstract class SuiteTests(ITestOutputHelper output)
     private protected void EveryScheduleHolds(TestProgram program, int faults = 1) =>
         Passes(report => report.OfCompleteSearch(Name, program, Batch.Complete(program, faults).Run()));
 
+    /// <summary>For a bounded program. <c>hyperscale-sim ci</c> searches its departures.</summary>
+    private protected void UsualOrderHolds(TestProgram program) => EveryScheduleHolds(program, faults: 0);
+
     private protected void SampleHolds(TestProgram program, Configuration configuration) =>
         Passes(report => report.OfSample(Name, new Batch(program, configuration).Run()));
 
@@ -35,15 +38,18 @@ public abstract class SuiteTests(ITestOutputHelper output)
         var found = SuiteRunner.Run(SuiteRunner.Hunt(bug, schedules: 500, seed: 1), jobs: 1);
 
         Passes(report => report.OfHunt(Name, bug, found));
-        var saved = SavedSchedule.Read(found.Broken!.Write(), Suite.Programs, out var fault);
+        var saved = TestMethods.Read(TestMethods.Write(found.Broken!)!, out var fault);
         Assert.True(saved is not null, fault);
-        Assert.Equal(found.Failure!.Message, saved.Replay(_ => { })?.Message);
+        Assert.Equal(found.Failure!.Message, saved.Replay(new())?.Message);
     }
 
     private void Passes(Func<CoyoteReport, bool> search)
     {
         using var text = new StringWriter();
-        Assert.True(search(new CoyoteReport(text, Folder, mutant: null)), $"{text}");
+        var report = new CoyoteReport(text, Folder, mutant: null);
+        var passes = search(report);
+        report.TellFirst();
+        Assert.True(passes, $"{text}");
         output.Write($"{text}");
     }
 }

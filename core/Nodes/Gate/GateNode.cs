@@ -144,8 +144,10 @@ public sealed partial class GateNode : IReplicaNode
     /// known.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
 
-    public HealthSignals SignalsOf(string datacenter, Instant now) =>
-        _routing.SignalsOf(_topology.Datacenters.Single(one => one.Name == datacenter), now);
+    public HealthSignals SignalsOf(string datacenter, Instant now) => LookAt(datacenter, now).Signals;
+
+    public DatacenterCandidate LookAt(string datacenter, Instant now) =>
+        _routing.LookAt(_topology.Datacenters.Single(one => one.Name == datacenter), now);
 
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>

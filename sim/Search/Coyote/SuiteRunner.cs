@@ -34,6 +34,9 @@ internal static class SuiteRunner
     public static IEnumerable<Batch> SamplesInCi(Suite suite) =>
         Samples(suite.Clusters, suite.SchedulesInCi, seed: 1);
 
+    public static IEnumerable<Batch> SearchesInCi(Suite suite) =>
+        suite.Searches.Select(program => Batch.Complete(program, faults: 1));
+
     /// <summary>A program of decisions is searched to its end, and a cluster is sampled.</summary>
     public static IEnumerable<Batch> Hunt(
         PlantedBug bug, int schedules, uint seed, Strategy? strategy = null) =>

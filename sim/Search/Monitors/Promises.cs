@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote.Runtime;
 
 namespace Hyperscale.Det.Sim.Search.Monitors;
@@ -31,7 +32,7 @@ internal sealed class Promises
     public ulong Fingerprint { get; private set; }
 
     /// <summary>Gets each new fact in words; null if nobody reads them.</summary>
-    public Action<string>? Narrator { get; init; }
+    public FailureStory? Story { get; init; }
 
     public void Tell<TPromise>(Fact<TPromise> fact)
         where TPromise : Promise
@@ -41,7 +42,7 @@ internal sealed class Promises
         if (_told.Add(text))
         {
             Fingerprint ^= Rng.Mix(Rng.HashText(text));
-            Narrator?.Invoke($"    {typeof(TPromise).Name} sees: {text}");
+            Story?.AddStep($"    {typeof(TPromise).Name} sees: {text}");
         }
 
         _runtime.Monitor<TPromise>(fact);

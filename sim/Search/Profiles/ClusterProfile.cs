@@ -47,6 +47,8 @@ internal sealed record ClusterPlan(Plan Plan, DirectoryInfo? TlaTraces = null) :
         ? PlanRunner.Run(Plan, trace is null ? null : new TraceFile(trace))
         : TlaTraceFile.Run(Plan, TlaTraces);
 
+    public void Tell(FailureStory story) => PlanRunner.Run(Plan, story.Words);
+
     public ShrunkWorld? Shrink(TimeSpan within)
     {
         var shrinker = new PlanShrinker(within);

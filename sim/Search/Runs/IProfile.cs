@@ -36,6 +36,9 @@ public interface IWorldPlan
 
     WorldResult Run(TextWriter? trace = null);
 
+    /// <summary>Runs it again, for its last steps.</summary>
+    void Tell(FailureStory story) => Run(story.Lines);
+
     /// <summary>The smallest plan that was found in time; null if this one breaks no rule.</summary>
     ShrunkWorld? Shrink(TimeSpan within);
 }

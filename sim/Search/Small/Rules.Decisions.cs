@@ -20,7 +20,7 @@ internal sealed partial class Rules
         var effects = Bug is null
             ? outbox.Effects
             : [.. outbox.Effects.Select(effect => Bug(effect!)).OfType<TEffect>()];
-        Trace?.Write($"    {now} {at}: {input}: {verdict}\n");
+        Trace?.Write($"    {now} {at} ({machine.GetType().Name}): {input}: {verdict}\n");
         foreach (var effect in effects) Trace?.Write($"        {effect}\n");
         machine.CheckInvariants();
         return (verdict, effects);

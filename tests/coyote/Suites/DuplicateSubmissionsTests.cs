@@ -26,4 +26,14 @@ public sealed class DuplicateSubmissionsTests(ITestOutputHelper output) : SuiteT
 
     [Fact]
     public void A_gate_that_takes_a_pending_key_for_free_is_found() => MonitorFinds(HastyGate);
+
+    [Fact]
+    public void A_repeated_message_makes_no_second_job() => EveryScheduleHolds(Copy);
+
+    [Fact]
+    public void A_leader_without_its_lease_promises_nothing() => EveryScheduleHolds(LostLease);
+
+    [Fact]
+    public void A_key_outlives_a_real_view_change() =>
+        UsualOrderHolds(TwiceInViewChange);
 }

@@ -42,4 +42,10 @@ public sealed class FailuresTests(ITestOutputHelper output) : SuiteTests(output)
 
     [Fact]
     public void A_guard_that_sends_no_sigkill_is_found() => MonitorFinds(MildGuard);
+
+    [Fact]
+    public void A_lost_question_or_answer_costs_no_retry() => EveryScheduleHolds(LostNews);
+
+    [Fact]
+    public void A_repeated_question_or_answer_gives_no_retry() => EveryScheduleHolds(RepeatedNews);
 }

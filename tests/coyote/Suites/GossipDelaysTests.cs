@@ -20,4 +20,16 @@ public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(out
 
     [Fact]
     public void A_manager_that_is_silent_after_its_restart_is_found() => MonitorFinds(OldNews);
+
+    [Fact]
+    public void A_copy_of_gossip_changes_nothing() =>
+        EveryScheduleHolds(Copies);
+
+    [Fact]
+    public void Real_managers_take_the_newest_resources() =>
+        UsualOrderHolds(Resources);
+
+    [Fact]
+    public void Real_gates_know_the_free_cores() =>
+        UsualOrderHolds(Cores);
 }

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using static Hyperscale.Det.Sim.Search.Coyote.Suites.ViewChanges;
 
 namespace Hyperscale.Det.Tests.Exploration.Suites;
@@ -26,6 +28,33 @@ public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(outp
 
     [Fact]
     public void No_work_runs_twice_beside_an_old_manager() => SampleHolds(WorkerLeases, Pct(schedules: 10));
+
+    [Fact]
+    public void Five_real_gates_keep_a_key() =>
+        SampleHolds(FiveGates, Pct(schedules: 3));
+
+    [Fact]
+    public void Five_real_managers_keep_the_retry_budget() =>
+        SampleHolds(FiveManagers, Pct(schedules: 3));
+
+    [Fact]
+    public void One_datacenter_gets_the_last_retry_of_three_gates() =>
+        UsualOrderHolds(LastRetryAtGates);
+
+    [Fact]
+    public void One_datacenter_of_three_managers_gets_the_last_retry() =>
+        UsualOrderHolds(LastRetryAtManagers);
+
+    [Fact]
+    public void A_job_completes_without_a_silent_datacenter() =>
+        UsualOrderHolds(EnoughResults);
+
+    // The search found this: the next leader came after the deadline, and failed the job at once.
+    [Fact]
+    public void A_timely_result_outlives_a_leader_that_is_cut_off() => UsualOrderHolds(Deadline with
+    {
+        UsualFault = Departure.OfPrimary(NodeRole.Gate).Single(one => one.Name.Contains("cut off")),
+    });
 
     [Fact]
     public void A_new_leader_that_forgets_keys_is_found() => MonitorFinds(ForgetfulLeader);

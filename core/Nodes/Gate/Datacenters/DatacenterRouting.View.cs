@@ -57,12 +57,9 @@ public sealed partial class DatacenterRouting
         };
     }
 
-    /// <summary>The health signals of a datacenter now. Changes nothing.</summary>
-    public HealthSignals SignalsOf(DatacenterTopology datacenter, Instant now)
-    {
-        var anyJob = new RoutingRequest(1, 1, [], []);
-        return CandidateOf(datacenter, anyJob, isPreview: true, now).Signals;
-    }
+    /// <summary>A datacenter as any small job would find it now. Changes nothing.</summary>
+    public DatacenterCandidate LookAt(DatacenterTopology datacenter, Instant now) =>
+        CandidateOf(datacenter, new RoutingRequest(1, 1, [], []), isPreview: true, now);
 
     /// <summary>Cores that gates have dispatched there, and that no heartbeat shows yet.</summary>
     public long DebitedIn(string datacenter, Instant now) => _capacity.DebitedIn(_names[datacenter], now);

@@ -20,16 +20,11 @@ internal sealed class DecisionActors(LedgerWorld world, Stage stage, Action? fol
         link, () => world.NextOn(link) is not null, () => world.DeliverNext(link),
         next: () => world.NextOn(link));
 
-    public void AddLosses(params string[] links)
-    {
-        var limit = new Limit("lost messages", stage.Faults);
-        foreach (var link in links)
-        {
-            Add<FailureActor>(
-                $"{link} loses a message", () => world.NextOn(link) is not null, () => world.LoseNext(link),
-                limit, () => world.NextOn(link));
-        }
-    }
+    public void AddLosses(params string[] links) =>
+        AddFaults("lost messages", "loses a message", world.LoseNext, links);
+
+    public void AddCopies(params string[] links) =>
+        AddFaults("repeated messages", "delivers a message, and later a copy", world.RepeatNext, links);
 
     /// <summary>Each turn takes the time to the next deadline of a machine.</summary>
     public void AddTimers(int count) => Add<TimerActor>(
@@ -51,5 +46,16 @@ internal sealed class DecisionActors(LedgerWorld world, Stage stage, Action? fol
         Add<FailureActor>(
             $"a new leader of {of} keeps what is proposed", () => !log.IsEmpty, () => change(log.Count),
             limit);
+    }
+
+    private void AddFaults(string kind, string what, Action<string> strike, string[] links)
+    {
+        var limit = new Limit(kind, stage.Faults);
+        foreach (var link in links)
+        {
+            Add<FailureActor>(
+                $"{link} {what}", () => world.NextOn(link) is not null, () => strike(link), limit,
+                () => world.NextOn(link));
+        }
     }
 }

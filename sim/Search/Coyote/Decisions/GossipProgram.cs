@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Decisions;
 /// <param name="Rounds">Of gossip, and of heartbeats to the gate.</param>
 internal sealed record GossipProgram(string Name, LateNews Late, int Rounds) : TestProgram(Name)
 {
+    /// <summary>Whether the gossip of the first process comes twice.</summary>
+    public bool RepeatsMessages { get; init; }
+
     public override ActorWorld Create(Stage stage)
     {
         var world = new GossipWorld(Late, stage.Rules);
@@ -28,6 +31,7 @@ internal sealed record GossipProgram(string Name, LateNews Late, int Rounds) : T
         for (var life = 1; life <= stage.Faults + 1; life++)
             actors.AddConnection(GossipWorld.LinkToPeer(0, life));
         actors.AddConnection(GossipWorld.LinkToPeer(1, life: 1));
+        if (RepeatsMessages) actors.AddCopies(GossipWorld.LinkToPeer(0, life: 1));
         actors.Add<FailureActor>(
             "manager 0 restarts", () => true, () => world.Restart(0), new("restarts", stage.Faults));
         return actors;

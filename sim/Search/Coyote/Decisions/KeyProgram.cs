@@ -16,6 +16,12 @@ internal sealed record KeyProgram(string Name, params (int Gate, string File)[] 
     /// <summary>Whether messages between the gates are lost.</summary>
     public bool LosesMessages { get; init; }
 
+    /// <summary>Whether messages between the gates come twice.</summary>
+    public bool RepeatsMessages { get; init; }
+
+    /// <summary>Whether the leader's lease ends, and comes back.</summary>
+    public bool LosesLease { get; init; }
+
     public override ActorWorld Create(Stage stage)
     {
         var world = new KeyWorld(KeySettings.Usual, stage.Rules);
@@ -37,6 +43,12 @@ internal sealed record KeyProgram(string Name, params (int Gate, string File)[] 
         if (Timers > 0) actors.AddTimers(Timers);
         if (ChangesLeader) actors.AddNewLeaders("the gates", world.Log, world.ChangeLeader);
         if (LosesMessages) actors.AddLosses(KeyWorld.LinkFrom(0), KeyWorld.LinkFrom(1));
+        if (RepeatsMessages) actors.AddCopies(KeyWorld.LinkFrom(0), KeyWorld.LinkFrom(1));
+        if (!LosesLease) return actors;
+        actors.Add<FailureActor>(
+            "the lease ends", () => world.HasLease, () => world.HasLease = false,
+            new Limit("ended leases", stage.Faults));
+        actors.Add<ConnectionActor>("the lease returns", () => !world.HasLease, () => world.HasLease = true);
         return actors;
     }
 

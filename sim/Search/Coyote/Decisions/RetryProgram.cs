@@ -16,6 +16,8 @@ internal sealed record RetryProgram(string Name, RetrySettings Job, int Failures
 
     public bool LosesMessages { get; init; }
 
+    public bool RepeatsMessages { get; init; }
+
     // Every backoff is the same.
     private static Rng Fixed => new(0);
 
@@ -33,9 +35,11 @@ internal sealed record RetryProgram(string Name, RetrySettings Job, int Failures
             actors.AddConnection(dc.Answers);
             actors.AddLog(name, dc.Log, () => dc.Commit(isLed: true));
             if (ChangesManager) actors.AddNewLeaders(name, dc.Log, dc.ChangeLeader);
-            if (LosesMessages) actors.AddLosses(dc.Answers);
         }
 
+        string[] links = [.. world.Datacenters.SelectMany(dc => new[] { dc.Questions, dc.Answers })];
+        if (LosesMessages) actors.AddLosses(links);
+        if (RepeatsMessages) actors.AddCopies(links);
         actors.AddLog("the gates", world.Log, () => world.Commit(isLed: true));
         actors.AddTimers(Timers);
         if (ChangesGate) actors.AddNewLeaders("the gates", world.Log, kept => world.ChangeLeader(kept, true));

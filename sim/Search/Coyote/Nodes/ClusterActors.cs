@@ -1,9 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
-using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 
@@ -35,14 +33,7 @@ internal sealed class ClusterActors : ActorWorld
     public ClusterActors(ClusterProgram program, Stage stage)
     {
         (_program, _stage) = (program, stage);
-        var (watcher, told) = (new PromiseWatcher(stage.Rules.Promises!), new ToldEvents());
-        var trace = stage.Rules.Trace is { } writer ? new TraceFile(writer) : null;
-        var bug = program.Bug;
-        Checker[] checkers = bug is null ? [watcher, .. AllCheckers.Create()] : [watcher, told];
-        _world = new World(program.PlanOf(stage.Seed), checkers, trace: trace)
-        {
-            Distort = bug is null ? null : (host, input) => bug.Distort(host, input, told.By(host)),
-        };
+        _world = program.CreateWorld(program.PlanOf(stage.Seed), AllCheckers.Create(), stage);
         _world.Faults.Hits.AreEventsHeld = true;
         _busyUntil = Instant.Zero + ClusterProgram.Formed;
         _world.RunUntil(_busyUntil - (WaitingEvents.Hop / 2));
@@ -71,8 +62,7 @@ internal sealed class ClusterActors : ActorWorld
         if (_busyUntil > Now) _world.RunUntil(_busyUntil);
         _world.Faults.HealEarly();
         _world.Run();
-        foreach (var probe in Enum.GetValues<Probe>().Where(probe => _world.Coverage.Count(probe) > 0))
-            _stage.Rules.Meet($"{probe}");
+        _stage.Meet(_world.Coverage);
     }
 
     public override void AddTo(ref Fingerprint fingerprint) => fingerprint.Add(_world.Scheduler.Hash);
@@ -112,13 +102,14 @@ internal sealed class ClusterActors : ActorWorld
             from arrival in _waiting.Messages.DefaultIfEmpty(_waiting.Last)
             where arrival is not null
             from fault in _program.Faults
-            let at = new Moment(_world, _waiting, arrival, () => Length(fault.Outages ?? _program.Outages))
+            let outages = fault.Outages ?? _program.Outages
+            let at = new Moment(_world, arrival, _waiting.Drop, () => Length(outages))
             where fault.Victim?.Invoke(at) is not { } victim
                 || (victim.IsRunning && _program.Victims.Contains(victim.Place.Role))
             select (fault, at)).ToList();
         if (possible.Count == 0) return false;
         var (chosen, moment) = _stage.Pick(possible);
-        _stage.Narrator?.Invoke($"    {chosen.Name}: {moment}");
+        _stage.Story?.AddFault(Now, $"{chosen.Name}, at {moment}");
         chosen.Strike(moment);
         _busyUntil = Instant.Later(_busyUntil, moment.Until);
         return true;

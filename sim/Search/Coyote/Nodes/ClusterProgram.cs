@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
@@ -69,6 +70,18 @@ internal sealed record ClusterProgram(
     public MessageBug? Bug { get; init; }
 
     public override ActorWorld Create(Stage stage) => new ClusterActors(this, stage);
+
+    /// <summary>A world that tells Coyote's monitors what happens.</summary>
+    public World CreateWorld(Plan plan, IEnumerable<Checker> rules, Stage stage)
+    {
+        var (watcher, told) = (new PromiseWatcher(stage.Rules.Promises!), new ToldEvents());
+        return new World(plan, Bug is null ? [watcher, .. rules] : [watcher, told], trace: stage.ClusterTrace)
+        {
+            // Every gate is a replica.
+            Topology = WorldNames.Configured(plan.Topology) with { ReplicasPerGroup = Math.Max(3, Gates) },
+            Distort = Bug is { } bug ? (host, input) => bug.Distort(host, input, told.By(host)) : null,
+        };
+    }
 
     public Plan PlanOf(ulong seed)
     {

@@ -36,6 +36,9 @@ internal sealed record Fault(
     /// <summary>It loses what is not synced, and its peers are not told.</summary>
     public static readonly Fault PowerLoss = Crash("the sender loses power", Sender, CrashExtent.Machine);
 
+    public static readonly Fault ReceiverLosesPower =
+        Crash("the receiver loses power", Receiver, CrashExtent.Machine);
+
     public static readonly Fault TornWrite = OfNode(
         "the receiver loses power in its next write", FaultFamily.Crash, Receiver,
         (at, node, length) =>

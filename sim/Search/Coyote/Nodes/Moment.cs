@@ -3,20 +3,25 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Network;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 
-/// <summary>Where a fault strikes: at one message, its sender or its receiver.</summary>
+/// <summary>Where a fault strikes: at one message, its sender or its receiver. At a sync, only the
+/// receiver counts.</summary>
+/// <param name="drop">Takes a message away, and returns whether it was still waiting.</param>
 /// <param name="length">Chooses how long it lasts.</param>
-internal sealed class Moment(World world, WaitingEvents waiting, Arrival arrival, Func<Duration> length)
+internal sealed class Moment(World world, SimEvent next, Func<Arrival, bool> drop, Func<Duration> length)
 {
+    private Arrival Arrival => (Arrival)next;
+
     public Duration Time => world.Now - Instant.Zero;
 
     public IEnumerable<string> Nodes => world.Hosts.Select(host => host.Id.Name);
 
-    public SimHost Sender => world.Hosts[arrival.Message.Path.From];
+    public SimHost Sender => world.Hosts[Arrival.Message.Path.From];
 
-    public SimHost Receiver => world.Hosts[arrival.Message.Path.To];
+    public SimHost Receiver => world.Hosts[next.Lane];
 
     /// <summary>When the fault is over.</summary>
     public Instant Until { get; private set; } = world.Now;
@@ -38,15 +43,15 @@ internal sealed class Moment(World world, WaitingEvents waiting, Arrival arrival
     /// client's call again, so that ends with its connection.</summary>
     public void Repeat(Duration after)
     {
-        var isCall = arrival.Message.Kind == typeof(Message.ClientCall);
+        var isCall = Arrival.Message.Kind == typeof(Message.ClientCall);
         Until = world.Now + after;
-        world.Network.Repeat(isCall ? arrival : new DatagramArrival(world.Network, arrival.Message), Until);
+        world.Network.Repeat(isCall ? Arrival : new DatagramArrival(world.Network, Arrival.Message), Until);
     }
 
     /// <summary>A stream breaks with its message.</summary>
     public void Lose()
     {
-        if (arrival is DatagramArrival) waiting.Drop(arrival);
+        if (Arrival is DatagramArrival) drop(Arrival);
         else Inject(new PlannedFault.ConnectionLoss(Time, Sender.Id.Name, Receiver.Id.Name));
     }
 
@@ -54,9 +59,9 @@ internal sealed class Moment(World world, WaitingEvents waiting, Arrival arrival
     public void Delay(Duration by)
     {
         var (from, to) = (Sender.Id.Name, Receiver.Id.Name);
-        if (arrival is DatagramArrival && waiting.Drop(arrival)) Repeat(by);
+        if (Arrival is DatagramArrival && drop(Arrival)) Repeat(by);
         else Inject(new PlannedFault.Partition(Time, Time + by, [from], [to], OneWay: true));
     }
 
-    public override string ToString() => $"{arrival.Message.Kind.Name} from {Sender.Id} to {Receiver.Id}";
+    public override string ToString() => Channel.DescribeWithName(next, world);
 }

@@ -1,10 +1,9 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Disk;
 using Hyperscale.Det.Sim.Cluster.Network;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 
@@ -17,21 +16,7 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
     /// an order.</summary>
     public static readonly Duration Hop = Duration.FromMilliseconds(1);
 
-    private static readonly HashSet<Type> Heartbeats =
-    [
-        typeof(Message.ReplicaHeartbeat), typeof(Message.ReplicaHeartbeatAnswered),
-        typeof(Message.WorkerHeartbeat), typeof(Message.HeartbeatAnswered), typeof(Message.HeartbeatEchoed),
-    ];
-
-    private static readonly HashSet<Type> Gossip =
-    [
-        typeof(Message.Membership), typeof(Message.ResourcesGossiped), typeof(Message.DebitsTold),
-        typeof(Message.ManagerHeartbeat),
-    ];
-
     private readonly OrderedDictionary<Channel, List<SimEvent>> _queues = [];
-
-    private enum Medium : byte { Stream, Datagrams, Disk }
 
     /// <summary>The message that came last, also if it did not wait.</summary>
     public Arrival? Last { get; private set; }
@@ -68,35 +53,12 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
             while (queue.Count > 0) FireNext(queue);
     }
 
-    private static Channel? ChannelOf(SimEvent simEvent) => simEvent switch
-    {
-        StreamArrival { IsStraggler: false } one => new(Medium.Stream, one.Message.Path.From, one.Lane),
-        Arrival one => new(Medium.Datagrams, one.Message.Path.From, one.Lane),
-        EndNoticed end => new(Medium.Stream, end.Peer, end.Lane),
-        SimLog.SyncDone sync => new(Medium.Disk, sync.Lane, sync.Lane),
-        _ => null,
-    };
-
-    private static string TextOf(SimEvent simEvent) => simEvent switch
-    {
-        Arrival { Message: var item } when item.Bytes.TryDecode(out var message) => message switch
-        {
-            Message.Replication batch =>
-                string.Join(", ", batch.Messages.Select(one => one.Message.GetType().Name)),
-            Message.ClientCall call => call.Request.GetType().Name,
-            Message.ClientAnswer answer => answer.Response.GetType().Name,
-            _ => item.Kind.Name,
-        },
-        EndNoticed => "the connection has ended",
-        _ => $"{simEvent}",
-    };
-
     /// <summary>Returns whether the event is one more for Coyote.</summary>
     private bool Step()
     {
         var simEvent = world.Scheduler.Take()!;
         Last = simEvent as Arrival ?? Last;
-        var (channel, isRoutine) = (ChannelOf(simEvent), IsRoutine(simEvent));
+        var (channel, isRoutine) = (Channel.Find(simEvent), IsRoutine(simEvent));
         if (channel is null || (isRoutine && _queues.GetValueOrDefault(channel.Value) is not { Count: > 0 }))
         {
             world.Fire(simEvent);
@@ -112,27 +74,20 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
     private bool IsRoutine(SimEvent simEvent) => simEvent switch
     {
         Arrival { Message.Kind: var kind } =>
-            (ordered < Ordered.AlsoHeartbeats && Heartbeats.Contains(kind))
-            || (ordered < Ordered.AlsoGossip && Gossip.Contains(kind)),
-        SimLog.SyncDone =>
-            world.Hosts[simEvent.Lane].Gate is not { } log || log.DurableLsn == log.AppendedLsn,
-        _ => false,
+            (ordered < Ordered.AlsoHeartbeats && RoutineMessages.IsHeartbeat(kind))
+            || (ordered < Ordered.AlsoGossip && RoutineMessages.IsGossip(kind)),
+        _ => Channel.IsEmptySync(simEvent, world),
     };
 
     private List<SimEvent> QueueOf(Channel channel)
     {
         if (_queues.TryGetValue(channel, out var known)) return known;
         var queue = _queues[channel] = [];
-        var (from, to) = (world.Hosts[channel.From].Id, world.Hosts[channel.To].Id);
         Action<string, Func<bool>, Action, Limit?, Func<string?>?> add =
             channel.Medium == Medium.Disk ? actors.Add<DiskActor> : actors.Add<ConnectionActor>;
-        var name = channel.Medium switch
-        {
-            Medium.Stream => $"{from} > {to}",
-            Medium.Datagrams => $"{from} > {to}, by datagram",
-            Medium.Disk => $"the disk of {to}",
-        };
-        add(name, () => queue.Count > 0, () => FireNext(queue), null, () => TextOf(queue[0]));
+        add(
+            channel.GetName(world), () => queue.Count > 0, () => FireNext(queue), null,
+            () => Channel.Describe(queue[0]));
         return queue;
     }
 
@@ -146,8 +101,6 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
         }
         while (queue.Count > 0 && IsRoutine(queue[0]));
     }
-
-    private readonly record struct Channel(Medium Medium, int From, int To);
 }
 
 /// <summary>Which messages wait for Coyote. Each value includes the earlier ones.</summary>

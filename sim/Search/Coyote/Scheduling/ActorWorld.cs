@@ -12,6 +12,12 @@ internal abstract class ActorWorld
 
     public IEnumerable<Limit> Limits => _sources.Select(source => source.Limit).OfType<Limit>().Distinct();
 
+    /// <summary>What a search of this world leaves out, in words.</summary>
+    public virtual string Bounds => string.Join("; ", Limits.Select(limit => limit.Text));
+
+    /// <summary>Whether the world tells its steps itself. Otherwise each turn is told.</summary>
+    public virtual bool TellsSteps => false;
+
     public abstract Instant Now { get; }
 
     /// <summary>Whether the turns end although a source is ready.</summary>

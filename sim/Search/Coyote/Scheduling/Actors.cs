@@ -36,5 +36,8 @@ internal sealed class ClientActor : SourceActor;
 /// <summary>Ends a workload, or changes what it uses.</summary>
 internal sealed class WorkloadActor : SourceActor;
 
+/// <summary>Lets the next event of a bounded program happen in the usual order.</summary>
+internal sealed class UsualOrderActor : SourceActor;
+
 /// <summary>Makes a node, a leader or a connection fail.</summary>
 internal sealed class FailureActor : SourceActor;

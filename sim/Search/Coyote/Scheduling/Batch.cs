@@ -1,5 +1,10 @@
+using System.Diagnostics;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Monitors;
+using Hyperscale.Det.Sim.Search.Runs;
+using Hyperscale.Det.Sim.Search.Small;
 using Microsoft.Coyote;
+using Microsoft.Coyote.Actors;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 
@@ -19,14 +24,38 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
 
     public bool IsComplete { get; private init; }
 
-    /// <summary>Every order of events of a program of decisions.</summary>
-    public static Batch Complete(TestProgram program, int faults) =>
-        new(program, DepthFirst.Configure()) { Faults = faults, IsComplete = true };
+    /// <inheritdoc cref="Stage.SkippedPlaces"/>
+    public int SkippedPlaces { get; init; }
+
+    /// <summary>Every order of events of a program of decisions, or of a bounded program.</summary>
+    public static Batch Complete(TestProgram program, int faults, uint seed = 1) =>
+        new(program, DepthFirst.Configure()) { Faults = faults, IsComplete = true, Seed = seed };
+
+    /// <param name="usualTurns">How many turns the earlier schedules had.</param>
+    /// <param name="details">Gets what the machines do; null if nobody reads it.</param>
+    public Stage CreateStage(IActorRuntime runtime, int usualTurns, FailureStory? story, TextWriter? details)
+    {
+        var promises = new Promises(runtime, program.OnlyJudge) { Story = story };
+        var trace = details ?? story?.Lines;
+        var rules = new Rules { Trace = trace, Promises = promises, Bug = program.EffectBug };
+        return new Stage(runtime, rules)
+        {
+            Seed = Seed,
+            Faults = Faults,
+            SkippedPlaces = SkippedPlaces,
+            UsualTurns = usualTurns,
+            Story = story,
+            ClusterTrace = details is null ? story?.Words : new TraceFile(details),
+        };
+    }
 
     /// <summary>Stops at the first schedule that breaks a rule.</summary>
     public Explored Run()
     {
-        var (schedules, explored) = (configuration.TestingIterations, new EngineRun(this).Run());
+        var (schedules, began) = (configuration.TestingIterations, Stopwatch.GetTimestamp());
+        var explored = new EngineRun(this).Run();
+        explored.Took = Stopwatch.GetElapsedTime(began);
+        explored.IsCutOff = IsComplete && explored.Schedules == schedules;
         if (explored.Failure is not null) return explored;
         // Coyote does not rewrite this code. So it sees a clock, a thread or a random number only by what
         // that changes.

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Monitors;
-using Hyperscale.Det.Sim.Search.Small;
+using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Actors;
 using Microsoft.Coyote.Logging;
@@ -14,13 +14,14 @@ internal sealed class EngineRun(Batch batch)
     /// <summary>The rule of a run that Coyote has ended before its time.</summary>
     public const string Unfinished = "unfinished";
 
-    private const int FirstGuessOfTurns = 60;
+    public const int FirstGuessOfTurns = 60;
 
     private readonly Explored _explored = new();
     private readonly DepthFirst? _search = batch.IsComplete ? new() : null;
     private readonly Configuration _configuration = batch.Configuration
         .WithRandomGeneratorSeed(batch.Seed)
         .WithTelemetryEnabled(false)
+        .WithTraceAnalysisEnabled(false)
         .WithPartiallyControlledConcurrencyAllowed(false)
         .WithPartiallyControlledDataNondeterminismAllowed(false)
         .WithSystematicFuzzingFallbackEnabled(false)
@@ -30,8 +31,8 @@ internal sealed class EngineRun(Batch batch)
     private Schedule _schedule = null!;
     private long _turns;
 
-    /// <inheritdoc cref="Stage.Narrator"/>
-    public Action<string>? Narrator { get; init; }
+    /// <inheritdoc cref="Stage.Story"/>
+    public FailureStory? Story { get; init; }
 
     /// <summary>Gets what the machines do; null if nobody reads it.</summary>
     public TextWriter? Details { get; init; }
@@ -70,7 +71,7 @@ internal sealed class EngineRun(Batch batch)
     }
 
     /// <summary>A monitor's report begins with its name.</summary>
-    private static RunFailure FailureOf(string report)
+    public static RunFailure FailureOf(string report)
     {
         var text = report.Replace($"{typeof(Promise).Namespace}.", "", StringComparison.Ordinal);
         var rule = text.Split(' ', ':')[0];
@@ -81,18 +82,8 @@ internal sealed class EngineRun(Batch batch)
 
     private void Begin(IActorRuntime runtime)
     {
-        var promises = new Promises(runtime, batch.Program.OnlyJudge) { Narrator = Narrator };
-        var rules = new Rules { Trace = Details, Promises = promises, Bug = batch.Program.EffectBug };
-        var stage = new Stage(runtime, rules)
-        {
-            Seed = batch.Seed,
-            Faults = batch.Faults,
-            UsualTurns = _explored.Schedules == 0 ? FirstGuessOfTurns : (int)(_turns / _explored.Schedules),
-            Narrator = Narrator,
-        };
-        var schedule = new Schedule(runtime, stage, _search);
-        runtime.OnFailure += _ => schedule.Abandon();
-        _schedule = schedule;
-        schedule.Start(batch.Program);
+        var usualTurns = _explored.Schedules == 0 ? FirstGuessOfTurns : (int)(_turns / _explored.Schedules);
+        _schedule = new Schedule(runtime, batch.CreateStage(runtime, usualTurns, Story, Details), _search);
+        _schedule.Start(batch.Program);
     }
 }

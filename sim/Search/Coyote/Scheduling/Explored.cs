@@ -17,7 +17,12 @@ internal sealed class Explored
     /// <summary>How many different states a complete search has met.</summary>
     public int States { get; private set; }
 
-    /// <summary>The limits of the program's sources, in words.</summary>
+    /// <summary>Whether a complete search has stopped early, at its limit of schedules.</summary>
+    public bool IsCutOff { get; set; }
+
+    public TimeSpan Took { get; set; }
+
+    /// <inheritdoc cref="ActorWorld.Bounds"/>
     public string Bounds { get; private set; } = "";
 
     /// <summary>Identifies how the first schedule went.</summary>
@@ -47,7 +52,7 @@ internal sealed class Explored
         if (Schedules++ == 0 && schedule.IsOver)
         {
             FirstState = (schedule.Order, schedule.LastState);
-            Bounds = string.Join("; ", schedule.World.Limits.Select(limit => limit.Text));
+            Bounds = schedule.World.Bounds;
         }
 
         _orders.Add(schedule.Order);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote;
 using Microsoft.Coyote.SystematicTesting;
 
@@ -12,12 +13,15 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 /// <remarks>Its file is that trace. The name of the test in it has the rest.</remarks>
 internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int Faults, string Trace)
 {
-    private const string NameField = "TestName";
+    public const string NameField = "TestName";
+
+    /// <inheritdoc cref="Stage.SkippedPlaces"/>
+    public int SkippedPlaces { get; init; }
 
     /// <summary>Null, with a fault, if the text is no trace of a known program.</summary>
     public static SavedSchedule? Read(string text, IEnumerable<TestProgram> programs, out string fault)
     {
-        fault = "is no trace that 'explore --coyote' has saved";
+        fault = "is no trace that 'explore --coyote' or 'coyote test' has saved";
         if (Parse(text) is not { } trace) return null;
         if (trace.ContainsKey("moves"))
             fault = "is a list of moves, as older releases saved it. Coyote now saves its own traces; "
@@ -46,20 +50,34 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
     }
 
     /// <summary>Returns the broken rule, or null.</summary>
-    /// <param name="narrator">Gets each step in words.</param>
+    /// <param name="story">Gets each step in words.</param>
     /// <param name="details">Gets what the machines do; null if nobody reads it.</param>
-    public RunFailure? Replay(Action<string> narrator, TextWriter? details = null)
+    public RunFailure? Replay(FailureStory story, TextWriter? details = null)
     {
         var configuration = Configuration.Create().WithReproducibleTrace(Trace);
-        var batch = new Batch(Program, configuration) { Seed = Seed, Faults = Faults };
-        var result = new EngineRun(batch) { Narrator = narrator, Details = details }.Run();
+        var batch = new Batch(Program, configuration)
+        {
+            Seed = Seed,
+            Faults = Faults,
+            SkippedPlaces = SkippedPlaces,
+        };
+        var result = new EngineRun(batch) { Story = story, Details = details }.Run();
         var saved = JsonNode.Parse(Trace)!["Steps"]!.AsArray().Count;
         if (result.Report!.TotalExploredFairSteps + result.Report.TotalExploredUnfairSteps > saved)
-            narrator($"the trace ends after {saved} choices; Coyote has made the later ones anew");
+            story.AddStep($"the trace ends after {saved} choices; Coyote has made the later ones anew");
         return result.Failure;
     }
 
-    private static JsonObject? Parse(string text)
+    /// <param name="command">It replays this schedule.</param>
+    public void Tell(TextWriter output, RunFailure failure, string command)
+    {
+        var story = new FailureStory();
+        Replay(story);
+        story.Write(output, failure, command);
+    }
+
+    /// <summary>Null if the text is no object.</summary>
+    public static JsonObject? Parse(string text)
     {
         try
         {

@@ -1,6 +1,6 @@
-using System.Globalization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote.Actors;
 using Microsoft.Coyote.Runtime;
 
@@ -36,15 +36,18 @@ internal sealed class Schedule(IActorRuntime runtime, Stage stage, DepthFirst? s
     /// <summary>A broken rule that is no monitor.</summary>
     public RunFailure? Failure { get; private set; }
 
-    private string Time =>
-        string.Create(CultureInfo.InvariantCulture, $"{World.Now.Nanoseconds / 1_000_000_000m:F3}s");
+    private string Time => StepWords.FormatTime(World.Now);
 
-    public void Start(TestProgram program) => InOneStep(() =>
+    public void Start(TestProgram program)
     {
-        World = program.Create(stage);
-        World.AfterTurn();
-        GoOn();
-    });
+        runtime.OnFailure += _ => Abandon();
+        InOneStep(() =>
+        {
+            World = program.Create(stage);
+            World.AfterTurn();
+            GoOn();
+        });
+    }
 
     /// <summary>Returns whether the actor gets more turns.</summary>
     public bool Take(Source source)
@@ -67,7 +70,7 @@ internal sealed class Schedule(IActorRuntime runtime, Stage stage, DepthFirst? s
         // Another event can have taken away what it was to do.
         if (source.IsReady)
         {
-            stage.Narrator?.Invoke(StepOf(source));
+            if (!World.TellsSteps) stage.Story?.AddStep(StepOf(source));
             if (source.Actor != typeof(TimerActor)) _order.Add(source.Name);
             stage.Turns++;
             source.Happen();
@@ -84,7 +87,7 @@ internal sealed class Schedule(IActorRuntime runtime, Stage stage, DepthFirst? s
         var ready = World.IsDone ? [] : World.Sources.Where(source => source.IsReady).ToList();
         ready.ForEach(GiveTurn);
         if (ready.Count > 0) return;
-        stage.Narrator?.Invoke($"{Time} the faults end, and the rest happens in a fair order");
+        stage.Story?.AddStep($"{Time} the faults end, and the rest happens in a fair order");
         LastState = State();
         World.Finish();
         IsOver = true;

@@ -1,3 +1,6 @@
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small;
 using Microsoft.Coyote.Runtime;
 
@@ -11,17 +14,32 @@ internal sealed class Stage(ICoyoteRuntime runtime, Rules rules)
     /// <summary>Draws the settings of a cluster.</summary>
     public required uint Seed { get; init; }
 
-    /// <summary>How often each failure of a program of decisions can strike.</summary>
+    /// <summary>How often each failure of a program of decisions can strike, and how often a bounded program
+    /// can depart from the usual order.</summary>
     public required int Faults { get; init; }
 
     /// <summary>How many turns the earlier schedules of this program had.</summary>
     public required int UsualTurns { get; init; }
 
+    /// <summary>How many places a bounded program passes before it may depart from the usual order. Coyote's
+    /// strategies that sample would else depart at once.</summary>
+    public int SkippedPlaces { get; init; }
+
     /// <summary>Gets the steps in words; null if nobody reads them.</summary>
-    public Action<string>? Narrator { get; init; }
+    public FailureStory? Story { get; init; }
+
+    /// <summary>Gets what the nodes of a cluster do; null if nobody reads it.</summary>
+    public ITrace? ClusterTrace { get; init; }
 
     /// <summary>How many events have happened.</summary>
     public int Turns { get; set; }
+
+    /// <summary>Counts the situations that a cluster has met.</summary>
+    public void Meet(CoverageBoard coverage)
+    {
+        foreach (var probe in Enum.GetValues<Probe>().Where(probe => coverage.Count(probe) > 0))
+            rules.Meet($"{probe}");
+    }
 
     /// <summary>A choice of Coyote. Its depth-first search cannot mix these with actors.</summary>
     public int Below(int count) => count <= 1 ? 0 : runtime.RandomInteger(count);

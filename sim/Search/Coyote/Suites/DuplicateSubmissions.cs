@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
@@ -47,14 +48,36 @@ internal static class DuplicateSubmissions
         Requests = [Repeat, Repeat, Repeat, Reuse],
     };
 
+    public static readonly KeyProgram Copy =
+        new("a message between gates comes twice", (0, "p"), (1, "p")) { RepeatsMessages = true };
+
+    public static readonly KeyProgram LostLease =
+        new("the leader's lease ends", (0, "p"), (1, "p")) { LosesLease = true };
+
+    public static readonly BoundedProgram Twice = new(
+        new("a key comes twice to three gates", Gates: 3, Managers: [1], []), Cue.First<Message.ClientCall>(),
+        [.. Departure.OfPrimary(NodeRole.Gate), .. Departure.OfMessages])
+    {
+        IsRepeated = true,
+        Workloads = 1,
+    };
+
+    public static readonly BoundedProgram TwiceInViewChange = Twice with
+    {
+        Name = "a key comes twice, and the view changes",
+        UsualFault = Departure.CrashBeforeCommit(NodeRole.Gate),
+    };
+
     public static readonly PlantedBug HastyGate = PlantedBug.InMessages(
         "a-pending-key-is-free", nameof(KeyHasOneAnswer), OneGate,
         MessageBug.ForgetsKey((_, entry) => entry.Status == IdempotencyStatus.Pending));
 
     public static readonly Suite Suite = new(
-        "duplicate-submissions", [ThreeSubmissions, ImpatientRepeat], [OneGate, ThreeGates, TwoKeys, Expiry],
-        [HastyGate], [Probe.KeyAnsweredAgain, Probe.KeyPending, Probe.KeyReusedForAnother, Probe.KeyExpired])
+        "duplicate-submissions", [ThreeSubmissions, ImpatientRepeat, Copy, LostLease],
+        [OneGate, ThreeGates, TwoKeys, Expiry], [HastyGate],
+        [Probe.KeyAnsweredAgain, Probe.KeyPending, Probe.KeyReusedForAnother, Probe.KeyExpired])
     {
-        SchedulesInCi = 300,
+        Searches = [Twice, TwiceInViewChange],
+        SchedulesInCi = 100,
     };
 }

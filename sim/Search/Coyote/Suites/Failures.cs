@@ -21,6 +21,12 @@ internal static class Failures
             ChangesGate = true,
         };
 
+    public static readonly RetryProgram LostNews =
+        LastRetry with { Name = "news of a retry is lost", ChangesGate = false, LosesMessages = true };
+
+    public static readonly RetryProgram RepeatedNews =
+        LastRetry with { Name = "news of a retry comes twice", ChangesGate = false, RepeatsMessages = true };
+
     public static readonly GuardProgram Guard = new("a workload leaks", Samples: 4);
 
     public static readonly ClusterProgram AnyNode = new("any node fails", Gates: 1, Managers: [1], OfAnyNode)
@@ -80,13 +86,14 @@ internal static class Failures
         effect => effect is GuardEffect.Kill ? null : effect);
 
     public static readonly Suite Suite = new(
-        "failures", [LastRetry, Guard], [AnyNode, Workers, Retries, Deadline, OnceSteps],
+        "failures", [LastRetry, LostNews, RepeatedNews, Guard],
+        [AnyNode, Workers, Retries, Deadline, OnceSteps],
         [GreedyManager, MuteGate, HopefulClient, HarshGuard, MildGuard],
         [
             Probe.JobBudgetExhausted, Probe.RetryAfterLostWorker, Probe.DeadlineReached, Probe.JobCancelled,
             Probe.CancelAfterTheEnd, Probe.GuardKilled,
         ])
     {
-        SchedulesInCi = 500,
+        SchedulesInCi = 250,
     };
 }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
@@ -36,6 +37,24 @@ internal static class GossipDelays
             Victims = [NodeRole.Gate, NodeRole.Manager],
         };
 
+    public static readonly GossipProgram Copies =
+        new("gossip comes twice", LateNews.Gossip, Rounds: 1) { RepeatsMessages = true };
+
+    public static readonly BoundedProgram Resources = new(
+        new("news of resources", Gates: 1, Managers: [3], []) { Work = Duration.FromSeconds(1) },
+        new("the job's arrival", _ => true), Departure.OfGossip)
+    {
+        IsAboutGossip = true,
+        Lasts = GossipRounds.Interval,
+        Workloads = 1,
+    };
+
+    public static readonly BoundedProgram Cores = Resources with
+    {
+        Name = "news of free cores",
+        Cluster = Resources.Cluster with { Gates = 3, Managers = [1] },
+    };
+
     public static readonly PlantedBug OldNews = PlantedBug.InEffects(
         "a-second-life-tells-nothing", nameof(GossipConverges), Restart, effect =>
             effect is GossipEffect.Gossip gossip
@@ -43,9 +62,10 @@ internal static class GossipDelays
                 : effect);
 
     public static readonly Suite Suite = new(
-        "gossip-delays", [Restart, Heartbeats], [Managers, Gates], [OldNews],
+        "gossip-delays", [Restart, Heartbeats, Copies], [Managers, Gates], [OldNews],
         [Probe.MemberSuspected, Probe.SuspicionContradicted, Probe.DebitOfOtherGateCounted])
     {
-        SchedulesInCi = 200,
+        Searches = [Resources, Cores],
+        SchedulesInCi = 50,
     };
 }

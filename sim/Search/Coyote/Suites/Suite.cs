@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 
@@ -23,8 +24,18 @@ internal sealed record Suite(
     ];
 
     /// <summary>All that a saved schedule can name.</summary>
-    public static IEnumerable<TestProgram> Programs => All.SelectMany(suite =>
-        suite.Decisions.Concat(suite.Clusters).Concat(suite.Bugs.Select(bug => bug.Program)));
+    public static IEnumerable<TestProgram> AllPrograms => All.SelectMany(suite => suite.Programs);
+
+    /// <summary>Real nodes that are searched within a bound.</summary>
+    public IReadOnlyList<BoundedProgram> Searches { get; init; } = [];
+
+    /// <summary>Those with planted bugs come last.</summary>
+    public IReadOnlyList<TestProgram> Programs =>
+        [.. Decisions, .. Searches, .. Clusters, .. Bugs.Select(bug => bug.Program)];
+
+    /// <summary>Its name for <c>coyote test --method</c>.</summary>
+    public string MethodName =>
+        string.Concat(Name.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
     /// <summary>How many schedules of its clusters <c>hyperscale-sim ci</c> runs.</summary>
     public required int SchedulesInCi { get; init; }

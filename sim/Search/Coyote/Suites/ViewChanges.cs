@@ -1,8 +1,12 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
@@ -63,6 +67,60 @@ internal static class ViewChanges
             Outages = [5000, 15_000, 15_000],
         };
 
+    public static readonly ClusterProgram FiveGates = Gates with { Name = "five gates", Gates = 5 };
+
+    public static readonly ClusterProgram FiveManagers =
+        Managers with { Name = "five managers", Managers = [5] };
+
+    /// <summary>Both attempts fail at once, and so does the one retry.</summary>
+    public static readonly BoundedProgram LastRetryAtGates = new(
+        new("the last retry at three gates", Gates: 3, Managers: [1, 1], [])
+        {
+            Work = Duration.FromMilliseconds(1),
+            FailPerThousand = 1000,
+        },
+        Cue.First<Message.RetryAsked>(), [.. Departure.OfPrimary(NodeRole.Gate), .. Departure.OfMessages])
+    {
+        Ends = JobState.Failed,
+        Workloads = 3,
+    };
+
+    public static readonly BoundedProgram LastRetryAtManagers = LastRetryAtGates with
+    {
+        Name = "the last retry at three managers",
+        Cluster = LastRetryAtGates.Cluster with { Gates = 1, Managers = [3, 3] },
+        Begins = Cue.First<Message.AttemptFinished>(),
+        Departures = Departure.OfPrimary(NodeRole.Manager),
+    };
+
+    /// <summary>One datacenter is cut off, and the job waits a moment for it after the other's result.
+    /// </summary>
+    public static readonly BoundedProgram EnoughResults = new(
+        new("best effort has enough results", Gates: 3, Managers: [1, 1], []),
+        Cue.First<Message.SlotFinished>(), [.. Departure.OfPrimary(NodeRole.Gate), .. Departure.OfMessages])
+    {
+        BestEffort = new(Enabled: true, MinDcs: 1, Duration.FromMinutes(1), WaitForAll: false),
+        Troubles =
+        [
+            new PlannedFault.Partition(
+                ClusterProgram.Formed + Duration.FromMilliseconds(100), Duration.FromMinutes(1),
+                ["dc-b/manager-1"], ["gate-1", "gate-2", "gate-3"], OneWay: false),
+        ],
+        Lasts = BestEffortManager.EndTerm + Duration.FromMilliseconds(100),
+        Workloads = 2,
+    };
+
+    /// <summary>The job has one result, and waits for the other until its deadline.</summary>
+    public static readonly BoundedProgram Deadline = EnoughResults with
+    {
+        Name = "best effort reaches its deadline",
+        BestEffort = new(Enabled: true, MinDcs: 1, Duration.FromSeconds(1), WaitForAll: true),
+        Troubles = [new PlannedFault.Straggler(Duration.Zero, Duration.FromMinutes(1), "dc-b/worker-1", 500)],
+        Lasts = Duration.FromMilliseconds(1100),
+        // A result that the network delays beyond the deadline is late indeed.
+        Departures = Departure.OfPrimary(NodeRole.Gate),
+    };
+
     public static readonly PlantedBug ForgetfulLeader = PlantedBug.InMessages(
         "a-new-leader-forgets-keys", nameof(KeyHasOneJob), Gates, MessageBug.ForgetsKey((to, entry) =>
             !to.Told.OfType<TelemetryEvent.JobAccepted>().Any(accepted => accepted.Job == entry.Job)));
@@ -72,13 +130,15 @@ internal static class ViewChanges
         effect => effect is KeyEffect.Answer(_, KeyAnswer.Unknown) ? null : effect);
 
     public static readonly Suite Suite = new(
-        "view-changes", [Key, Retry], [Gates, GatesWithoutKeys, Managers, GateLeases, WorkerLeases],
+        "view-changes", [Key, Retry],
+        [Gates, GatesWithoutKeys, Managers, GateLeases, WorkerLeases, FiveGates, FiveManagers],
         [ForgetfulLeader, SilentLeader],
         [
             Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.BackupCaughtUpByState,
             Probe.JobSurvivedCrashOfItsGate, Probe.SlotSurvivedCrashOfItsManager,
         ])
     {
-        SchedulesInCi = 375,
+        Searches = [LastRetryAtGates, LastRetryAtManagers, EnoughResults, Deadline],
+        SchedulesInCi = 175,
     };
 }

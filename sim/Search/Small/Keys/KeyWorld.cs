@@ -27,7 +27,6 @@ internal sealed class KeyWorld : LedgerWorld
 
     private readonly GateKeys[] _gates;
     private readonly KeySettings _settings;
-    private bool _hasLease = true;
     private bool _isOverloaded;
     private long _calls;
 
@@ -42,8 +41,8 @@ internal sealed class KeyWorld : LedgerWorld
         Offer("time passes", 8, dice => Pass(Second * dice.Between(1, 8)));
         Offer("the gates commit", 25, () => !Log.IsEmpty, _ => Commit(isLed: true), 2);
         Offer("the job goes on", 25, () => Jobs.CanDrive, dice => Jobs.Drive(dice, dice.Chance(1, 3)), 3);
-        Offer("the lease returns", 6, () => !_hasLease, _ => _hasLease = true);
-        Offer("the lease ends", 2, _ => _hasLease = false);
+        Offer("the lease returns", 6, () => !HasLease, _ => HasLease = true);
+        Offer("the lease ends", 2, _ => HasLease = false);
         Offer("another gate leads", 3, dice => ChangeLeader(dice.Between(0, Log.Count)));
         Offer("the other gate restarts", 1, _ => RestartFollower());
         Offer("a datacenter stays silent", 3, () => Jobs.IsAsking, _ => Jobs.Release("OnSilence"));
@@ -77,6 +76,9 @@ internal sealed class KeyWorld : LedgerWorld
     public KeyTruth Truth { get; }
 
     public int View { get; private set; }
+
+    /// <summary>Whether the leader has its lease.</summary>
+    public bool HasLease { get; set; } = true;
 
     public KeyFinding Standing => Ledger.Look(0, Key);
 
@@ -174,7 +176,7 @@ internal sealed class KeyWorld : LedgerWorld
     {
         var dice = new Rng(0);
         MakeRoom();
-        _hasLease = true;
+        HasLease = true;
         for (var round = 0; round < 100 && Standing.Standing != KeyStanding.Expired; round++)
         {
             if (round % 10 == 0) Submit(Leader, "p");
@@ -193,7 +195,7 @@ internal sealed class KeyWorld : LedgerWorld
     {
         base.AddTo(ref fingerprint);
         fingerprint.Add((long)View);
-        fingerprint.Add(_hasLease);
+        fingerprint.Add(HasLease);
         Log.AddTo(ref fingerprint);
         Ledger.AddTo(ref fingerprint);
         Truth.AddTo(ref fingerprint);
@@ -280,7 +282,7 @@ internal sealed class KeyWorld : LedgerWorld
 
     private void Answer(int gate, Caller caller, KeyAnswer says)
     {
-        var payload = FingerprintOf(Truth.OnAnswered(caller, says, isSure: gate == Leader && _hasLease));
+        var payload = FingerprintOf(Truth.OnAnswered(caller, says, isSure: gate == Leader && HasLease));
         var seen = says switch
         {
             KeyAnswer.Accepted accepted => new KeyInput.AnswerSeen(Key, payload, accepted.Job, ""),
@@ -303,7 +305,7 @@ internal sealed class KeyWorld : LedgerWorld
 
         public bool Leads(int group) => world.Leader == gate;
 
-        public bool HasLease(int group, Instant now) => Leads(group) && world._hasLease;
+        public bool HasLease(int group, Instant now) => Leads(group) && world.HasLease;
 
         public WallTime WallAt(Instant now) => world.Wall;
     }

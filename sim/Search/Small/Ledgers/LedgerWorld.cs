@@ -43,6 +43,14 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
 
     public void LoseNext(string link) => TakeNext(link);
 
+    /// <summary>The next message arrives, and a copy follows all that is on the connection now.</summary>
+    public void RepeatNext(string link)
+    {
+        var message = TakeNext(link);
+        _messages.Add(message);
+        Deliver(message);
+    }
+
     /// <inheritdoc cref="Rules.Step"/>
     public (TVerdict Verdict, IReadOnlyList<TEffect> Effects) Step<TInput, TEffect, TVerdict>(
         IMachine<TInput, TEffect, TVerdict> machine, TInput input, string at = "gate")
