@@ -18,6 +18,7 @@ internal static class RoutingDecisionView
         .. Enum.GetValues<SpilloverReason>()
             .Select(one => (SpilloverDecision.NameOf(one), RoutingTexts.Of(one))),
         ("not_in_only", "it is not in the job's list"),
+        ("all_circuits_open", RoutingTexts.Of(new Exclusion("", ExclusionReason.AllCircuitsOpen, default))),
     ];
 
     public static void Draw(RoutingJson routing, DatacenterChoice places, CliContext context)

@@ -18,7 +18,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
     [
         .. from left in Others
            where chosen.Count > 0 && LacksCores(left.Datacenter)
-               && (IsPreferred(left) || (IsHome(left) && !(WaitIn(left.Datacenter) <= LongestWait)))
+               && (IsPreferred(left.Datacenter)
+                   || (IsHome(left) && !(WaitIn(left.Datacenter) <= LongestWait)))
            select left.Datacenter,
     ];
 
@@ -53,6 +54,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
             .. OfLatencies(),
             .. Spilled.Select(left => OfSpill(left, Chosen, WaitIn(left) - LongestWait)),
             .. OfDegraded(),
+            .. OfExcluded(),
             .. OfLearning(withUnused),
         ];
         return notes.Take(DecisionNote.StoredMax).ToArray();
@@ -80,7 +82,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
     private static string DescribeDelay(DatacenterRoutingScore score) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{score.Datacenter} {(score.IsPenalized ? "was silent, so its delay counts as" : "delays jobs by")} "
+        $"{score.Datacenter} "
+        + $"{(score.IsPenalized ? "was silent earlier, so its delay counts as" : "delays jobs by")} "
         + $"{score.ObservedLatencyMs:F0} ms "
         + $"({score.ObservedJobs} seen, the last {SlowTarget.DescribeAge(score.ObservedAge)})");
 
@@ -107,9 +110,17 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 
     private IEnumerable<DecisionNote> OfDegraded() =>
         from left in Others
-        where IsPreferred(left) && left.Bucket >= DatacenterHealth.Degraded && !LacksCores(left.Datacenter)
+        where IsPreferred(left.Datacenter) && left.Bucket >= DatacenterHealth.Degraded
+            && !LacksCores(left.Datacenter)
         select Note(
             DecisionNote.Learning, $"fallback: {left.Datacenter} is degraded, so the job goes to {Chosen}");
+
+    private IEnumerable<DecisionNote> OfExcluded() =>
+        from left in decision.Excluded
+        where IsPreferred(left.Datacenter)
+        select Note(
+            DecisionNote.Learning,
+            $"fallback: the job prefers {left.Datacenter}, but {RoutingTexts.Of(left)}. It goes to {Chosen}");
 
     // An incumbent comes first among the full ones. Without one, the better score would have won.
     private bool IsHome(DatacenterRoutingScore score) =>
@@ -118,9 +129,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         || (score.IsFull
             && decision.Ranking.Any(one => chosen.Contains(one.Datacenter) && one.Score > score.Score));
 
-    private bool IsPreferred(DatacenterRoutingScore score) =>
-        decision.Request.Preferred.Contains(score.Datacenter)
-        && !chosen.All(decision.Request.Preferred.Contains);
+    private bool IsPreferred(string datacenter) =>
+        decision.Request.Preferred.Contains(datacenter) && !chosen.All(decision.Request.Preferred.Contains);
 
     private bool WouldWinUnlearned(DatacenterRoutingScore other) =>
         decision.Ranking.Take(decision.PrimaryCount).Any(primary =>

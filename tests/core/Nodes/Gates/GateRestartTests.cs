@@ -163,11 +163,14 @@ public sealed class GateRestartTests
     }
 
     [Fact]
-    public void A_deadline_that_passed_during_the_outage_is_reached_at_once()
+    public void A_deadline_that_passed_during_the_outage_waits_5_s_for_results()
     {
         var spec = Specs.Job(bestEffort: Specs.BestEffort(deadline: Duration.FromSeconds(60)));
         var job = _bench.Run(spec).Job;
         _bench.Restart(outage: Duration.FromSeconds(3600));
+        _bench.Pass(Duration.FromSeconds(4));
+        Assert.Equal(JobState.Running, _bench.Job(job).State);
+        _bench.Pass(Duration.FromSeconds(1));
 
         Assert.Equal(JobState.Failed, _bench.Job(job).State);
     }

@@ -42,6 +42,18 @@ public sealed class RoutingNotesTests
                 Dc("far", 50)));
 
     [Fact]
+    public void A_job_is_told_that_its_preferred_datacenter_cannot_run_it() =>
+        Assert.Equal(
+            ["fallback: the job prefers near, but it has no workers. It goes to far (AD-45)"],
+            Lines(
+                Request(preferred: ["near"]),
+                Dc("near", 10, health: DatacenterHealth.Unhealthy) with
+                {
+                    HealthReason = HealthReason.NoWorker,
+                },
+                Dc("far", 50)));
+
+    [Fact]
     public void A_datacenter_that_is_slow_for_the_target_is_named()
     {
         var slow = Dc("near", 10, targets: TargetStanding.Slow) with
@@ -77,7 +89,7 @@ public sealed class RoutingNotesTests
         _latencies.IsPenalized = true;
 
         Assert.StartsWith(
-            "learning: near was silent, so its delay counts as 12000 ms",
+            "learning: near was silent earlier, so its delay counts as 12000 ms",
             Assert.Single(Lines(Request(), Dc("near", 10), Dc("far", 50))),
             StringComparison.Ordinal);
     }
