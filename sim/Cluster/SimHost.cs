@@ -179,6 +179,7 @@ public sealed partial class SimHost : ISimLogOwner
         try
         {
             Stepping?.Invoke(input);
+            _world.Trace?.OnInput(this, input);
             if (IsOtherBuild && HasNewFields(input)) throw new UnreadableMessageException("an unknown field");
             verdict = _process!.Step(input, LocalNow, _outbox);
         }

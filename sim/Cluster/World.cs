@@ -216,6 +216,11 @@ public interface ITrace
 {
     void OnEvent(Instant at, SimEvent simEvent);
 
+    /// <summary>A node is about to take a step. If it throws, no <see cref="OnStep"/> follows.</summary>
+    void OnInput(SimHost host, NodeInput input)
+    {
+    }
+
     void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects);
 
     /// <summary>An event that no node sees, as text.</summary>

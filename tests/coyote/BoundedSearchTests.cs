@@ -55,6 +55,17 @@ public sealed class BoundedSearchTests
         Assert.Equal("ends-as-usual", Batch.Complete(Small with { Workloads = 2 }, 0).Run().Failure?.Checker);
 
     [Fact]
+    public void A_rule_that_breaks_before_the_first_choice_is_replayed()
+    {
+        var program = Small with { Begins = Cue.First<Message.RetryAsked>() };
+        var found = Batch.Complete(program, faults: 1).Run();
+
+        var saved = SavedSchedule.Read(found.Broken!.Write(), [program], out _);
+
+        Assert.Equal(found.Failure!.Message, saved?.Replay(new())?.Message);
+    }
+
+    [Fact]
     public void A_moment_that_never_comes_breaks_a_rule()
     {
         var program = Small with { Begins = Cue.First<Message.RetryAsked>() };

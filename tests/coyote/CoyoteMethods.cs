@@ -1,7 +1,6 @@
 using Hyperscale.Det.Sim.Search.Coyote;
 using Microsoft.Coyote.Actors;
 using Microsoft.Coyote.SystematicTesting;
-using Of = Hyperscale.Det.Sim.Search.Coyote.Suites;
 
 namespace Hyperscale.Det.Tests.Exploration;
 
@@ -11,26 +10,20 @@ namespace Hyperscale.Det.Tests.Exploration;
 public static class CoyoteMethods
 {
     [Test]
-    public static void DuplicateSubmissions(IActorRuntime runtime) =>
-        TestMethods.Run(Of.DuplicateSubmissions.Suite, runtime);
+    public static void DuplicateSubmissions(IActorRuntime runtime) => TestMethods.Run(runtime);
 
     [Test]
-    public static void ViewChanges(IActorRuntime runtime) =>
-        TestMethods.Run(Of.ViewChanges.Suite, runtime);
+    public static void ViewChanges(IActorRuntime runtime) => TestMethods.Run(runtime);
 
     [Test]
-    public static void Failures(IActorRuntime runtime) =>
-        TestMethods.Run(Of.Failures.Suite, runtime);
+    public static void Failures(IActorRuntime runtime) => TestMethods.Run(runtime);
 
     [Test]
-    public static void GossipDelays(IActorRuntime runtime) =>
-        TestMethods.Run(Of.GossipDelays.Suite, runtime);
+    public static void GossipDelays(IActorRuntime runtime) => TestMethods.Run(runtime);
 
     [Test]
-    public static void LostDatacenters(IActorRuntime runtime) =>
-        TestMethods.Run(Of.LostDatacenters.Suite, runtime);
+    public static void LostDatacenters(IActorRuntime runtime) => TestMethods.Run(runtime);
 
     [Test]
-    public static void AllAtOnce(IActorRuntime runtime) =>
-        TestMethods.Run(Of.AllAtOnce.Suite, runtime);
+    public static void AllAtOnce(IActorRuntime runtime) => TestMethods.Run(runtime);
 }

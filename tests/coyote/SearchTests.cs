@@ -147,6 +147,10 @@ public sealed class SearchTests
         Suite.All.SelectMany(suite => suite.Bugs).Select(bug => bug.Breaks).Distinct().Order());
 
     [Fact]
+    public void Every_suite_is_a_method_for_the_tool_of_Coyote() => Assert.All(
+        Suite.All, suite => Assert.NotNull(typeof(CoyoteMethods).GetMethod(suite.MethodName)));
+
+    [Fact]
     public void A_saved_schedule_names_only_one_program() =>
         Assert.Distinct(Suite.AllPrograms.Select(program => program.Name));
 

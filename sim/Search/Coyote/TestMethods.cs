@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -20,9 +22,12 @@ internal static partial class TestMethods
     private const int FaultsMax = 3;
     private const int SkippedPlacesMax = 80;
 
-    /// <summary>One schedule of any program of the suite.</summary>
-    public static void Run(Suite suite, IActorRuntime runtime)
+    /// <summary>One schedule of any program of the suite that the method is named after.</summary>
+    public static void Run(IActorRuntime runtime, [CallerMemberName] string method = "")
     {
+        // The tool takes a second without a choice for a deadlock, and one turn can be longer.
+        GetConfiguration(runtime).WithDeadlockTimeout(EngineRun.DeadlockTimeoutMs);
+        var suite = Suite.All.Single(one => one.MethodName == method);
         // Only the trace of a planted bug has the number of its program.
         var program = suite.Programs[runtime.RandomInteger(suite.Programs.Count - suite.Bugs.Count)];
         var batch = new Batch(program, Configuration.Create())
@@ -77,6 +82,10 @@ internal static partial class TestMethods
             ? read with { SkippedPlaces = skipped }
             : null;
     }
+
+    // Coyote keeps it internal.
+    private static Configuration GetConfiguration(IActorRuntime runtime) => (Configuration)runtime.GetType()
+        .GetField(nameof(Configuration), BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(runtime)!;
 
     private static List<int> ReadChoices(JsonArray steps) =>
     [

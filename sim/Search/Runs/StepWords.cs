@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Sim.Search.Runs;
 /// <remarks>Heartbeats, gossip and timers that cause nothing else are left out.</remarks>
 internal sealed class StepWords(Action<string> say) : ITrace
 {
-    // A rule can be broken by a step that is left out.
+    // A rule can be broken by a step that is left out, or that does not end.
     private string? _leftOut;
 
     public static string NameOf(Message message) => message switch
@@ -30,11 +30,12 @@ internal sealed class StepWords(Action<string> say) : ITrace
 
     public void OnNote(Instant at, string note) => say($"{FormatTime(at)} {note}");
 
+    public void OnInput(SimHost host, NodeInput input) => _leftOut = $"{Describe(host, input)}, and throws";
+
     public void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
         List<string> deeds = [.. effects.Effects.Select(Describe).OfType<string>().Distinct()];
-        var line = $"{FormatTime(host.Clock.WorldAt(host.LocalNow))} {host.Id} ({host.Node?.GetType().Name}) "
-            + Describe(input) + (verdict == NodeVerdict.Accepted ? "" : $", {verdict}")
+        var line = Describe(host, input) + (verdict == NodeVerdict.Accepted ? "" : $", {verdict}")
             + (deeds.Count == 0 ? "" : $": {string.Join("; ", deeds)}");
         var isIdle = effects.Effects.All(effect => effect is NodeEffect.Emit || Describe(effect) is null);
         _leftOut = isIdle && IsRoutine(input) ? line : null;
@@ -51,6 +52,10 @@ internal sealed class StepWords(Action<string> say) : ITrace
         ? RoutineMessages.Has(received.Message.GetType())
         : input is NodeInput.Tick or NodeInput.ResourcesSampled or NodeInput.Durable
             or NodeInput.WorkloadReported;
+
+    private static string Describe(SimHost host, NodeInput input) =>
+        $"{FormatTime(host.Clock.WorldAt(host.LocalNow))} {host.Id} ({host.Node?.GetType().Name}) "
+        + Describe(input);
 
     private static string Describe(NodeInput input) => input switch
     {

@@ -16,6 +16,9 @@ internal sealed class EngineRun(Batch batch)
 
     public const int FirstGuessOfTurns = 60;
 
+    /// <summary>A busy machine is no deadlock.</summary>
+    public const uint DeadlockTimeoutMs = 600_000;
+
     private readonly Explored _explored = new();
     private readonly DepthFirst? _search = batch.IsComplete ? new() : null;
     private readonly Configuration _configuration = batch.Configuration
@@ -24,9 +27,7 @@ internal sealed class EngineRun(Batch batch)
         .WithTraceAnalysisEnabled(false)
         .WithPartiallyControlledConcurrencyAllowed(false)
         .WithPartiallyControlledDataNondeterminismAllowed(false)
-        .WithSystematicFuzzingFallbackEnabled(false)
-        // A busy machine is no deadlock.
-        .WithDeadlockTimeout(600_000);
+        .WithSystematicFuzzingFallbackEnabled(false);
 
     private Schedule _schedule = null!;
     private long _turns;
@@ -40,6 +41,8 @@ internal sealed class EngineRun(Batch batch)
     public Explored Run()
     {
         using var engine = TestingEngine.Create(_configuration, Begin);
+        // The engine has just taken the timeout of a trace.
+        _configuration.WithDeadlockTimeout(DeadlockTimeoutMs);
         var unfinished = 0;
         engine.RegisterEndIterationCallBack(_ =>
         {

@@ -35,7 +35,8 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
         }
 
         fault = "is damaged: Coyote cannot read its steps or settings";
-        if (trace["Steps"] is not JsonArray { Count: > 0 } steps) return null;
+        // It has no steps if the rule broke before the first choice.
+        if (trace["Steps"] is not JsonArray steps) return null;
         if (!steps.All(step => StepForm().IsMatch($"{step}")) || !HasSettings(text)) return null;
         fault = "";
         return new SavedSchedule(program, seed, int.Parse(name[3].Value, CultureInfo.InvariantCulture), text);
