@@ -51,6 +51,17 @@ public sealed class LatencyComparisonsTests
         Assert.Equal(TargetStanding.Slow, StandingOf("east", 30));
     }
 
+    [Fact]
+    public void A_slow_target_that_gets_slower_blames_nobody_by_an_older_measurement()
+    {
+        Hear("east", 0, Met(Shop, p95: 500));
+        Hear("west", 0, Met(Shop, p95: 500));
+
+        Hear("east", 100, Met(Shop, p95: 2000));
+
+        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 100));
+    }
+
     // The target of p95 is 200 ms, and it may be exceeded twice.
     [Theory]
     [InlineData(399, 10, TargetStanding.Met)]
