@@ -26,6 +26,9 @@ public sealed class TrueRefusals()
     private readonly SortedMap<JobId, List<Try>> _origins = [];
     private readonly SortedKeys<JobId> _started = [];
 
+    // A watch is answered many seconds after the fault that has lost its first answer.
+    private readonly SortedMap<(NodeId Caller, long Id), Instant> _watchedSince = [];
+
     // A gate must turn some away in a surge, and if it has room for only a few keys or entries.
     private bool MayBeFull => World.Plan.Options.Gate.Idempotency.MaxEntries <= FewKeys
         || World.Plan.Options.Gate.ReplicaLimits != ReplicaLimits.Default
@@ -51,6 +54,8 @@ public sealed class TrueRefusals()
 
     public override void OnReceived(SimHost host, NodeId from, Message message)
     {
+        if (message is Message.ClientCall { Request: ClientRequest.WatchJob } watch)
+            _watchedSince.TryAdd((from, watch.CallId), World.Now);
         if (message is not Message.ClientCall { Request: ClientRequest.SubmitJob submit } call) return;
 
         var one = new Try(IsAtGate: true, submit, World.Now);
@@ -65,8 +70,8 @@ public sealed class TrueRefusals()
         if (message is Message.ClientAnswer answer && IsRefusal(answer.Response))
             _calls.GetValueOrDefault((to, answer.CallId))?.Refusal =
                 $"{host.Id} at {World.Now}: {answer.Response}";
-        if (message is Message.ClientAnswer { Response: var response }
-            && !ExcusesNodes(IsHit(Harm.Failures | Harm.Settings, World.Now, Scope.Cluster)
+        if (message is Message.ClientAnswer { Response: var response, CallId: var id }
+            && !ExcusesNodes(IsHit(Harm.Failures | Harm.Settings, TakeBeginning(to, id), Scope.Cluster)
                 || HasOlderBuild(World.Now))
             && response is ClientResponse.Unavailable refusal)
             Require(
@@ -100,6 +105,9 @@ public sealed class TrueRefusals()
 
     private static bool IsRefusal(ClientResponse response) =>
         response is ClientResponse.Unavailable or ClientResponse.Invalid;
+
+    private Instant TakeBeginning(NodeId caller, long call) =>
+        _watchedSince.Remove((caller, call), out var since) ? since : World.Now;
 
     private void Add(ClientRequest.SubmitJob submit, Try one)
     {
