@@ -19,12 +19,18 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     private static readonly Duration LookEvery = Duration.FromMilliseconds(500);
 
+    // Gates pause between their tries of a slot that all datacenters refuse.
+    private static readonly Duration AskedAgainWithin = Duration.FromSeconds(40);
+
     // By worker: the cores that were in use just before each recent end of a process.
     private readonly SortedMap<int, List<(Instant At, int Cores)>> _peaks = [];
     private readonly List<SlotStay> _started = [];
 
     // Retries that their managers have granted, and that have not started.
     private readonly SortedKeys<AttemptKey> _granted = [];
+
+    // When a datacenter last had too many slots to take one of a job. Its free cores are of no use then.
+    private readonly SortedMap<(JobId Job, string Datacenter), Instant> _crowdedAt = [];
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
 
@@ -34,6 +40,10 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         if (effect is not NodeEffect.Emit { Event: var told }) return;
         if (told is TelemetryEvent.RetryGranted granted) _granted.Add(granted.Attempt);
         if (told is TelemetryEvent.AttemptStarted started) _granted.Remove(started.Attempt);
+        if (told is TelemetryEvent.SlotRefused refused
+            && World.Plan.Options.Manager.LiveSlotsMax < ManagerConfig.Default.LiveSlotsMax
+            && refused.Reason.Contains("slots; at most", StringComparison.Ordinal))
+            _crowdedAt[(refused.Slot.Job, refused.Datacenter)] = World.Now;
         if (told is not TelemetryEvent.SlotEnded ended) return;
         foreach (var retry in _granted.Where(one => one.Slot == ended.Slot).ToList()) _granted.Remove(retry);
     }
@@ -114,11 +124,12 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     /// <summary>The datacenters in which the whole job would start at once; null if there are too
     /// few.</summary>
-    private static List<string>? RoomFor(Waiter waiter, Func<string, IdleCores> coresOf)
+    private List<string>? RoomFor(Waiter waiter, Func<string, IdleCores> coresOf)
     {
         var job = waiter.Job;
         var homes = job.Slots.Select(stay => stay?.Datacenter).ToList();
-        var room = job.Places.Where(name => coresOf(name).HasRoomFor(waiter, homes.Contains(name))).ToList();
+        var room = job.Places.Where(name => coresOf(name).HasRoomFor(waiter, homes.Contains(name))
+            && (homes.Contains(name) || !WasCrowded(job.Id, name))).ToList();
         if (room.Count < homes.Count) return null;
         var others = room.Where(name => !homes.Contains(name)).ToList();
         foreach (var home in homes.Where(home => home is null || !room.Contains(home)))
@@ -146,6 +157,9 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
             SizesOf(workers), [.. workers.Select(host => host.Place.Cores - used(host))], firsts, shared,
             World.Now);
     }
+
+    private bool WasCrowded(JobId job, string datacenter) =>
+        _crowdedAt.TryGetValue((job, datacenter), out var at) && World.Now - at < AskedAgainWithin;
 
     private List<SimHost> WorkersOf(string datacenter) =>
     [

@@ -13,7 +13,9 @@ public sealed class AllCheckersTests
             // These have no rule: they only record a run, for its page, planted bugs and monitors.
             .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents" or "PromiseWatcher"))
             // It needs an earlier cluster.
-            .Where(type => type.Name != "RebuildKeepsJobs");
+            .Where(type => type.Name != "RebuildKeepsJobs")
+            // It needs a world whose nodes take each message at once.
+            .Where(type => type.Name != "TrueGossip");
 
         Assert.Empty(checkers.Except(AllCheckers.Create().Select(checker => checker.GetType())));
     }
