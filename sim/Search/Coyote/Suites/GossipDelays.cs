@@ -66,6 +66,6 @@ internal static class GossipDelays
         [Probe.MemberSuspected, Probe.SuspicionContradicted, Probe.DebitOfOtherGateCounted])
     {
         Searches = [Resources, Cores],
-        SchedulesInCi = 50,
+        SchedulesInCi = 200,
     };
 }
