@@ -225,4 +225,6 @@ public interface ITrace
 
     /// <summary>An event that no node sees, as text.</summary>
     void OnNote(Instant at, string note);
+
+    void OnFailed(Instant at, string rule) => OnNote(at, $"FAILED {rule}");
 }

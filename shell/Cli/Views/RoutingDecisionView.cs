@@ -17,8 +17,9 @@ internal static class RoutingDecisionView
         .. Enum.GetValues<RoutingReason>().Select(one => (RoutingNames.Of(one), RoutingTexts.Of(one))),
         .. Enum.GetValues<SpilloverReason>()
             .Select(one => (SpilloverDecision.NameOf(one), RoutingTexts.Of(one))),
-        ("not_in_only", "it is not in the job's list"),
-        ("all_circuits_open", RoutingTexts.Of(new Exclusion("", ExclusionReason.AllCircuitsOpen, default))),
+        // The name of an exclusion does not tell why a datacenter is unhealthy.
+        .. Enum.GetValues<ExclusionReason>().Except([ExclusionReason.None, ExclusionReason.Unhealthy])
+            .Select(one => (Exclusion.NameOf(one), RoutingTexts.Of(new Exclusion("", one, default)))),
     ];
 
     public static void Draw(RoutingJson routing, DatacenterChoice places, CliContext context)

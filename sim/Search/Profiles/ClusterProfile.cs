@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
@@ -47,7 +48,13 @@ internal sealed record ClusterPlan(Plan Plan, DirectoryInfo? TlaTraces = null) :
         ? PlanRunner.Run(Plan, trace is null ? null : new TraceFile(trace))
         : TlaTraceFile.Run(Plan, TlaTraces);
 
-    public void Tell(FailureStory story) => PlanRunner.Run(Plan, story.Words);
+    public void Tell(FailureStory story)
+    {
+        var end = PlanRunner.Run(Plan, story.Words).Simulated;
+        var begun = Plan.Faults.Where(fault => fault.At <= end && fault.At < Plan.FaultsEnd);
+        foreach (var fault in begun.OrderBy(fault => fault.At))
+            story.ListFault(Instant.Zero + fault.At, PlanFile.Line(fault));
+    }
 
     public ShrunkWorld? Shrink(TimeSpan within)
     {

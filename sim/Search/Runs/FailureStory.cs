@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Sim.Search.Runs;
 public sealed partial class FailureStory
 {
     private const int StepsMax = 30;
+    private const int FaultsMax = 10;
     private const int FramesMax = 5;
     private const int LineMax = 220;
 
@@ -29,19 +30,21 @@ public sealed partial class FailureStory
 
     public void AddStep(string step)
     {
-        // Traces end with the broken rule, which is told first here.
-        if (step.Contains("FAILED ", StringComparison.Ordinal)) return;
         Reader?.Invoke(step);
-        _steps.Enqueue(step.Length <= LineMax ? step : $"{step[..LineMax]}...");
+        _steps.Enqueue(Clip(step));
         if (_steps.Count > StepsMax) _steps.Dequeue();
     }
 
     /// <summary>A step that is also told if it is not among the last ones.</summary>
     public void AddFault(Instant at, string fault)
     {
-        _faults.Add($"{StepWords.FormatTime(at)} {fault}");
+        ListFault(at, fault);
         AddStep(_faults[^1]);
     }
+
+    /// <summary>A fault that is no step.</summary>
+    public void ListFault(Instant at, string fault) =>
+        _faults.Add(Clip($"{StepWords.FormatTime(at)} {fault}"));
 
     /// <param name="command">Null if the caller cannot know it.</param>
     public void Write(TextWriter output, RunFailure failure, string? command)
@@ -49,7 +52,9 @@ public sealed partial class FailureStory
         Words.End();
         output.WriteLine($"broken: {failure.Message}");
         WriteList(null, ListFrames(failure.Detail));
-        WriteList("the faults:", _faults);
+        WriteList(
+            _faults.Count > FaultsMax ? $"the last {FaultsMax} of {_faults.Count} faults:" : "the faults:",
+            [.. _faults.TakeLast(FaultsMax)]);
         WriteList("the last steps:", _steps);
         if (command is not null) WriteList("to repeat it:", [command]);
 
@@ -59,6 +64,8 @@ public sealed partial class FailureStory
             foreach (var line in lines) output.WriteLine($"    {line}");
         }
     }
+
+    private static string Clip(string line) => line.Length <= LineMax ? line : $"{line[..LineMax]}...";
 
     /// <summary>Where a machine has thrown. The frames of the simulator would only hide that.</summary>
     private static List<string> ListFrames(string stack)
@@ -91,7 +98,9 @@ public sealed partial class FailureStory
                 return;
             }
 
-            take(_line.ToString().TrimEnd());
+            // A trace ends with the broken rule, which a story tells first.
+            var line = _line.ToString().TrimEnd();
+            if (!line.StartsWith("FAILED ", StringComparison.Ordinal)) take(line);
             _line.Clear();
         }
     }

@@ -30,7 +30,7 @@ public static class PlanRunner
         catch (CheckFailedException e)
         {
             failure = new RunFailure(e.Checker, e.Message, $"{e}");
-            trace?.OnNote(world.Now, $"FAILED {e.Message}");
+            trace?.OnFailed(world.Now, e.Message);
         }
 
         world.Checks.CountUses();

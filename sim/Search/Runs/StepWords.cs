@@ -30,6 +30,11 @@ internal sealed class StepWords(Action<string> say) : ITrace
 
     public void OnNote(Instant at, string note) => say($"{FormatTime(at)} {note}");
 
+    /// <summary>A story tells the broken rule before the steps.</summary>
+    public void OnFailed(Instant at, string rule)
+    {
+    }
+
     public void OnInput(SimHost host, NodeInput input) => _leftOut = $"{Describe(host, input)}, and throws";
 
     public void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)

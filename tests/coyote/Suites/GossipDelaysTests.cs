@@ -22,6 +22,9 @@ public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(out
     public void A_manager_that_is_silent_after_its_restart_is_found() => MonitorFinds(OldNews);
 
     [Fact]
+    public void A_gate_that_believes_a_late_heartbeat_is_found() => MonitorFinds(LateCores);
+
+    [Fact]
     public void A_copy_of_gossip_changes_nothing() =>
         EveryScheduleHolds(Copies);
 

@@ -75,7 +75,8 @@ internal sealed record ClusterProgram(
     public World CreateWorld(Plan plan, IEnumerable<Checker> rules, Stage stage)
     {
         var (watcher, told) = (new PromiseWatcher(stage.Rules.Promises!), new ToldEvents());
-        return new World(plan, Bug is null ? [watcher, .. rules] : [watcher, told], trace: stage.ClusterTrace)
+        if (Bug is not null) rules = rules.Where(rule => rule.Name == OnlyJudge).Prepend(told);
+        return new World(plan, [watcher, .. rules], trace: stage.ClusterTrace)
         {
             // Every gate is a replica.
             Topology = WorldNames.Configured(plan.Topology) with { ReplicasPerGroup = Math.Max(3, Gates) },

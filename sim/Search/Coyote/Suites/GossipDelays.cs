@@ -61,8 +61,14 @@ internal static class GossipDelays
                 ? gossip with { Views = [.. gossip.Views.Where(view => view.Version.Life == 1)] }
                 : effect);
 
+    public static readonly PlantedBug LateCores = PlantedBug.InMessages(
+        "the-last-heartbeat-to-arrive-wins", "true-gossip", Cores, new((to, sent) =>
+            sent is Message.ManagerHeartbeat beat
+                ? beat with { Version = beat.Version + to.Host.LocalNow.Nanoseconds }
+                : sent));
+
     public static readonly Suite Suite = new(
-        "gossip-delays", [Restart, Heartbeats, Copies], [Managers, Gates], [OldNews],
+        "gossip-delays", [Restart, Heartbeats, Copies], [Managers, Gates], [OldNews, LateCores],
         [Probe.MemberSuspected, Probe.SuspicionContradicted, Probe.DebitOfOtherGateCounted])
     {
         Searches = [Resources, Cores],

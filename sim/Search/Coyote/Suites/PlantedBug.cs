@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 
@@ -5,7 +6,7 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 
 /// <summary>A program with a bug that one monitor has to find. It needs no compiler, as a mutant
 /// does.</summary>
-/// <param name="Breaks">The monitor's name.</param>
+/// <param name="Breaks">The name of the monitor, or of a rule that only Coyote's suites have.</param>
 internal sealed record PlantedBug(string Name, string Breaks, TestProgram Program)
 {
     /// <inheritdoc cref="Small.Rules.Bug"/>
@@ -15,6 +16,9 @@ internal sealed record PlantedBug(string Name, string Breaks, TestProgram Progra
 
     public static PlantedBug InMessages(string name, string breaks, ClusterProgram program, MessageBug bug) =>
         Of(name, breaks, program with { Bug = bug });
+
+    public static PlantedBug InMessages(string name, string breaks, BoundedProgram program, MessageBug bug) =>
+        Of(name, breaks, program with { Cluster = program.Cluster with { Bug = bug, OnlyJudge = breaks } });
 
     private static PlantedBug Of(string name, string breaks, TestProgram program) =>
         new(name, breaks, program with { Name = $"{program.Name}, {name}", OnlyJudge = breaks });

@@ -21,7 +21,8 @@ public sealed class FailureStoryTests
 
         var lines = Write(story, Rule);
 
-        Assert.Equal(["broken: a-rule: it broke", "the last steps:"], lines[..2]);
+        Assert.Equal("broken: a-rule: it broke", lines[0]);
+        lines = lines[Array.IndexOf(lines, "the last steps:")..];
         Assert.Equal(["to repeat it:", "    the command"], lines[^2..]);
         Assert.InRange(lines.Length, 10, 34);
         Assert.Matches(step, string.Join('\n', lines));
@@ -35,6 +36,18 @@ public sealed class FailureStoryTests
         for (var step = 0; step < 100; step++) story.AddStep($"step {step}");
 
         Assert.Equal(["the faults:", "    0.000s a gate crashes"], Write(story, Rule)[1..3]);
+    }
+
+    [Fact]
+    public void A_seed_tells_its_last_faults()
+    {
+        var story = new FailureStory();
+        AllProfiles.Named("one-fault")!.Draw(1).Tell(story);
+
+        var lines = Write(story, Rule);
+
+        Assert.Equal("the faults:", lines[1]);
+        Assert.Matches("""^    \d+\.\d{3}s \{"fault":""", lines[2]);
     }
 
     [Fact]
