@@ -14,7 +14,14 @@ public sealed class Outbox<TEffect>
 
     public List<TEffect>.Enumerator GetEnumerator() => _effects.GetEnumerator();
 
-    public void Emit(TEffect effect) => _effects.Add(effect);
+    /// <summary>Sees each effect within the step. A test throws here to plant an internal error.</summary>
+    public Action<TEffect>? Emitting { get; set; }
+
+    public void Emit(TEffect effect)
+    {
+        Emitting?.Invoke(effect);
+        _effects.Add(effect);
+    }
 
     public void Clear() => _effects.Clear();
 }

@@ -26,6 +26,10 @@ public abstract partial record NodeInput
         /// <summary>The files of jobs on the node's disk.</summary>
         [Field(8)]
         public IReadOnlyList<FileId> Files { get; init; } = [];
+
+        /// <inheritdoc cref="NodeReport.Crashes"/>
+        [Field(9)]
+        public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
     }
 
     public sealed record Received(

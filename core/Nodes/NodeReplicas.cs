@@ -61,6 +61,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <inheritdoc cref="Message.ReplicaHeartbeat.Misses"/>
     public IReadOnlyList<string> Misses { get; set; } = [];
 
+    public OwnCrashes Crashes { get; } = new();
+
     public Instant NextDeadline => Instant.Sooner(_replicas.NextDeadline, _disk.NextDeadline);
 
     /// <summary>This node's replicas, one for each of its groups.</summary>
@@ -132,6 +134,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     public NodeVerdict Start(NodeInput.Started started, IReplicatedState state, Turn turn)
     {
         Boot = started.Boot;
+        Crashes.Start(started, turn.Now);
         Clock.Observe(started.Wall, turn.Now);
         var log = started.Recovered;
         var verdict = Step(
@@ -284,7 +287,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {
-        if (ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now), Misses) is { } carried)
+        var carried = ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now), Misses, Crashes.List(turn.Now));
+        if (carried is not null)
         {
             turn.Outbox.Emit(carried);
             return;

@@ -36,6 +36,7 @@ internal sealed class OwnReport(
         {
             Trouble = trouble,
             Release = release,
+            Crashes = replicas.Crashes.List(now),
             Certificate = membership.Certificate,
             CpuPermille = health?.CpuPermille,
             MemoryPermille = health?.MemoryPermille,

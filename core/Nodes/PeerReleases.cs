@@ -38,6 +38,9 @@ internal sealed partial class PeerReleases
     // The one that judges by counts and thresholds alone.
     private const int CountedVerdicts = 15;
 
+    // The one that ends a job after an internal error, and stores who cancelled and who shared a target.
+    private const int Emergencies = 16;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
@@ -70,6 +73,11 @@ internal sealed partial class PeerReleases
     /// <param name="ifUnheard">The answer for one that has told nothing.</param>
     public bool KnowLastingFaults(IEnumerable<NodeId> gates, bool ifUnheard) =>
         gates.All(gate => _minors.TryGetValue(gate, out var minor) ? minor >= LastingFaults : ifUnheard);
+
+    /// <summary>Whether the gates know the fields of protocol 4.16. One that was not heard yet counts as
+    /// new, because an emergency cannot wait for it.</summary>
+    public bool KnowEmergencies(IEnumerable<NodeId> gates) =>
+        gates.All(gate => _minors.GetValueOrDefault(gate, Emergencies) >= Emergencies);
 
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>

@@ -29,7 +29,9 @@ internal static class ReplicaTraffic
     };
 
     /// <summary>Translates a replica's effect for the host; null if the node handles it itself.</summary>
-    public static NodeEffect? EffectOf(ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses) =>
+    public static NodeEffect? EffectOf(
+        ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses,
+        IReadOnlyList<NodeCrash> crashes) =>
         effect switch
         {
             ReplicaEffect.Append append =>
@@ -46,6 +48,7 @@ internal static class ReplicaTraffic
                     IsDraining = heartbeat.IsDraining,
                     Lease = heartbeat.Lease,
                     Misses = misses,
+                    Crashes = crashes,
                     Minor = ProtocolVersion.Current.Minor,
                 },
                 Barrier.None),

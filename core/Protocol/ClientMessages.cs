@@ -69,7 +69,12 @@ public abstract partial record ClientRequest
         public JobFilter? Filter { get; init; }
     }
 
-    public sealed record CancelJob([Field(1)] JobId Job) : ClientRequest;
+    public sealed record CancelJob([Field(1)] JobId Job) : ClientRequest
+    {
+        /// <inheritdoc cref="JobStatus.CancelledBy"/>
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
+        public string? By { get; init; }
+    }
 
     /// <summary>Asks where a job would be sent. Submits nothing.</summary>
     /// <param name="CoresRequired">Needed at once, in each datacenter.</param>

@@ -79,6 +79,10 @@ public abstract partial record Message
         /// <summary>Whether it has no lease, although it has asked several times.</summary>
         [Field(11)]
         public bool MissesAnswers { get; init; }
+
+        /// <inheritdoc cref="NodeReport.Crashes"/>
+        [Field(12, CountMax = NodeCrash.CountMax)]
+        public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

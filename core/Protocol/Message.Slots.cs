@@ -277,5 +277,8 @@ public abstract partial record Message
         /// <summary>Which disks keep the datacenter's ledger from committing; null if none do.</summary>
         [Field(25, Max = NodeReport.NoteLengthMax, IsClipped = true)]
         public string? DiskTrouble { get; init; }
+
+        [Field(26, CountMax = RunningLoad.CountMax)]
+        public IReadOnlyList<RunningLoad> Loads { get; init; } = [];
     }
 }

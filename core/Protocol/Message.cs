@@ -58,6 +58,10 @@ public abstract partial record Message
         /// <summary>Datacenters whose leader a gate has not heard lately; none before 4.12.</summary>
         [Field(6, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax, IsClipped = true)]
         public IReadOnlyList<string> Misses { get; init; } = [];
+
+        /// <inheritdoc cref="NodeReport.Crashes"/>
+        [Field(7, CountMax = NodeCrash.CountMax)]
+        public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
     }
 
     /// <param name="Following">The groups in which the sender follows the receiver.</param>

@@ -4,7 +4,7 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 
-/// <summary>How a node is, for operators. No decision depends on it.</summary>
+/// <summary>How a node is, for operators. Only its crashes decide anything.</summary>
 [Encoded]
 public sealed partial record NodeReport(
     [Field(1)] NodeId Node, [Field(2)] NodeRole Role, [Field(3)] NodeState State)
@@ -71,12 +71,17 @@ public sealed partial record NodeReport(
     [Field(14)]
     public CertificateReport? Certificate { get; init; }
 
+    /// <summary>The internal errors that have stopped it lately, oldest first.</summary>
+    [Field(15, CountMax = NodeCrash.CountMax)]
+    public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
+
     /// <summary>What is left of the report when it is too old to believe.</summary>
     public NodeReport Outdated(NodeState state) => new(Node, Role, state)
     {
         Datacenter = Datacenter,
         Release = Release,
         Cores = Cores,
+        Crashes = state == NodeState.Silent ? Crashes : [],
         Age = Age,
         // Its end may be why the node is silent.
         Certificate = state == NodeState.Silent ? Certificate : null,

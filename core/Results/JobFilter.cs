@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Results;
@@ -10,7 +11,24 @@ public sealed partial record JobFilter(
     [Field(2)] JobState? State = null,
     [Field(3, Max = JobLimits.NameLengthMax)] string? Owner = null)
 {
-    public bool Matches(JobSummary job) => Matches(job.Name, job.State, job.Owner);
+    /// <summary>Whether only jobs count that have not ended. The two fields below need it.</summary>
+    [Field(4)]
+    public bool IsOpen { get; init; }
+
+    /// <summary>A host, with or without a port. Gates leave out the jobs that surely go elsewhere, and mark
+    /// those that go there with <see cref="JobSummary.IsOnTarget"/>.</summary>
+    [Field(5, Max = JobHosts.LengthMax)]
+    public string? Target { get; init; }
+
+    /// <summary>The last job of the page before.</summary>
+    [Field(6)]
+    public JobSummary? After { get; init; }
+
+    public bool Matches(JobSummary job) => Matches(job.Name, job.State, job.Owner)
+        && !(IsOpen && job.IsTerminal) && IsOnPage(job.Submitted, job.Id);
+
+    public bool IsOnPage(WallTime submitted, JobId job) =>
+        After is null || submitted < After.Submitted || (submitted == After.Submitted && job < After.Id);
 
     public bool Matches(string name, JobState state, string? owner) =>
         (Name is null || Name == name) && (State is null || State == state)

@@ -29,6 +29,13 @@ public sealed record JobStatus(
     /// <summary>Whether it was ended early because a threshold could no longer hold.</summary>
     public bool IsAborted { get; init; }
 
+    /// <summary>Who has cancelled the job: a token's name, or else an address. Null if it is not known.
+    /// </summary>
+    public string? CancelledBy { get; init; }
+
+    /// <summary>The jobs that have loaded one of its hosts at the same time.</summary>
+    public IReadOnlyList<OtherJob> SharedWith { get; init; } = [];
+
     /// <summary>The name of the token that submitted it; null without a token, and if an older release
     /// stored the job.</summary>
     public string? Owner { get; init; }
@@ -248,5 +255,25 @@ public sealed partial record JobSummary(
     [Field(8)]
     public bool IsHeld { get; init; }
 
+    /// <summary>Whether it surely goes to the <see cref="JobFilter.Target"/> that was asked for.</summary>
+    [Field(9)]
+    public bool IsOnTarget { get; init; }
+
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
+}
+
+/// <summary>A job that loads the same target as another one, at the same time.</summary>
+[Encoded]
+public sealed partial record OtherJob(
+    [Field(1)] JobId Id, [Field(2, Max = JobLimits.NameLengthMax)] string Name)
+{
+    /// <summary>How many a job keeps. The last one only shows that there were more.</summary>
+    public const int CountMax = 4;
+
+    public static IReadOnlyList<OtherJob> Merge(IEnumerable<OtherJob> known, IEnumerable<OtherJob> more) =>
+        known.Concat(more).DistinctBy(job => job.Id).Take(CountMax).ToArray();
+
+    public static string Describe(IReadOnlyList<OtherJob> jobs) => (jobs.Count == 1 ? "job " : "jobs ")
+        + string.Join(", ", jobs.Take(CountMax - 1).Select(job => $"{job.Id} '{job.Name}'"))
+        + (jobs.Count >= CountMax ? " and more" : "");
 }

@@ -62,6 +62,8 @@ public sealed class AcknowledgedJobs() : Checker(
                     $"{missing.Job} was acknowledged and is not found");
                 break;
             case ClientResponse.Jobs { Missing.Count: 0 } jobs when request is ClientRequest.ListJobs list:
+                // stop-holds judges the lists of open jobs.
+                if (list.Filter is { IsOpen: true }) break;
                 if (!list.LocalOnly && jobs.List.Count < list.Limit) IsWhole(jobs, askedAt);
                 break;
             default:

@@ -37,7 +37,7 @@ public static class AllCheckers
         new CutOffLoad(),
         new LatenciesOnce(),
         .. OfStatus(),
-        new TimelyStops(),
+        .. OfEmergencies(),
         new NoDispatchAfterEnd(),
         new NoStartAfterEnd(),
         new JobRouting(),
@@ -70,6 +70,9 @@ public static class AllCheckers
 
     private static Checker[] OfSubmissions() =>
         [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals()];
+
+    private static Checker[] OfEmergencies() =>
+        [new TimelyStops(), new StopHolds(), new ErrorContained(), new TrueSharing()];
 
     private static Checker[] OfStatus() => [new ProgressRises(), new TrueStatus(), new TrueDecisions()];
 

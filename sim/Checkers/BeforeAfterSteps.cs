@@ -80,7 +80,7 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
                 || job.Of("after").Any(process => process.ExitCode == 0),
             $"{job.Id} says that its after steps completed, and they did not");
         var hasBegun = job.Load.Any() || status.Before?.State == BeforeAfterState.Completed;
-        var isExcused = _givenUp.Contains(job.Id)
+        var isExcused = _givenUp.Contains(job.Id) || IsBroken(job.Id)
             || status.Slots.Any(slot => slot.IsLate || slot.LoadUntil >= status.Ended + WaitsFor);
         Require(after.State != BeforeAfterState.Skipped || !hasBegun || isExcused,
             $"{job.Id} ended without its after steps ({after.Reason}), and its load was about to end");

@@ -102,7 +102,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
     }
 
     /// <summary>A slot's results never change. New results after the job's end appear only if late results
-    /// are merged, or if the job was cancelled.</summary>
+    /// are merged, or if the job was cancelled or met an internal error.</summary>
     private void SameResults(
         JobId job,
         End end,
@@ -115,7 +115,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
             var digest = DigestOf(datacenter, outcome);
             if (end.Results.TryAdd(slot, digest))
             {
-                Require(!end.HasResults || IsMergingLate || end.State == JobState.Cancelled,
+                Require(!end.HasResults || IsMergingLate || end.State == JobState.Cancelled || IsBroken(job),
                     $"{who} results of slot {slot} of {job} that were not there at its end");
             }
 

@@ -85,11 +85,12 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
         }
     }
 
-    /// <summary><c>true-strain</c> and <c>broken-workers</c> judge what workloads do to a worker.</summary>
+    /// <summary><c>true-strain</c> and <c>broken-workers</c> judge what workloads do to a worker, and
+    /// <c>error-contained</c> judges crashes.</summary>
     private static List<NodeJson> BlamedIn(ClusterJson cluster) =>
     [
         .. cluster.Nodes!.Where(node => node.IsProblem && node.State != node.Certificate?.Problem)
-            .Where(node => node.State is not ("pressed" or "failing" or "overBudget")),
+            .Where(node => node.State is not ("pressed" or "failing" or "overBudget" or NodeJson.Crashed)),
     ];
 
     /// <summary>A cut between a gate and all managers of a datacenter is a problem, whichever gate is

@@ -2,6 +2,7 @@ using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Engine;
@@ -123,6 +124,11 @@ public sealed class CheckBoard
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
         foreach (var checker in _all) checker.OnAnswer(host, request, response, askedAt);
+    }
+
+    internal void OnStopped(MassCancelRun run)
+    {
+        foreach (var checker in _all) checker.OnStopped(run);
     }
 
     internal void OnStrayReply(SimHost host, long requestId, ClientResponse response) =>

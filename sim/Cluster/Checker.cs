@@ -8,6 +8,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.JobCodec;
+using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -206,6 +207,11 @@ public abstract class Checker(string name, CheckerViews views)
     {
     }
 
+    /// <summary>A stop of many jobs has returned.</summary>
+    public virtual void OnStopped(MassCancelRun run)
+    {
+    }
+
     /// <summary>Called every <see cref="CheckBoard.SampleEvery"/> events.</summary>
     public virtual void OnSample()
     {
@@ -238,6 +244,10 @@ public abstract class Checker(string name, CheckerViews views)
         host.Node is GateNode gate && (gate.Ledger.TryGet(job, out var found)
             ? found.IsEnded || found.IsCancelling
             : gate.Ledger.ArchiveOf(job.Group)?.ChangedOp > job.Op));
+
+    /// <summary>Whether a planted error in the job has stopped a node.</summary>
+    protected bool IsBroken(JobId job) =>
+        World.Hosts.Any(host => host.Errors.Crashes.Any(crash => crash.Job == job || crash.Root == job));
 
     private bool HasOnly(FaultFamily[] families) => World.Plan.Options.Families
         .Concat(World.Plan.Faults.Select(fault => fault.Family)).All(families.Contains);

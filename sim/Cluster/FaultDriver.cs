@@ -90,6 +90,9 @@ public sealed class FaultDriver
                 if (partition.OneWay) _world.Coverage.Sometimes(Probe.OneWayPartition);
                 ForEachWay(partition, _world.Network.Block);
                 break;
+            case PlannedFault.PlantedError error:
+                foreach (var host in _world.Hosts) host.Errors.Plant(error);
+                break;
             case PlannedFault.ConnectionLoss loss:
                 _world.Network.Reset(PlaceOf(loss.A), PlaceOf(loss.B));
                 break;

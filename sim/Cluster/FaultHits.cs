@@ -127,6 +127,7 @@ internal sealed class FaultHits(World world)
         PlannedFault.Crash { Point: not CrashPoint.Anywhere } crash => crash.Restart,
         PlannedFault.DiskError error => error.Restart,
         PlannedFault.WriteError error => error.Restart,
+        PlannedFault.PlantedError error => error.Restart,
         _ => null,
     };
 

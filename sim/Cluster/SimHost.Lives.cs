@@ -221,7 +221,11 @@ public sealed partial class SimHost
         _busyUntil = _world.Now;
         _world.Checks.OnStarted(this, recovered);
         var seed = Rng.Mix(_seed ^ ((ulong)Life << 16));
-        Post(new NodeInput.Started(recovered, seed, boot, Clock.WallAt(_world.Now)) { Files = Files.Kept });
+        Post(new NodeInput.Started(recovered, seed, boot, Clock.WallAt(_world.Now))
+        {
+            Files = Files.Kept,
+            Crashes = Errors.ReadReports(),
+        });
         _world.Processes.OnHostStarted(this);
         if (Place.Role == NodeRole.Client) _world.Clients.OnHostStarted(this);
     }

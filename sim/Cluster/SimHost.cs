@@ -80,6 +80,11 @@ public sealed partial class SimHost : ISimLogOwner
 
     public INode? Node => _node;
 
+    internal PlantedErrors Errors => field ??= new(_world, this, _outbox);
+
+    /// <summary>The input of a step that has not ended; null if there is none.</summary>
+    public NodeInput? UnfinishedInput { get; private set; }
+
     public DurabilityGate? Gate => _process?.Gate;
 
     public SimLog? Log => _log;
@@ -178,18 +183,27 @@ public sealed partial class SimHost : ISimLogOwner
         NodeVerdict verdict;
         try
         {
-            Stepping?.Invoke(input);
+            UnfinishedInput = input;
             _world.Trace?.OnInput(this, input);
-            if (IsOtherBuild && HasNewFields(input)) throw new UnreadableMessageException("an unknown field");
+            if (IsOtherBuild) OtherNode.RefuseNewFields(input);
             verdict = _process!.Step(input, LocalNow, _outbox);
+        }
+        catch (PlantedErrors.PlantedException error)
+        {
+            UnfinishedInput = null;
+            Errors.Record(error);
+            End(CrashExtent.Process, error.Fault.Restart);
+            return;
         }
         catch (UnreadableMessageException) when (input is NodeInput.Received received && HasNewerClients)
         {
+            UnfinishedInput = null;
             // A job uses what this build does not know. A real node closes the connection, too.
             _world.Network.Reset(Place.Index, _world.HostOf(received.From.Name).Place.Index);
             return;
         }
 
+        UnfinishedInput = null;
         _world.Checks.OnStep(this, input, verdict, _outbox);
         if (++_steps % _options.InvariantsEvery == 0) _node!.CheckInvariants();
         if (applied is not null) CrashIfArmedFor(CrashPoint.AfterApply, AppliedOps > applied);
@@ -205,11 +219,6 @@ public sealed partial class SimHost : ISimLogOwner
         if (_armed is { Point: >= CrashPoint.RetryGranted })
             CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node!, input, verdict, _outbox));
     }
-
-    // A real gate gets a job file, and refuses a field that it does not know.
-    private static bool HasNewFields(NodeInput input) =>
-        input is NodeInput.Received { Message: Message.ClientCall { Request: ClientRequest.SubmitJob job } }
-        && job.Spec.Workflows.Any(workflow => workflow.Iterations is not null);
 
     private bool HasNewerClients => _world.Plan.ClientBuild != _world.Plan.Build;
 
@@ -274,12 +283,7 @@ public sealed partial class SimHost : ISimLogOwner
     {
         var told = Files.Execute(order, IsDiskFull || Has(Defect.NoRoom));
         if (told is FileInput.PieceRead read && Strike<PlannedFault.ReadError>() is not null)
-        {
-            // Some disks report the error, and others return wrong bytes.
-            told = _seed % 2 == 0 || read.Piece is not { Length: > 0 } piece
-                ? read with { Piece = null }
-                : read with { Piece = new byte[piece.Length] };
-        }
+            told = SimJobFiles.Spoil(read, isReported: _seed % 2 == 0);
 
         // A real node carries out one order after the other.
         _filesIdleAt = Instant.Later(_filesIdleAt, _world.Now) + FileTime;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Decisions.CapacitySpillover;
 
@@ -109,8 +110,11 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
                 rooms.Find(room => room.Name == bids[next].Datacenter)?.Take(bids[next], now);
             rooms.RemoveAll(room => room.IsUsedUp);
             if (rooms.Count == 0) break;
-            var fitting = rooms.FindAll(room => room.Fits(waiting.Id, now));
-            if (fitting.Count > 0) moves.AddRange(ChooseMoves(waiting.Id, fitting, now));
+            JobScope.Run(waiting.Id, () =>
+            {
+                var fitting = rooms.FindAll(room => room.Fits(waiting.Id, now));
+                if (fitting.Count > 0) moves.AddRange(ChooseMoves(waiting.Id, fitting, now));
+            });
         }
 
         return moves;

@@ -107,9 +107,11 @@ public static class ClusterProblems
         var gone = cluster.Datacenters.Where(one => one.State == Gone).Select(one => one.Name).ToList();
         var troubled = nodes.Where(node => node.IsProblem && node != alone)
             .Where(node => node.Datacenter is null || !gone.Contains(node.Datacenter))
-            .Where(node => node.State != node.Certificate?.Problem);
+            .Where(node => node.State != node.Certificate?.Problem && node.State != NodeJson.Crashed);
         foreach (var same in troubled.GroupBy(node => (node.Role, node.State)))
             yield return Sentence("", $"{same.Key.Role}s", [.. same.Select(node => node.Id)], same.Key.State);
+        if (nodes.Where(node => node.Crashes is not null).ToList() is [_, ..] crashed)
+            yield return DescribeCrashes(crashed);
         var (groups, led) = GroupsOf(cluster);
         if (groups - led is var leaderless and > 0)
             yield return $"{leaderless} ledger {(leaderless == 1 ? "group has" : "groups have")} no leader";
@@ -122,6 +124,16 @@ public static class ClusterProblems
         }
     }
 
+    private static string DescribeCrashes(List<NodeJson> nodes)
+    {
+        var jobs = nodes.SelectMany(node => node.Crashes ?? []).Select(crash => crash.Job).OfType<JobId>()
+            .Distinct().Select(job => $"job {job}").ToList();
+        var more = jobs.Count > NamedMax ? $" and {jobs.Count - NamedMax} more" : "";
+        return Sentence("", "nodes", [.. nodes.Select(node => node.Id)], NodeJson.Crashed)
+            + (jobs.Count > 0 ? $" while driving {string.Join(", ", jobs.Take(NamedMax))}{more}" : "")
+            + ": the log names the crash report";
+    }
+
     private static string Sentence(string one, string many, IReadOnlyList<string> names, string state)
     {
         var (singular, plural) = state switch
@@ -129,6 +141,7 @@ public static class ClusterProblems
             NoLeader => ("has no leader", "have no leader"),
             NoWorkers => ("has no workers", "have no workers"),
             NodeJson.NoQuorum => ("reaches no quorum", "reach no quorum"),
+            NodeJson.Crashed => ("stopped at an internal error", "stopped at an internal error"),
             "diskFull" => ("has a full disk", "have a full disk"),
             NodeReport.DiskHangs => ("has a disk that hangs", "have a disk that hangs"),
             NodeReport.Failing => ("fails work that others can run", "fail work that others can run"),

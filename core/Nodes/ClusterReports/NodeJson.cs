@@ -17,6 +17,7 @@ public sealed record NodeJson(string Id, string Role, string State)
     public const string Unknown = "unknown";
 
     public const string NoQuorum = "noQuorum";
+    public const string Crashed = "crashed";
 
     // The states in the order in which nodes are listed.
     private static readonly ImmutableArray<NodeState> Problems =
@@ -56,20 +57,28 @@ public sealed record NodeJson(string Id, string Role, string State)
     /// <summary>Null without TLS, and if the node has not told it.</summary>
     public CertificateJson? Certificate { get; init; }
 
+    /// <summary>The internal errors that have stopped it lately, oldest first; null if none did.</summary>
+    public IReadOnlyList<NodeCrash>? Crashes { get; init; }
+
     /// <summary>Problems come first, and within a state gates, then managers, then workers.</summary>
     public static IReadOnlyList<NodeJson> ListOf(IEnumerable<NodeReport> reports) =>
     [
         .. reports.OrderBy(report => report.Trouble is null ? Order.IndexOf(report.State) : 0)
+            .ThenBy(report => report.Crashes.Count == 0)
             .ThenBy(report => report.Certificate is not { } held || CertificateJson.ProblemOf(held) is null)
             .ThenBy(report => report.Role)
             .ThenBy(report => report.Datacenter, StringComparer.Ordinal)
             // So that worker-2 comes before worker-10.
             .ThenBy(report => report.Node.Name.Length).ThenBy(report => report.Node)
-            .Select(Of).Select(WithCertificateState),
+            .Select(Of).Select(WithCrashState).Select(WithCertificateState),
     ];
 
     internal static string WordOf<T>(T value) where T : struct, Enum =>
         JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
+
+    private static NodeJson WithCrashState(NodeJson node) => node is { State: "up", Crashes: [.., var last] }
+        ? node with { State = Crashed, IsProblem = true, Note = $"it runs again after {last.Error}" }
+        : node;
 
     // Every other state is more urgent. The cluster's problems name the certificate in any case.
     private static NodeJson WithCertificateState(NodeJson node) =>
@@ -85,6 +94,7 @@ public sealed record NodeJson(string Id, string Role, string State)
             Version = report.Release
                 ?? (report.State == NodeState.Silent || report.Age is null ? null : Older),
             Leads = report.Leads,
+            Crashes = report.Crashes.Count > 0 ? report.Crashes : null,
             Certificate = report.Certificate is { } held ? CertificateJson.Of(held) : null,
             Cores = report.Cores,
             CoresUsed = report.CoresUsed,

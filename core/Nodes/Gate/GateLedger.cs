@@ -1,5 +1,6 @@
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Gate.Requests;
 using Hyperscale.Det.Nodes.Gate.Slots;
@@ -100,7 +101,7 @@ internal sealed class GateLedger(
 
     private void Follow(LogEntry entry, AppliedEntry applied, Turn turn)
     {
-        if (replicas.Leads(entry.Group)) ActOn(applied, turn);
+        if (replicas.Leads(entry.Group)) JobScope.Run(applied.Job, () => ActOn(applied, turn));
         else if (ends.IsFirstToApply(entry)) ends.Tell(applied, turn);
     }
 

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
@@ -20,15 +21,20 @@ public sealed partial class GateNode : IServingNode
         var jobs = LedGroups.Where(group => HasLease(group, now)).SelectMany(Ledger.In)
             .Where(job => job.State != JobState.Accepted && !(wall - job.Ended >= ShownLoads.Linger))
             .Where(job => job.Parent is null && job.Spec.Workflows.Any(workflow => workflow.MakesLoad))
+            .Where(job => !_slots.Broken.Has(job))
             .ToLookup(job => job.IsEnded);
         var shown = jobs[false].Concat(jobs[true].Reverse()).Take(ShownLoads.JobsMax).ToList();
         return new(
-            wall, [.. shown.Select(job => _slots.Works.GetGauges(job, now))],
+            wall, [.. shown.Select(job => JobScope.Run(job.Id, () => _slots.Works.GetGauges(job, now)))],
             jobs.Sum(same => same.Count()) - shown.Count);
     }
 
     /// <summary>What the managers have told about themselves and their workers.</summary>
     public IEnumerable<NodeReport> HeardNodes(Instant now) => _board.Nodes(_routing.SilenceMax, now);
+
+    /// <summary>The recent crashes of this gate, and of all managers and workers.</summary>
+    public IReadOnlyList<NodeCrash> ListCrashes(Instant now) =>
+        [.. _replicas.Crashes.List(now), .. HeardNodes(now).SelectMany(node => node.Crashes)];
 
     /// <inheritdoc/>
     public bool DiskHangs => _replicas.DiskHangs;

@@ -70,17 +70,18 @@ public sealed partial class GateNode : IReplicaNode
         _files = new GateFiles(id, topology, config, Ledger, _load);
         var (works, deadlines) = (_slots.Works, _slots.Deadlines);
         var statuses = new JobStatuses(
-            Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing);
+            Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing, _slots.Targets);
         var placement = new JobPlacement(config, _releases, _slots.Eligibility, _routing);
         _submissions = new GateSubmissions(
             id, topology, config, Ledger, _replicas, _load, _forwarding, _files.OfJobs,
             placement, statuses);
         _ofJobs = new JobRequests(
             topology, config, Ledger, _replicas, _load, _forwarding, works, deadlines, statuses,
-            new JobExplanations(works, deadlines, statuses, _board, _routing), _archive, _releases);
+            new JobExplanations(works, deadlines, statuses, _board, _routing), _archive, _releases,
+            _slots.Broken);
         var ofCluster = new ClusterRequests(
             id, topology, Ledger, _replicas, _load, _forwarding, _routing, placement, _board, _drain, _reach,
-            new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain));
+            new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain), _slots.Targets);
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
         var ends = new JobEnds(id, topology, Ledger, _replicas, _routing);
@@ -162,7 +163,9 @@ public sealed partial class GateNode : IReplicaNode
         var verdict = input switch
         {
             NodeInput.Started started => OnStarted(started, turn),
-            NodeInput.Received received => OnReceived(received.From, received.Message, turn),
+            NodeInput.Received(var from, var message) => JobScope.Run(
+                Subjects.FindSlot(message)?.Job,
+                () => _slots.Broken.Intercept(from, message, turn) ?? OnReceived(from, message, turn)),
             NodeInput.Tick tick => OnTick(tick, turn),
             NodeInput.Durable durable => _replicas.OnDurable(durable, turn),
             NodeInput.SnapshotDurable => _replicas.OnSnapshotDurable(),
@@ -210,6 +213,7 @@ public sealed partial class GateNode : IReplicaNode
     private NodeVerdict OnStarted(NodeInput.Started started, Turn turn)
     {
         Invariant.Holds(_replicas.Boot == default && Ledger.Count == 0);
+        _slots.Broken.OnTold(Id, started.Crashes, turn.Now);
         _submissions.Start(started.Seed);
         _forwarding.Start(started.Seed, started.Boot);
         if (_replicas.Start(started, _ledger, turn) != NodeVerdict.Accepted) return NodeVerdict.Refused;
@@ -225,6 +229,7 @@ public sealed partial class GateNode : IReplicaNode
     {
         _replicas.Clock.Observe(tick.Wall, turn.Now);
         _membership.Tick(turn);
+        _slots.Broken.ForgetOld(turn.Now);
         _reach.Tick(turn);
         _replicas.Tick(turn);
         _files.Tick(turn);
@@ -239,6 +244,7 @@ public sealed partial class GateNode : IReplicaNode
 
         _releases.Hear(from, heartbeat.Minor);
         _reach.OnHeartbeat(from, heartbeat, turn.Now);
+        _slots.Broken.OnTold(from, heartbeat.Crashes, turn.Now);
         return verdict;
     }
 
@@ -254,7 +260,7 @@ public sealed partial class GateNode : IReplicaNode
     {
         var verdict = _routing.OnHeartbeat(from, heartbeat, turn);
         if (verdict != NodeVerdict.Accepted) return verdict;
-        if (heartbeat.IsPrimary) _slots.OnLeaderHeard(heartbeat.Datacenter, turn);
+        _slots.OnManagerHeard(heartbeat, turn);
         _releases.Hear(from, heartbeat.Minor);
         return verdict;
     }

@@ -103,6 +103,7 @@ internal sealed partial class AttemptDispatch(
             latencies.Take(progressed.Attempt, track.Stats, progressed.Stats, progressed.Origins);
         (track.Revision, track.Stats) = (progressed.Revision, progressed.Stats);
         (track.ReportedAt, track.IsUnsaved) = (context.Now, true);
+        if (progressed.Origins.Count > 0) track.Origins = progressed.Origins;
         tracks.Unheard.Remove(progressed.Attempt);
         var parts = context.Ledger.SpecOf(progressed.Attempt).Part.Count;
         if (context.Now - track.SavedAt >= ProgressPace.SavingIntervalOf(parts))
@@ -228,7 +229,9 @@ internal sealed partial class AttemptDispatch(
     }
 
     /// <summary>Sends the start or stop that the worker has not answered.</summary>
-    public void Send(AttemptKey attempt)
+    public void Send(AttemptKey attempt) => JobScope.Run(attempt.Slot.Job, () => SendCommand(attempt));
+
+    private void SendCommand(AttemptKey attempt)
     {
         if (_ending.ContainsKey(attempt) || !context.Ledger.IsLive(attempt) || !NeedsSending(attempt)) return;
         var workflow = context.Ledger[attempt];
@@ -333,7 +336,7 @@ internal sealed partial class AttemptDispatch(
         {
             IsUntouched = !track.IsTouched,
         };
-        return ProposeEnd(attempt, outcome, isAwaited: false);
+        return JobScope.Run(attempt.Slot.Job, () => ProposeEnd(attempt, outcome, isAwaited: false));
     }
 
     private void Save(AttemptKey attempt, AttemptTrack track)

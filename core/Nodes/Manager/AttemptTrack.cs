@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class AttemptTrack
 {
+    [NotInFingerprint("follows from the workflow")]
+    private List<string?>? _hosts;
+
     // A process that a signal ends has this exit code plus the signal's number.
     private const int SignalExitCode = 128;
 
@@ -37,6 +40,12 @@ internal sealed partial class AttemptTrack
     public Instant? KnownAt { get; set; }
 
     public AttemptStats Stats { get; set; } = AttemptStats.None;
+
+    /// <summary>Where its script has said that its requests go.</summary>
+    public IReadOnlyList<StepOrigin> Origins { get; set; } = [];
+
+    public IReadOnlyList<string?> ListHosts(WorkflowSpec workflow) =>
+        _hosts ??= [.. JobHosts.List(workflow).Distinct(StringComparer.Ordinal)];
 
     /// <summary>Its workload did not start before.</summary>
     public required Instant StartedAt { get; init; }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Manager;
@@ -14,6 +15,16 @@ internal sealed partial class AttemptTracks(DispatchContext context)
 
     /// <summary>The attempts of an earlier primary whose numbers this one has never heard.</summary>
     public SortedKeys<AttemptKey> Unheard { get; } = [];
+
+    /// <summary>The hosts that live attempts send load to, with repeats.</summary>
+    public IEnumerable<RunningLoad> ListLoads() =>
+        from live in All
+        let workflow = context.Ledger.SpecOf(live.Key)
+        where workflow is { MakesLoad: true, IsOnce: false }
+        let job = new OtherJob(live.Key.Slot.Job, context.Ledger[live.Key.Slot].Spec.Name)
+        from host in live.Value.Origins.Select(one => JobHosts.Find(one.Origin))
+            .Concat(live.Value.ListHosts(workflow)).OfType<string>()
+        select new RunningLoad(job, host);
 
     /// <summary>Whether the gates have a bound for the attempt, if they answered the question of that time.
     /// </summary>

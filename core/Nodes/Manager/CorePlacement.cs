@@ -99,7 +99,8 @@ internal sealed partial class CorePlacement(
             var part = context.Ledger.SpecOf(ready.Key).Part;
             // The first part of a workflow starts the others with it.
             if (ready.Attempt == 1 && part.Index > 0) continue;
-            yield return new CoreAsk(ready.Key, [starts.NeedOf(ready.Key)])
+            var need = JobScope.Run(ready.Slot.Job, () => starts.NeedOf(ready.Key));
+            yield return new CoreAsk(ready.Key, [need])
             {
                 PartOf = ready.Attempt > 1 && part.Count > 1 ? ready.Key.Workflow - part.Index : null,
             };
@@ -109,10 +110,10 @@ internal sealed partial class CorePlacement(
             if (!_held.ContainsKey(slot.Key)) yield return AskOf(slot);
     }
 
-    public CoreAsk AskOf(SlotRecord slot) => new(
+    public CoreAsk AskOf(SlotRecord slot) => JobScope.Run(slot.Key.Job, () => new CoreAsk(
         new AttemptKey(slot.Key, 0, 0),
         [.. FreeCores.BeginningOf(slot.Needs, workers.Sizes).Select(one => starts.Steer(slot, one))],
-        OthersAt(slot));
+        OthersAt(slot)));
 
     public BusyCores Busy() => new(Active().Select(one => CoreUse.Of(one.Work, one.Length, context.Now)));
 
@@ -220,7 +221,8 @@ internal sealed partial class CorePlacement(
         foreach (var parts in seats.GroupBy(seat => seat.Need.Workflow))
         {
             if (_isDue) return;
-            _isDue = !starts.Place(new AttemptKey(slot, parts.Key, attempt), parts.Select(p => p.Worker));
+            var key = new AttemptKey(slot, parts.Key, attempt);
+            _isDue = !JobScope.Run(slot.Job, () => starts.Place(key, parts.Select(part => part.Worker)));
         }
     }
 }

@@ -39,6 +39,8 @@ internal sealed partial class DispatchPrimary
     private readonly ProgressReports _reports;
     private readonly SlotCommands _slots;
     private readonly DispatchKeys _keys;
+    [NotInFingerprint("the node covers it")]
+    private readonly ManagerHeartbeat _heartbeats;
 
     /// <param name="rng">For the backoff of retries.</param>
     /// <param name="nextRevision">Numbers the reports of progress.</param>
@@ -46,6 +48,7 @@ internal sealed partial class DispatchPrimary
         DispatchContext context, ManagerHeartbeat heartbeats, Rng rng, Func<long> nextRevision)
     {
         Context = context;
+        _heartbeats = heartbeats;
         _starts = new ProposedStarts(context, _workers);
         _pauses = new Pauses(context);
         _tracks = new AttemptTracks(context);
@@ -120,12 +123,12 @@ internal sealed partial class DispatchPrimary
         _slots.ExpireDue();
         _retries.Tick();
         while (_starts.Failures.TryEndWait()) _placement.SetDue();
-        while (_pauses.TryTakeEnded(out var slot)) OnPauseEnded(slot);
+        while (_pauses.TryTakeEnded(out var slot)) JobScope.Run(slot.Job, () => OnPauseEnded(slot));
         _contacts.AskDue();
         while (_contacts.TryTakeAbandoned(out var slot))
             _slots.Stop(slot, CauseTexts.DescribeNoGate(Context.Datacenter), CancelCause.NoGate);
         _outcomes.SendDue();
-        while (_progress.TryTake(out var slot)) _reports.Send(slot);
+        while (_progress.TryTake(out var slot)) JobScope.Run(slot.Job, () => _reports.Send(slot));
     }
 
     /// <summary>Handles a command with a current fence.</summary>
@@ -189,6 +192,7 @@ internal sealed partial class DispatchPrimary
             default: throw new UnreachableException($"unhandled {command}");
         }
 
+        if (verdict == DispatchVerdict.Accepted && ChangesLoads(command)) _heartbeats.SendNews(Context.Now);
         if (LetsWorkBegin(command, verdict)) _placement.SetDue();
         if (ReadiedBy(command) is { } slot) _placement.Follow(slot, _contacts.WantedUntil(slot));
     }
@@ -215,6 +219,7 @@ internal sealed partial class DispatchPrimary
             _workers.Count, _workers.CoresTotal, free.Sum(), _workers.LargestCores, _waits.Queued)
         {
             Held = kept,
+            Loads = [.. _tracks.ListLoads().Distinct().Take(RunningLoad.CountMax)],
             DiskTrouble = Context.DiskTrouble,
             Offered = [.. _placement.Offered().Take(CoreBid.CountMax)],
             LargestFree = free.DefaultIfEmpty(0).Max(),
@@ -253,6 +258,13 @@ internal sealed partial class DispatchPrimary
         if (verdict == NodeVerdict.Accepted) _attempts.Compare(from, heartbeat);
         return verdict;
     }
+
+    private bool ChangesLoads(DispatchCommand command) => command switch
+    {
+        DispatchCommand.AttemptStarted started => Context.Ledger.SpecOf(started.Attempt).MakesLoad,
+        DispatchCommand.AttemptEnded ended => Context.Ledger.SpecOf(ended.Attempt).MakesLoad,
+        _ => false,
+    };
 
     /// <summary>Whether waiting work may begin after the entry.</summary>
     private static bool LetsWorkBegin(DispatchCommand command, DispatchVerdict verdict) => command switch

@@ -58,12 +58,15 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
     /// <summary>Something that routing depends on has changed.</summary>
     public void SendSoon(Instant now) => SendBy(now + Soon);
 
+    /// <summary>Something has changed that changes all the time in a busy datacenter.</summary>
+    public void SendNews(Instant now) => SendBy(Instant.Later(now + Soon, _tellFreeFrom));
+
     /// <summary>Sends a heartbeat early when the last free core is taken, or when cores become free. Jobs may
     /// be waiting elsewhere.</summary>
     public void NoteFreeCores(int free, Instant now)
     {
         if (free == 0 != (_toldFree == 0)) SendSoon(now);
-        else if (free > _toldFree) SendBy(Instant.Later(now + Soon, _tellFreeFrom));
+        else if (free > _toldFree) SendNews(now);
         // Gates count what they send here as taken, so cores that come back are news to them.
         _toldFree = Math.Min(_toldFree, free);
     }

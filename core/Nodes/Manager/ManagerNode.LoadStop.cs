@@ -13,7 +13,9 @@ public sealed partial class ManagerNode
 
     private NodeVerdict OnLoadStop(long requestId)
     {
-        var running = Ledger.Slots.Where(slot => slot is { IsStarted: true, Outcome: null }).ToList();
+        // Waiting slots go first, or they would get the cores. The after steps of a job are no load.
+        var running = Ledger.Reserved.Reverse().Where(slot => !slot.Spec.Workflows[0].IsAfter)
+            .Concat(Ledger.Slots.Where(slot => slot is { IsStarted: true, Outcome: null })).ToList();
         var reason = LoadStop.ReasonOn(Id);
         foreach (var slot in running.Where(slot => slot.CancelReason is null).Select(slot => slot.Key))
         {

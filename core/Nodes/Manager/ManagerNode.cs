@@ -5,6 +5,7 @@ using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 
@@ -35,6 +36,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private readonly ManagerReach _reach;
     [NotInFingerprint("has no state")]
     private readonly OwnReport _report;
+    private readonly BrokenSlots _broken;
     private readonly NodeFiles _files;
     private readonly NodeDrain _drain = new();
     private readonly PeerReleases _releases = new();
@@ -70,6 +72,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _heartbeat = new ManagerHeartbeat(id, topology.Gates, config.HeartbeatInterval);
         _roster = new WorkerRoster(config);
         _reach = new ManagerReach(config);
+        _broken = new BrokenSlots(id, _replicas);
         _report = new OwnReport(id, NodeRole.Manager, config.Release, _replicas, _membership, _drain);
         _files = new NodeFiles(config.Files, topology.Gates, () => NeededFiles, (_, _) => { });
     }
@@ -137,7 +140,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         var verdict = input switch
         {
             NodeInput.Started started => OnStarted(started),
-            NodeInput.Received received => OnReceived(received.From, received.Message),
+            NodeInput.Received(var from, var message) =>
+                JobScope.Run(Subjects.FindSlot(message)?.Job, () => OnReceived(from, message)),
             NodeInput.Tick tick => OnTick(tick.Wall),
             NodeInput.Durable durable => _replicas.OnDurable(durable, _turn),
             NodeInput.SnapshotDurable => _replicas.OnSnapshotDurable(),
@@ -155,6 +159,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             _ => throw new UnreachableException($"unhandled {input}"),
         };
         _replicas.Settle(this, _turn);
+        if (_primary is null && _replicas.Leads(DispatchGroup)) BeginToServe(_turn);
         _primary?.Place();
         _replicas.Settle(this, _turn);
         _primary?.AnswerReservations();
@@ -232,6 +237,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         if (verdict == NodeVerdict.Unknown || message is not Message.ReplicaHeartbeat heartbeat)
             return verdict;
         _releases.Hear(from, heartbeat.Minor);
+        _broken.OnTold(from, heartbeat.Crashes);
         NoteHeard(from);
         return verdict;
     }
@@ -250,6 +256,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
 
         // No answer: the gate may have sent a newer command, and would take this refusal for its answer.
         if (command.Fence < Ledger.FenceOf(command.Slot.Job)) return NodeVerdict.Stale;
+        if (_broken.Refuses(command, _turn.Now)) return NodeVerdict.Refused;
         return _primary.OnSlotCommand(from, command);
     }
 
@@ -359,13 +366,16 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         }
 
         var verdict = Ledger.Apply(entry.Stamp, command);
-        _primary?.OnApplied(command, entry.Stamp, verdict);
+        JobScope.Run(command.FindSlot()?.Job, () => _primary?.OnApplied(command, entry.Stamp, verdict));
         return null;
     }
 
+    void IReplicatedState.Lead(int group, Turn turn) => BeginToServe(turn);
+
     /// <summary>Begins to serve the gates and workers of the datacenter.</summary>
-    void IReplicatedState.Lead(int group, Turn turn)
+    private void BeginToServe(Turn turn)
     {
+        if (!_broken.TryEndAll(Ledger, turn)) return;
         var context = new DispatchContext(Id, _replicas, _releases)
         {
             Datacenter = _datacenter,

@@ -68,7 +68,7 @@ internal sealed partial class ManagerRetries(
             case RetryEffect.Ask(var counted, var isFirst):
                 // Until now, the status said that it backs off.
                 if (isFirst) progress.Mark(counted.Slot);
-                Ask(counted);
+                JobScope.Run(counted.Slot.Job, () => Ask(counted));
                 return true;
             case RetryEffect.ProposeGrant(var next, var cause, var isCounted):
                 return TryPropose(next, new DispatchCommand.RetryGranted(next, cause, isCounted));

@@ -32,15 +32,16 @@ internal sealed partial class ReservationAnswers(
     /// <summary>Sends all answers of the step.</summary>
     public void Send()
     {
-        foreach (var (key, gate) in _unanswered)
-        {
-            if (context.Ledger.Find(key) is not { } slot) continue;
-            var (wait, ahead) = waits.WaitOf(slot);
-            if (wait == Duration.Zero) _toldHeld.Add(key);
-            else _toldHeld.Remove(key);
-            context.Send(gate, new Message.SlotReserved(key, wait) { Ahead = ahead });
-        }
-
+        foreach (var (key, gate) in _unanswered) JobScope.Run(key.Job, () => Send(key, gate));
         _unanswered.Clear();
+    }
+
+    private void Send(SlotKey key, NodeId gate)
+    {
+        if (context.Ledger.Find(key) is not { } slot) return;
+        var (wait, ahead) = waits.WaitOf(slot);
+        if (wait == Duration.Zero) _toldHeld.Add(key);
+        else _toldHeld.Remove(key);
+        context.Send(gate, new Message.SlotReserved(key, wait) { Ahead = ahead });
     }
 }

@@ -115,7 +115,7 @@ internal sealed partial class SlotContacts(
     {
         if (context.Now < AsksAt) return;
         for (var asked = 0; asked < AsksPerStepMax && _askAt.TryPop(context.Now, out var slot); asked++)
-            Ask(slot);
+            JobScope.Run(slot.Job, () => Ask(slot));
         if (_askAt.NextDeadline <= context.Now) _asksFrom = context.Now + AskPause;
     }
 

@@ -69,7 +69,10 @@ internal sealed partial class SlotOutcomes(
     public void SendDue()
     {
         while (_sendAt.TryPop(context.Now, out var key))
-            Send(key, context.Topology.ReplicasOfGroup(key.Job.Group), context.Config.ResendInterval * 4);
+        {
+            var gates = context.Topology.ReplicasOfGroup(key.Job.Group);
+            JobScope.Run(key.Job, () => Send(key, gates, context.Config.ResendInterval * 4));
+        }
     }
 
     /// <summary>A gate has the outcome on disk, so the ledger may forget the slot.</summary>

@@ -10,6 +10,9 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class WorkerRoster(ManagerConfig config)
 {
+    // Of each worker, so that the report on all workers fits into a message.
+    private const int CrashesMax = 4;
+
     /// <summary>How long a worker is listed after its last heartbeat. Workers are in no topology, so nobody
     /// knows whether it should come back.</summary>
     public static readonly Duration ListedFor = Duration.FromMinutes(10);
@@ -25,6 +28,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         var report = new NodeReport(worker, NodeRole.Worker, StateOf(heartbeat))
         {
             Release = heartbeat.Release,
+            Crashes = [.. heartbeat.Crashes.TakeLast(CrashesMax)],
             Certificate = heartbeat.Certificate,
             Cores = heartbeat.Cores,
             CpuPermille = used is null ? null : HealthRecord.Permille(used.CpuPressure),
@@ -32,6 +36,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
             Note = heartbeat.Draining ?? used?.OverBudget,
         };
         if (!isKnown || IsSilent(known.At, now) || known.Report.State != report.State) _listAt = now;
+        else if (report.Crashes.Count > 0) _listAt = now;
         _heard[worker] = (report, now);
     }
 
@@ -57,7 +62,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
             Workers =
             [
                 .. workers.OrderBy(
-                    worker => worker is { State: NodeState.Up or NodeState.Stopped, Note: null })
+                    worker => worker is { State: NodeState.Up or NodeState.Stopped, Note: null, Crashes: [] })
                     .Take(ManagerReport.WorkersMax),
             ],
         };

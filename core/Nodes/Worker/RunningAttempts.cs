@@ -120,7 +120,10 @@ internal sealed partial class RunningAttempts(
         _memoryBytes = sampled.Node?.MemoryTotalBytes ?? _memoryBytes;
         // A workload may have ended since the measurement.
         foreach (var (attempt, reading) in sampled.Workloads)
-            Find(attempt)?.OnSampled(new GuardInput.Sampled(reading, memoryTotalBytes), turn);
+        {
+            var input = new GuardInput.Sampled(reading, memoryTotalBytes);
+            JobScope.Run(attempt.Slot.Job, () => Find(attempt)?.OnSampled(input, turn));
+        }
     }
 
     public void OnLeaseExpired(Turn turn)
@@ -188,15 +191,18 @@ internal sealed partial class RunningAttempts(
         while (_stopAt.TryPop(turn.Now, out var attempt))
         {
             var workload = _workloads[attempt];
-            if (workload.StartedAt is null) EndWithoutFiles(workload, turn);
-            else workload.OnStopDue(turn);
+            JobScope.Run(attempt.Slot.Job, () =>
+            {
+                if (workload.StartedAt is null) EndWithoutFiles(workload, turn);
+                else workload.OnStopDue(turn);
+            });
         }
     }
 
     public void SendDueProgress(Turn turn)
     {
         while (lease.TryTakeReport(_progressAt, turn.Now, out var due))
-            turn.Send(lease.Manager, _workloads[due].Report(turn.Now));
+            JobScope.Run(due.Slot.Job, () => turn.Send(lease.Manager, _workloads[due].Report(turn.Now)));
     }
 
     public void CheckInvariants()
@@ -220,7 +226,7 @@ internal sealed partial class RunningAttempts(
         if (workload.MayMove && Instant.Sooner(workload.AbandonedAt, lease.Until) <= turn.Now) return;
         Invariant.Holds(lease.IsHeld);
         turn.Tell(new TelemetryEvent.AttemptStarted(workload.Attempt, worker));
-        workload.Run(turn);
+        JobScope.Run(workload.Attempt.Slot.Job, () => workload.Run(turn));
     }
 
     private void EndWithoutFiles(Workload workload, Turn turn)

@@ -21,6 +21,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     private readonly WorkerBudget _budget;
     private readonly NodeFiles _files;
     private readonly NodeDrain _drain = new();
+    private readonly OwnCrashes _crashes = new();
     private bool _isStopping;
     private CertificateReport? _certificate;
 
@@ -83,7 +84,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     {
         _steppedAt = now;
         var turn = new Turn(now, outbox);
-        var verdict = input switch
+        var verdict = JobScope.Run(Subjects.FindJob(input), () => input switch
         {
             NodeInput.Started started => OnStarted(started, turn),
             NodeInput.Received received => OnReceived(received.From, received.Message, turn),
@@ -102,7 +103,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             NodeInput.Durable or NodeInput.SnapshotDurable or NodeInput.DiskSpaceChanged =>
                 NodeVerdict.Misdirected,
             _ => throw new UnreachableException($"unhandled {input}"),
-        };
+        });
         if (_lease.TryExpire(now)) _running.OnLeaseExpired(turn);
         if (_drain.Settle(RestOfWork, turn)) Heartbeat(turn);
         return verdict;
@@ -123,6 +124,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     private NodeVerdict OnStarted(NodeInput.Started started, Turn turn)
     {
         _lease.Start(Id, started);
+        _crashes.Start(started, turn.Now);
         Heartbeat(turn);
         _files.Start(started, turn);
         return NodeVerdict.Accepted;
@@ -218,6 +220,7 @@ public sealed partial class WorkerNode : INode, IServingNode
         var (boot, fence) = (_lease.Boot, _lease.Fence);
         if (start.Boot != boot) return $"{Id} restarted: the start is for boot {start.Boot}, not {boot}";
         if (start.Fence < fence) return $"{Id} obeys a newer manager: fence {fence}, not {start.Fence}";
+        if (_crashes.Has(start.Attempt.Slot.Job, now)) return NodeCrash.DescribeFailure(Id);
         if (_isStopping) return $"{Id} is shutting down";
         if (_drain.IsDraining) return $"{Id} drains";
         if (!_lease.IsHeld || _lease.Until <= now) return $"{Id} has no lease";
@@ -328,6 +331,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             Resources = _budget.IsKnown ? CreateReport() : null,
             Draining = _drain.Told,
             Release = _config.Release,
+            Crashes = _crashes.List(turn.Now),
             Certificate = _certificate,
             Fence = _lease.Fence,
             MissesAnswers = _lease.MissesAnswers,

@@ -41,12 +41,15 @@ public static partial class JobFields
         if (status.NeedsProof) writer.Flag(23, true);
         foreach (var note in status.Decisions) writer.Nested(24, note, DecisionNote.Write);
         if (status.JudgesByCounts) writer.Flag(25, true);
+        if (status.CancelledBy is { } by) writer.Text(26, JobLimits.Clip(by));
+        foreach (var other in status.SharedWith) writer.Nested(27, other, OtherJob.Write);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
     {
         var (slots, slo) = (new List<SlotStatus>(), new List<string>());
         var notes = new List<DecisionNote>();
+        var others = new List<OtherJob>();
         var job = new JobStatus(default, null!, JobState.Accepted, "", 0, default, null, slots) { Slo = slo };
         WallTime? since = null;
         while (reader.Next(out var field))
@@ -56,6 +59,7 @@ public static partial class JobFields
             // The note on retries comes beside the stored ones.
             else if (field == 24)
                 reader.Element("decisions", notes, DecisionNote.ToldMax, DecisionNote.Read);
+            else if (field == 27) reader.Element("sharedWith", others, OtherJob.CountMax, OtherJob.Read);
             else if (field != 10) job = WithField(ref reader, field, job);
             else if (reader.HasRoom("slo", slo.Count, JobLimits.RoutingLinesMax))
                 slo.Add(reader.Text("slo", JobLimits.ReasonLengthMax));
@@ -68,7 +72,9 @@ public static partial class JobFields
         reader.Require(5, "revision");
         reader.Require(6, "submitted");
         if (reader.Fault is null) CheckWorkflows(ref reader, job.Spec, slots);
-        return reader.Fault is null ? job with { Since = since ?? job.Submitted, Decisions = notes } : null;
+        return reader.Fault is null
+            ? job with { Since = since ?? job.Submitted, Decisions = notes, SharedWith = others }
+            : null;
     }
 
     private static JobStatus WithField(ref FieldReader reader, int field, JobStatus job) => field switch
@@ -89,6 +95,7 @@ public static partial class JobFields
         22 => job with { MaxMissingLoad = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax) },
         23 => job with { NeedsProof = reader.Flag("needsProof") },
         25 => job with { JudgesByCounts = reader.Flag("judgesByCounts") },
+        26 => job with { CancelledBy = reader.Text("cancelledBy", JobLimits.ReasonLengthMax) },
         _ => job,
     };
 

@@ -18,6 +18,7 @@ internal static class Caveats
         else if (job.After?.State == BeforeAfterState.Failed) yield return "the after steps failed";
         else if (job is { State: JobState.Completed, After.State: BeforeAfterState.Skipped })
             yield return "the after steps did not run";
+        if (job.SharedWith.Count > 0) yield return "another job loaded the same target";
     }
 
     public static IEnumerable<string> WriteNotes(JobStatus job, IReadOnlyList<SlotWorkflow> runs)
@@ -25,6 +26,9 @@ internal static class Caveats
         if (FindRedirected(job, runs) is [_, ..] names)
             yield return $"only redirects came for {string.Join(", ", names)}. Set redirects to follow them, "
                 + "or expect to say which status is right";
+        if (job.SharedWith.Count > 0)
+            yield return $"{OtherJob.Describe(job.SharedWith)} loaded the same target at the same time. That "
+                + "can change these numbers";
     }
 
     private static List<string> FindRedirected(JobStatus job, IReadOnlyList<SlotWorkflow> runs) =>

@@ -14,6 +14,37 @@ internal sealed partial class GateClient
     /// <summary>How long a request takes before <see cref="OnWait"/> is told.</summary>
     public TimeSpan Patience { get; init; } = WaitNotice.UsualPatience;
 
+    /// <summary>Lets the next request begin at the first gate that says it is ready, and so at no frozen one.
+    /// </summary>
+    public async Task FindReadyGateAsync(CancellationToken cancellation)
+    {
+        if (_gates.Count == 1) return;
+        using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        found.CancelAfter(ConnectMax);
+        await foreach (var probe in Task.WhenEach(_gates.Select((_, i) => ProbeAsync(i, found.Token))))
+        {
+            if (await probe is not var (gate, isReady)) continue;
+            _current = gate;
+            if (isReady) break;
+        }
+
+        await found.CancelAsync();
+    }
+
+    private async Task<(int Gate, bool IsReady)?> ProbeAsync(int gate, CancellationToken cancellation)
+    {
+        try
+        {
+            using var response = await _http.GetAsync(new Uri($"{Name(_gates[gate])}/readyz"), cancellation);
+            return (gate, response.IsSuccessStatusCode);
+        }
+        // The request itself says what is wrong with each gate.
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
     private GateTries NewTries(RequestEffect effect, TryLimits limits, bool isPatient) =>
         new(effect, limits, _gates.Count, _current, isPatient, Now);
 

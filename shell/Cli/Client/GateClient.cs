@@ -147,6 +147,14 @@ internal sealed partial class GateClient : IDisposable
             CancellationDoubt(job),
             cancellation);
 
+    /// <summary>Cancels all open jobs that match, and waits until their load has stopped.</summary>
+    public Task<CancelledJobsJson> CancelAsync(JobFilter filter, CancellationToken cancellation) => AskAsync(
+        () => new HttpRequestMessage(HttpMethod.Delete, $"v1/jobs?all=true{JobFilterText.QueryOf(filter)}"),
+        ApiJson.Compact.CancelledJobsJson,
+        NewTries(RequestEffect.RepeatableChange, TryLimits.OfCommands, isPatient: false),
+        "no gate could say whether the jobs were cancelled; run the command again",
+        cancellation);
+
     /// <summary>Lets a held job run.</summary>
     public Task<StatusJson> ResumeAsync(JobId job, CancellationToken cancellation) => AskAsync(
         () => new HttpRequestMessage(HttpMethod.Delete, $"v1/jobs/{job}/hold"),

@@ -63,8 +63,12 @@ internal sealed class ServedNode : IAsyncDisposable
         RunningNode? node = null;
         try
         {
-            node = RunningNode.Start(
-                settings, new NodeServices(metrics, Os.Clock, logger) { Journal = journal });
+            node = RunningNode.Start(settings, new NodeServices(metrics, Os.Clock, logger)
+            {
+                Journal = journal,
+                // systemd names it. A private /tmp would not outlive the process.
+                StateDirectory = Environment.GetEnvironmentVariable("STATE_DIRECTORY")?.Split(':')[0],
+            });
             var api = settings.HttpListen is { } endpoint
                 ? await ApiServer.StartAsync(
                     OptionsOf(endpoint, settings.Settings.Idempotency) with

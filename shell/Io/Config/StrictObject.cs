@@ -69,6 +69,15 @@ internal sealed class StrictObject
         return min;
     }
 
+    /// <summary>False if it is absent.</summary>
+    public bool Flag(string name)
+    {
+        var value = Take(name);
+        if (value is { ValueKind: not (JsonValueKind.True or JsonValueKind.False) } other)
+            Fault(name, $"is {Describe(other)}; true or false is needed");
+        return value?.ValueKind == JsonValueKind.True;
+    }
+
     /// <summary>A list's elements with their paths; none, with a fault, when it is absent, empty or no list.
     /// </summary>
     public IReadOnlyList<(string Path, JsonElement Element)> List(string name, string needed)

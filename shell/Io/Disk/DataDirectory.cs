@@ -17,6 +17,9 @@ public sealed class DataDirectory : IDisk, IDisposable
 {
     internal const string LockFile = "lock";
 
+    /// <summary>The folder with the node's crash reports.</summary>
+    internal const string Crashes = "crashes";
+
     // Linux caches a file in units as large as its first writes, and each later sync goes over a whole unit.
     private const int ZeroBytes = 64 * 1024;
     private const int WriteBytesMax = 16 * 1024 * 1024;

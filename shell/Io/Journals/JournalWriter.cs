@@ -18,6 +18,11 @@ internal sealed class JournalWriter(Stream file, long bytesMax, NodeId node, ILo
 
     public bool IsStopped { get; private set; }
 
+    public string? FilePath { get; } = (file as FileStream)?.Name;
+
+    /// <summary>On the node's clock.</summary>
+    public Instant EndsAt { get; set; } = Instant.Never;
+
     /// <summary>Null, with a warning, if the disk is full.</summary>
     /// <exception cref="Shell.Io.Config.ConfigException">The file cannot be used.</exception>
     public static JournalWriter? Open(string path, long bytesMax, NodeId node, ILogger logger)
@@ -42,7 +47,9 @@ internal sealed class JournalWriter(Stream file, long bytesMax, NodeId node, ILo
             var fits = file.Position + JournalFrames.HeaderBytes + payload.Length + FilledBytes <= bytesMax;
             // Without the value of a secret, the replay would differ from here on.
             var end = payload.IndexOf(JobSecrets.Mark) >= 0 ? "the node has a job with a secret"
-                : fits ? null : "it reached the size of --journal-max";
+                : entry is JournalEntry.Given given && given.Now > EndsAt ? "its time is over"
+                : fits ? null
+                : EndsAt == Instant.Never ? "it reached the size of --journal-max" : "it is full";
             WriteFrame(end is null ? payload : Encode(new JournalEntry.Filled()));
             if (end is not null) Stop(end);
         }

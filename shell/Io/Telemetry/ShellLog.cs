@@ -147,6 +147,6 @@ public static partial class ShellLog
     public static partial void JournalOpened(ILogger logger, NodeId node, string file);
 
     [LoggerMessage(48, LogLevel.Warning,
-        "{Node}: the journal stopped: {Reason}; the node goes on, and records again after a restart")]
+        "{Node}: the journal stopped: {Reason}; the node goes on without it")]
     public static partial void JournalStopped(ILogger logger, NodeId node, string reason);
 }

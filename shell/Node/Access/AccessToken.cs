@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Hyperscale.Det.Nodes.Quotas;
 
 namespace Hyperscale.Det.Shell.Node.Access;
 
@@ -20,6 +21,11 @@ public sealed record AccessToken(string Name, AccessRole Role, string Sha256)
 
     /// <summary>Longest job file; null for the limit of the gate.</summary>
     public int? JobFileBytes { get; init; }
+
+    /// <summary>Whether it may cancel only the jobs that it has submitted.</summary>
+    public bool CancelsOwnOnly { get; init; }
+
+    public CancelRights Rights => new(CancelsOwnOnly ? Name : null);
 
     /// <summary>A new text for a token.</summary>
     public static string NewText() =>

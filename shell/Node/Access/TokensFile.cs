@@ -94,6 +94,7 @@ internal static class TokensFile
             JobsPerMinute = Limit(fields, "jobsPerMinute", JobsPerMinuteMax),
             OpenJobs = Limit(fields, "openJobs", OpenJobsMax),
             JobFileBytes = Limit(fields, "jobFileBytes", JobLimits.SpecBytesMax),
+            CancelsOwnOnly = fields.Flag("cancelsOwnOnly"),
         };
         fields.Done();
         return faults.Count == before ? token : null;
@@ -117,6 +118,7 @@ internal static class TokensFile
         if (token.JobsPerMinute is { } rate) json["jobsPerMinute"] = rate;
         if (token.OpenJobs is { } open) json["openJobs"] = open;
         if (token.JobFileBytes is { } bytes) json["jobFileBytes"] = bytes;
+        if (token.CancelsOwnOnly) json["cancelsOwnOnly"] = true;
         return json;
     }
 }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Shell.Node.Hosting;
@@ -18,6 +19,7 @@ public sealed class NodeCondition(INode node)
     private static readonly Duration CertificatesInterval = Duration.FromSeconds(5);
 
     private volatile int _endingCertificates;
+    private volatile IReadOnlyList<NodeCrash> _crashes = [];
     private volatile string? _whyNotReady;
     private volatile bool _diskHangs;
     private volatile int _waitingJobs;
@@ -34,6 +36,9 @@ public sealed class NodeCondition(INode node)
     /// <inheritdoc cref="GateNode.WaitingJobs"/>
     public int WaitingJobs => _waitingJobs;
 
+    /// <inheritdoc cref="GateNode.ListCrashes"/>
+    public IReadOnlyList<NodeCrash> Crashes => _crashes;
+
     /// <inheritdoc cref="GateNode.LoadsAt"/>
     public ShownLoads Loads() => _loads;
 
@@ -49,6 +54,7 @@ public sealed class NodeCondition(INode node)
         (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
         if (now < _certificatesAt) return;
         _certificatesAt = now + CertificatesInterval;
+        _crashes = gate.ListCrashes(now);
         _endingCertificates = gate.HeardNodes(now)
             .Count(one => one.Certificate is { } held && CertificateJson.ProblemOf(held) is not null);
     }

@@ -5,9 +5,11 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Io.Journals;
 using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Shell.Node.Hosting;
@@ -25,6 +27,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private readonly INode _node;
     private readonly Outbox<NodeEffect> _outbox = new();
     private readonly List<NodeInput> _batch = [];
+    private readonly RecentSteps _recent = new();
     private readonly SendBatcher _sends;
     private readonly PendingRequests _requests = new();
     private readonly TaskCompletionSource _completion =
@@ -95,6 +98,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
             host._log.Recovered, BitConverter.ToUInt64(seed), host._log.Boot, host.Wall())
         {
             Files = host._files?.Found ?? [],
+            Crashes = parts.Crashes?.Recent ?? [],
         });
         host._log.ForgetRecovered();
         _ = Task.Run(host.RunAsync);
@@ -188,6 +192,8 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
         catch (Exception e)
         {
             _failure ??= e;
+            _parts.Transport.Abort();
+            if (e is not DiskFailureException) _parts.Crashes?.Write(e, _recent.Describe());
         }
 
         await EndAsync();
@@ -237,11 +243,13 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private void Step(NodeInput input)
     {
         var now = Now();
+        _recent.OnInput(input, now);
         _process.Step(input, now, _outbox);
         _parts.Observe?.Invoke(input, now);
         foreach (var effect in _outbox.Effects)
         {
             if (_failure is not null) return;
+            _recent.OnEffect(effect);
             if (_process.Gate.Offer(effect)) CarryOut(effect);
         }
     }
@@ -279,7 +287,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
                 break;
             default:
                 Invariant.Holds(_workloads is not null);
-                CarryOut(effect, _workloads);
+                JobScope.Run(Subjects.FindJob(effect), () => CarryOut(effect, _workloads));
                 break;
         }
     }
@@ -334,6 +342,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
             if (_workloads is not null) await _workloads.DisposeAsync();
             if (_files is not null) await _files.DisposeAsync();
             _log.Stop();
+            _parts.Crashes?.Dispose();
         }
         catch (Exception e)
         {

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Io.Journals;
 using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Security;
 
@@ -35,6 +36,9 @@ public sealed record NodeHostParts(
 {
     /// <summary>Where the node keeps files of jobs; null on nodes that keep none.</summary>
     public JobFileDirectory? Files { get; init; }
+
+    /// <summary>Null on clients.</summary>
+    internal CrashFolder? Crashes { get; init; }
 
     /// <summary>Null without TLS.</summary>
     internal NodeCertificates? Certificates { get; init; }

@@ -43,6 +43,9 @@ internal sealed record NodePlan(
     /// <summary>Where the node keeps files of jobs; null on clients.</summary>
     public JobFileDirectory? Files { get; init; }
 
+    /// <summary>Null on clients.</summary>
+    public CrashFolder? Crashes { get; init; }
+
     /// <summary>The node's certificate; null without TLS.</summary>
     public NodeCertificates? Certificates { get; init; }
 
@@ -74,8 +77,9 @@ internal sealed record NodePlan(
         var files = settings.DataDirectory.Length == 0
             ? JobFileDirectory.Temporary(services.TemporaryDirectory)
             : JobFileDirectory.In(settings.DataDirectory);
+        var crashes = OpenCrashes(settings, services);
         return new NodePlan(
-            services.Journal is { } journal
+            crashes.Journal is { } journal
                 ? new JournaledNode(node, OpeningOf(settings, config), journal, services.Time)
                 : node,
             settings.Role, datacenter, topology, settings.Addresses,
@@ -95,9 +99,26 @@ internal sealed record NodePlan(
                 : null)
         {
             Files = files,
+            Crashes = crashes,
             Condition = new NodeCondition(node),
             SampleInterval = settings.Settings.Resources.SampleInterval,
         };
+    }
+
+    private static CrashFolder OpenCrashes(NodeSettings settings, NodeServices services)
+    {
+        var hasData = settings.DataDirectory.Length > 0;
+        var owner = Uri.EscapeDataString($"{settings.Topology.ClusterId}-{settings.Id}".Replace('/', '-'));
+        var shared = services.StateDirectory is [_, ..] state ? state : services.TemporaryDirectory;
+        var path = hasData
+            ? Path.Combine(settings.DataDirectory, DataDirectory.Crashes)
+            : Path.Combine(shared, $"hyperscale-crashes-{owner}");
+        var folder = new CrashFolder(path, Build, settings.Id, services.Time, services.Logger)
+        {
+            IsInSharedPlace = !hasData,
+        };
+        folder.Open(services.Journal);
+        return folder;
     }
 
     private static JournalEntry.Opened OpeningOf(NodeSettings settings, object config) => new(

@@ -30,6 +30,9 @@ public sealed record NodeServices(MetricsRegistry Metrics, TimeProvider Time, IL
     /// <summary>Where workers keep files of jobs.</summary>
     public string TemporaryDirectory { get; init; } = Path.GetTempPath();
 
+    /// <summary>Where workers keep crash reports; null for <see cref="TemporaryDirectory"/>.</summary>
+    public string? StateDirectory { get; init; }
+
     public WalOptions Log { get; init; } = WalOptions.Default;
 
     /// <summary>Puts something between a node and its sockets; null for nothing.</summary>

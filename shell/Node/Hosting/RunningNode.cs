@@ -40,6 +40,7 @@ public sealed class RunningNode : IAsyncDisposable
         {
             SampleInterval = plan.SampleInterval,
             Files = plan.Files,
+            Crashes = plan.Crashes,
             Certificates = plan.Certificates,
         });
         transport.Start(_host.Boot, (log as DiskLog)?.Origin);
@@ -124,6 +125,7 @@ public sealed class RunningNode : IAsyncDisposable
             transport.Abort();
             listener?.Dispose();
             mailbox.Dispose();
+            plan.Crashes?.Dispose();
             throw;
         }
     }

@@ -92,7 +92,11 @@ public sealed class ApiServer : IAsyncDisposable
         var operators = new OperatorEndpoints(gate, calls, _options);
         var files = new FileEndpoints(calls);
         var joining = JoinEndpoints.RoutesOf(_options.Admission, logger);
-        return [.. jobs.Routes, .. files.Routes, .. operators.Routes, .. joining, .. _options.MoreRoutes];
+        return
+        [
+            .. jobs.Routes, new MassCancelEndpoint(calls, _options).Route, .. files.Routes,
+            .. operators.Routes, .. joining, .. _options.MoreRoutes,
+        ];
     }
 
     private static void Configure(KestrelServerOptions kestrel, ApiOptions options)

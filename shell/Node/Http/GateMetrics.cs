@@ -17,11 +17,17 @@ internal sealed class GateMetrics(IGateApi gate)
         meter.CreateObservableGauge(
             "hyperscale.jobs.waiting", () => new Measurement<int>(gate.WaitingJobs, Node), null,
             "Jobs that wait for their start; each job counts at one gate");
+        meter.CreateObservableGauge(
+            "hyperscale.crashes", () => new[] { CountCrashes(inJob: true), CountCrashes(inJob: false) }, null,
+            "Internal errors that stopped this gate, a manager or a worker in the last hour");
         AddDatacenters(meter);
         AddPressure(meter);
         AddHealth(meter);
         AddLatencies(meter);
     }
+
+    private Measurement<int> CountCrashes(bool inJob) => new(
+        gate.Crashes.Count(crash => crash.Job.HasValue == inJob), Node, new("scope", inJob ? "job" : "node"));
 
     private void AddDatacenters(Meter meter)
     {

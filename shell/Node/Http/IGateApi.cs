@@ -14,6 +14,9 @@ public interface IGateApi : INodeApi
     /// <inheritdoc cref="NodeCondition.WaitingJobs"/>
     int WaitingJobs { get; }
 
+    /// <inheritdoc cref="NodeCondition.Crashes"/>
+    IReadOnlyList<NodeCrash> Crashes { get; }
+
     /// <summary>Answers within the gate's own deadlines; cancelling gives up the answer and not the
     /// request.</summary>
     Task<ClientResponse> AskAsync(ClientRequest request, CancellationToken cancellation);
@@ -29,6 +32,8 @@ public sealed class HostedGate(Func<RunningNode> current, Topology topology, Met
     public ClusterMonitor Cluster => Node.Cluster!;
 
     public int WaitingJobs => Node.Condition?.WaitingJobs ?? 0;
+
+    public IReadOnlyList<NodeCrash> Crashes => Node.Condition?.Crashes ?? [];
 
     public Task<ClientResponse> AskAsync(ClientRequest request, CancellationToken cancellation) =>
         Node.AskAsync(request, cancellation);

@@ -46,6 +46,10 @@ internal static class Problems
         "role-needed", StatusCodes.Status403Forbidden, "This token may not do that",
         $"this needs a token with the role {needed}; '{name}' has the role {role}");
 
+    public static ProblemJson NotOwner(string name) => Of(
+        "not-owner", StatusCodes.Status403Forbidden, "This token may cancel only its own jobs",
+        $"'{name}' may cancel only its own jobs; give the id of one, or '{name}' as the owner");
+
     public static ProblemJson TooManySubmissions(string name, int most, Duration wait) => Of(
         "too-many-submissions", StatusCodes.Status429TooManyRequests, "Too many submissions",
         $"'{name}' may submit {most} {(most == 1 ? "job" : "jobs")} a minute at this gate; try again "

@@ -2,6 +2,7 @@ using System.Net;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
+using Microsoft.AspNetCore.Http;
 
 namespace Hyperscale.Det.Shell.Node.Http;
 
@@ -14,6 +15,14 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
 
     /// <summary>Whose request it is; null without tokens.</summary>
     public static AccessToken? CallerOf(HttpContext context) => context.Features.Get<AccessToken>();
+
+    /// <summary>The name of its token, or else its address.</summary>
+    public static string DescribeCaller(HttpContext context) =>
+        CallerOf(context)?.Name ?? AddressOf(context.Connection);
+
+    /// <summary>Null if the caller may cancel the jobs of this owner.</summary>
+    public static ProblemJson? RefuseCancel(HttpContext context, string? owner) =>
+        CallerOf(context) is { } token && !token.Rights.Covers(owner) ? Problems.NotOwner(token.Name) : null;
 
     /// <summary>Tells the audit log what the request is about.</summary>
     public static void Tell(HttpContext context, string subject) =>

@@ -18,6 +18,7 @@ namespace Hyperscale.Det.Shell.Node.Json;
 /// milliseconds with the microseconds as decimals. Readers demand every member that is always written and
 /// skip members they do not know, so that a newer gate can say more.</remarks>
 [JsonSerializable(typeof(AcceptedJson))]
+[JsonSerializable(typeof(CancelledJobsJson))]
 [JsonSerializable(typeof(ClusterJson))]
 [JsonSerializable(typeof(ComparisonJson))]
 [JsonSerializable(typeof(DoctorJson))]

@@ -33,6 +33,10 @@ public sealed record ExplanationJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DecisionNote>? Decisions { get; init; }
 
+    /// <inheritdoc cref="JobStatus.CancelledBy"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CancelledBy { get; init; }
+
     /// <summary>Its steps before the load; absent if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BeforeAfterJson? Before { get; init; }
@@ -58,6 +62,7 @@ public sealed record ExplanationJson(
             status.Slo)
         {
             Decisions = DecisionNotes.Of(status) is [_, ..] notes ? notes : null,
+            CancelledBy = status.CancelledBy,
             Before = BeforeAfterJson.Of(status.Before),
             After = BeforeAfterJson.Of(status.After),
         };

@@ -26,11 +26,23 @@ internal static class JobFilterText
         return (name ?? state ?? owner) is null ? null : new JobFilter(name, known, owner);
     }
 
+    /// <summary>The jobs to cancel. An empty value is a fault, because it must never mean all jobs.
+    /// </summary>
+    /// <param name="faults">Gets what is wrong. The path is target or owner.</param>
+    public static JobFilter ReadForCancel(string? target, string? owner, List<FaultJson> faults)
+    {
+        var host = target is null ? null : JobHosts.ParseTarget(target);
+        if (target is not null && host is null)
+            faults.Add(new("target", "names no host; use a URL, or a host such as shop.example:8443"));
+        return (Read(name: null, state: null, owner, faults) ?? new()) with { Target = host };
+    }
+
     /// <summary>Query parameters, each after an ampersand.</summary>
     public static string QueryOf(JobFilter? filter) =>
         Parameter("name", filter?.Name)
         + Parameter("state", filter?.State is { } state ? WordOf(state) : null)
-        + Parameter("owner", filter?.Owner);
+        + Parameter("owner", filter?.Owner)
+        + Parameter("target", filter?.Target);
 
     private static string Parameter(string name, string? value) =>
         value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";

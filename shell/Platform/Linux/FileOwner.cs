@@ -10,6 +10,7 @@ internal static unsafe partial class FileOwner
 {
     private const int WorkingDirectory = -100;
     private const uint UserAndGroup = 0x18;
+    private const int NoFollow = 0x100;
     private const int StatBytes = 256;
     private const int UserAt = 20;
     private const int GroupAt = 24;
@@ -20,6 +21,16 @@ internal static unsafe partial class FileOwner
         if (Environment.IsPrivilegedProcess && Stat(WorkingDirectory, like, 0, UserAndGroup, stat) == 0)
             _ = ChangeOwner(file, *(uint*)(stat + UserAt), *(uint*)(stat + GroupAt));
     }
+
+    public static bool IsOwn(string path)
+    {
+        var stat = stackalloc byte[StatBytes];
+        return Stat(WorkingDirectory, path, NoFollow, UserAndGroup, stat) == 0
+            && *(uint*)(stat + UserAt) == GetUser();
+    }
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    private static partial uint GetUser();
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Stat(int directory, string path, int flags, uint mask, byte* buffer);

@@ -140,6 +140,8 @@ internal sealed partial class NativeDisk : IFiles
     public void KeepOwner(string draft, string path) =>
         CopyOwner(File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!, draft);
 
+    public bool IsOwn(string path) => FileOwner.IsOwn(path);
+
     public void CopyOwner(string like, string file) => FileOwner.Copy(like, file);
 
     public void GiveTo(ProcessUser user, string path) => NativeUsers.Own(user, path);

@@ -107,6 +107,9 @@ internal sealed class PortableFiles : IFiles
     {
     }
 
+    // Windows and macOS give each user a temporary folder of their own.
+    public bool IsOwn(string path) => true;
+
     public void CopyOwner(string like, string file)
     {
     }

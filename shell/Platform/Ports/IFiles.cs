@@ -63,6 +63,9 @@ internal interface IFiles
     /// </summary>
     void CopyOwner(string like, string file);
 
+    /// <summary>Whether the user of this process has made it. A link is not followed.</summary>
+    bool IsOwn(string path);
+
     /// <summary>Gives a file or directory to the user.</summary>
     void GiveTo(ProcessUser user, string path);
 }

@@ -60,7 +60,7 @@ public sealed class ReplayedStart(
                 return true;
             case JournalEntry.Filled:
                 _given = null;
-                Ending = "the journal reached its size limit, or a job with a secret";
+                Ending = "the journal reached its size limit, its time limit, or a job with a secret";
                 return true;
             default:
                 return false;

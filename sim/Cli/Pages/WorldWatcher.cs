@@ -22,7 +22,6 @@ internal sealed class WorldWatcher(RunRecord record, bool isCompared) : Checker(
     private readonly Dictionary<Message, Cause> _arrived = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<NodeId, int> _downMarks = [];
     private readonly StepFingerprints _fingerprints = new();
-    private (SimHost Host, NodeInput Input, long Event)? _unfinished;
 
     /// <summary>For each step: its time, and fingerprints of what it did and of the state after it.</summary>
     public List<(long At, ulong Step, ulong State)> Prints { get; } = [];
@@ -34,7 +33,6 @@ internal sealed class WorldWatcher(RunRecord record, bool isCompared) : Checker(
         {
             if (_sent.TryGetValue(number, out var cause)) _arrived[message] = cause;
         };
-        host.Stepping = input => _unfinished = (host, input, World.Scheduler.Events);
         if (_downMarks.Remove(host.Id, out var mark))
             record.Marks[mark] = record.Marks[mark] with { Until = World.Now };
     }
@@ -50,7 +48,6 @@ internal sealed class WorldWatcher(RunRecord record, bool isCompared) : Checker(
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
-        _unfinished = null;
         var step = Add(host, input, verdict, effects);
         var isWriting = host.Gate!.AppendedLsn > host.Gate.DurableLsn;
         for (var i = 0; step >= 0 && i < effects.Count; i++)
@@ -67,8 +64,8 @@ internal sealed class WorldWatcher(RunRecord record, bool isCompared) : Checker(
     /// <summary>The run failed. Adds the last step if the node threw in it.</summary>
     public void OnFailed()
     {
-        if (_unfinished is var (host, input, number) && number == World.Scheduler.Events)
-            Add(host, input, null, new Outbox<NodeEffect>());
+        foreach (var host in World.Hosts)
+            if (host.UnfinishedInput is { } input) Add(host, input, null, new Outbox<NodeEffect>());
     }
 
     private int Add(SimHost host, NodeInput input, NodeVerdict? verdict, Outbox<NodeEffect> effects)

@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Client;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Coverage;
@@ -86,7 +87,7 @@ public sealed class ClientDriver
                 if (response is ClientResponse.Accepted accepted) OnAccepted(open, accepted.Job);
                 if (IsFinal(response)) SettledKey(open.Operation);
                 break;
-            case Purpose.File:
+            case Purpose.Continued:
                 open.Then!(response);
                 break;
             case Purpose.Watch:
@@ -143,7 +144,7 @@ public sealed class ClientDriver
             var piece = files[file].content.AsMemory((int)offset);
             var request = new ClientRequest.KeepFile(
                 files[file].Id, offset, piece[..Math.Min(FileLimits.PieceBytes, piece.Length)]);
-            Ask(host, request, Purpose.File, operation, response =>
+            Ask(host, request, Purpose.Continued, operation, response =>
             {
                 if (response is ClientResponse.FileHeld { IsKept: true }) Send(file + 1, 0);
                 else if (response is ClientResponse.FileHeld held) Send(file, held.Bytes);
@@ -193,6 +194,10 @@ public sealed class ClientDriver
                 break;
             case PlannedOperation.Get get when _jobOf[get.JobOf] is { } job:
                 Ask(host, job.RequestFor(get.Asks), Purpose.Other, index);
+                break;
+            case PlannedOperation.CancelAll all:
+                new MassCancelRun(_world, all, (asked, then) => Ask(host, asked, Purpose.Continued, -1, then))
+                    .Step(new MassCancelInput.Tick());
                 break;
             case PlannedOperation.Drain drain:
                 var order = new DrainOrder(_world.HostOf(drain.Node).Id, drain.IsDraining);
@@ -348,7 +353,7 @@ public sealed class ClientDriver
     private void Later(Instant at, string name, Action then) =>
         _world.Scheduler.At(at, new PlainEvent(SimEvent.World, Rng.HashText(name) >> 4, name, then));
 
-    private enum Purpose : byte { Submit, File, Watch, FinalList, Other }
+    private enum Purpose : byte { Submit, Continued, Watch, FinalList, Other }
 
     private sealed record OpenRequest(
         SimHost Host, ClientRequest Request, Purpose Purpose, int Operation, Instant AskedAt)

@@ -89,4 +89,10 @@ public sealed class SimJobFiles
         foreach (var (file, bytes) in other._kept)
             if (other.IsWhole(file)) _kept[file] = [.. bytes];
     }
+
+    /// <summary>Some disks report a read error, and others return wrong bytes.</summary>
+    internal static FileInput Spoil(FileInput.PieceRead read, bool isReported) =>
+        isReported || read.Piece is not { Length: > 0 } piece
+            ? read with { Piece = null }
+            : read with { Piece = new byte[piece.Length] };
 }

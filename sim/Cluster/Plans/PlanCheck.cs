@@ -111,6 +111,7 @@ public static class PlanCheck
         PlannedFault.Stop stop => [stop.Node],
         PlannedFault.ClockRate rate => [rate.Node],
         PlannedFault.WallJump jump => [jump.Node],
+        PlannedFault.PlantedError => [],
         PlannedFault.SlowTarget slow => [$"{slow.Datacenter}/manager-1"],
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {fault}"),
     };

@@ -71,6 +71,16 @@ public abstract partial record PlannedFault
         protected override FaultFamily OwnFamily => FaultFamily.StopLoad;
     }
 
+    /// <summary>A bug that never heals: every node throws when it does one thing for one job.</summary>
+    /// <param name="Job">The job's name.</param>
+    /// <param name="Deed">The kind of a message, an answer or an effect.</param>
+    /// <param name="Restart">How long a node stays down each time.</param>
+    public sealed record PlantedError(Duration At, string Job, string Deed, Duration Restart)
+        : PlannedFault(At)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.Crash;
+    }
+
     /// <summary>Reading a file of a job fails.</summary>
     public sealed record ReadError(Duration At, Duration Until, string Node)
         : Lasting(At, Until, Node)

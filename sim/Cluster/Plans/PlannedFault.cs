@@ -37,6 +37,7 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 [JsonDerivedType(typeof(WrongIdentity), "wrongIdentity")]
 [JsonDerivedType(typeof(StopLoad), "stopLoad")]
 [JsonDerivedType(typeof(HalfBroken), "halfBroken")]
+[JsonDerivedType(typeof(PlantedError), "plantedError")]
 [JsonDerivedType(typeof(Retired), "retired")]
 public abstract partial record PlannedFault(Duration At)
 {

@@ -15,6 +15,7 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 [JsonDerivedType(typeof(Submit), "submit")]
 [JsonDerivedType(typeof(Repeat), "repeat")]
 [JsonDerivedType(typeof(Cancel), "cancel")]
+[JsonDerivedType(typeof(CancelAll), "cancelAll")]
 [JsonDerivedType(typeof(Get), "get")]
 [JsonDerivedType(typeof(Drain), "drain")]
 [JsonDerivedType(typeof(List), "list")]
@@ -39,6 +40,10 @@ public abstract record PlannedOperation(Duration At, int Client)
     /// <summary>Cancels the job of an earlier operation, or else the newest known one.</summary>
     /// <param name="JobOf">Index of the submitting operation.</param>
     public sealed record Cancel(Duration At, int Client, int JobOf) : PlannedOperation(At, Client);
+
+    /// <summary>Cancels all jobs, or those of a target or an owner.</summary>
+    public sealed record CancelAll(Duration At, int Client, string? Target, string? Owner)
+        : PlannedOperation(At, Client);
 
     public sealed record Get(Duration At, int Client, int JobOf) : PlannedOperation(At, Client)
     {

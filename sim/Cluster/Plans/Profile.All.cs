@@ -308,6 +308,6 @@ public sealed partial record Profile
     [
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
         Large, Archive, Ledgers, OneFault, Guards, Once, Jobs, TotalPlans.Profile, LastingPlans.Profile,
-        HalfBrokenPlans.Profile, OperatorPlans.Profile,
+        HalfBrokenPlans.Profile, OperatorPlans.Profile, EmergencyPlans.Profile,
     ];
 }

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Sim.Cluster.Versions;
 
@@ -34,6 +35,15 @@ internal sealed class OtherNode : INode
     public NodeId Id => (NodeId)Get(nameof(Id), typeof(NodeId));
 
     public Instant NextDeadline => (Instant)Get(nameof(NextDeadline), typeof(Instant));
+
+    /// <summary>A real gate gets a job file, and refuses a field that it does not know.</summary>
+    public static void RefuseNewFields(NodeInput input)
+    {
+        if (input is NodeInput.Received { Message: Message.ClientCall call }
+            && call.Request is ClientRequest.SubmitJob job
+            && job.Spec.Workflows.Any(workflow => workflow.Iterations is not null))
+            throw new UnreadableMessageException("an unknown field");
+    }
 
     public NodeVerdict Step(NodeInput input, Instant now, Outbox<NodeEffect> outbox)
     {

@@ -22,7 +22,7 @@ public static class AllProfiles
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
         ("guard", First(1000)), ("router", First(100)), ("keys", First(1000)), ("retries", First(1000)),
         ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]), ("lasting", First(90)),
-        ("half-broken", First(40)), ("operators", First(40)),
+        ("half-broken", First(40)), ("operators", First(40)), ("emergencies", First(60)),
     ];
 
     private static ulong[] RareHarsh =>

@@ -33,7 +33,6 @@ public sealed class CostMeter : ITrace
     {
         var meter = new CostMeter();
         var world = new World(CostPlan.Of(datacenters, workers), AllCheckers.Create(), trace: meter);
-        foreach (var host in world.Hosts) host.Stepping = _ => meter._began = Cpu;
         world.Network.Encoded = (sent, message) =>
             meter.OnSent(world.Places[sent.Path.From].Role, world.Places[sent.Path.To].Role, message);
         world.Run();
@@ -42,6 +41,8 @@ public sealed class CostMeter : ITrace
 
     void ITrace.OnEvent(Instant at, SimEvent simEvent) => _isMeasuring =
         at - Instant.Zero >= CostPlan.Begin && at - Instant.Zero < CostPlan.Begin + CostPlan.Length;
+
+    void ITrace.OnInput(SimHost host, NodeInput input) => _began = Cpu;
 
     void ITrace.OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {

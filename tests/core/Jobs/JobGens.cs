@@ -287,6 +287,8 @@ internal static partial class JobGens
             MaxMissingLoad = spec.MaxMissingLoad,
             NeedsProof = isHeld,
             JudgesByCounts = !isHeld,
+            CancelledBy = isHeld ? owner : null,
+            SharedWith = isRestored ? [new(new(1, 2), "other")] : [],
         };
 
     public static readonly Gen<JobExplanation> JobExplanation =

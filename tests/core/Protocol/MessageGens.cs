@@ -53,9 +53,14 @@ internal static class MessageGens
             Gen.Int[0, ProtocolLimits.JobsListMax],
             Gen.Bool,
             Gen.Select(JobGens.Text.Null(), Gen.Enum<JobState>().Nullable(), JobGens.Text.Null())
-                .Select((name, state, owner) => new JobFilter(name, state, owner)).Null(),
+                .Select((name, state, owner) => new JobFilter(name, state, owner)
+                {
+                    IsOpen = state is null,
+                    Target = owner,
+                    After = name is null ? null : new(new(1, 2), name, JobState.Running, "", default),
+                }).Null(),
             (limit, local, filter) => new ClientRequest.ListJobs(limit, local) { Filter = filter }),
-        JobGens.JobId.Select(job => new ClientRequest.CancelJob(job)),
+        JobGens.JobId.Select(JobGens.Text.Null(), (job, by) => new ClientRequest.CancelJob(job) { By = by }),
         Gen.Select(
             Gen.Int[1, JobLimits.DatacentersMax], Gen.Int[1, 4096], JobGens.Text.List[0, 3],
             JobGens.Text.List[0, 3],
@@ -319,6 +324,7 @@ internal static class MessageGens
         Gen.Select(Counter, Gen.Bool, Gen.Bool, (sequence, isFull, isDraining) =>
             new Message.ReplicaHeartbeat(sequence)
             {
+                Crashes = sequence % 2 == 0 ? [] : [new(new(1, 2), "an error", Duration.FromSeconds(3))],
                 IsDiskFull = isFull,
                 IsDraining = isDraining,
                 Minor = (int)(sequence % 3),

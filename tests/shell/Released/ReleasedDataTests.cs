@@ -284,6 +284,20 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.NotEqual(0, report.Datacenters[1].Requests);
     }
 
+    [Fact]
+    public async Task Data_of_format_17_opens_with_a_broken_job_a_shared_target_and_who_cancelled()
+    {
+        await using var cluster = await OpenAsync("data-format-17.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var first = await cluster.EndOf(jobs[2].Id);
+
+        Assert.StartsWith("an internal error stopped gate-1", jobs[0].Reason, StringComparison.Ordinal);
+        Assert.Equal("127.0.0.1", first.CancelledBy);
+        Assert.Equal("second", Assert.Single(first.SharedWith).Name);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

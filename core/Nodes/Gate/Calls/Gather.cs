@@ -15,8 +15,8 @@ internal abstract partial class Gather(Asked request, IEnumerable<NodeId> asked)
 
     public Asked Request => request;
 
-    /// <summary>Whether every gate has answered or will not.</summary>
-    public bool IsComplete => _open.Count == 0;
+    /// <summary>Whether no further answer is awaited.</summary>
+    public virtual bool IsComplete => _open.Count == 0;
 
     /// <summary>Whether asking again cannot improve the answer.</summary>
     public abstract bool IsFinal { get; }
@@ -130,8 +130,10 @@ internal sealed partial class ListGather(
     private readonly SortedMap<JobId, JobSummary> _jobs = ById(own.List);
     private WallTime? _unsearchedUntil = own.UnsearchedUntil;
 
+    public override bool IsComplete => base.IsComplete || HasAllOpenJobs;
+
     /// <summary>Whether every ledger group has a leader in the list, or a gate does not answer.</summary>
-    public override bool IsFinal => Missing.Count > 0 || _led.Count >= groups;
+    public override bool IsFinal => Missing.Count > 0 || _led.Count >= groups || IsUrgent;
 
     public override ClientResponse Result
     {
@@ -143,7 +145,8 @@ internal sealed partial class ListGather(
                     .OrderByDescending(job => job.Submitted).ThenByDescending(job => job.Id).Take(part.Limit),
             ];
             var isFullOfNewer = list.Count == part.Limit && list[^1].Submitted > _unsearchedUntil;
-            return new ClientResponse.Jobs(list, [.. Missing.Select(gate => gate.Name), .. MissingGroups])
+            var silent = HasAllOpenJobs ? [] : Missing.Select(gate => gate.Name);
+            return new ClientResponse.Jobs(list, [.. silent, .. MissingGroups])
             {
                 Led = groups == 0 ? [.. _led] : [],
                 IsFiltered = part.Filter is not null,
@@ -151,6 +154,11 @@ internal sealed partial class ListGather(
             };
         }
     }
+
+    // A stop of all jobs must not wait for a gate that leads nothing, and it asks again by itself.
+    private bool IsUrgent => part.Filter is { IsOpen: true };
+
+    private bool HasAllOpenJobs => IsUrgent && groups > 0 && _led.Count >= groups;
 
     private IEnumerable<string> MissingGroups
     {
@@ -166,7 +174,10 @@ internal sealed partial class ListGather(
     protected override bool TryAdd(ClientResponse response)
     {
         if (response is not ClientResponse.Jobs jobs) return false;
-        _led.UnionWith(jobs.Led);
+        // An older release also lists ended jobs, and these may have pushed open ones out.
+        var lacksOpenJobs = part.Filter is { IsOpen: true } filter && jobs.List.Count == part.Limit
+            && !jobs.List.All(filter.Matches);
+        if (!lacksOpenJobs) _led.UnionWith(jobs.Led);
         foreach (var job in jobs.List)
             if (!_jobs.TryGetValue(job.Id, out var known) || !known.IsTerminal) _jobs[job.Id] = job;
         if (_unsearchedUntil is null || jobs.UnsearchedUntil > _unsearchedUntil)

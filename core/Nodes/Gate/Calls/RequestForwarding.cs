@@ -99,6 +99,7 @@ internal sealed partial class RequestForwarding(
             return NodeVerdict.Accepted;
         }
 
+        if (gather.IsComplete) return NodeVerdict.Stale;
         gather.Take(from, answer.Response);
         if (gather.IsComplete) Conclude(gather, turn);
         return NodeVerdict.Accepted;
@@ -159,6 +160,7 @@ internal sealed partial class RequestForwarding(
     {
         if (call.Gather is { } gather)
         {
+            if (gather.IsComplete) return;
             gather.Miss(call.To);
             if (gather.IsComplete) Conclude(gather, turn);
             return;
@@ -191,15 +193,7 @@ internal sealed partial class RequestForwarding(
         if (LeaderOf(group) == silent) _guesses[group]++;
     }
 
-    private int? GroupOf(ClientRequest request) => request switch
-    {
-        ClientRequest.GetJob get => get.Job.Group,
-        ClientRequest.ExplainJob explain => explain.Job.Group,
-        ClientRequest.WatchJob watch => watch.Job.Group,
-        ClientRequest.CancelJob cancel => cancel.Job.Group,
-        ClientRequest.SubmitJob { Key: { } key } => topology.GroupOfKey(key),
-        ClientRequest.SubmitJob or ClientRequest.ListJobs or ClientRequest.GetCluster
-            or ClientRequest.PreviewRoute or ClientRequest.KeepFile or ClientRequest.FindFile => null,
-        _ => throw new UnreachableException($"unhandled {request}"),
-    };
+    private int? GroupOf(ClientRequest request) => request is ClientRequest.SubmitJob { Key: { } key }
+        ? topology.GroupOfKey(key)
+        : Subjects.FindJob(request)?.Group;
 }

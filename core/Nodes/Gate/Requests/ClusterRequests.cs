@@ -8,6 +8,7 @@ using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 
@@ -25,26 +26,44 @@ internal sealed class ClusterRequests(
     DatacenterBoard board,
     NodeDrain drain,
     GateReach reach,
-    OwnReport report)
+    OwnReport report,
+    SharedTargets targets)
 {
     public NodeVerdict OnListJobs(Asked asked, ClientRequest.ListJobs list, Turn turn)
     {
         // This gate may be about to lead a group whose jobs it does not know yet, or may have lost the lead.
         var isUnsure = replicas.Groups.Any(replica =>
             replica.Primary == self && !replicas.HasLease(replica.Group, turn.Now));
-        if (isUnsure) return forwarding.Postpone(asked, turn);
+        if (isUnsure && list.Filter is not { IsOpen: true }) return forwarding.Postpone(asked, turn);
         var limit = Math.Clamp(list.Limit, 1, ProtocolLimits.JobsListMax);
-        var own = new ClientResponse.Jobs(jobs.Newest(replicas.Led, limit, list.Filter), [])
-        {
-            Led = [.. replicas.Led],
-            UnsearchedUntil = list.Filter is null ? null : jobs.UnlistedUntil(replicas.Led),
-        };
+        var own = list.Filter is { IsOpen: true }
+            ? ListOpen(list.Filter, limit, turn.Now)
+            : new ClientResponse.Jobs(jobs.Newest(replicas.Led, limit, list.Filter), [])
+            {
+                Led = [.. replicas.Led],
+                UnsearchedUntil = list.Filter is null ? null : jobs.UnlistedUntil(replicas.Led),
+            };
         var others = list.LocalOnly ? [] : forwarding.OtherMembers;
         if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         var part = list with { Limit = limit, LocalOnly = true };
         var gather = new ListGather(asked, own, others, part, list.LocalOnly ? 0 : topology.LedgerGroups);
         return forwarding.Ask(others, part, gather, turn);
+    }
+
+    /// <summary>A group without a quorum must not keep the jobs of the others from being stopped.</summary>
+    private ClientResponse.Jobs ListOpen(JobFilter filter, int limit, Instant now)
+    {
+        List<int> led = [.. replicas.Led.Where(group => replicas.HasLease(group, now))];
+        var open =
+            from job in led.SelectMany(jobs.In)
+            where job is { IsEnded: false, Parent: null } && filter.IsOnPage(job.Submitted, job.Id)
+            orderby job.Submitted descending, job.Id descending
+            where filter.Matches(job.Spec.Name, job.ShownState, job.Owner)
+            let isOnTarget = filter.Target is null ? null : targets.IsOnTarget(job, filter.Target, now)
+            where isOnTarget != false
+            select job.ToSummary() with { IsOnTarget = isOnTarget == true };
+        return new ClientResponse.Jobs([.. open.Take(limit)], []) { Led = led };
     }
 
     public NodeVerdict OnGetCluster(Asked asked, ClientRequest.GetCluster cluster, Turn turn)

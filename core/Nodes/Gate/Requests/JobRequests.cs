@@ -25,7 +25,8 @@ internal sealed partial class JobRequests(
     JobStatuses statuses,
     JobExplanations explanations,
     GateArchive archive,
-    PeerReleases releases)
+    PeerReleases releases,
+    BrokenJobs broken)
 {
     private readonly WatchList _watches = new();
 
@@ -82,11 +83,11 @@ internal sealed partial class JobRequests(
     /// <summary>The cancellation is committed.</summary>
     public void ConcludeCancel(JobId id, Turn turn)
     {
-        if (works.Find(id) is not { } work) return;
+        if (works.Find(id) is not { Cancel: { } cancel } work) return;
         _cancelCallers -= work.CancelCallers.Count;
-        ClientResponse response = jobs.TryGet(work.CancelledJob, out var job)
+        ClientResponse response = jobs.TryGet(cancel.Job, out var job)
             ? new ClientResponse.CancelAccepted(statuses.GetStatus(job, turn.Now))
-            : new ClientResponse.NotFound(work.CancelledJob);
+            : new ClientResponse.NotFound(cancel.Job);
         foreach (var caller in work.CancelCallers) turn.Answer(caller, response);
     }
 
@@ -95,7 +96,7 @@ internal sealed partial class JobRequests(
     {
         _cancelCallers -= work.CancelCallers.Count;
         var until = turn.Now + config.ForwardDeadline;
-        var cancel = new ClientRequest.CancelJob(work.CancelledJob);
+        if (work.Cancel is not { } cancel) return;
         foreach (var caller in work.CancelCallers)
             forwarding.Postpone(new Asked(caller, 0, cancel, until) { MayBeDone = true }, turn);
     }
@@ -114,13 +115,22 @@ internal sealed partial class JobRequests(
             Invariant.Holds(work.IsProposed(JobEntry.Cancel) || work.CancelCallers.Count == 0);
     }
 
-    private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
+    private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn)
+    {
+        if (replicas.Crashes.HasTwice(job.Id, turn.Now))
+            return turn.TurnAway(asked, $"internal errors in job {job.Id} have stopped its gate twice");
+        return !job.IsEnded && broken.Has(job)
+            ? forwarding.Postpone(asked, turn)
+            : JobScope.Run(job.Id, () => Answer(asked, job, turn));
+    }
+
+    private NodeVerdict Answer(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
     {
         ClientRequest.GetJob { Resumes: true } when job.IsHeld => OnResumeJob(asked.Caller, job, turn),
         ClientRequest.GetJob => OnGetJob(asked.Caller, job, turn),
         ClientRequest.ExplainJob => OnExplainJob(asked.Caller, job, turn),
         ClientRequest.WatchJob watch => OnWatchJob(asked.Caller, job, watch.AfterRevision, turn),
-        ClientRequest.CancelJob => OnCancelJob(asked, job, turn),
+        ClientRequest.CancelJob cancel => OnCancelJob(asked, cancel, job, turn),
         _ => throw new UnreachableException($"unhandled {asked.Request}"),
     };
 
@@ -158,7 +168,7 @@ internal sealed partial class JobRequests(
         return NodeVerdict.Accepted;
     }
 
-    private NodeVerdict OnCancelJob(Asked asked, LedgerJob job, Turn turn)
+    private NodeVerdict OnCancelJob(Asked asked, ClientRequest.CancelJob request, LedgerJob job, Turn turn)
     {
         var after = statuses.AfterWithoutWorker(job, turn.Now);
         if (after is null && (job.IsEnded || job.IsCancelling))
@@ -174,12 +184,10 @@ internal sealed partial class JobRequests(
         {
             SkipsAfter = job is { IsHeld: true, OwesAfter: true }
                 && releases.KnowLastingFaults(topology.ReplicasOfGroup(id.Group), ifUnheard: true),
+            By = releases.KnowEmergencies(topology.Gates) ? request.By : null,
         };
-        if (!works.ProposeOnce(target, JobEntry.Cancel, cancel, turn))
-            return turn.TurnAway(asked, Refusals.SlowDisk);
-
-        deadlines.Step(new DeadlineInput.CancelProposed(id), turn.Now);
-        works.GetOrAdd(target).AddCancelCaller(asked.Caller, job.Id);
+        if (!deadlines.TryCancel(target, cancel, turn)) return turn.TurnAway(asked, Refusals.SlowDisk);
+        works.GetOrAdd(target).AddCancelCaller(asked.Caller, request);
         _cancelCallers++;
         return NodeVerdict.Accepted;
     }
@@ -195,9 +203,8 @@ internal sealed partial class JobRequests(
     {
         if (replicas.HasLease(job.Group, turn.Now))
         {
-            turn.Answer(caller, jobs.TryGet(job, out var found)
-                ? new ClientResponse.Status(statuses.GetStatus(found, turn.Now))
-                : new ClientResponse.NotFound(job));
+            if (jobs.TryGet(job, out var found)) JobScope.Run(job, () => OnGetJob(caller, found, turn));
+            else turn.Answer(caller, new ClientResponse.NotFound(job));
             return;
         }
 

@@ -2,8 +2,10 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -33,6 +35,8 @@ internal sealed partial class GateSlots
         _jobs = jobs;
         _replicas = replicas;
         Works = new JobWorks(config, replicas);
+        Broken = new BrokenJobs(topology, config, jobs, replicas, Works, releases);
+        Targets = new SharedTargets(config, jobs);
         Eligibility = new SlotEligibility(Works, board, routing);
         var clocks = new BestEffortManager(config.BestEffort, config.ResendInterval, SlotContact.SilentAfter);
         LoadEnds = new LoadEnds(replicas, clocks);
@@ -42,7 +46,7 @@ internal sealed partial class GateSlots
         var view =
             new SpilloverView(topology, jobs, replicas, Works, _withdrawals, Eligibility, board, routing);
         _moves = new SlotMoves(view, jobs, Works, Eligibility, board, routing);
-        _led = new LedJobs(config, jobs, Works, Deadlines, _withdrawals, _retries, _moves);
+        _led = new LedJobs(config, jobs, Works, Deadlines, _withdrawals, _retries, _moves, Broken);
 
         _losses = new SlotLosses(topology, config, jobs, replicas, Works, releases);
         _sender = new SlotSender(topology, config, jobs, replicas, Works, Deadlines, board, routing);
@@ -56,11 +60,16 @@ internal sealed partial class GateSlots
         Answers = new SlotAnswers(lookup, _driver, _sender, routing);
         Progress = new SlotProgress(lookup, Works, Deadlines, _retries, _losses, thresholds);
         Questions = new SlotQuestions(replicas, lookup, Deadlines, _retries, _losses, starts, _driver);
-        Results = new SlotResults(topology, lookup, Works, _losses, routing, releases);
+        Results =
+            new SlotResults(topology, jobs, lookup, Works, Deadlines, _losses, routing, Targets, releases);
         _commits = new SlotCommits(topology, replicas, Works, Results, Questions, board, routing);
     }
 
     public JobWorks Works { get; }
+
+    public BrokenJobs Broken { get; }
+
+    public SharedTargets Targets { get; }
 
     public JobDeadlines Deadlines { get; }
 
@@ -133,20 +142,22 @@ internal sealed partial class GateSlots
         _led.Update(job, turn.Now);
         if (applied.Slot is not { } changed || job.IsEnded || job.AwaitsAfter)
         {
-            foreach (var slot in job.Slots) _driver.Drive(new SlotId(job.Id, slot.Slot), turn);
+            foreach (var slot in job.Slots) Drive(new SlotId(job.Id, slot.Slot), turn);
             return;
         }
 
-        _driver.Drive(new SlotId(job.Id, changed.Slot), turn);
-        if (applied.Command is JobCommand.SlotLost)
-            _driver.Drive(new SlotId(job.Id, job.Slots.Count - 1), turn);
+        Drive(new SlotId(job.Id, changed.Slot), turn);
+        if (applied.Command is JobCommand.SlotLost) Drive(new SlotId(job.Id, job.Slots.Count - 1), turn);
     }
 
-    /// <summary>The heartbeat of a datacenter's leader has come.</summary>
-    public void OnLeaderHeard(string datacenter, Turn turn)
+    public void OnManagerHeard(Message.ManagerHeartbeat heartbeat, Turn turn)
     {
-        _sender.OnHeard(datacenter, turn.Now);
-        _moves.OnCoresReported(datacenter, turn);
+        foreach (var node in heartbeat.Report?.Workers.Prepend(heartbeat.Report.Self) ?? [])
+            Broken.OnTold(node.Node, node.Crashes, turn.Now);
+        if (!heartbeat.IsPrimary) return;
+        Targets.OnLeaderHeard(heartbeat.Datacenter, heartbeat.Loads, turn.Now);
+        _sender.OnHeard(heartbeat.Datacenter, turn.Now);
+        _moves.OnCoresReported(heartbeat.Datacenter, turn);
     }
 
     /// <inheritdoc cref="SlotSender.OnPeerLost"/>
@@ -161,9 +172,7 @@ internal sealed partial class GateSlots
         foreach (var slot in Works.Timers.PopDue(turn.Now))
         {
             // An inherited slot may still have its timer after the lead has passed on.
-            if (!_replicas.Leads(slot.Job.Group)) continue;
-            if (_jobs.TryGet(slot.Job, out var job)) _led.Adopt(job, turn.Now);
-            _driver.Drive(slot, turn);
+            if (_replicas.Leads(slot.Job.Group)) JobScope.Run(slot.Job, () => OnDue(slot, turn));
         }
 
         _moves.FireDue(turn);
@@ -180,6 +189,26 @@ internal sealed partial class GateSlots
         _retries.CheckInvariants();
         _moves.CheckInvariants();
         foreach (var job in _replicas.Led.SelectMany(_jobs.In).Where(job => !job.IsEnded))
-            _led.CheckInvariants(job);
+            if (!Broken.Has(job)) _led.CheckInvariants(job);
+    }
+
+    private void OnDue(SlotId slot, Turn turn)
+    {
+        if (_jobs.TryGet(slot.Job, out var job)) _led.Adopt(job, turn.Now);
+        Drive(slot, turn);
+    }
+
+    private void Drive(SlotId slot, Turn turn)
+    {
+        if (!_jobs.TryGet(slot.Job, out var job) || !Broken.Has(job))
+        {
+            _driver.Drive(slot, turn);
+            return;
+        }
+
+        Works.Timers.Remove(slot);
+        _moves.Forget(job.Id, turn.Now);
+        Broken.Stop(job, job.Slots[slot.Slot], turn);
+        if (job.IsEnded) _led.DropIfDone(job.Id, turn.Now);
     }
 }

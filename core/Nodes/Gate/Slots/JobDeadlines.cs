@@ -41,6 +41,15 @@ internal sealed partial class JobDeadlines(
             ? new DeadlineInput.Ended(job.Id)
             : new DeadlineInput.Changed(GetTimes(job, now)), now);
 
+    /// <summary>Proposes a cancellation, which takes the place of the deadline. True if one is on its way.
+    /// </summary>
+    public bool TryCancel(LedgerJob job, JobCommand.CancelRequested cancel, Turn turn)
+    {
+        if (!works.ProposeOnce(job, JobEntry.Cancel, cancel, turn)) return false;
+        Step(new DeadlineInput.CancelProposed(job.Id), turn.Now);
+        return true;
+    }
+
     /// <summary>When the job's deadline is, as known now.</summary>
     public Instant GetEnd(LedgerJob job, Instant now)
     {
@@ -60,8 +69,12 @@ internal sealed partial class JobDeadlines(
         {
             switch (effect)
             {
-                case DeadlineEffect.ProposeDeadline(var job): ProposeDeadline(jobs[job], turn); break;
-                case DeadlineEffect.GiveUp(var job, var waited): GiveUp(jobs[job], waited, turn); break;
+                case DeadlineEffect.ProposeDeadline(var job):
+                    JobScope.Run(job, () => ProposeDeadline(jobs[job], turn));
+                    break;
+                case DeadlineEffect.GiveUp(var job, var waited):
+                    JobScope.Run(job, () => GiveUp(jobs[job], waited, turn));
+                    break;
                 default: throw new UnreachableException($"unhandled {effect}");
             }
         }

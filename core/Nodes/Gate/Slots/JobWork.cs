@@ -5,6 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -35,8 +36,9 @@ internal sealed partial class JobWork
     /// <summary>Callers that wait for the cancellation to be committed.</summary>
     public IReadOnlyList<Caller> CancelCallers => _cancelCallers;
 
-    /// <summary>The job that they asked to cancel: this one, or the one whose steps it runs.</summary>
-    public JobId CancelledJob { get; private set; }
+    /// <summary>What the first of them has asked. It names this job, or the one whose steps it runs.
+    /// </summary>
+    public ClientRequest.CancelJob? Cancel { get; private set; }
 
     /// <summary>Counts visible changes that are not in the ledger.</summary>
     public long Changes { get; private set; }
@@ -77,11 +79,11 @@ internal sealed partial class JobWork
         if (entry == JobEntry.Cancel) _cancelCallers.Clear();
     }
 
-    public void AddCancelCaller(Caller caller, JobId asked)
+    public void AddCancelCaller(Caller caller, ClientRequest.CancelJob asked)
     {
         Invariant.Holds(IsProposed(JobEntry.Cancel));
         _cancelCallers.Add(caller);
-        CancelledJob = asked;
+        Cancel ??= asked;
     }
 
     public void CountChange() => Changes++;

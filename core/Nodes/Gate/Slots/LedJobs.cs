@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <summary>Begins and ends a gate's work on a job, in all the machines that know the job.</summary>
 internal sealed class LedJobs(
     GateConfig config, JobLedger jobs, JobWorks works, JobDeadlines deadlines, JobWithdrawals withdrawals,
-    JobRetries retries, SlotMoves moves)
+    JobRetries retries, SlotMoves moves, BrokenJobs broken)
 {
     /// <summary>Goes on with the jobs of the group's earlier leader. Jobs that must stop, or that a client
     /// waits for, come first.</summary>
@@ -32,6 +32,7 @@ internal sealed class LedJobs(
     /// <summary>Sets the timers of a job whose state has changed.</summary>
     public void Update(LedgerJob job, Instant now)
     {
+        if (!job.IsEnded && broken.Has(job)) return;
         deadlines.Update(job, now);
         withdrawals.Update(job, now);
     }

@@ -80,9 +80,10 @@ internal sealed partial class SlotLosses(
     public void FireDue(Turn turn)
     {
         while (_saveAt.TryPop(turn.Now, out var key))
-            if (FindWatched(key) is { } slot) SaveReport(slot, turn);
+            if (FindWatched(key) is { } slot) JobScope.Run(key.Job, () => SaveReport(slot, turn));
         while (_lookAt.TryPop(turn.Now, out var key))
-            if (FindWatched(key) is { } slot && slot.Life.StoppedAt <= turn.Now) GiveUp(slot, turn);
+            if (FindWatched(key) is { } slot && slot.Life.StoppedAt <= turn.Now)
+                JobScope.Run(key.Job, () => GiveUp(slot, turn));
     }
 
     private void BeginTerm(LedSlot slot, Duration term, Instant now)

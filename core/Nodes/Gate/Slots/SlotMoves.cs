@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
@@ -67,10 +68,10 @@ internal sealed partial class SlotMoves(
             switch (effect)
             {
                 case SpillEffect.Move(var job, var slot, var to):
-                    Spill(works.GetSlot(jobs[job], slot), to, turn);
+                    JobScope.Run(job, () => Spill(works.GetSlot(jobs[job], slot), to, turn));
                     break;
                 case SpillEffect.Evacuate(var job, var slot):
-                    TryFallBack(works.GetSlot(jobs[job], slot), turn);
+                    JobScope.Run(job, () => TryFallBack(works.GetSlot(jobs[job], slot), turn));
                     break;
                 case SpillEffect.Bid(var bids):
                     routing.SendBids(bids, turn);

@@ -9,8 +9,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Stores a datacenter's last word on a slot: a refusal or a result.</summary>
 internal sealed class SlotResults(
-    Topology topology, SlotLookup lookup, JobWorks works, SlotLosses losses, DatacenterRouting routing,
-    PeerReleases releases)
+    Topology topology, JobLedger jobs, SlotLookup lookup, JobWorks works, JobDeadlines deadlines,
+    SlotLosses losses, DatacenterRouting routing, SharedTargets targets, PeerReleases releases)
 {
     public NodeVerdict OnSlotRefused(NodeId from, Message.SlotRefused refused, Turn turn)
     {
@@ -42,7 +42,9 @@ internal sealed class SlotResults(
         if (slot.Life.Proposed is not null) return NodeVerdict.Duplicate;
         // The outcome is stored after the move, when the manager sends it again.
         if (losses.TryMoveEnded(slot, outcome, turn.Now)) return NodeVerdict.Unready;
-        if (!works.Propose(slot, CreateEntry(slot, outcome), turn, from)) return NodeVerdict.Overloaded;
+        if (TryCancelUnstarted(slot, outcome, turn)) return NodeVerdict.Unready;
+        if (!works.Propose(slot, CreateEntry(slot, outcome, turn.Now), turn, from))
+            return NodeVerdict.Overloaded;
 
         routing.OnFinished(key.Job, key.Slot, slot.Datacenter, finished.Held, turn.Now);
         return NodeVerdict.Accepted;
@@ -56,13 +58,28 @@ internal sealed class SlotResults(
             turn.Tell(new TelemetryEvent.Ignored(reporter, "SlotFinished", verdict.ToString()));
     }
 
-    private JobCommand CreateEntry(LedSlot slot, SlotOutcome outcome)
+    /// <summary>An operator has stopped a slot that waited. Its job must not start elsewhere instead.
+    /// </summary>
+    private bool TryCancelUnstarted(LedSlot slot, SlotOutcome outcome, Turn turn)
+    {
+        var job = jobs.RootOf(slot.Job);
+        if (slot.Stored.Stage != SlotStage.Assigned || slot.IsUnwanted || job.IsCancelling) return false;
+        var by = releases.KnowEmergencies(topology.Gates) ? $"{slot.Datacenter}: {outcome.Reason}" : null;
+        deadlines.TryCancel(job, new JobCommand.CancelRequested(job.Id) { By = by }, turn);
+        return true;
+    }
+
+    private JobCommand CreateEntry(LedSlot slot, SlotOutcome outcome, Instant now)
     {
         // Before the start there is no result: the datacenter gave the reservation up.
         if (slot.Stored.Stage == SlotStage.Assigned && !slot.IsUnwanted)
             return new JobCommand.SlotReleased(slot.Key, outcome.Reason);
         if (slot.Stored.Outcome is { } atLoss) outcome = LastNumbers.TrimLate(atLoss, outcome);
-        return new JobCommand.SlotReported(slot.Key, outcome) { JoinsCancelled = MayJoin(slot.Job) };
+        return new JobCommand.SlotReported(slot.Key, outcome)
+        {
+            JoinsCancelled = MayJoin(slot.Job),
+            SharedWith = releases.KnowEmergencies(topology.Gates) ? targets.ListMet(slot.Job, now) : [],
+        };
     }
 
     /// <summary>Whether the outcome may join the job after its end as cancelled. That end may be in the log

@@ -22,7 +22,6 @@ internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works, JobD
         var text = LostThreshold.Describe(lost, replicas.Clock.At(turn.Now) - job.Since);
         var cancel = new JobCommand.CancelRequested(job.Id) { Crossed = text };
         // If the log has no room, the next progress tries again.
-        if (works.ProposeOnce(job, JobEntry.Cancel, cancel, turn))
-            deadlines.Step(new DeadlineInput.CancelProposed(job.Id), turn.Now);
+        deadlines.TryCancel(job, cancel, turn);
     }
 }

@@ -20,7 +20,8 @@ internal sealed class JobStatuses(
     JobDeadlines deadlines,
     LoadEnds loadEnds,
     DatacenterBoard board,
-    DatacenterRouting routing)
+    DatacenterRouting routing,
+    SharedTargets targets)
 {
     private static readonly Duration AfterStartsWithin = Duration.FromSeconds(2);
 
@@ -43,6 +44,8 @@ internal sealed class JobStatuses(
             NeedsProof = job.Terms.NeedsProof,
             JudgesByCounts = job.Terms.JudgesByCounts,
             IsAborted = job.Crossed is not null,
+            CancelledBy = job.CancelledBy,
+            SharedWith = targets.ListMet(job, now),
             Before = GetStatus(job, job.Once?.Before, now),
             After = after,
             Decisions = ListDecisions(job, work),
@@ -89,6 +92,13 @@ internal sealed class JobStatuses(
     {
         if (!jobs.TryGet(id, out var job)) return [];
         var notes = job.Terms.NotesOn(job.Spec);
+        if (!job.IsEnded && targets.ListRunning(job, now) is [_, ..] others)
+        {
+            var text = $"its target is under load from {OtherJob.Describe(others)}; jobs that run together "
+                + "change each other's numbers";
+            notes = [.. notes, new JobNote(JobHosts.NotePath, text)];
+        }
+
         return DescribeWait(job, now) is { } wait ? [.. notes, new JobNote("$.datacenters", wait)] : notes;
     }
 

@@ -115,6 +115,10 @@ public abstract partial record JobCommand
         /// it.</summary>
         [Field(3)]
         public bool JoinsCancelled { get; init; }
+
+        /// <inheritdoc cref="JobStatus.SharedWith"/>
+        [Field(4, CountMax = OtherJob.CountMax)]
+        public IReadOnlyList<OtherJob> SharedWith { get; init; } = [];
     }
 
     /// <summary>Raises the bounds of a slot that may move, or keeps its newest numbers.</summary>
@@ -150,6 +154,10 @@ public abstract partial record JobCommand
         /// <summary>Whether a held job ends without its <c>after</c> steps. Older entries run them.</summary>
         [Field(3)]
         public bool SkipsAfter { get; init; }
+
+        /// <inheritdoc cref="JobStatus.CancelledBy"/>
+        [Field(4, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
+        public string? By { get; init; }
     }
 
     /// <summary>The job comes from a backup, so no datacenter has its slots. It gets none until
@@ -169,7 +177,13 @@ public abstract partial record JobCommand
     /// <summary>No datacenter can run the job. Nothing of it has started.</summary>
     public sealed record JobUnplaceable(
         [Field(1)] JobId Job,
-        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : JobCommand;
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : JobCommand
+    {
+        /// <summary>Whether the job has stopped a node. It then fails at once, also if it has started.
+        /// </summary>
+        [Field(3)]
+        public bool IsInternalError { get; init; }
+    }
 }
 
 /// <summary>An entry about one slot of a job.</summary>

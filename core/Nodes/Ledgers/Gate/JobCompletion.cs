@@ -23,6 +23,7 @@ internal sealed class JobCompletion(SpecCache specs)
                 CancelledAt = entry.Stamp,
                 IsHeld = false,
                 Crossed = cancel.Crossed,
+                CancelledBy = cancel.By,
                 ChangedOp = entry.Op,
             },
             entry, isDeadlineReached: false);
@@ -46,6 +47,7 @@ internal sealed class JobCompletion(SpecCache specs)
     {
         if (!entry.Group.TryGet(unplaceable.Job, out var job)) return JobVerdict.UnknownJob;
         if (job.IsEnded) return JobVerdict.Late;
+        if (unplaceable.IsInternalError) return EndBroken(job, unplaceable.Reason, entry);
         if (job.IsCancelling) return JobVerdict.Cancelling;
         if (job.Slots.Any(slot => slot.Stage > SlotStage.Assigned)) return JobVerdict.Conflict;
         if (job.Once?.Child is not null) return JobVerdict.Conflict;
@@ -90,6 +92,22 @@ internal sealed class JobCompletion(SpecCache specs)
             IsHeld = false,
             ChangedOp = entry.Op,
         });
+    }
+
+    /// <summary>Nothing more of the job runs, because it may stop the next node.</summary>
+    private JobVerdict EndBroken(LedgerJob job, string reason, GroupEntry entry)
+    {
+        if (job.Once is { Child: { } child } once)
+        {
+            entry.Group.Remove(child);
+            var stopped = new BeforeAfterStatus(BeforeAfterState.Failed, "the job ended; some may have run");
+            job = job.With(once.With(stopped, child: null), entry.Op);
+        }
+
+        if (job.OwesAfter)
+            job = BeforeAfterSteps.WithoutAfter(job, job.Once, "the job met an internal error", entry);
+        End(job with { IsBroken = true }, JobState.Failed, reason, entry);
+        return JobVerdict.Applied;
     }
 
     private void SettleCancelled(LedgerJob job, GroupEntry entry, bool isDeadlineReached)

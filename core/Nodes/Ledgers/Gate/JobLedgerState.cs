@@ -62,6 +62,15 @@ public sealed record LedgerJob(
     /// <summary>The threshold that ended the job early, as text; null without one.</summary>
     public string? Crossed { get; init; }
 
+    /// <inheritdoc cref="JobStatus.CancelledBy"/>
+    public string? CancelledBy { get; init; }
+
+    /// <inheritdoc cref="JobStatus.SharedWith"/>
+    public IReadOnlyList<OtherJob> SharedWith { get; init; } = [];
+
+    /// <summary>Whether it has failed with an internal error.</summary>
+    public bool IsBroken { get; init; }
+
     /// <summary>Null for a job without <c>before</c> and <c>after</c> steps.</summary>
     public LedgerBeforeAfter? Once { get; init; }
 

@@ -17,7 +17,8 @@ internal sealed class LedgerJobCodec(
     public static void Write(FieldWriter writer, LedgerJob job) => JobImage.Write(writer, new JobImage(
         job.Id, job.Stored.Bytes, job.Submitted, job.State, job.Reason, job.CancelledAt, job.Ended,
         job.ChangedOp, ImagesOf(job), job.Key, job.Terms, job.Completion, job.Since, job.Retries.Newest,
-        job.Crossed, job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent, job.Notes));
+        job.Crossed, job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent, job.Notes,
+        job.CancelledBy, job.SharedWith, job.IsBroken));
 
     public LedgerJob? Read(ref FieldReader reader)
     {
@@ -43,6 +44,9 @@ internal sealed class LedgerJobCodec(
             ResumedAt = job.Resumed,
             Once = job.Once,
             Parent = job.Parent,
+            CancelledBy = job.CancelledBy,
+            SharedWith = job.SharedWith.Count == 0 ? [] : job.SharedWith.ToArray(),
+            IsBroken = job.IsBroken,
             Notes = job.Notes.Count == 0 ? [] : job.Notes.ToArray(),
         };
     }
@@ -109,7 +113,10 @@ internal sealed partial record JobImage(
     [Field(19, Min = long.MinValue)] WallTime? Resumed,
     [Field(20)] LedgerBeforeAfter? Once,
     [Field(21)] JobId? Parent,
-    [Field(22, CountMax = DecisionNote.StoredMax)] IReadOnlyList<DecisionNote> Notes)
+    [Field(22, CountMax = DecisionNote.StoredMax)] IReadOnlyList<DecisionNote> Notes,
+    [Field(23, Max = JobLimits.ReasonLengthMax)] string? CancelledBy,
+    [Field(24, CountMax = OtherJob.CountMax)] IReadOnlyList<OtherJob> SharedWith,
+    [Field(25, Presence.Optional)] bool IsBroken)
 {
     private void AfterRead(ref FieldReader reader)
     {

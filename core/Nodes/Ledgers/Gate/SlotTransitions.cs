@@ -89,6 +89,8 @@ internal sealed class SlotTransitions(JobCompletion completion)
         if (slot.Stage == SlotStage.Lost) return LostSlots.OnReported(job, slot, reported.Outcome, entry);
         if (!slot.IsOpen) return JobVerdict.Duplicate;
         job = job with { Retries = job.Retries.WithoutUnused(slot.Slot, reported.Outcome.RetriesGranted) };
+        if (reported.SharedWith.Count > 0 && !job.IsEnded)
+            job = job with { SharedWith = OtherJob.Merge(job.SharedWith, reported.SharedWith) };
         if (job.IsEnded && (IsMergedLate(job, reported.Outcome) || JoinsCancelled(job, reported)))
             return MergeLate(job, slot, reported.Outcome, entry);
         if (job.IsEnded)
@@ -141,7 +143,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
     /// <summary>The target has seen the load of a datacenter that heard of the cancellation late. Its numbers
     /// cannot change the conclusion.</summary>
     private static bool JoinsCancelled(LedgerJob job, JobCommand.SlotReported reported) =>
-        reported.JoinsCancelled && job.State == JobState.Cancelled;
+        job.IsBroken || (reported.JoinsCancelled && job.State == JobState.Cancelled);
 
     private static JobVerdict MergeLate(LedgerJob job, LedgerSlot slot, SlotOutcome outcome, GroupEntry entry)
     {

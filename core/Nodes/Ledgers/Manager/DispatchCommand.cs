@@ -17,6 +17,22 @@ public abstract partial record DispatchCommand
 {
     private DispatchCommand() { }
 
+    /// <summary>The slot that a primary drives after this entry; null if there is none.</summary>
+    internal SlotKey? FindSlot() => this switch
+    {
+        SlotReserved reserved => reserved.Slot,
+        SlotRefused refused => refused.Slot,
+        SlotStarted started => started.Slot,
+        SlotCancelled cancelled => cancelled.Slot,
+        ReservationExpired expired => expired.Slot,
+        SlotForgotten forgotten => forgotten.Slot,
+        AttemptStarted started => started.Attempt.Slot,
+        AttemptEnded ended => ended.Attempt.Slot,
+        RetryGranted granted => granted.Attempt.Slot,
+        RetryDenied denied => denied.Attempt.Slot,
+        _ => null,
+    };
+
     /// <summary>The datacenter reserves the slot, which waits for its start.</summary>
     /// <param name="Key">The idempotency key of the submission.</param>
     /// <param name="Retries">The slot's part of the job's retry budget; null for none.</param>

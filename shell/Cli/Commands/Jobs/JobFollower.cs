@@ -36,7 +36,8 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
             var accepted = await gates.SubmitAsync(
                 changed is null ? file.Bytes : changed, target,
                 key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
-            foreach (var note in accepted.Notes.Where(note => note.Path == JobSecrets.Path))
+            var ofGate = accepted.Notes.Where(note => note.Path is JobSecrets.Path or JobHosts.NotePath);
+            foreach (var note in ofGate)
                 if (_told.Add(note.Message)) context.WriteError(note.Message);
             return accepted;
         }

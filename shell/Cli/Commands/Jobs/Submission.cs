@@ -56,8 +56,11 @@ internal sealed record Submission(
     /// <summary>Tells the notes that only a gate can know. Reading the job has told the others.</summary>
     public static void TellNotes(AcceptedJson accepted, CliContext context)
     {
-        foreach (var note in accepted.Notes.Where(note => note.Path is "$.datacenters" or JobSecrets.Path))
-            context.WriteError(note.Message);
+        foreach (var note in accepted.Notes)
+        {
+            if (note.Path is "$.datacenters" or JobSecrets.Path or JobHosts.NotePath)
+                context.WriteError(note.Message);
+        }
     }
 
     private StatusJson AddTo(StatusJson ended, DecisionNote? repeat)

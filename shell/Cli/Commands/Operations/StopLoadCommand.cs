@@ -23,9 +23,9 @@ internal static class StopLoadCommand
         };
         var command = new DescribedCommand("stop-load", "Stop the load on this host, without any gate", """
             Run it on the host of a manager or worker, or in its container, as root or as the node's user.
-            A manager stops every running job of its datacenter. A worker stops its own workflows, and takes
-            no new ones until it restarts or gets 'drain --undo'. Nothing is retried, and each job's result
-            says why it stopped. The exit code is 0 once no load runs, and 5 if that is not sure.
+            A manager stops every job that runs or waits in its datacenter. A worker stops its own workflows,
+            and takes no new ones until it restarts or gets 'drain --undo'. Nothing is retried, and each job's
+            result says why it stopped. The exit code is 0 once no load runs, and 5 if that is not sure.
 
             Examples:
               hyperscale stop-load --all

@@ -22,6 +22,10 @@ internal static class TokenCommand
             Description = "The file with the tokens of a gate. It is made if it does not exist",
             DefaultValueFactory = _ => "tokens.json",
         };
+        var ownOnly = new Option<bool>("--cancels-own-only")
+        {
+            Description = "The token may cancel only the jobs that it has submitted",
+        };
         var command = new DescribedCommand("token", "Make a token for a person or a program", """
             Prints the token, and adds its name, role and SHA-256 to the file. Nobody can read the token from
             the file, so save it now. Set "tokens" in the node file of each gate to the file. A running gate
@@ -33,15 +37,15 @@ internal static class TokenCommand
               hyperscale token ci --role submit --file tokens.json
             """)
         {
-            name, role, file,
+            name, role, ownOnly, file,
         };
         command.SetAction((parsed, _) => Task.FromResult(Run(
             parsed.GetRequiredValue(name), parsed.GetRequiredValue(role), parsed.GetRequiredValue(file),
-            context)));
+            parsed.GetValue(ownOnly), context)));
         return command;
     }
 
-    private static int Run(string name, string word, string file, CliContext context)
+    private static int Run(string name, string word, string file, bool ownOnly, CliContext context)
     {
         if (AccessRoles.Of(word) is not { } role)
             throw new CliException(
@@ -56,7 +60,8 @@ internal static class TokenCommand
         var text = AccessToken.NewText();
         try
         {
-            TokensFile.Write(file, [.. known, new AccessToken(name, role, AccessToken.HashOf(text))]);
+            var token = new AccessToken(name, role, AccessToken.HashOf(text)) { CancelsOwnOnly = ownOnly };
+            TokensFile.Write(file, [.. known, token]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -31,6 +31,10 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations: { summary: "The disk of {{ $labels.node }} is full or hangs." }
+      - alert: HyperscaleNodeCrashed
+        expr: max by (scope) (hyperscale_crashes) > 0
+        labels: { severity: warning }
+        annotations: { summary: "An internal error has stopped a node. 'hyperscale status --cluster' names it, and any job that failed." }
       - alert: HyperscaleJobsWait
         expr: sum(hyperscale_jobs_waiting) > 0
         for: 15m

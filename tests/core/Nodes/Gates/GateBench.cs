@@ -77,6 +77,9 @@ internal sealed class GateBench
 
     public NodeVerdict Verdict { get; private set; }
 
+    /// <summary>What its next start finds.</summary>
+    public IReadOnlyList<NodeCrash> Crashes { get; set; } = [];
+
     public RecoveredLog Log => _snapshot with { Records = [.. _records] };
 
     public int Snapshots => _snapshots;
@@ -183,13 +186,15 @@ internal sealed class GateBench
     public void Heartbeat(
         string datacenter, NodeId manager, int workers = 1, int coresFree = 4, int largest = 4,
         HeartbeatCapacity? capacity = null, CoresHeld? held = null, int? largestFree = null,
-        int[]? free = null, CoreBid[]? offered = null, bool missesEcho = false) =>
+        int[]? free = null, CoreBid[]? offered = null, bool missesEcho = false,
+        RunningLoad[]? loads = null) =>
         Receive(manager, new Message.ManagerHeartbeat(
             datacenter, new BootId(1), ++_heartbeats, true, 1, workers, 4, coresFree, largest, 0)
         {
             Capacity = capacity ?? HeartbeatCapacity.None,
             Held = held,
             MissesEcho = missesEcho,
+            Loads = loads ?? [],
             Offered = offered ?? [],
             LargestFree = largestFree,
             Free = free is null ? null : CoresByWorker.Of(free),
@@ -245,7 +250,7 @@ internal sealed class GateBench
         Now = Instant.Zero;
         Gate = new GateNode(Id, Topology, Config);
         var recovered = _snapshot with { Records = [.. _records] };
-        When(new NodeInput.Started(recovered, 7, new BootId((ulong)++_lives), Wall));
+        When(new NodeInput.Started(recovered, 7, new BootId((ulong)++_lives), Wall) { Crashes = Crashes });
     }
 
     public void Forget() => _history.Clear();

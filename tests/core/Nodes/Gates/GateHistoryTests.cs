@@ -109,10 +109,7 @@ public sealed class GateHistoryTests
             .Concat(Content.CasesOf(typeof(NodeInput)))
             .Except([typeof(NodeInput.Started), typeof(NodeInput.Durable), typeof(NodeInput.Shutdown)]);
         Assert.Equal(expected.OrderBy(Name), inputs.Keys.OrderBy(Name));
-        // Only a manager has to get to know whom it leads.
-        Assert.Equal(
-            Enum.GetValues<NodeVerdict>().Where(verdict => verdict != NodeVerdict.Unready),
-            verdicts.Keys.Order());
+        Assert.Equal(Enum.GetValues<NodeVerdict>(), verdicts.Keys.Order());
 
         static string Name(Type type) => type.FullName!;
     }

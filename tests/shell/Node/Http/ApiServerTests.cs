@@ -82,7 +82,7 @@ public sealed class ApiServerTests
     }
 
     [Theory]
-    [InlineData("PUT", "/v1/jobs", "GET, HEAD, POST")]
+    [InlineData("PUT", "/v1/jobs", "DELETE, GET, HEAD, POST")]
     [InlineData("POST", "/v1/jobs/1-2", "DELETE, GET, HEAD")]
     [InlineData("HEAD", "/v1/jobs/1-2/events", "GET")]
     [InlineData("BREW", "/livez", "GET, HEAD")]

@@ -303,7 +303,7 @@ public sealed class JobEndpointsTests
 
         Assert.Equal(code, response.StatusCode);
         Assert.Equal(state, (await Api.ReadAsync(response, ApiJson.Compact.StatusJson)).State);
-        Assert.Equal([new ClientRequest.CancelJob(JobSamples.Id)], api.Gate.Asked);
+        Assert.Equal([new ClientRequest.CancelJob(JobSamples.Id) { By = "127.0.0.1" }], api.Gate.Asked);
     }
 
     [Fact]

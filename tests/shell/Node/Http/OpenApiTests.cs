@@ -56,6 +56,7 @@ public sealed class OpenApiTests
                 .Replace("{sha256}", Convert.ToHexString(SHA256.HashData(body)), StringComparison.Ordinal);
             var query =
                 method == "POST" ? $"?target={target.Url}" : path == "/v1/drain" ? "?node=gate-3" : "";
+            if (method == "DELETE" && path == "/v1/jobs") query = "?all=true";
             using var request =
                 new HttpRequestMessage(new(method), path + query) { Content = Api.Json(body) };
             using var response = await gate.SendAsync(request, Api.Cancellation);

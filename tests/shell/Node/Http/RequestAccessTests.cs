@@ -27,6 +27,7 @@ public sealed class RequestAccessTests : IDisposable
         ["GET /v1/jobs/{id}/series"] = AccessRole.Read,
         ["GET /v1/files/{sha256}"] = AccessRole.Read,
         ["POST /v1/jobs"] = AccessRole.Submit,
+        ["DELETE /v1/jobs"] = AccessRole.Submit,
         ["DELETE /v1/jobs/{id}"] = AccessRole.Submit,
         ["PUT /v1/files/{sha256}"] = AccessRole.Submit,
         ["DELETE /v1/jobs/{id}/hold"] = AccessRole.Operate,

@@ -53,6 +53,8 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public bool DiskHangs { get; set; }
 
+    public IReadOnlyList<NodeCrash> Crashes { get; set; } = [];
+
     public ClusterMonitor Cluster { get; }
 
     public int WaitingJobs { get; set; }

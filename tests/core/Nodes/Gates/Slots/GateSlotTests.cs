@@ -244,17 +244,6 @@ public sealed class GateSlotTests
     }
 
     [Fact]
-    public void A_reservation_that_ends_without_a_start_frees_its_slot()
-    {
-        var key = _bench.Reserve(_bench.Submit(Specs.Job()), 0, East);
-        _bench.Receive(East, new Message.SlotFinished(key, Specs.Outcome(SlotState.Cancelled, "gave up")));
-
-        var slot = _bench.Job(key.Job).Slots[0];
-        Assert.Equal("west", slot.Datacenter);
-        Assert.Equal([new SlotRefusal("east", "gave up")], slot.Refusals);
-    }
-
-    [Fact]
     public void What_managers_say_of_slots_that_are_not_theirs_is_refused()
     {
         var key = _bench.Run(Specs.Job());

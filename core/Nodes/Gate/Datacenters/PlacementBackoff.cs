@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Nodes.Gate.Slots;
+namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
 /// <summary>How long a slot without a datacenter waits before the gate tries again.</summary>
 internal static class PlacementBackoff

@@ -1,0 +1,42 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A result names other jobs exactly if they have loaded its target at the same time.</summary>
+public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
+{
+    private static readonly Duration MustTell = Duration.FromSeconds(2);
+
+    private readonly SortedMap<JobId, List<SimProcess>> _loads = [];
+
+    public override void OnProcessStarted(SimProcess process)
+    {
+        if (process.Workflow is not { MakesLoad: true, IsOnce: false }) return;
+        _loads.TryAdd(process.Attempt.Slot.Job, []);
+        _loads[process.Attempt.Slot.Job].Add(process);
+    }
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
+        var asked = FirstAsked(job.Id);
+        if (Excuses(job.Id, IsHit(Harm.Any, asked, Scope.Cluster) || HasOlderBuild(asked))) return;
+        foreach (var other in job.SharedWith)
+            Require(MeasureOverlap(job.Id, other.Id) > Duration.Zero, $"{job.Id} has never met {other.Id}");
+        if (job.SharedWith.Count == OtherJob.CountMax || job.Slots.Any(job.IsUnreported)) return;
+        foreach (var other in _loads.Keys.Where(id => id != job.Id).Except(job.SharedWith.Select(j => j.Id)))
+            Require(MeasureOverlap(job.Id, other) < MustTell, $"{job.Id} does not tell of {other}");
+    }
+
+    private Duration MeasureOverlap(JobId job, JobId other) =>
+        (from own in _loads.GetValueOrDefault(job, [])
+         from theirs in _loads.GetValueOrDefault(other, [])
+         where own.Target is not null && own.Target == theirs.Target
+         let end = Instant.Sooner(World.Now, Instant.Sooner(own.EndedAt, theirs.EndedAt))
+         select end - Instant.Later(own.StartedAt, theirs.StartedAt)).DefaultIfEmpty().Max();
+}

@@ -1,0 +1,109 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Sim.Cluster.Plans;
+
+/// <summary>A full cluster with waiting jobs. An operator stops them, or one of them meets a bug.</summary>
+internal static class EmergencyPlans
+{
+    public const string Name = "emergencies";
+
+    private static readonly Duration Second = Duration.FromSeconds(1);
+    private static readonly string[] Hosts = [PlannedTarget.StandardHost, "other.test"];
+    private static readonly string[] Owners = ["ci", "shop"];
+
+    // What gates, managers and workers do for one job.
+    private static readonly string[] Deeds =
+    [
+        nameof(Message.ReserveSlot), nameof(Message.StartSlot), nameof(Message.SlotWanted),
+        nameof(ClientResponse.Status), nameof(Message.SlotReserved), nameof(Message.SlotStarted),
+        nameof(Message.StartAttempt), nameof(Message.SlotHeld), nameof(Message.SlotProgressed),
+        nameof(Message.SlotFinished), nameof(NodeEffect.StartWorkload), nameof(Message.AttemptProgressed),
+        nameof(Message.AttemptAccepted),
+    ];
+
+    public static readonly Profile Profile = Profile.Smoke with
+    {
+        Name = Name,
+        About = "an operator stops many jobs under faults, or an error is planted in one job",
+        LedgerGroups = [1, 4, 8],
+        HasMoodyTargets = false,
+        GatesMax = 4,
+        ManagersMax = 3,
+    };
+
+    /// <summary>Every third seed also has the faults of its families.</summary>
+    public static bool IsQuiet(ulong seed) => seed % 3 != 0;
+
+    public static Plan AddTo(Plan plan)
+    {
+        var rng = Rng.Stream(plan.Seed, Name);
+        var small = plan.Topology.Datacenters
+            .Select(one => one with { WorkerCores = [.. one.WorkerCores.Select(_ => rng.Pick([1, 2]))] });
+        plan = plan with { Topology = plan.Topology with { Datacenters = [.. small] } };
+        var count = plan.Topology.Datacenters.Sum(one => one.WorkerCores.Sum()) + (int)rng.Between(1, 4);
+        var isStop = plan.Seed % 2 == 0;
+        var options = plan.Options;
+        plan = plan with
+        {
+            Options = IsQuiet(plan.Seed)
+                ? options with { Gate = GateConfig.Default, Manager = ManagerConfig.Default }
+                : options,
+            Targets = [.. Hosts.Select(host => PlannedTarget.Standard with { Host = host })],
+            Operations =
+                [.. Enumerable.Range(0, count).Select(i => Submit(plan, i, Second * (isStop ? 25 : 7), rng))],
+        };
+        return isStop ? WithStop(plan, rng) : WithError(plan, rng);
+    }
+
+    private static Plan WithStop(Plan plan, Rng rng)
+    {
+        var at = rng.Between(Second * 14, Second * 18);
+        var names = WorldNames.Of(plan.Topology).ToList();
+        var gates = names.FindAll(name => name.StartsWith("gate-", StringComparison.Ordinal));
+        var managers = names.FindAll(name => name.StartsWith("dc-a/manager-", StringComparison.Ordinal));
+        var before = at - rng.Between(Duration.Zero, Second * 3);
+        PlannedFault? fault = (plan.Seed / 2 % 5) switch
+        {
+            0 => new PlannedFault.StopLoad(at, at + Second, rng.Pick(managers)),
+            1 => new PlannedFault.Pause(before, rng.Pick(gates), Second * 10),
+            2 => new PlannedFault.Partition(before, plan.FaultsEnd, gates, managers, OneWay: false),
+            _ => null,
+        };
+        if (fault is not null) plan = plan with { Faults = [.. plan.Faults, fault] };
+        if (fault is PlannedFault.StopLoad) return plan;
+        var stop = new PlannedOperation.CancelAll(
+            at, Client: 0, rng.Chance(1, 3) ? Hosts[0] : null, rng.Chance(1, 3) ? Owners[0] : null);
+        return plan with { Operations = [.. plan.Operations, stop] };
+    }
+
+    private static Plan WithError(Plan plan, Rng rng)
+    {
+        // They take turns, so that a few seeds have them all.
+        var deed = Deeds[plan.Seed / 2 % (ulong)Deeds.Length];
+        var job = rng.Pick([.. plan.Operations.OfType<PlannedOperation.Submit>()]).Job.Name;
+        var error = new PlannedFault.PlantedError(Second, job, deed, rng.Between(Second / 10, Second * 3));
+        return plan with
+        {
+            Faults = [.. plan.Faults, error],
+            Operations = [.. plan.Operations, new PlannedOperation.ClusterStatus(Second * 29, Client: 0)],
+        };
+    }
+
+    private static PlannedOperation.Submit Submit(Plan plan, int index, Duration length, Rng rng)
+    {
+        var kind = rng.Chance(1, 8) ? WorkflowKind.Exec : WorkflowKind.Http;
+        var datacenters = rng.Chance(1, 4) ? plan.Topology.Datacenters.Count : 1;
+        var job = new PlannedJob(
+            $"job-{index}", datacenters, [], [], null, null, null, [new(kind, 1, length, Second * 10, [])])
+        {
+            Target = rng.Pick(Hosts),
+            Owner = rng.Pick(Owners),
+            Before = rng.Chance(1, 6) ? Second : null,
+            After = rng.Chance(1, 6) ? Second : null,
+        };
+        return new((Second * 6) + (Second * index / 4), Client: 0, job, Watches: true, Key: job.Name);
+    }
+}

@@ -1,0 +1,79 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Client;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Clients;
+
+public sealed class MassCancelTests
+{
+    private static readonly JobSummary Running = Job(1, JobState.Running);
+    private static readonly JobSummary Waiting = Job(2, JobState.Accepted);
+
+    private readonly MassCancel _stop = new(new JobFilter(), "ann", Instant.Zero);
+    private readonly Outbox<ClientRequest> _asked = new();
+    private Instant _now;
+
+    public MassCancelTests() => When(new MassCancelInput.Tick());
+
+    private IEnumerable<JobId> Cancelled =>
+        _asked.Effects.OfType<ClientRequest.CancelJob>().Select(c => c.Job);
+
+    [Fact]
+    public void Running_jobs_are_cancelled_only_after_all_waiting_ones()
+    {
+        Answer(new ClientResponse.Jobs([Waiting, Running], []));
+        Assert.Equal([Waiting.Id], Cancelled);
+
+        Answer(new ClientResponse.NotFound(Waiting.Id));
+        Assert.Equal([Waiting.Id, Running.Id], Cancelled);
+
+        Answer(new ClientResponse.NotFound(Running.Id));
+        Assert.Equal(MassCancelPhase.Done, _stop.Phase);
+        Assert.True(_stop.Report.IsStopped);
+    }
+
+    [Fact]
+    public void A_group_without_a_leader_delays_the_others_only_for_a_while_and_is_named()
+    {
+        Answer(new ClientResponse.Jobs([Running], ["ledger group 3"]));
+        while (!Cancelled.Any()) Tick();
+        Assert.Equal(Instant.Zero + MassCancel.Patience, _now);
+
+        Answer(new ClientResponse.NotFound(Running.Id));
+        while (_stop.Phase != MassCancelPhase.Done) Tick();
+
+        Assert.False(_stop.Report.IsStopped);
+        Assert.Equal("no answer from ledger group 3", _stop.Report.Unreached);
+    }
+
+    [Fact]
+    public void A_full_page_is_followed_by_the_next_and_open_requests_have_a_bound()
+    {
+        var page = Enumerable.Range(10, ProtocolLimits.JobsListMax).Select(op => Job(op, JobState.Accepted));
+        Answer(new ClientResponse.Jobs([.. page.Reverse()], []));
+        Assert.Equal(10, Assert.IsType<ClientRequest.ListJobs>(_asked.Effects[^1]).Filter?.After?.Id.Op);
+
+        Answer(new ClientResponse.Jobs([Running], []));
+
+        Assert.Equal(ProtocolLimits.JobsListMax + 1, _stop.Report.Jobs.Count);
+        Assert.Equal(MassCancel.RequestsMax, Cancelled.Count());
+    }
+
+    private static JobSummary Job(int op, JobState state) => new(new JobId(0, op), "j", state, "", default);
+
+    private void Answer(ClientResponse response) =>
+        When(new MassCancelInput.Answered(_asked.Effects[^1], response));
+
+    private void Tick()
+    {
+        _now = _stop.NextDeadline;
+        When(new MassCancelInput.Tick());
+    }
+
+    private void When(MassCancelInput input)
+    {
+        _stop.Step(input, _now, _asked);
+        _stop.CheckInvariants();
+    }
+}
