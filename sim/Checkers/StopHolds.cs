@@ -57,7 +57,7 @@ public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
             Require(!_stopped.Contains(load.Attempt.Slot.Job), $"{load.Attempt} runs, and is called stopped");
         foreach (var job in World.Clients.Accepted.Values.Where(job => job.AcceptedAt < began))
         {
-            if (report.IsStopped && Matches(run.Order, job.Spec.Name))
+            if (report.IsConfirmed && Matches(run.Order, job.Spec.Name))
                 Require(_stopped.Contains(job.Id) || IsOver(job.Id), $"the stop misses {job.Id}");
         }
 
@@ -74,7 +74,7 @@ public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
 
     private void CheckCalm(MassCancelReport report, Instant began)
     {
-        Require(report.IsStopped, $"the stop is in doubt without a fault");
+        Require(report.IsConfirmed, $"the stop is in doubt without a fault");
         Require(World.Now - began <= Within + World.Plan.Options.Worker.StopGrace, $"the stop ends only now");
         var firstEnd = _loads.Where(load => load.EndedAt > began).Min(load => (Instant?)load.EndedAt);
         foreach (var load in _loads.Where(load => _stopped.Contains(load.Attempt.Slot.Job)))

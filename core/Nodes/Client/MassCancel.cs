@@ -133,25 +133,29 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
     private void OnAnswered(JobId id, ClientResponse response, Instant now)
     {
         _asking--;
-        var slots = response switch
+        var status = response switch
         {
-            ClientResponse.CancelAccepted accepted => accepted.Job.Slots,
-            ClientResponse.Status status => status.Job.Slots,
-            ClientResponse.NotFound => [],
+            ClientResponse.CancelAccepted accepted => accepted.Job,
+            ClientResponse.Status found => found.Job,
             _ => null,
         };
-        if (slots is not null) OnCancelled(_jobs[id].Job, slots, now);
+        if (status is not null || response is ClientResponse.NotFound)
+            OnCancelled(_jobs[id].Job, status, now);
         else if (!_cancelled.Contains(id)) _jobs[id] = _jobs[id] with { Doubt = Describe(response) };
         if (_jobs[id].Doubt is not null) _askAt.Set(id, now + AskInterval);
     }
 
-    private void OnCancelled(JobSummary job, IReadOnlyList<SlotStatus> slots, Instant now)
+    private void OnCancelled(JobSummary job, JobStatus? status, Instant now)
     {
+        var slots = status?.Slots ?? [];
         var isNews = _cancelled.Add(job.Id);
         if (isNews && GetTurn(job) == MassCancelPhase.WaitingJobs) _waitingLeft--;
         var open = slots.Where(slot => slot.LoadUntil is not null).Select(slot => slot.Datacenter).ToList();
         var doubt = open.Count == 0 ? null : $"{string.Join(", ", open)} did not confirm the stop";
-        _jobs[job.Id] = new CancelledJob(job, doubt);
+        _jobs[job.Id] = new CancelledJob(job, doubt)
+        {
+            IsCancelled = status?.State is JobState.Cancelling or JobState.Cancelled,
+        };
         if (isNews || doubt is null) _progressAt = now;
     }
 

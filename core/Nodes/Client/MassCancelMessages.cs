@@ -23,10 +23,17 @@ public enum MassCancelPhase : byte { List, WaitingJobs, RunningJobs, Done }
 public sealed record MassCancelReport(
     IReadOnlyList<CancelledJob> Jobs, IReadOnlyList<JobSummary> Skipped, string? Unreached)
 {
+    /// <summary>Whether every gate has listed its jobs, and every datacenter has confirmed.</summary>
+    public bool IsConfirmed => Unreached is null && Jobs.All(job => job.Doubt is null);
+
     /// <summary>Whether the load of all jobs that match has surely stopped.</summary>
-    public bool IsStopped => Unreached is null && Jobs.All(job => job.Doubt is null);
+    public bool IsStopped => IsConfirmed && Skipped.Count == 0;
 }
 
 /// <param name="Job">As it was before.</param>
 /// <param name="Doubt">Why its load may still run; null if it has stopped.</param>
-public sealed record CancelledJob(JobSummary Job, string? Doubt);
+public sealed record CancelledJob(JobSummary Job, string? Doubt)
+{
+    /// <summary>False if no gate has confirmed it, or if the job's load had ended in another way.</summary>
+    public bool IsCancelled { get; init; }
+}

@@ -81,7 +81,8 @@ public sealed partial class GateNode : IReplicaNode
             _slots.Broken);
         var ofCluster = new ClusterRequests(
             id, topology, Ledger, _replicas, _load, _forwarding, _routing, placement, _board, _drain, _reach,
-            new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain), _slots.Targets);
+            new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain), _slots.Targets,
+            _slots.LoadEnds);
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
         var ends = new JobEnds(id, topology, Ledger, _replicas, _routing);

@@ -17,7 +17,8 @@ internal static partial class CrashLog
     public static partial void JobFails(ILogger logger, NodeId node, JobId job);
 
     [LoggerMessage(323, LogLevel.Warning,
-        "{Node}: to replay this process with version {Version}: hyperscale-sim replay --journal {File}")]
+        "{Node}: an error of this process, but of no earlier one, replays with version {Version}: "
+        + "hyperscale-sim replay --journal {File}")]
     public static partial void Replay(ILogger logger, NodeId node, string version, string file);
 
     [LoggerMessage(324, LogLevel.Warning, "{Node}: cannot use {File} for crash reports: {Reason}")]

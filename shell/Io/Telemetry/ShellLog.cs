@@ -143,7 +143,7 @@ public static partial class ShellLog
     public static partial void MetricsNotSent(ILogger logger, string fault);
 
     [LoggerMessage(47, LogLevel.Information,
-        "{Node}: records its inputs in {File}; the file contains jobs with their secrets")]
+        "{Node}: records its inputs in {File}; the file contains whole jobs, with their headers and bodies")]
     public static partial void JournalOpened(ILogger logger, NodeId node, string file);
 
     [LoggerMessage(48, LogLevel.Warning,

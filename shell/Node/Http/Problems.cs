@@ -48,7 +48,7 @@ internal static class Problems
 
     public static ProblemJson NotOwner(string name) => Of(
         "not-owner", StatusCodes.Status403Forbidden, "This token may cancel only its own jobs",
-        $"'{name}' may cancel only its own jobs; give the id of one, or '{name}' as the owner");
+        $"'{name}' may cancel only its own jobs; give the id of one, or --owner {name} (?owner={name})");
 
     public static ProblemJson TooManySubmissions(string name, int most, Duration wait) => Of(
         "too-many-submissions", StatusCodes.Status429TooManyRequests, "Too many submissions",

@@ -16,7 +16,11 @@ public sealed record CancelledJobsJson(
         report.IsStopped,
         [
             .. from one in report.Jobs
-               select new CancelledJobJson(one.Job.Id, one.Job.Name, one.Job.Owner, one.Job.State, one.Doubt),
+               let job = one.Job
+               select new CancelledJobJson(job.Id, job.Name, job.Owner, job.State, one.Doubt)
+               {
+                   IsCancelled = one.IsCancelled,
+               },
         ],
         [.. report.Skipped.Select(SummaryJson.Of)],
         report.Unreached);
@@ -24,4 +28,8 @@ public sealed record CancelledJobsJson(
 
 /// <param name="Was">Its state before.</param>
 /// <param name="Doubt">Why its load may still run; null if it has stopped.</param>
-public sealed record CancelledJobJson(JobId Id, string Name, string? Owner, JobState Was, string? Doubt);
+public sealed record CancelledJobJson(JobId Id, string Name, string? Owner, JobState Was, string? Doubt)
+{
+    /// <inheritdoc cref="CancelledJob.IsCancelled"/>
+    public bool IsCancelled { get; init; }
+}

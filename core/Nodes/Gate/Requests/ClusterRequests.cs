@@ -27,7 +27,8 @@ internal sealed class ClusterRequests(
     NodeDrain drain,
     GateReach reach,
     OwnReport report,
-    SharedTargets targets)
+    SharedTargets targets,
+    LoadEnds loadEnds)
 {
     public NodeVerdict OnListJobs(Asked asked, ClientRequest.ListJobs list, Turn turn)
     {
@@ -57,7 +58,8 @@ internal sealed class ClusterRequests(
         List<int> led = [.. replicas.Led.Where(group => replicas.HasLease(group, now))];
         var open =
             from job in led.SelectMany(jobs.In)
-            where job is { IsEnded: false, Parent: null } && filter.IsOnPage(job.Submitted, job.Id)
+            where job.Parent is null && filter.IsOnPage(job.Submitted, job.Id)
+            where !job.IsEnded || loadEnds.MayStillRun(job, now)
             orderby job.Submitted descending, job.Id descending
             where filter.Matches(job.Spec.Name, job.ShownState, job.Owner)
             let isOnTarget = filter.Target is null ? null : targets.IsOnTarget(job, filter.Target, now)

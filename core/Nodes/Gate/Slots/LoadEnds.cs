@@ -64,6 +64,10 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
         return until > now ? until - now : null;
     }
 
+    /// <summary>Whether an ended job may still have load in a datacenter.</summary>
+    public bool MayStillRun(LedgerJob ended, Instant now) =>
+        ended.Slots.Any(slot => GetTimeLeft(ended, slot, life: null, now) is not null);
+
     private Instant EstimateEnd(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
         // Until a start is confirmed, the gate keeps sending it, and any copy may arrive.

@@ -11,6 +11,10 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 /// <summary>The part of <c>cancel</c> that is about many jobs.</summary>
 internal sealed class MassCancelOptions
 {
+    private const string WithoutGates =
+        "to stop a datacenter's load without the gates, run 'hyperscale stop-load --all' on a manager's host "
+        + "there, or on its workers' hosts";
+
     private readonly Option<bool> _all = new("--all") { Description = "Cancel all jobs that run or wait" };
 
     private readonly Option<string?> _target = new("--target")
@@ -38,27 +42,47 @@ internal sealed class MassCancelOptions
         var filter = JobFilterText.ReadForCancel(parsed.GetValue(_target), parsed.GetValue(_owner), faults);
         if (faults is [var fault, ..])
             throw new CliException(ExitCode.Usage, $"--{fault.Path}: {fault.Message}");
-        await client.FindReadyGateAsync(cancellation);
-        var done = await client.CancelAsync(filter, cancellation);
+        var done = await CancelAsync(client, filter, cancellation);
         foreach (var job in done.Jobs.Where(job => job.Doubt is null))
-            context.Out.WriteLine(Figures.Clean($"{Describe(job.Id, job.Name, job.Owner)} cancelled"));
-        foreach (var job in done.Skipped)
-            context.WriteError($"{Describe(job.Id, job.Name, job.Owner)} goes on: its file does not name all "
-                + "its hosts; if it loads this one, cancel it by its id");
+        {
+            var end = job.IsCancelled ? " cancelled" : ": its load had already ended";
+            context.Out.WriteLine(Figures.Clean(Describe(job.Id, job.Name, job.Owner) + end));
+        }
+
         if (!done.IsStopped) throw new CliException(ExitCode.Unreachable, [.. ListDoubts(done)]);
-        var waiting = done.Jobs.Count(job => job.Was == JobState.Accepted);
-        context.Out.WriteLine(done.Jobs.Count == 0
-            ? "no such job runs or waits; nothing was cancelled"
-            : $"cancelled {done.Jobs.Count - waiting} running and {waiting} waiting; their load has stopped");
+
+        var all = done.Jobs.Count(job => job.IsCancelled);
+        var waiting = done.Jobs.Count(job => job is { IsCancelled: true, Was: JobState.Accepted });
+        context.Out.WriteLine(all == 0
+            ? "no such job runs or waits; nothing was cancelled. 'hyperscale jobs' lists all jobs"
+            : $"cancelled {all - waiting} running and {waiting} waiting; their load has stopped");
+    }
+
+    private static async Task<CancelledJobsJson> CancelAsync(
+        GateClient client, JobFilter filter, CancellationToken cancellation)
+    {
+        try
+        {
+            await client.FindReadyGateAsync(cancellation);
+            return await client.CancelAsync(filter, cancellation);
+        }
+        catch (CliException e) when (e.Code == ExitCode.Unreachable)
+        {
+            throw new CliException(e.Code, [.. e.Messages, WithoutGates]);
+        }
     }
 
     private static IEnumerable<string> ListDoubts(CancelledJobsJson done)
     {
-        foreach (var job in done.Jobs.Where(job => job.Doubt is not null))
+        foreach (var job in done.Skipped)
+            yield return $"{Describe(job.Id, job.Name, job.Owner)} goes on: its file does not name all its "
+                + "hosts; if it loads this one, cancel it by its id";
+        var unsure = done.Jobs.Where(job => job.Doubt is not null).ToList();
+        foreach (var job in unsure)
             yield return $"{Describe(job.Id, job.Name, job.Owner)} may still run: {job.Doubt}";
-        if (done.Unreached is { } why) yield return $"jobs may be missing here, and still run: {why}";
-        yield return "to stop that load, run 'hyperscale stop-load --all' on a manager's host in each such "
-            + "datacenter, or on its workers' hosts";
+        if (done.Unreached is { } why)
+            yield return $"{(done.Jobs is [] ? "nothing was cancelled" : "more jobs may still run")}: {why}";
+        if (unsure.Count > 0 || done.Unreached is not null) yield return WithoutGates;
     }
 
     private static string Describe(JobId id, string name, string? owner) =>

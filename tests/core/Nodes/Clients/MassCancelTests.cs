@@ -31,6 +31,20 @@ public sealed class MassCancelTests
         Answer(new ClientResponse.NotFound(Running.Id));
         Assert.Equal(MassCancelPhase.Done, _stop.Phase);
         Assert.True(_stop.Report.IsStopped);
+        Assert.DoesNotContain(_stop.Report.Jobs, job => job.IsCancelled);
+    }
+
+    [Fact]
+    public void A_target_is_not_called_quiet_while_a_job_with_unknown_hosts_goes_on()
+    {
+        var stop = new MassCancel(new JobFilter { Target = "shop.test" }, "ann", _now);
+
+        stop.Step(
+            new MassCancelInput.Answered(_asked.Effects[0], new ClientResponse.Jobs([Running], [])), _now,
+            _asked);
+
+        Assert.Empty(Cancelled);
+        Assert.True(stop.Report is { IsConfirmed: true, IsStopped: false, Skipped.Count: 1 });
     }
 
     [Fact]

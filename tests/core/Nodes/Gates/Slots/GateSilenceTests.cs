@@ -94,6 +94,24 @@ public sealed class GateSilenceTests
     }
 
     [Fact]
+    public void A_second_stop_finds_an_ended_job_while_its_load_may_run()
+    {
+        var key = Run(Load);
+        _bench.Ask(new ClientRequest.CancelJob(key.Job));
+        _bench.Pass(Seconds(200));
+
+        Assert.Equal(JobState.Cancelled, Assert.Single(ListOpen()).State);
+        _bench.Pass(Seconds(400));
+        Assert.Empty(ListOpen());
+
+        IReadOnlyList<JobSummary> ListOpen()
+        {
+            _bench.Ask(new ClientRequest.ListJobs(9, LocalOnly: true) { Filter = new() { IsOpen = true } });
+            return Assert.IsType<ClientResponse.Jobs>(_bench.Replies.Last()).List;
+        }
+    }
+
+    [Fact]
     public void A_job_keeps_its_owner()
     {
         _bench.Ask(new ClientRequest.SubmitJob(Load) { Owner = "ci" });
