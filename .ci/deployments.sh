@@ -1,25 +1,42 @@
 # The parts of nightly that run the packages for real: tests/deployments/README.md.
 
-# Publishes this tree and release 04a4f07 as native files, once.
-publish_both() {
+publish_native() {
+    [ -e "$scratch/new/hyperscale" ] || dotnet publish shell -v quiet -r linux-x64 -o "$scratch/new"
+}
+
+publish_old() {
     if [ -e "$scratch/old/hyperscale" ]; then return; fi
     mkdir -p "$scratch/04a4f07" && git archive 04a4f07 | tar -x -C "$scratch/04a4f07" &&
-        dotnet publish shell -v quiet -r linux-x64 -o "$scratch/new" &&
         dotnet publish "$scratch/04a4f07/shell" -v quiet -r linux-x64 -p:RunAnalyzers=false -o "$scratch/old"
+}
+
+# prepare NAME 'DEBIAN PACKAGES' [FUNCTION...]
+prepare() {
+    local packages step
+    read -ra packages <<<"gcc zlib1g-dev $2"
+    if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
+        skip_trial "$1" "root on Debian"
+        return 1
+    fi
+    timeout 900 apt-get -o DPkg::Lock::Timeout=300 install -qq --no-install-recommends "${packages[@]}" \
+        >/dev/null || { broken "the packages of the trial $1 could not be installed"; return 1; }
+    for step in "${@:3}"; do "$step" || { broken "the trial $1 failed in $step"; return 1; }; done
 }
 
 # trial NAME 'DEBIAN PACKAGES' [ARGUMENTS]
 trial() {
-    local packages
-    read -ra packages <<<"gcc zlib1g-dev mmdebstrap $2"
-    if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
-        skip_trial "$1" "root on Debian"
-    elif timeout 900 apt-get -o DPkg::Lock::Timeout=300 install -qq --no-install-recommends "${packages[@]}" \
-        >/dev/null && publish_both; then
+    prepare "$1" "mmdebstrap $2" publish_native publish_old &&
         check "tests/deployments/$1/run" "$scratch/new/hyperscale" "$scratch/old/hyperscale" "${@:3}"
-    else
-        broken "the trial $1 could not be prepared"
-    fi
+}
+
+processors() {
+    prepare processors 'qemu-system-x86 cpio' publish_native &&
+        check tests/deployments/processors/run "$scratch/new/hyperscale"
+}
+
+arm() {
+    prepare arm 'qemu-user-static curl' && build shell && build sim &&
+        check tests/deployments/arm/run .artifacts/bin
 }
 
 skip_trial() {

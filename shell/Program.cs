@@ -4,4 +4,5 @@ using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Workloads;
 
 Os.Process.ResetSignals();
+Os.Process.RaiseFileLimit();
 return await WorkloadCommands.TryRunAsync(args) ?? await CliProgram.RunAsync(args, CliContext.OfProcess());

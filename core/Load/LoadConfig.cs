@@ -13,6 +13,9 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     private const long RateMillisOfOneLoop = 20_000_000;
     private const int UsersOfOneLoop = 16;
 
+    // So a load can borrow idle processors.
+    private const int LoopsOfOneCoreMax = 8;
+
     // Long scripts fill a core much sooner. Below this, further loops would only add users and connections.
     private const long RateMillisOfOneCore = 500_000;
 
@@ -67,16 +70,27 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     /// <summary>Whether iterations are due at set times. That is so for users with a pace, too.</summary>
     public bool HasRate => Vus is null || Pace is not null;
 
-    /// <summary>So many loops would have enough to do.</summary>
-    public long LoopsFor(int cores)
-    {
-        if (RateMillis is not { } all) return LoopsOfUsers(Vus!.Value);
-        var rate = Here(all) / Place.Parts;
-        var ofCores = Math.Min(rate / RateMillisOfOneCore, LoopsOfUsers(MaxVus ?? int.MaxValue));
-        return Math.Max(rate / RateMillisOfOneLoop, Math.Min(cores, ofCores));
-    }
+    /// <summary>What the workflow has reserved on its worker.</summary>
+    public int Cores { get; private init; } = 1;
 
-    private long LoopsOfUsers(int users) => Here(users) / UsersOfOneLoop / Place.Parts;
+    /// <summary>How many loops share the load. Each has its own users and connections, so only the job
+    /// decides this, and never the machine.</summary>
+    public int CountLoops()
+    {
+        var streams = Program.Scenario.Streams;
+        var users = Here(Vus ?? MaxVus ?? int.MaxValue) / Place.Parts;
+        var loops = users / Math.Max(UsersOfOneLoop, streams);
+        if (RateMillis is { } all)
+        {
+            var rate = Here(all) / Place.Parts;
+            var ofCores = Math.Min(Cores, Math.Min(loops, rate / RateMillisOfOneCore));
+            loops = Math.Max(ofCores, Math.Min(users, rate / RateMillisOfOneLoop));
+        }
+        // Users of two loops cannot share a connection.
+        else if (streams > 1) loops = Math.Min(loops, Cores);
+
+        return (int)Math.Clamp(loops, 1, Cores * LoopsOfOneCoreMax);
+    }
 
     private long Here(long level) => Place.OfTotal?.Of(level) ?? level;
 
@@ -90,6 +104,7 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
         new(program, workflow.Duration)
         {
             IsPlain = workflow.Scenario is null,
+            Cores = workflow.Cores,
             Vus = workflow.Vus,
             Ramp = workflow.Ramp ?? Duration.Zero,
             RateMillis = workflow.Rate?.Thousandths,

@@ -26,6 +26,9 @@ public sealed class LoadMachine
 {
     private readonly LoopShare _share;
     private readonly VuRamp _ramp;
+
+    // One loop for each core does. Else one stall of a thread would count once for each of its loops.
+    private readonly bool _measuresLag;
     private readonly UserQueue _thinking = new();
 
     // Takes what begins in the warm-up.
@@ -51,6 +54,7 @@ public sealed class LoadMachine
     {
         (Load, Parts, Outbox, _share) = (load, parts, outbox, load.Config.Place.ShareOf(loop, loops));
         var (config, steps) = (load.Config, load.Program.Scenario.Steps);
+        _measuresLag = loop < config.Cores;
         _ramp = new VuRamp(config.Ramp, config.Vus ?? 0, config.Curve);
         var watch = config.IsOnce || config.KeepsFailures ? new RequestWatch(wantsAll: config.IsOnce) : null;
         Meter = new LoadMeter(steps, watch) { TimerSlack = timerSlack, Waits = new(config.UserTimes) };
@@ -152,6 +156,7 @@ public sealed class LoadMachine
     /// the target sees only a few of them at once.</remarks>
     public void OnLag(Duration lag)
     {
+        if (!_measuresLag) return;
         var due = Instant.Sooner(Plan.ReadySince, new Instant(_thinking.KeyMin));
         Meter.Lag(due < _tickedAt ? Duration.Longer(lag, _tickedAt - due) : lag);
     }

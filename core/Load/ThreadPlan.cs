@@ -13,9 +13,10 @@ public readonly record struct CpuSample(
 
 /// <summary>Decides how many threads run the loops of a load: one for each of its <c>cores</c>, and more only
 /// while the load needs them and processors are free.</summary>
-/// <param name="hasRate">A rate is known in advance and must not wait for a sample, so it needs a thread for
-/// each loop. Users need more threads when one is busy.</param>
-public sealed class ThreadPlan(int cores, int loops, bool hasRate, bool hasBudget = false)
+/// <param name="threadsMax">Its loops or the processors, whichever are fewer.</param>
+/// <param name="hasRate">A rate is known in advance and must not wait for a sample, so it begins with all
+/// threads. Users need more threads when one is busy.</param>
+public sealed class ThreadPlan(int cores, int threadsMax, bool hasRate, bool hasBudget = false)
 {
     public static readonly Duration Interval = Duration.FromMilliseconds(100);
 
@@ -27,17 +28,19 @@ public sealed class ThreadPlan(int cores, int loops, bool hasRate, bool hasBudge
     // To move a loop costs two system calls for each connection, so a brief crowd moves none.
     private const int SamplesToShrink = 5;
 
-    private readonly int _least = Math.Min(cores, loops);
+    private readonly int _least = Math.Min(cores, threadsMax);
 
     // Users only get faster with most of a core. A rate takes any rest, because it drops load otherwise.
     private readonly double _idleMin = hasRate ? 0.1 : 0.5;
 
     private int _surplusSamples;
 
-    public int Threads { get; private set; } = hasRate ? loops : Math.Min(cores, loops);
+    public int Threads { get; private set; } = hasRate ? threadsMax : Math.Min(cores, threadsMax);
+
+    public int ThreadsMax => threadsMax;
 
     /// <summary>Whether no sample can change it.</summary>
-    public bool IsFixed => _least == loops;
+    public bool IsFixed => _least == threadsMax;
 
     /// <summary>Whether a thread may spend processor time to stay awake. A rate gains nothing by it, and it
     /// must cost neither the cores of others nor the workflow's own budget.</summary>
@@ -55,6 +58,6 @@ public sealed class ThreadPlan(int cores, int loops, bool hasRate, bool hasBudge
             Threads = Math.Min(Threads - 1, (int)(isCrowded ? cpu.Own : (2 * cpu.Own) + 1));
         else if (cpu.Idle >= _idleMin && (hasRate || cpu.Busiest >= BusyMin))
             Threads += (int)(cpu.Idle - _idleMin) + 1;
-        Threads = Math.Clamp(Threads, _least, loops);
+        Threads = Math.Clamp(Threads, _least, threadsMax);
     }
 }

@@ -89,9 +89,9 @@ internal static class HostChecks
         var line = Array.Find(
             File.ReadAllLines("/proc/self/limits"),
             line => line.StartsWith("Max open files", StringComparison.Ordinal));
-        // The program raises its own limit to the hard one, which is the second number.
+        // The first number is the limit in force.
         var isLimited = long.TryParse(
-            line?.Split(' ', StringSplitOptions.RemoveEmptyEntries).ElementAtOrDefault(4), NumberStyles.None,
+            line?.Split(' ', StringSplitOptions.RemoveEmptyEntries).ElementAtOrDefault(3), NumberStyles.None,
             CultureInfo.InvariantCulture, out var limit);
         return Of(
             "open files", isLimited ? $"at most {limit}" : "no limit",

@@ -45,11 +45,12 @@ internal sealed class HttpLoad : IDisposable
             AllowedFor(config), proxy, firstTurn: _load.Config.Place.NumberOf(_load.Config.Place.Part));
         _shown = new ShownRequests(scenario, onEach);
 
-        var cores = config.Workflow.Cores;
-        var loops = host.LoopsFor(Math.Min(_load.Config.LoopsFor(cores), LoadLoop.CountMax));
+        var loops = Math.Clamp(_load.Config.CountLoops(), host.LoopsMin, LoadLoop.CountMax);
         _loops = [.. Enumerable.Range(0, loops).Select(index =>
             new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown))];
-        var plan = new ThreadPlan(cores, loops, _load.Config.HasRate, config.Workflow.Budget is not null);
+        var plan = new ThreadPlan(
+            _load.Config.Cores, Math.Min(loops, host.Processors), _load.Config.HasRate,
+            config.Workflow.Budget is not null);
         Threads = new LoadThreads(host, _loops, plan);
     }
 

@@ -63,7 +63,16 @@ internal sealed class ClusterDirectory : IDisposable
         {
             throw Refusal(Path, e);
         }
+        catch (DiskFailureException e) when (DiskFailureException.IsFull(e.ErrorNumber))
+        {
+            throw DescribeFull();
+        }
     }
+
+    public DataDirectoryException DescribeFull() => new(_held is null
+        ? $"the disk of the data directory {Path} is full; free some space on it"
+        : $"the temporary folder {System.IO.Path.GetTempPath()} is full; free some space on its disk, or set "
+            + $"{(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to another folder");
 
     public void Dispose() => _held?.Delete();
 

@@ -24,6 +24,8 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FlushWithin = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan DiskInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly EmbeddedClusterOptions _options;
     private readonly NodeServices _services;
     private readonly ClusterDirectory _directory;
@@ -186,13 +188,23 @@ public sealed class EmbeddedCluster : IAsyncDisposable
             Gates.Select(gate => gate.Cluster!.UntilAsync(IsReady, late.Token)).ToArray());
         try
         {
-            await await Task.WhenAny(ready, Failure);
+            var end = Task.WhenAny(ready, Failure);
+            do RefuseFullDisk();
+            while (await Task.WhenAny(end, Task.Delay(DiskInterval, CancellationToken.None)) != end);
+            await await end;
+            RefuseFullDisk();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new TimeoutException(
                 $"the cluster was not ready within {_options.ReadyWithin.TotalSeconds:0} s: {Missing()}");
         }
+    }
+
+    // A node would wait for space, but nobody watches the disk of a cluster that is just starting.
+    private void RefuseFullDisk()
+    {
+        if (Nodes.Any(node => NodeOf(node).DiskShortage is not null)) throw _directory.DescribeFull();
     }
 
     private bool IsReady(IReadOnlyList<DatacenterStatus> datacenters) =>

@@ -70,6 +70,8 @@ internal sealed class NativeCommandTree : ICommandTree
     private void Start(IReadOnlyList<string> command, IReadOnlyList<string> environment, int[] descriptors)
     {
         _command = Spawn.Start(command, environment, descriptors, NativeProcess.SetGroup, out var error);
+        if (error == ProgramStartException.AccessDenied && Mounts.ForbidsPrograms(command[0]))
+            throw ProgramStartException.OfNoExec(command[0]);
         if (_command == 0) throw ProgramStartException.Of(command[0], error);
     }
 }

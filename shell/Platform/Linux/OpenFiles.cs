@@ -19,7 +19,7 @@ internal static unsafe partial class OpenFiles
     /// free.</summary>
     public static long ConnectionsEnd => Limit - Reserve;
 
-    private static long Raise()
+    public static long Raise()
     {
         var limits = stackalloc ulong[2];
         if (GetLimit(Files, limits) != 0)

@@ -16,6 +16,8 @@ internal sealed class OwnProcess : IOwnProcess
 
     public void ResetSignals() => InheritedSignals.Reset();
 
+    public void RaiseFileLimit() => OpenFiles.Raise();
+
     public void DieWithParent() => NativeProcess.DieWithParent();
 
     public void LeaveGroup() => NativeProcess.LeaveGroup();

@@ -18,6 +18,11 @@ internal sealed class PortableProcess : IOwnProcess
     {
     }
 
+    // The runtime has done it. Only a native program, which is for Linux, has no runtime that does.
+    public void RaiseFileLimit()
+    {
+    }
+
     // The end of its orders is all that tells of the worker's end.
     public void DieWithParent()
     {

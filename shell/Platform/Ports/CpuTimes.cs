@@ -4,11 +4,15 @@ namespace Hyperscale.Det.Shell.Platform.Ports;
 /// <param name="Own">What this process has used.</param>
 /// <param name="Processors">How many it may run on.</param>
 /// <param name="Idle">Of these together; null if the system does not tell.</param>
-/// <param name="Quota">The cores that its container may use, and what that has used; null without a limit.
-/// </param>
+/// <param name="Quota">The cores of the tightest control group around it, and what that has used; null
+/// without a limit.</param>
 internal readonly record struct CpuTimes(
     long Own, int Processors, long? Idle = null, (double Cores, long Used)? Quota = null)
 {
+    /// <summary>The runtime's own count misses the quota of an outer group.</summary>
+    public int UsableProcessors =>
+        (int)Math.Min(Environment.ProcessorCount, Math.Ceiling(Quota?.Cores ?? int.MaxValue));
+
     /// <summary>What every system tells.</summary>
     public static CpuTimes OfRuntime() =>
         new(Environment.CpuUsage.TotalTime.Ticks * TimeSpan.NanosecondsPerTick, Environment.ProcessorCount);

@@ -11,6 +11,9 @@ internal interface IOwnProcess
     /// <summary>Undoes what the parent ignored or blocked; to be called before anything else.</summary>
     void ResetSignals();
 
+    /// <summary>Takes as many open files as the system allows, for itself and for what it starts.</summary>
+    void RaiseFileLimit();
+
     /// <summary>Has the system kill this process when the thread that started it ends, where it can.
     /// </summary>
     void DieWithParent();

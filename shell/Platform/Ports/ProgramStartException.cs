@@ -12,6 +12,12 @@ internal sealed class ProgramStartException(string message, bool isMissing = fal
 
     public bool IsMissing => isMissing;
 
+    /// <param name="program">A relative path is that of a job's file, in the temporary folder.</param>
+    public static ProgramStartException OfNoExec(string program) => new(
+        $"command not executable: {program}: " + (Path.IsPathRooted(program)
+            ? "its folder is mounted with noexec"
+            : "the worker's temporary folder is mounted with noexec; set TMPDIR to another one"));
+
     /// <param name="error">The system's number.</param>
     public static ProgramStartException Of(string program, int error)
     {

@@ -27,7 +27,9 @@ internal sealed class VirtualHost(LoadPlan plan, Internet internet, Processor pr
     /// <summary>Steps that run once have one user, and no real computer gives them a second loop.</summary>
     public bool IsOnce { get; init; }
 
-    public int LoopsFor(long wanted) => IsOnce ? 1 : (int)Math.Clamp(wanted, plan.Machines.Loops, 2);
+    public int Processors => 2;
+
+    public int LoopsMin => IsOnce ? 1 : plan.Machines.Loops;
 
     public IDisposable Follow(string name, Func<IPAddress[], Duration> take)
     {

@@ -70,8 +70,14 @@ public sealed class ThreadPlanTests
     [InlineData(""" "rate": 8000, "maxVus": 32 """, 4, 2)]
     [InlineData(""" "rate": 999 """, 4, 1)]
     [InlineData(""" "rate": 60000 """, 2, 3)]
-    public void A_rate_can_use_its_cores(string load, int cores, long loops) =>
-        Assert.Equal(loops, ConfigOf(load).LoopsFor(cores));
+    [InlineData(""" "rate": 60000, "maxVus": 2 """, 1, 2)]
+    [InlineData(""" "vus": 47 """, 4, 2)]
+    [InlineData(""" "vus": 4000 """, 1, 8)]
+    [InlineData(""" "vus": 4000 """, 2, 16)]
+    [InlineData(""" "vus": 400, "http": { "version": "2", "streams": 100 } """, 1, 1)]
+    [InlineData(""" "vus": 400, "http": { "version": "2", "streams": 100 } """, 8, 4)]
+    public void Loops_follow_the_load_and_its_cores(string load, int cores, int loops) =>
+        Assert.Equal(loops, ConfigOf($"{load}, \"cores\": {cores}").CountLoops());
 
     [Theory]
     [InlineData(true, 2)]

@@ -5,6 +5,8 @@ namespace Hyperscale.Det.Tests.Shell.Platform;
 
 public sealed class CpuCountersTests
 {
+    private static readonly string[] Groups = ["/top/unit/load", "/top/unit", "/top"];
+
     [Theory]
     [InlineData("max 100000", 1.5, 0.5)]
     [InlineData("900000 100000", 1.5, 0.5)]
@@ -13,7 +15,7 @@ public sealed class CpuCountersTests
     {
         Assert.Equal((1, idle, others), At(2).CoresSince(At(1), 1e9));
 
-        CpuTimes At(int second) => CpuCounters.Read(new(second * 1_000_000_000L, 2), path => path switch
+        CpuTimes At(long second) => CpuCounters.Read(new(second * (long)1e9, 2), Groups, path => path switch
         {
             "/proc/self/status" => ["Name:\tload", "Cpus_allowed_list:\t0-1,3"],
             "/proc/stat" =>
@@ -22,14 +24,30 @@ public sealed class CpuCountersTests
                 .. Enumerable.Range(0, 4).Select(cpu => $"cpu{cpu} 1 0 1 {40 * second} {10 * second} 0 0 0"),
                 "intr 1",
             ],
-            "/sys/fs/cgroup/cpu.max" => [max],
-            _ => [$"usage_usec {1_250_000 * second}"],
+            "/top/unit/load/cpu.max" => ["max 100000"],
+            "/top/unit/cpu.max" => [max],
+            "/top/unit/cpu.stat" => [$"usage_usec {1_250_000 * second}"],
+            _ => [],
         });
     }
 
     [Fact]
+    public void The_tightest_quota_counts_in_version_1_too()
+    {
+        var times = CpuCounters.Read(new(7, 10), Groups, path => path switch
+        {
+            "/top/unit/load/cpu.cfs_quota_us" => ["-1"],
+            "/top/unit/cpu.cfs_quota_us" => ["50000"],
+            "/top/cpu.cfs_quota_us" => ["400000"],
+            _ => path.EndsWith("period_us", StringComparison.Ordinal) ? ["100000"] : [],
+        });
+
+        Assert.Equal((0.5, 1), (times.Quota?.Cores, times.UsableProcessors));
+    }
+
+    [Fact]
     public void Without_the_files_every_other_processor_counts_as_idle() =>
-        Assert.Equal((1, 3, 0), CpuCounters.Read(new(10, 4), _ => []).CoresSince(new(0, 4), 10));
+        Assert.Equal((1, 3, 0), CpuCounters.Read(new(10, 4), Groups, _ => []).CoresSince(new(0, 4), 10));
 
     [Fact, NeedsLinux]
     public void This_machine_tells_its_idle_time() => Assert.NotNull(CpuCounters.Read().Idle);

@@ -11,6 +11,7 @@ using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Security;
 using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
 using Hyperscale.Det.Shell.Workloads.Resources;
 
@@ -81,7 +82,7 @@ internal static class DoctorCommand
         return new DoctorJson(
             enforcers.First(enforcer => enforcer.Fault is null).Name,
             [.. enforcers.Select(enforcer => new EnforcerJson(enforcer.Name, enforcer.Fault))],
-            Environment.ProcessorCount,
+            Os.Process.CpuTimes().UsableProcessors,
             machine.MemoryTotalBytes,
             machine.MemoryUsedBytes,
             guards.IsEnabled,

@@ -63,7 +63,9 @@ internal sealed class JoinOptions
             ?? throw Usage("the join token is not valid; use one of 101 characters that begins with hsj_");
         // Commands of jobs can have the worker's user. Its key and its token are only in its memory.
         Os.Process.HideMemory();
-        var cores = parsed.GetResult(_cores) is null ? Environment.ProcessorCount : parsed.GetValue(_cores);
+        var cores = parsed.GetResult(_cores) is null
+            ? Os.Process.CpuTimes().UsableProcessors
+            : parsed.GetValue(_cores);
         var fields = new JsonObject { ["cores"] = cores };
         if (parsed.GetValue(_http) is { } http) fields["httpListen"] = http;
         return new JoinWish(gates, token, parsed.GetValue(_name) ?? Environment.MachineName, fields);

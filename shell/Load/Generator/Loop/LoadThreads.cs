@@ -20,7 +20,7 @@ internal sealed class LoadThreads : IDisposable
     public LoadThreads(ILoadHost host, LoadLoop[] loops, ThreadPlan plan)
     {
         (_loops, _plan, _count) = (loops, plan, plan.Threads);
-        _groups = [.. loops.Select((_, i) => new LoopGroup(host, loops, plan.MayPoll(i)))];
+        _groups = [.. loops[..plan.ThreadsMax].Select((_, i) => new LoopGroup(host, loops, plan.MayPoll(i)))];
         _threads = Array.ConvertAll(_groups, group => new LoopThread(group));
         foreach (var (i, loop) in loops.Index()) _groups[i % _count].Add(loop);
     }

@@ -18,9 +18,11 @@ internal interface ILoadHost
     /// <summary>How many sockets the process may have open; null if that is not known.</summary>
     long? OpenFilesMax { get; }
 
-    /// <summary>How many loops a load gets, at least one.</summary>
-    /// <param name="wanted">So many would have enough to do.</param>
-    int LoopsFor(long wanted);
+    /// <summary>How many threads can work at once.</summary>
+    int Processors { get; }
+
+    /// <summary>Above 1, even a small load is split as a large one is.</summary>
+    int LoopsMin => 1;
 
     /// <summary>Looks a name up again and again, until the result is disposed.</summary>
     /// <param name="take">Gets the addresses of each look-up, or none if it failed, from any thread. It

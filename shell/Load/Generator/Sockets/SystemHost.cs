@@ -21,7 +21,7 @@ internal class SystemHost(Func<string, CancellationToken, Task<IPAddress[]>>? lo
 
     public long? OpenFilesMax => Os.Process.OpenFilesMax;
 
-    public int LoopsFor(long wanted) => (int)Math.Clamp(wanted, 1, Environment.ProcessorCount);
+    public virtual int Processors => Os.Process.CpuTimes().UsableProcessors;
 
     public virtual IDisposable Follow(string name, Func<IPAddress[], Duration> take)
     {

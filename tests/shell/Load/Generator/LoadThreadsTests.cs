@@ -11,11 +11,10 @@ public sealed class LoadThreadsTests
     [Fact]
     public async Task Loops_that_move_between_real_threads_lose_no_request_and_no_connection()
     {
-        Assert.SkipWhen(Environment.ProcessorCount < 2, "needs two processors");
         var cancellation = TestContext.Current.CancellationToken;
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, cancellation);
         var config = Loads.Config(target.Url, 2000, vus: 32);
-        Assert.True(HttpLoad.TryCreate(config, new SystemHost(), out var load, out var fault), fault);
+        Assert.True(HttpLoad.TryCreate(config, new SizedHost(2), out var load, out var fault), fault);
         using var disposed = load;
         var (samples, used) = (0, new HashSet<int>());
 
@@ -34,15 +33,27 @@ public sealed class LoadThreadsTests
             (target.Served, "", 32), (stats.Requests, Loads.Errors(stats), stats.Traffic!.Connections));
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    [InlineData(32, 8)]
+    public void Processors_limit_the_threads_and_never_change_the_loops(int processors, int threads)
+    {
+        var config = Loads.Config("http://127.0.0.1:9/", 1000, vus: 400);
+        Assert.True(HttpLoad.TryCreate(config, new SizedHost(processors), out var load, out _));
+        using var disposed = load;
+
+        Assert.Equal((8, threads), (load.Loops.Count, load.Threads.Groups.Count));
+    }
+
     [Fact]
     public async Task A_response_that_waits_while_its_loop_moves_does_not_time_out()
     {
-        Assert.SkipWhen(Environment.ProcessorCount < 2, "needs two processors");
         const long timeout = 2_000_000_000;
         await Loads.WarmUpAsync();
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        var host = new SystemHost();
+        var host = new SizedHost(2);
         var config = Loads.Counted($"http://{server.LocalEndpoint}/", runs: 1, vus: 32);
         Assert.True(
             HttpLoad.TryCreate(config with { TimeoutNanoseconds = timeout }, host, out var load, out _));
@@ -61,5 +72,10 @@ public sealed class LoadThreadsTests
 
         var stats = load.Snapshot().Stats;
         Assert.Equal((1, ""), (stats.Requests, Loads.Errors(stats)));
+    }
+
+    private sealed class SizedHost(int processors) : SystemHost
+    {
+        public override int Processors => processors;
     }
 }

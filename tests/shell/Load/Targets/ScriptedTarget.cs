@@ -36,6 +36,7 @@ public sealed class ScriptedTarget : IDisposable
         X509Certificate2? certificate = null)
     {
         (_script, _certificate) = (script, certificate);
+        Assert.SkipWhen(OperatingSystem.IsMacOS() && $"{address}" == "127.0.0.2", "macOS has only 127.0.0.1");
         _listener = new TcpListener(address ?? IPAddress.Loopback, port);
         _listener.Start(1024);
         _ = AcceptAsync();

@@ -26,9 +26,12 @@ public sealed class EmbeddedClusterTests
         Assert.False(cluster.Failure.IsCompleted);
     }
 
-    [Fact]
+    [Fact, NeedsLinux]
     public async Task A_signal_ends_the_cluster_before_the_process()
     {
+        var ignored = File.ReadLines("/proc/self/status").Select(line => line.Split('\t'))
+            .Single(field => field[0] == "SigIgn:")[1];
+        Assert.SkipWhen(ulong.IsOddInteger(Convert.ToUInt64(ignored, 16)), "nohup keeps SIGHUP away");
         // What would end this process here; the cluster must not depend on who else handles the signal.
         var handled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var survives = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>

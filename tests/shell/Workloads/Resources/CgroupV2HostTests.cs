@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads.Resources;
 using Hyperscale.Det.Tests.Shell.Cli;
 

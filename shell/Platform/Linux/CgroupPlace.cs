@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 
-namespace Hyperscale.Det.Shell.Workloads.Resources;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Where this process is in one hierarchy of control groups, as files show it.</summary>
 /// <param name="Mount">Top of what can be seen of the hierarchy.</param>
