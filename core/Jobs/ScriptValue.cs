@@ -23,11 +23,15 @@ public sealed partial record ScriptValue(
         || name.ToUpperInvariant() is "HTTP_PROXY" or "HTTPS_PROXY" or "ALL_PROXY" or "NO_PROXY"
         || ReservedStarts.Split(' ').Any(start => name.StartsWith(start, StringComparison.Ordinal));
 
+    /// <summary>Whether the script that starts JMeter overwrites the variable, or gives it to Java.</summary>
+    public static bool IsOfJMeter(string name) =>
+        name is "SERVER" or "ARGS" or "DUMP" or "GC_ALGO" or "VERBOSE_GC" or "RUN_IN_DOCKER";
+
     /// <summary>All that the workflow's script gets, with the values of <c>before</c>.</summary>
     public static IEnumerable<ScriptValue> In(WorkflowSpec workflow) => workflow.Tool is not { } tool ? [] :
         tool.Values.Concat(workflow.Given.Select(given =>
                 new ScriptValue(given.Name, given.Value, given.ToVariable().Source is VariableSource.Secret)))
-            .Where(one => !IsSetting(one.Name));
+            .Where(one => !IsSetting(one.Name) && !(tool.Tool == LoadTool.JMeter && IsOfJMeter(one.Name)));
 
     public static IReadOnlyList<string> SecretsIn(WorkflowSpec workflow) =>
     [

@@ -19,8 +19,11 @@ internal static class ScriptValueReader
                 : value.Text.Length > JobLimits.VariableLengthMax || value.Text.Contains('\0')
                     ? "no environment can hold its value"
                 : value.Fault;
+            var path = JsonFields.PathOf("$.variables", name);
             if (fault is null) given.Add(new ScriptValue(name, value.Text, isSecret));
-            else findings.Note(JsonFields.PathOf("$.variables", name), $"does not reach scripts: {fault}");
+            else findings.Note(path, $"does not reach scripts: {fault}");
+            if (ScriptValue.IsOfJMeter(name) && job.Workflows.Any(one => one.Tool?.Tool == LoadTool.JMeter))
+                findings.Note(path, "does not reach JMeter, which uses this name itself; use another one");
         }
 
         var unused = given.Count(one => values.Used.Add(one.Name));

@@ -24,8 +24,11 @@ internal sealed class OtlpSettings
         var isNamed = exporters?.Contains("otlp", StringComparer.OrdinalIgnoreCase);
         if (IsTrue("OTEL_SDK_DISABLED") || !(isNamed ?? ValueOf(NameOf("ENDPOINT")) is not null)) return;
 
-        // Whoever takes JSON over HTTP takes protobuf at the same address.
-        IsGrpc = Choice("PROTOCOL", "grpc", "http/protobuf", "http/json") == "grpc";
+        var protocol = Choice("PROTOCOL", "grpc", "http/protobuf", "http/json");
+        // The library writes no JSON. A collector takes protobuf at the same address.
+        if (protocol == "http/json")
+            _warnings.Add($"{NameOf("PROTOCOL")} asks for JSON, but protobuf is sent; use http/protobuf");
+        IsGrpc = protocol == "grpc";
         IsCompressed = Choice("COMPRESSION", "none", "gzip") == "gzip";
         if (Choice("TEMPORALITY_PREFERENCE", "cumulative", "delta", "lowmemory") != "cumulative")
             _warnings.Add($"{NameOf("TEMPORALITY_PREFERENCE")} is ignored for jobs: they are cumulative");

@@ -12,13 +12,13 @@ internal sealed class JMeterAdapter : ToolAdapter
     private static readonly string[] Saved =
     [
         "time", "label", "response_code", "response_message", "thread_name", "successful",
-        "assertion_results_failure_message", "bytes", "thread_counts", "autoflush",
+        "assertion_results_failure_message", "bytes", "thread_counts", "idle_time", "autoflush",
     ];
 
     private static readonly string[] Unsaved =
     [
         "data_type", "sent_bytes", "url", "filename", "latency", "encoding", "sample_count", "hostname",
-        "idle_time", "connect_time", "subresults",
+        "connect_time", "subresults",
     ];
 
     public override string Install => "see https://jmeter.apache.org";

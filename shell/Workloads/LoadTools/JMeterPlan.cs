@@ -15,6 +15,9 @@ internal sealed partial class JMeterPlan
     private readonly HashSet<string> _properties;
     private readonly HashSet<string> _asserted = [];
 
+    // For each name of a sampler, whether only Debug Samplers have it.
+    private readonly Dictionary<string, bool> _isDebug = [];
+
     private JMeterPlan(string text)
     {
         _text = text;
@@ -32,6 +35,10 @@ internal sealed partial class JMeterPlan
         }
     }
 
+    /// <summary>Whether a parent sample has children that are not one request each. Its row counts only its
+    /// children.</summary>
+    public bool HidesSamples { get; private set; }
+
     /// <summary>Null if the file cannot be read. JMeter will say so.</summary>
     public static JMeterPlan? Read(string path)
     {
@@ -48,6 +55,8 @@ internal sealed partial class JMeterPlan
     /// <summary>Whether an assertion judges the sampler with this name, or a sampler of this transaction.
     /// </summary>
     public bool HasAssertions(string label) => _asserted.Contains(label);
+
+    public bool IsDebug(string label) => _isDebug.GetValueOrDefault(label);
 
     public bool Reads(string property) => _properties.Contains(property);
 
@@ -79,13 +88,25 @@ internal sealed partial class JMeterPlan
         {
             var children = element.ElementsAfterSelf("hashTree").FirstOrDefault();
             var hasOwn = FindAsserted(children, isInScope, depth + 1);
-            if ((isInScope || hasOwn) && MakesSamples(element))
-                _asserted.Add((string?)element.Attribute("testname") ?? "");
+            if (MakesSamples(element)) AddSampler(element, isAsserted: isInScope || hasOwn);
             hasAny |= hasOwn;
         }
 
         return hasAny;
     }
+
+    private void AddSampler(XElement sampler, bool isAsserted)
+    {
+        var name = (string?)sampler.Attribute("testname") ?? "";
+        var isDebug = sampler.Name == "DebugSampler";
+        if (isAsserted) _asserted.Add(name);
+        _isDebug[name] = isDebug && _isDebug.GetValueOrDefault(name, true);
+        HidesSamples |= (isDebug || IsParent(sampler))
+            && sampler.Ancestors().Any(tree => IsParent(tree.ElementsBeforeSelf().LastOrDefault()));
+    }
+
+    private static bool IsParent(XElement? element) => element?.Elements("boolProp").Any(one =>
+        (string?)one.Attribute("name") == "TransactionController.parent" && one.Value == "true") == true;
 
     private static bool IsAssertion(XElement element) =>
         element.Name.LocalName.EndsWith("Assertion", StringComparison.Ordinal);

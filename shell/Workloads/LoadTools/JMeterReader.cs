@@ -21,7 +21,7 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
     // JMeter leaves out the line of names if the file is there already, as the pipe is.
     private CsvTable _samples = new(
         "timeStamp,elapsed,label,responseCode,responseMessage,threadName,success,failureMessage,bytes,"u8
-        + "grpThreads,allThreads"u8);
+        + "grpThreads,allThreads,IdleTime"u8);
 
     private Parent? _parent;
     private long _threadsMax;
@@ -48,6 +48,9 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
         base.End(results);
         if (config is null) return;
         _plan?.NoteUnusedFields(config, results);
+        if (_plan?.HidesSamples == true)
+            results.Note("requests are miscounted: a parent sample counts each transaction or Debug Sampler "
+                + "in it as one; turn its \"Generate parent sample\" off");
         if (_begins.Count > config.Vus)
             results.Note("the test plan ran more threads than vus of the job file");
     }
@@ -69,6 +72,13 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
 
         var (thread, begin) = (_samples["threadName"], Whole(_samples["timeStamp"]));
         if (IsSubResult(thread, begin, milliseconds)) return;
+        // It shows variables, and sends nothing.
+        if (IsSuccess && (_plan?.IsDebug(_samples["label"]) ?? _samples["label"] == "Debug Sampler"))
+        {
+            SeeBegin(thread, begin);
+            return;
+        }
+
         _parent = null;
         var isTransaction = _samples["responseMessage"].StartsWith(Transaction, StringComparison.Ordinal);
         var (label, end) = (_samples["label"], begin + milliseconds + Whole(_samples["IdleTime"]));
@@ -79,14 +89,19 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
         if (isTransaction) results.Details?.AddValue(sample.Name, milliseconds);
         // It repeats its samples, unless the plan generates a parent sample: then they are sub-results.
         if (isTransaction && _begins.TryGetValue(thread, out var last) && last >= begin) return;
-        // A plan can start new threads without end. They are named anew, and the old ones are over.
-        if (_begins.Count >= ThreadsMax) _begins.Clear();
-        _begins[thread] = begin;
+        SeeBegin(thread, begin);
         if (config is null && label != "") _parent = new Parent(thread, label, end, isTransaction);
         SeeLoad(begin, end, results);
         AddCheck(label, sample.Name, isTransaction, results);
         if (isTransaction) AddTransaction(sample, results);
         else results.Add(IsSuccess ? sample : Failed(sample));
+    }
+
+    private void SeeBegin(string thread, long begin)
+    {
+        // A plan can start new threads without end. They are named anew, and the old ones are over.
+        if (_begins.Count >= ThreadsMax) _begins.Clear();
+        _begins[thread] = begin;
     }
 
     private void SeeLoad(long begin, double end, ToolResults results)

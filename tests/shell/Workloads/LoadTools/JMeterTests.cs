@@ -73,6 +73,34 @@ public sealed class JMeterTests
         }
     }
 
+    [Theory]
+    [InlineData("false", 0)]
+    [InlineData("true", 1)]
+    public void A_debug_sampler_is_no_request_and_a_parent_that_hides_one_is_named(string isParent, int notes)
+    {
+        var plan = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllText(plan, $"""
+                <plan><hashTree><TransactionController>
+                  <boolProp name="TransactionController.parent">{isParent}</boolProp></TransactionController>
+                  <hashTree><DebugSampler testname="Vars" /><hashTree /></hashTree></hashTree></plan>
+                """);
+            var run = ToolRuns.Of(LoadTool.JMeter);
+            var stats = Read(
+                "1,9,A,200,OK,T,true\n10,0,Vars,200,OK,T,true",
+                run with { Spec = run.Spec with { Script = plan } });
+
+            Assert.Equal(1, stats.Requests);
+            Assert.Equal(
+                notes, stats.Notes.Count(note => note.Text.Contains("miscounted", StringComparison.Ordinal)));
+        }
+        finally
+        {
+            File.Delete(plan);
+        }
+    }
+
     private static AttemptStats Read(string text, ToolConfig? run, string message = "")
     {
         var (reader, results) = (new JMeterReader(run), new ToolResults());
