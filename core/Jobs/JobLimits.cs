@@ -95,6 +95,15 @@ public static class JobLimits
     /// <summary>Largest job file: 1 MiB, with its target filled in.</summary>
     public const int SpecBytesMax = 1024 * 1024;
 
+    /// <summary>Of the texts of a step together, with their values filled in.</summary>
+    public const int FilledLengthMax = 32 * 1024 * 1024;
+
+    /// <summary>Of all values that formulas and conditions read and make for one request.</summary>
+    public const int ComputedLengthMax = 128 * 1024 * 1024;
+
+    /// <summary>Steps and rounds in a row that send no request.</summary>
+    public const int SkipsMax = 1_000_000;
+
     /// <summary>Reported faults of one job file. The last one says that there are more.</summary>
     public const int FaultsMax = 100;
 

@@ -22,6 +22,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
 
     // Shared texts can name what a step extracts later.
     private readonly List<(JsonValue At, TextTemplate Text)> _postponed = [];
+    private long _constantsLength;
 
     public bool IsTemplated => isTemplated;
 
@@ -112,6 +113,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
         if (!isTemplated) return TextTemplate.Literal(filled);
         if (TextTemplate.TryParse(filled, out var fault, isJson) is { } template)
         {
+            if (!at.IsStored && !HasRoomFor(at, template)) return null;
             if (Postpones && !Knows(template)) _postponed.Add((at, template));
             else Use(at, template);
             return template;
@@ -150,6 +152,17 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     private bool IsQuotedNumber(string name) => !_changing.Contains(name)
         && _scope.SourceOf(name) is VariableSource.Constant(var text) { Kind: ValueKind.Text }
         && JsonValues.IsNumber(text);
+
+    // Constants are filled in before the load begins, where no iteration could refuse them.
+    private bool HasRoomFor(JsonValue at, TextTemplate text)
+    {
+        var length = text.Parts.Where(part => part.IsName)
+            .Sum(part => _scope.SourceOf(part.Text)?.Fixed?.Length ?? 0L);
+        var fits = _constantsLength + length <= JobLimits.FilledLengthMax;
+        if (fits) _constantsLength += length;
+        else at.Unreadable("makes its workflow longer than 32 MiB with the variables in it; send less");
+        return fits;
+    }
 
     private string? FaultOfConstants(string name) =>
         IsComputed(name) && !Has(name) && !_scope.Behind([name]).Exists(_changing.Contains)

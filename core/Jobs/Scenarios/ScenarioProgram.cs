@@ -193,6 +193,8 @@ public sealed class ScenarioProgram
 /// <summary>A step with its texts prepared.</summary>
 public sealed class ProgramStep
 {
+    private readonly ImmutableArray<SlotPart> _parts;
+
     internal ProgramStep(StepSpec step, ScenarioProgram program)
     {
         Step = step;
@@ -221,6 +223,8 @@ public sealed class ProgramStep
                 $"step '{step.Name}' used ${{{name}}} empty, because that "
                     + (Loops.IsEmpty ? "iteration" : "iteration or round")
                     + " had skipped the step that extracts it"))];
+        _parts = [.. step.SentTexts.Concat(step.RuleTexts).Where(text => text.HasNames)
+            .SelectMany(text => program.Prepare(text).Parts)];
         NeedsBody = ResponseSyntax.NeedsBody(step);
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
         Unquoted = [.. UnquotedIn(Request.Body?.Parts ?? [])];
@@ -245,6 +249,14 @@ public sealed class ProgramStep
 
     /// <summary>Whether a value needs the body of its request, as the host has written it.</summary>
     public bool SignsBody => Sent.FromBody.Length + Judging.FromBody.Length > 0;
+
+    /// <summary>Why its texts cannot be filled with these values; null if they can.</summary>
+    internal string? CheckLength(SlotValues values)
+    {
+        var length = 0L;
+        foreach (var part in _parts) length += (part.Text ?? values[part.Slot]).Length;
+        return length > JobLimits.FilledLengthMax ? "the step has more than 32 MiB with its values" : null;
+    }
 
     /// <summary>What it computes for its request.</summary>
     internal ComputedSlots Sent { get; }

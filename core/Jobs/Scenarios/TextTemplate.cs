@@ -68,8 +68,13 @@ public sealed class TextTemplate
     }
 
     /// <summary>The text with a value for each name.</summary>
-    public string Fill(Func<string, string> valueOf) =>
-        string.Concat(Parts.Select(part => part.IsName ? valueOf(part.Text) : part.Text));
+    /// <remarks>It stops once the text is longer than any step may use.</remarks>
+    public string Fill(Func<string, string> valueOf)
+    {
+        var length = 0L;
+        return string.Concat(Parts.Select(part => part.IsName ? valueOf(part.Text) : part.Text)
+            .TakeWhile(text => (length += text.Length) <= JobLimits.ComputedLengthMax));
+    }
 
     /// <summary>Where the placeholder that begins there has its closing brace; -1 if it has none.</summary>
     internal static int EndOf(string written, int start)

@@ -36,14 +36,17 @@ internal abstract record Formula
 
     public static bool IsOfName(char c) => char.IsLetterOrDigit(c) || c is '_' or '-';
 
-    public FormulaValue ValueOf(Func<string, FormulaValue> named)
+    /// <param name="spend">Gets what each function gives, and can replace it with a fault.</param>
+    public FormulaValue ValueOf(
+        Func<string, FormulaValue> named, Func<FormulaValue, FormulaValue>? spend = null)
     {
         if (this is not Call call) return this is Named(var name) ? named(name) : ((Literal)this).Text;
         var arguments = new FormulaValue[call.Arguments.Length];
         for (var i = 0; i < arguments.Length; i++)
-            if ((arguments[i] = call.Arguments[i].ValueOf(named)).Fault is not null)
+            if ((arguments[i] = call.Arguments[i].ValueOf(named, spend)).Fault is not null)
                 return call.Function.IsPart ? arguments[i] : arguments[i] with { IsMissing = false };
-        return call.Function.Of(arguments);
+        var value = call.Function.Of(arguments);
+        return spend?.Invoke(value) ?? value;
     }
 
     public sealed record Literal(string Text) : Formula;

@@ -101,6 +101,7 @@ public sealed class Iteration
         if (!Advance() && _cursor.Fault is null) return false;
         (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
         _known.ComputeEach(Current.Judging.AtOnce);
+        Fault ??= Current.CheckLength(_values);
         if (Fault is null) NoteOddValues();
         return true;
     }
@@ -109,7 +110,7 @@ public sealed class Iteration
     public string? TakeBody(byte[] body)
     {
         _known.ComputeEach(Current.Judging.FromBody, body);
-        return _known.Compute(Current.Sent.FromBody, body);
+        return _known.Compute(Current.Sent.FromBody, body) ?? Current.CheckLength(_values);
     }
 
     /// <summary>Ends the iteration from outside; true if it had a further step to send.</summary>

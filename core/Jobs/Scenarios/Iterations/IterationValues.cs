@@ -11,6 +11,8 @@ internal sealed class IterationValues(ScenarioProgram program)
     private FormulaValue?[]? _computed;
     private Func<string, string>? _textOf;
     private Func<string, string>? _textOrEmpty;
+    private Func<FormulaValue, FormulaValue>? _spend;
+    private long _spent;
     private string? _fault;
 
     // Why the values of the current step's rules cannot be computed; null until one has failed.
@@ -35,6 +37,9 @@ internal sealed class IterationValues(ScenarioProgram program)
     {
         if (slot is { } at) Put(at, Number(number));
     }
+
+    /// <summary>The work for another request begins.</summary>
+    public void RenewAllowance() => _spent = 0;
 
     /// <summary>Puts these values into <see cref="All"/>.</summary>
     /// <returns>Why one of them cannot be computed; null if all can.</returns>
@@ -99,7 +104,14 @@ internal sealed class IterationValues(ScenarioProgram program)
         return program.Scenario.StandInValue ?? "";
     }
 
-    private FormulaValue ValueOf(string name)
+    private FormulaValue Spend(FormulaValue value) =>
+        (_spent += value.Text.Length) > JobLimits.ComputedLengthMax
+            ? FormulaValue.Failed("formulas and conditions use more than 128 MiB for one request")
+            : value;
+
+    private FormulaValue ValueOf(string name) => Spend(Find(name));
+
+    private FormulaValue Find(string name)
     {
         var part = program.Prepare(name);
         if (part.Text is { } constant) return new(constant) { Kind = part.Kind };
@@ -107,7 +119,7 @@ internal sealed class IterationValues(ScenarioProgram program)
         if (_computed?[slot] is { } known) return known;
         if (program.At(slot).Formula is not { } formula) return FormulaValue.Of(All.Typed[slot]);
         Computed()[slot] = FormulaValue.Failed("a variable uses itself");
-        var value = formula.ValueOf(ValueOf);
+        var value = formula.ValueOf(ValueOf, _spend ??= Spend);
         (Computed()[slot], All.Typed[slot]) = (value, value.Typed);
         return value;
     }

@@ -15,6 +15,7 @@ internal sealed class StepCursor(
     private int _next;
     private int _end;
     private long _sent;
+    private int _skips;
     private bool _hasFailed;
 
     // Why the last condition could not be computed.
@@ -47,8 +48,9 @@ internal sealed class StepCursor(
     /// <summary>False at the end of the iteration, and with a <see cref="Fault"/>.</summary>
     public bool Advance()
     {
-        Fault = null;
-        while (_left > 0 || (PassLoops() && _next < _end))
+        (Fault, _skips) = (null, 0);
+        values.RenewAllowance();
+        while (Fault is null && (_left > 0 || (PassLoops() && _next < _end)))
         {
             if (_left == 0) _left = program.Steps[Index = _next++].Step.Repeat;
             _left--;
@@ -74,6 +76,7 @@ internal sealed class StepCursor(
             }
 
             if (!MayHoldLater) _left = 0;
+            CountSkip();
         }
 
         return false;
@@ -114,6 +117,12 @@ internal sealed class StepCursor(
 
         Fault = $"the 'if' of {name} {why}";
         return true;
+    }
+
+    // No other user of the loop runs meanwhile.
+    private void CountSkip()
+    {
+        if (++_skips > JobLimits.SkipsMax) Fault = "'if' has skipped more than a million steps in a row";
     }
 
     private bool CleansUp(ProgramStep step) =>
@@ -177,6 +186,7 @@ internal sealed class StepCursor(
         var holds = loop.Spec.Condition is { } condition ? Holds(condition) : true;
         if (holds == true) return;
         (Index, _next) = (loop.Start, loop.End);
+        CountSkip();
         round.IsLast |= loop.Spec.Repeat is not null && !MayHoldLater;
         if (holds is null) IsFailedBy($"the group of '{program.Steps[Index].Step.Name}'");
     }

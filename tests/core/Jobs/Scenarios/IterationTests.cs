@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Http;
@@ -187,6 +188,55 @@ public sealed class IterationTests
         Assert.Equal(
             rows.Select(row => (long?)row),
             Enumerable.Range(0, 5).Select(run => RowDraw.RowOf(new DataSpec("d", "f", pick), 1, run, 3)));
+
+    [Theory]
+    [InlineData(33, null)]
+    [InlineData(34, "the step has more than 32 MiB with its values")]
+    public void A_request_has_a_limit(int megabytes, string? fault)
+    {
+        var body = string.Concat(Enumerable.Repeat("${replace(a,'a',a)}", megabytes));
+        var run = Begin($$"""
+            { "variables": { "a": "{{new string('a', 1000)}}" },
+              "steps": [{ "url": "http://h/", "body": "{{body}}" }] }
+            """);
+
+        Assert.True(run.MoveNext());
+        Assert.Equal(fault, run.Fault);
+    }
+
+    [Theory]
+    [InlineData("${round()} == 0", "more than a million steps in a row")]
+    [InlineData("${sha256(replace(a,'a',a))} == ${round()}", "more than 128 MiB for one request")]
+    public void The_work_for_one_request_has_a_limit(string condition, string fault)
+    {
+        var run = Begin($$"""
+            { "variables": { "a": "{{new string('a', 1000)}}" },
+              "steps": [{ "repeat": 100, "steps": [{ "repeat": 100, "steps": [
+                { "url": "http://h/a", "repeat": 100, "if": "{{condition}}" },
+                { "url": "http://h/b", "repeat": 100, "if": "{{condition}}" }] }] }] }
+            """);
+
+        Assert.True(run.MoveNext());
+        Assert.EndsWith(fault, run.Fault, StringComparison.Ordinal);
+        run.Fail();
+        Assert.False(run.MoveNext());
+    }
+
+    [Fact]
+    public void Constants_that_make_a_request_too_long_are_refused_before_the_load()
+    {
+        var body = string.Concat(Enumerable.Repeat("${a}", 1200));
+        var job = $$"""
+            { "name": "j", "variables": { "a": "{{new string('a', 30_000)}}" }, "workflows": [{ "name": "w",
+              "kind": "http", "vus": 1, "duration": 1, "steps": [{ "url": "http://h", "body": "{{body}}" }] }]
+            }
+            """;
+        var faults = new List<JobFault>();
+
+        JobSpecReader.Read(Encoding.UTF8.GetBytes(job), null, faults, [], []);
+
+        Assert.Contains("longer than 32 MiB", Assert.Single(faults).Message, StringComparison.Ordinal);
+    }
 
     private static string Url(string scenario, long number)
     {
