@@ -9,7 +9,7 @@ public class HyperscaleException : Exception
 /// <summary>The job ended, and did not pass. The message is its result as a terminal shows it.</summary>
 public sealed class JobNotPassedException : HyperscaleException
 {
-    internal JobNotPassedException(JobResult result) : base(result.ToString()) => Result = result;
+    internal JobNotPassedException(JobResult result, string why = "") : base(why + result) => Result = result;
 
     /// <summary>The job's result.</summary>
     public JobResult Result { get; }

@@ -38,6 +38,11 @@ public sealed class RunOptions : JobOptions
     /// beside the test's assembly.</summary>
     public string? ReportFolder { get; init; }
 
-    /// <summary>Gets the job's progress, its result and warnings.</summary>
+    /// <summary>Fails the test if the job has <see cref="JobResult.Warnings"/>. If its file shows them, no
+    /// load is sent.</summary>
+    public bool FailOnWarnings { get; init; }
+
+    /// <summary>Gets the job's progress, its result and warnings. Without it, warnings go to the console.
+    /// </summary>
     public ILogger? Logger { get; init; }
 }

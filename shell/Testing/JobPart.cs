@@ -20,7 +20,11 @@ public abstract class JobPart
     {
         // Reading a map makes it, so an empty one was not asked for.
         var fields = _fields.Where(field => field.Value is not IDictionary { Count: 0 });
-        return ShortForm is null ? JobValue.ToJson(fields.ToDictionary()) : JobValue.ToJson(ShortForm);
+        return JobValue.ToJson((object?)ShortForm ?? fields.ToDictionary(field => field.Key, Round));
+
+        // A rate has three decimals. A tiny one would change too much, so it is left to be refused.
+        static object? Round(KeyValuePair<string, object?> field) =>
+            field is ("rate", double rate and >= 0.01) ? Math.Round(rate, 3) : field.Value;
     }
 
     private protected T Get<T>(string name) => (T)_fields.GetValueOrDefault(name)!;

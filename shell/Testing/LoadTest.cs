@@ -16,6 +16,9 @@ public static class LoadTest
         var result = await ProgramContext.Program.RunAsync(job, options ?? new(), cancellationToken)
             .ConfigureAwait(false);
         result.ThrowUnlessPassed();
-        return result;
+        return options is { FailOnWarnings: true } && result.Warnings.Count > 0
+            ? throw new JobNotPassedException(
+                result, $"FailOnWarnings is set, and {string.Join(", and ", result.Warnings)}\n")
+            : result;
     }
 }

@@ -37,8 +37,13 @@ public static class JobSpecReader
         List<JobNote> notes,
         List<JobFileUse> files,
         List<JobUrlUse>? urls = null,
-        IResponseQueries? queries = null) =>
-        Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls) { Queries = queries });
+        IResponseQueries? queries = null,
+        ClientWords? words = null) =>
+        Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls)
+        {
+            Queries = queries,
+            Words = words ?? ClientWords.CommandLine,
+        });
 
     internal static JobSpec? Read(ReadOnlyMemory<byte> utf8Json, string? target, JobFileFindings findings)
     {

@@ -37,6 +37,7 @@ public static class ThresholdGrammar
     public static bool TryRead(string text, [NotNullWhen(true)] out Threshold? threshold, out string allowed)
     {
         threshold = null;
+        text = WithDecimalPoint(text);
         var rest = text.AsSpan().Trim();
         var letters = 0;
         while (letters < rest.Length && (char.IsAsciiLetterOrDigit(rest[letters]) || rest[letters] == '.'))
@@ -74,7 +75,7 @@ public static class ThresholdGrammar
         string text, [NotNullWhen(true)] out Threshold? threshold, out string allowed)
     {
         threshold = null;
-        text = text.Trim();
+        text = WithDecimalPoint(text).Trim();
         var name = string.Concat(text.TakeWhile(c => char.IsAsciiLetterOrDigit(c) || c == '.'));
         bool Is(string word) => name.Equals(word, StringComparison.OrdinalIgnoreCase);
         var usual = Is("values") || Is("sum") ? "requests"
@@ -95,6 +96,13 @@ public static class ThresholdGrammar
         threshold = read with { Text = text, Metric = Is("sum") ? ThresholdMetric.Sum : read.Metric };
         return true;
     }
+
+    // A program in German writes 0,01. Only a number such as 1,000 could mean two things.
+    private static string WithDecimalPoint(string text) =>
+        text[(text.LastIndexOfAny(['<', '>', '=']) + 1)..].Trim().Split(',')
+            is ["0", [_, ..]] or [[_, ..], { Length: not (0 or 3) }]
+            ? text.Replace(',', '.')
+            : text;
 
     // Takes the phase off the name, and says which metrics may follow. The dot of p99.9Ms follows a digit.
     private static bool TryPhase(ref string name, out Phase? phase, out string allowed)

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Client;
 using Hyperscale.Det.Nodes.ClusterReports;
@@ -59,6 +60,8 @@ internal sealed partial class GateClient : IDisposable
         _began = time.GetTimestamp();
     }
 
+    public ClientWords Words { get; set; } = ClientWords.CommandLine;
+
     private Instant Now => new(_time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
     /// <param name="job">The job's file.</param>
@@ -76,7 +79,7 @@ internal sealed partial class GateClient : IDisposable
             ApiJson.Compact.AcceptedJson,
             NewTries(RequestEffect.RepeatableChange, TryLimits.OfSubmitting, isPatient: false),
             "no gate could say whether the job was accepted; to submit it again without starting it twice, "
-            + $"add --idempotency-key '{key}'",
+            + Words.GiveKey(key.Text),
             cancellation);
 
     /// <summary>The full status of a job.</summary>

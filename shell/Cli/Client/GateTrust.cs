@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Shell.Io.Security;
 
 namespace Hyperscale.Det.Shell.Cli.Client;
@@ -13,21 +14,23 @@ internal sealed class GateTrust
     public const string Variable = "HYPERSCALE_CA";
 
     private readonly X509Certificate2Collection? _authorities;
+
+    // Their file; without one, the option that would name it.
     private readonly string _source;
 
     private GateTrust(X509Certificate2Collection? authorities, string source) =>
         (_authorities, _source) = (authorities, source);
 
     /// <summary>Trusts whom the system trusts.</summary>
-    public static GateTrust OfSystem { get; } = new(null, "");
+    public static GateTrust OfSystem { get; } = new(null, ClientWords.CommandLine.Authority);
 
     /// <param name="file">Of <c>--ca</c>; null where it is not given.</param>
     /// <exception cref="Shell.Io.Config.ConfigException">The file cannot be used.</exception>
-    public static GateTrust Of(string? file)
+    public static GateTrust Of(string? file, ClientWords? words = null)
     {
         file ??= Environment.GetEnvironmentVariable(Variable);
         return string.IsNullOrEmpty(file)
-            ? OfSystem
+            ? new GateTrust(null, (words ?? ClientWords.CommandLine).Authority)
             : new GateTrust(LoadedCertificate.Certificates(TlsTexts.Read(file), file), file);
     }
 
@@ -69,7 +72,7 @@ internal sealed class GateTrust
     {
         if (!fault.Contains("another CA", StringComparison.Ordinal)) return fault;
         return _authorities is null
-            ? $"{fault}; name the ca.crt of the cluster with --ca FILE or {Variable}"
+            ? $"{fault}; name the ca.crt of the cluster with {_source} or {Variable}"
             : $"{fault}, not from {_source}";
     }
 }

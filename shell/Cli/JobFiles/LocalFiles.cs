@@ -16,7 +16,7 @@ internal sealed record LocalFile(JobFileRef Description, string Path)
 }
 
 /// <summary>The files beside a job file that the job uses.</summary>
-internal sealed class LocalFiles(string folder)
+internal sealed class LocalFiles(string folder, ClientWords client)
 {
     private const int Megabyte = 1024 * 1024;
 
@@ -88,7 +88,7 @@ internal sealed class LocalFiles(string folder)
         return buffer.ToArray();
     }
 
-    private static LocalFile? Describe(string name, string path, out string fault)
+    private LocalFile? Describe(string name, string path, out string fault)
     {
         fault = "";
         try
@@ -125,7 +125,7 @@ internal sealed class LocalFiles(string folder)
         bytes.StartsWith("#!"u8) || name.EndsWith(".sh", StringComparison.OrdinalIgnoreCase);
 
     // Other systems do not tell the case of letters apart.
-    private static string OtherCase(string path)
+    private string OtherCase(string path)
     {
         var folder = new DirectoryInfo(Path.GetDirectoryName(path)!);
         var like = folder.Exists
@@ -133,7 +133,7 @@ internal sealed class LocalFiles(string folder)
                 file.Name.Equals(Path.GetFileName(path), StringComparison.OrdinalIgnoreCase))
             : null;
         return like is null
-            ? "files are looked for in the folder of the job file"
+            ? client.WhereFilesAre
             : $"there is {like.Name}, and letter case counts";
     }
 

@@ -22,21 +22,24 @@ internal sealed class LocalJob
     private readonly bool _isScaled;
     private readonly JobText _text;
     private readonly LocalFiles _local;
+    private readonly ClientWords _words;
 
     // The job with the values of --var and of the environment, and what is wrong with these.
     private readonly ReadOnlyMemory<byte> _filled;
     private readonly List<JobFault> _unfilled = [];
 
     private LocalJob(
-        string file, string folder, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale)
+        string file, string folder, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale,
+        ClientWords? words = null)
     {
+        _words = words ?? ClientWords.CommandLine;
         (_file, _folder, _isScaled) = (file, folder, scale is not null);
         _text = JobText.Of(file, saved);
-        var values = new ClientValues(variables, Environment.GetEnvironmentVariable);
-        _filled = new ClientFields(scale, Beside).Fill(values.Fill(_text.Json, _unfilled));
+        var values = new ClientValues(variables, Environment.GetEnvironmentVariable) { Words = _words };
+        _filled = new ClientFields(scale, Beside, folder).Fill(values.Fill(_text.Json, _unfilled));
         SecretSources = [.. values.SecretSources];
         Bytes = JsonText.Plain(_filled);
-        _local = new LocalFiles(folder);
+        _local = new LocalFiles(folder, _words);
     }
 
     /// <summary>The job in UTF-8 and without comments, as gates of any version read it. Once it was read, it
@@ -45,6 +48,9 @@ internal sealed class LocalJob
 
     /// <summary>The environment variables that the job's secrets come from.</summary>
     public IReadOnlyList<string> SecretSources { get; }
+
+    /// <summary>What is allowed but probably a mistake, once the job was read.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
 
     /// <summary>The files that travel with the job, once it was read.</summary>
     public IReadOnlyList<LocalFile> Files => _local.Found;
@@ -79,8 +85,9 @@ internal sealed class LocalJob
 
     /// <summary>A job in a string.</summary>
     /// <param name="folder">Has the files that it uses.</param>
-    public static LocalJob Of(string text, string folder, IReadOnlyList<(string, string)> variables) =>
-        new("job", folder, Encoding.UTF8.GetBytes(text), variables, scale: null);
+    public static LocalJob Of(
+        string text, string folder, IReadOnlyList<(string, string)> variables, ClientWords words) =>
+        new("job", folder, Encoding.UTF8.GetBytes(text), variables, scale: null, words);
 
     /// <summary>Takes the job's secrets out of the environment of this process, so open a job only
     /// once.</summary>
@@ -96,7 +103,9 @@ internal sealed class LocalJob
     }
 
     /// <summary>The same for a process whose environment is not ours to change.</summary>
-    public static LocalJob Load(string file, IReadOnlyList<(string, string)> variables, string? scale = null)
+    public static LocalJob Load(
+        string file, IReadOnlyList<(string, string)> variables, string? scale = null,
+        ClientWords? words = null)
     {
         if (Directory.Exists(file))
             throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
@@ -108,7 +117,7 @@ internal sealed class LocalJob
                     ExitCode.Usage,
                     $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
             var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
-            return new LocalJob(file, folder, File.ReadAllBytes(file), variables, scale);
+            return new LocalJob(file, folder, File.ReadAllBytes(file), variables, scale, words);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -128,7 +137,8 @@ internal sealed class LocalJob
         var faults = new List<JobFault>();
         var notes = new List<JobNote>();
         var spec = Parse(target, faults, notes);
-        foreach (var note in notes) context.WriteError(Told(note.Path, note.Message));
+        Warnings = [.. notes.Select(note => Told(note.Path, note.Message))];
+        foreach (var warning in Warnings) context.WriteError(warning);
         return spec ?? throw new CliException(
             ExitCode.Usage, [.. faults.Select(fault => Told(fault.Path, fault.Message))]);
     }
@@ -145,7 +155,7 @@ internal sealed class LocalJob
     /// <summary>Warns of a <c>--target</c> that has no effect; null if there is none.</summary>
     public string? NoteOn(string? target) => target is null || UsesTarget
         ? null
-        : "--target has no effect, because the job has no ${TARGET}: the load goes to "
+        : _words.Target + " has no effect, because the job has no ${TARGET}: the load goes to "
             + (Urls.Select(use => Uri.TryCreate(use.Url, UriKind.Absolute, out var to) ? to.Authority : null)
                 .OfType<string>().FirstOrDefault() ?? "what the job itself names");
 
@@ -186,7 +196,8 @@ internal sealed class LocalJob
         var uses = new List<JobFileUse>();
         _urls.Clear();
         faults.AddRange(_unfilled);
-        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls, new ResponseQueries());
+        var spec = JobSpecReader.Read(
+            _filled, target, faults, notes, uses, _urls, new ResponseQueries(), _words);
         // What the job describes itself is not read here: the gates have it.
         var described = spec?.Files ?? [];
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);

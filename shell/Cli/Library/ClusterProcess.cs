@@ -54,24 +54,26 @@ internal sealed class ClusterProcess : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <param name="work">Gets the gate, and a token that is also cancelled if the cluster ends.</param>
+    /// <param name="work">Gets the gate, and a token that is cancelled if the cluster ends.</param>
     public async Task<T> UseAsync<T>(
         Func<Uri, CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
-        using var alive = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var alive = new CancellationTokenSource();
         if ((await ReadLineAsync(cancellation))?.Split(' ') is [var gate, var folder])
         {
             var working = work(new Uri(gate), alive.Token);
             _folder = Uri.UnescapeDataString(folder);
-            await Task.WhenAny(working, _process.WaitForExitAsync(cancellation));
+            await Task.WhenAny(working, _process.WaitForExitAsync(alive.Token));
             await alive.CancelAsync();
             try
             {
                 return await working;
             }
             // The cluster's own words say more.
-            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            catch (Exception e)
+                when (e is OperationCanceledException or OutcomeUnknownException && _process.HasExited)
             {
+                cancellation.ThrowIfCancellationRequested();
             }
         }
 

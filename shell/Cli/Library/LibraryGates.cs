@@ -19,10 +19,8 @@ internal sealed class LibraryGates : IGates
     private readonly CliContext _context;
 
     public LibraryGates(GateClient client, CliContext context) =>
-        (_client, _context, client.OnWait) = (client, context, context.WriteError);
-
-    /// <summary>Whether the cluster and its load end with a run, so that no job needs cancelling.</summary>
-    public bool EndsWithTheCall { get; init; }
+        (_client, _context, client.OnWait, client.Words) =
+            (client, context, context.WriteError, context.Words);
 
     /// <exception cref="ArgumentException">A part of the address cannot be used.</exception>
     public static GateClient ClientOf(ClusterAddress cluster)
@@ -32,7 +30,7 @@ internal sealed class LibraryGates : IGates
         {
             return new GateClient(
                 [.. cluster.Gates.Select(url => SharedOptions.GateOf("Gates", url))], TimeProvider.System,
-                GateTrust.Of(cluster.CaFile), CliContext.TokenOf(cluster.Token));
+                GateTrust.Of(cluster.CaFile, LibraryWords.Instance), CliContext.TokenOf(cluster.Token));
         }
         catch (Exception e) when (e is CliException or ConfigException)
         {
@@ -89,32 +87,40 @@ internal sealed class LibraryGates : IGates
 
     /// <summary>Submits a job, waits for its end and writes its reports.</summary>
     /// <param name="cancellation">Also cancels the job.</param>
+    /// <param name="clusterEnd">After it, nobody is left to cancel the job.</param>
     public async Task<JobResult> RunAsync(
-        Submission job, BaselineOrder? order, ReportFile[] reports, CancellationToken cancellation)
+        Submission job, BaselineOrder? order, ReportFile[] reports, CancellationToken cancellation,
+        CancellationToken clusterEnd)
     {
         var baseline = await OpenAsync(order, job).WaitAsync(cancellation);
         await _client.SendFilesAsync(job.File.Files, cancellation);
         cancellation.ThrowIfCancellationRequested();
         // Only a job whose id is known can be cancelled, so a submission gets some time to finish.
-        using var late = new CancellationTokenSource();
-        using var onCancel = cancellation.Register(
-            () => late.CancelAfter(EndsWithTheCall ? TimeSpan.Zero : JobFollower.CancelMax));
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(clusterEnd);
+        using var onCancel = cancellation.Register(() => late.CancelAfter(JobFollower.CancelMax));
         var accepted = await SubmitAsync(job, late.Token);
         _context.Out.WriteLine($"page: {_client.PageOf(accepted.Id)}");
+        var plan = JobPlan.Of(job.Spec);
         try
         {
-            var plan = JobPlan.Of(job.Spec);
-            var ended = await WaitAsync(accepted.Id, new LogProgress(plan, _context), cancellation);
-            var result = LibraryResults.Of(job.Judge(ended, accepted, baseline), plan, reports);
-            _context.Out.WriteLine(result.ToString());
-            if (EndsWithTheCall) await JobFollower.SendLastSeriesAsync(_client, accepted.Id, _context);
-            return result;
+            var progress = new LogProgress(plan, _context);
+            return await FinishAsync(await WaitAsync(accepted.Id, progress, cancellation));
         }
         // Whoever has made the job of a repeat may still wait for it.
-        catch (OperationCanceledException) when (!EndsWithTheCall && job.RepeatOf(accepted) is null)
+        catch (OperationCanceledException) when (job.RepeatOf(accepted) is null)
         {
-            await EndAsync(accepted.Id, late.Token);
-            throw;
+            var result = await FinishAsync(await EndAsync(accepted.Id, late.Token));
+            throw new OperationCanceledException($"the test was cancelled\n{result}");
+        }
+
+        async Task<JobResult> FinishAsync(StatusJson ended)
+        {
+            var judged = job.Judge(ended, accepted, baseline);
+            var result = LibraryResults.Of(judged, plan, reports, job.File.Warnings);
+            _context.Out.WriteLine(result.ToString());
+            foreach (var caveat in ended.Report?.Caveats ?? []) _context.WriteError(caveat);
+            if (job.HasOwnCluster) await JobFollower.SendLastSeriesAsync(_client, accepted.Id, _context);
+            return result;
         }
     }
 
@@ -133,7 +139,7 @@ internal sealed class LibraryGates : IGates
         }
         catch (CliException e) when (e is { Code: ExitCode.Usage, Problem: null })
         {
-            throw LibraryCall.Invalid(e.Messages);
+            throw new InvalidJobException(e.Messages);
         }
     }
 
@@ -158,18 +164,20 @@ internal sealed class LibraryGates : IGates
         return await _client.GetAsync(job, cancellation, isPatient: true);
     }
 
-    private async Task EndAsync(JobId job, CancellationToken late)
+    private async Task<StatusJson> EndAsync(JobId job, CancellationToken late)
     {
         try
         {
             await _client.CancelAsync(job, late, isPatient: true);
-            await _client.FollowAsync(job, late).LastAsync(late);
+            return await WaitAsync(job, new SilentProgress(_context), late);
         }
         catch (Exception e)
             when (e is OperationCanceledException or CliException { Code: ExitCode.Unreachable })
         {
             throw new OutcomeUnknownException(
-                $"the test was cancelled, but job {job} may still be running; cancel it again", key: null);
+                $"the test was cancelled, but job {job} or its after steps did not end in time; on a real "
+                + "cluster, cancel it again",
+                key: null);
         }
     }
 }

@@ -25,23 +25,23 @@ internal static class LibraryJob
             var spec = file.Read(target, context);
             // A terminal shows this as a warning, but nobody reads the output of a test that passes.
             if (file.NoteOn(target) is { } unused) throw new CliException(ExitCode.Usage, unused);
+            if (options is RunOptions { FailOnWarnings: true } && file.Warnings.Count > 0)
+                throw new InvalidJobException(file.Warnings);
             return new Submission(file, spec, target, key, IsJson: false);
         }
         catch (CliException e)
         {
-            throw LibraryCall.Invalid(e.Messages);
+            throw new InvalidJobException(e.Messages);
         }
     }
 
     private static LocalJob Open(JobSource source, List<(string, string)> variables)
     {
-        if (source.Text is { } text) return LocalJob.Of(text, source.Path, variables);
+        var words = LibraryWords.Instance;
+        if (source.Text is { } text) return LocalJob.Of(text, source.Path, variables, words);
         return Path.Exists(source.Path)
-            ? LocalJob.Load(source.Path, variables)
-            : throw new CliException(
-                ExitCode.Usage,
-                $"{source.Path}: does not exist; tests run in their output folder, so give the file "
-                + "CopyToOutputDirectory in the project");
+            ? LocalJob.Load(source.Path, variables, scale: null, words)
+            : throw new InvalidJobException([$"{source.Path}: does not exist; {words.WhereFilesAre}"]);
     }
 
     private static string? TargetOf(string? text) =>

@@ -29,18 +29,17 @@ internal sealed partial class LibraryProgram(string path) : IProgram
         if (options.Cluster is { } address)
         {
             using var theirs = new LibraryGates(LibraryGates.ClientOf(address), context);
-            return await theirs.RunAsync(job, baseline, reports, cancellation);
+            return await theirs.RunAsync(job, baseline, reports, cancellation, CancellationToken.None);
         }
 
         await using var cluster = new ClusterProcess(path, job.Spec, job.File.SecretSources);
         return await cluster.UseAsync(
-            async (gate, whileAlive) =>
+            async (gate, end) =>
             {
-                using var own = new LibraryGates(new GateClient([gate], context.Time), context)
-                {
-                    EndsWithTheCall = true,
-                };
-                return await own.RunAsync(job, baseline, reports, whileAlive);
+                using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, end);
+                using var own = new LibraryGates(new GateClient([gate], context.Time), context);
+                return await own.RunAsync(
+                    job with { HasOwnCluster = true }, baseline, reports, either.Token, end);
             },
             cancellation);
     }

@@ -12,12 +12,13 @@ namespace Hyperscale.Det.Shell.Cli.Library;
 internal static class LibraryResults
 {
     /// <param name="reports">Are written: none, or HTML and then JSON.</param>
-    public static JobResult Of(StatusJson ended, JobPlan plan, ReportFile[] reports)
+    public static JobResult Of(
+        StatusJson ended, JobPlan plan, ReportFile[] reports, IReadOnlyList<string>? warnings = null)
     {
         using var text = new StringWriter();
-        JobFollower.ShowResult(ended, plan, reports, isJson: false, CliContext.OfFiles(text, text));
+        JobFollower.ShowResult(ended, plan, reports, isJson: false, LoggerWriter.ContextOf(text, text));
         var report = EndedReport.Of(ended);
-        var shown = text.GetStringBuilder().Replace("see --verbose or", "see").ToString().TrimEnd();
+        var shown = text.ToString().TrimEnd();
         return new JobResult(shown, (path, cancellation) => WriteAsync(path, ended, cancellation))
         {
             Id = report.Id.ToString(),
@@ -36,6 +37,7 @@ internal static class LibraryResults
             Datacenters = report.Datacenters.ToDictionary(
                 one => one.Name, one => Of(one.Numbers, ResultSheet.RateOf(one, report, plan))),
             Notes = [.. DecisionLines.Of(report.Decisions), .. report.Notes],
+            Warnings = [.. warnings ?? [], .. report.Caveats ?? []],
             HtmlReport = reports.FirstOrDefault()?.Path,
             JsonReport = reports.LastOrDefault()?.Path,
         };

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Cli.Terminal;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Shell.Cli.Library;
@@ -9,9 +10,14 @@ internal sealed partial class LoggerWriter(ILogger logger, LogLevel level) : Tex
 {
     public override Encoding Encoding => Encoding.Unicode;
 
-    public static CliContext ContextOf(ILogger? logger) => CliContext.OfFiles(
-        new LoggerWriter(logger ?? NullLogger.Instance, LogLevel.Information),
-        new LoggerWriter(logger ?? NullLogger.Instance, LogLevel.Warning));
+    /// <param name="logger">Without one, only warnings are printed.</param>
+    public static CliContext ContextOf(ILogger? logger) => logger is null
+        ? ContextOf(Null, new ConsoleLines())
+        : ContextOf(
+            new LoggerWriter(logger, LogLevel.Information), new LoggerWriter(logger, LogLevel.Warning));
+
+    public static CliContext ContextOf(TextWriter output, TextWriter error) =>
+        CliContext.OfFiles(output, error) with { Words = LibraryWords.Instance };
 
     public override void Write(char value) => throw new NotSupportedException("write a whole line");
 
@@ -19,4 +25,12 @@ internal sealed partial class LoggerWriter(ILogger logger, LogLevel level) : Tex
 
     [LoggerMessage(Message = "{Line}")]
     private static partial void Log(ILogger logger, LogLevel level, string? line);
+
+    // A context sets the line ends of its writers, and the console is not ours.
+    private sealed class ConsoleLines : TextWriter
+    {
+        public override Encoding Encoding => Encoding.Unicode;
+
+        public override void WriteLine(string? value) => Console.Error.WriteLine(value);
+    }
 }

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Jobs.JobFile.Json;
+
 namespace Hyperscale.Det.Shell.Cli.Terminal;
 
 /// <summary>Where a command writes, and what the output can show.</summary>
@@ -18,6 +20,8 @@ public sealed record CliContext(
 
     /// <summary>Whether to show every change of a job, and the whole of its result.</summary>
     public bool IsVerbose { get; init; }
+
+    public ClientWords Words { get; init; } = ClientWords.CommandLine;
 
     /// <summary>Whether errors belong to a node's log in JSON.</summary>
     public bool HasJsonErrors { get; init; }

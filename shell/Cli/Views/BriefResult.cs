@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
@@ -59,14 +60,14 @@ internal static partial class BriefResult
             - (ConclusionText.Of(report)?.HeightAt(WidthMax) ?? 0);
         var load = isLoadTold ? null : report.Load;
         // If what must be said does not fit anyway, fewer steps would not help the reader.
-        var lines = Narrowing.Select(limits => Lines(status, plan, load, limits, width))
+        var lines = Narrowing.Select(limits => Lines(status, plan, load, limits, width, context.Words))
             .FirstOrDefault(lines => lines.Sum(line => line.HeightAt(WidthMax)) <= room)
-            ?? Lines(status, plan, load, Middle with { StepsMax = 10 }, width);
+            ?? Lines(status, plan, load, Middle with { StepsMax = 10 }, width, context.Words);
         foreach (var line in lines) Screen.Line(line, context);
     }
 
     private static List<ShownLine> Lines(
-        StatusJson status, JobPlan plan, LoadJson? load, DigestLimits limits, int width)
+        StatusJson status, JobPlan plan, LoadJson? load, DigestLimits limits, int width, ClientWords words)
     {
         var report = EndedReport.Of(status);
         var digest = new ResultDigest(status, plan, limits, width);
@@ -87,7 +88,7 @@ internal static partial class BriefResult
             .. ConclusionText.ListNotes(report).Select(note => new ShownLine($"note: {note}")),
         ];
         if (digest.LeftOut.Text is { } rest)
-            lines.Add(new($"not shown: {rest}; see --verbose or the report"));
+            lines.Add(new($"not shown: {rest}; see {words.Details}"));
         return lines;
     }
 

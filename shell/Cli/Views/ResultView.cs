@@ -31,8 +31,7 @@ internal static class ResultView
         foreach (var (index, path) in paths.Index())
             context.Out.WriteLine($"report: {path}{(index == 0 ? $" (job {status.Id})" : "")}");
         if (paths.Count == 0 && !context.IsVerbose)
-            context.Out.WriteLine(
-                $"more: add --verbose, or write a report with 'hyperscale report {status.Id}'");
+            context.Out.WriteLine($"more: {context.Words.GetReport(status.Id.ToString())}");
     }
 
     /// <summary>The job's id, name, state and why it is in it, in one line.</summary>

@@ -22,18 +22,11 @@ public sealed class RecipeTests
         ["vus-or-rate"] = "",
     };
 
+    // InstallTests follows the recipe for ASP.NET.
     public static TheoryData<string> Recipes => AtNight.AllBut(
         "oauth",
         Directory.GetFiles(Manual.PathOf("recipes")).Select(one => Path.GetFileName(one)[..^3])
             .Except(["aspnet"]));
-
-    // InstallTests runs the example.
-    [Theory]
-    [InlineData("LoadTests.cs")]
-    [InlineData("page.yaml")]
-    public void The_recipe_for_xunit_shows_its_example(string file) => Assert.Contains(
-        File.ReadAllText($"{Examples.Directory}/aspnet/Shop.Tests/{file}"),
-        Manual.TextOf("recipes/aspnet.md"), StringComparison.Ordinal);
 
     [Fact(Explicit = true)]
     public async Task The_tutorial_ends_with_a_test_for_each_threshold()

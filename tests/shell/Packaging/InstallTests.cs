@@ -44,11 +44,22 @@ public sealed class InstallTests : IDisposable
         """);
 
     [Fact(Explicit = true)]
-    public Task The_example_for_xunit_fails_only_on_its_slow_page() => RunAsync("""
+    public Task The_recipe_for_xunit_works_from_the_templates_of_the_sdk() => RunAsync("""
+        block() { sed -n "/^\`\`\`$1/,/^\`\`\`/p" "$ROOT/shell/docs/recipes/aspnet.md" | sed '1d;$d'; }
         dotnet pack "$ROOT/shell/Testing" -o packages
         export NUGET_PACKAGES=$PWD/cache
-        cp -r "$ROOT/shell/examples/aspnet" .
-        dotnet test aspnet/Shop.Tests -p:RestoreAdditionalProjectSources="$PWD/packages" | tee log
+        echo '<configuration><packageSources><add key="own" value="packages" />
+            </packageSources></configuration>' >nuget.config
+        eval "$(block sh)"
+        block csharp | sed 's/< 200/< 5000/' >Shop.Tests/LoadTests.cs
+        dotnet test Shop.Tests --collect 'XPlat Code Coverage'
+        test "$(grep -rho '<package name="[^"]*' Shop.Tests/TestResults)" = '<package name="Shop'
+        grep -r 'https://127.0.0.1' Shop.Tests/bin --include='forecast-*.json'
+
+        block csharp >Shop.Tests/LoadTests.cs
+        slow='app.Use(async (context, next) => { await Task.Delay(400); await next(context); });'
+        sed -i "/UseHttpsRedirection/a $slow" Shop/Program.cs
+        dotnet test Shop.Tests | tee log
         grep -E 'Failed: +1, Passed: +1,' log
         grep 'conclusion: threshold crossed (p95Ms < 200)' log
         test -s "$(grep -om1 '/[^ ]*html' log)"

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Testing;
 using Hyperscale.Det.Tests.Shell.Docs;
@@ -51,7 +52,8 @@ public sealed class JobClassesTests
                       "check": { "created": { "status": 201 } }, "think": ["0.5s", "2s"] }] }] }
                 """)!.ToJsonString(),
             JsonNode.Parse(job.ToString())!.ToJsonString());
-        Assert.Equal("checkout", LocalJob.Of(job.ToString(), ".", []).CheckOrThrow(null).Name);
+        var file = LocalJob.Of(job.ToString(), ".", [], ClientWords.CommandLine);
+        Assert.Equal("checkout", file.CheckOrThrow(null).Name);
     }
 
     [Fact]

@@ -1,7 +1,9 @@
 using System.Globalization;
+using Hyperscale.Det.Shell.Cli.Library;
 using Hyperscale.Det.Shell.Cli.TestTarget;
 using Hyperscale.Det.Testing;
 using Hyperscale.Det.Tests.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 using Hyperscale.Det.Tests.Shell.Node.Http;
 using Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
@@ -101,6 +103,70 @@ public sealed class LoadTestTests : IDisposable
         await LoadTest.RunAsync(job, new() { ReportFolder = _folder }, Api.Cancellation);
 
         Assert.Equal("s3cret", Environment.GetEnvironmentVariable("LOAD_TEST_KEY"));
+    }
+
+    [Fact]
+    public async Task Warnings_are_in_the_result_and_can_fail_a_test()
+    {
+        using var target = new ScriptedTarget(
+            _ => new("HTTP/1.1 302 Found\r\nLocation: /login\r\nContent-Length: 0\r\n\r\n"));
+        var strict = new RunOptions { Target = target.Url, ReportFolder = _folder, FailOnWarnings = true };
+
+        var early = await Assert.ThrowsAsync<InvalidJobException>(
+            () => LoadTest.RunAsync(JobOf(4, "errorRate < 1"), strict, Api.Cancellation));
+        Assert.Empty(target.Requests);
+        var late = await Assert.ThrowsAsync<JobNotPassedException>(
+            () => LoadTest.RunAsync(JobOf(4), strict, Api.Cancellation));
+        var green = await LoadTest.RunAsync(
+            JobOf(4, "errorRate < 1"), new() { Target = target.Url, ReportFolder = _folder },
+            Api.Cancellation);
+
+        Assert.Equal([Assert.Single(early.Errors), Assert.Single(late.Result.Warnings)], green.Warnings);
+        Assert.Matches("^FailOnWarnings is set, and .* got only redirects\n", late.Message);
+    }
+
+    [Theory]
+    [InlineData("errorRate < 0,001", "errorRate < 0.001")]
+    [InlineData("p95Ms <= 2,5", "p95Ms <= 2.5")]
+    [InlineData("p95Ms < 1,000", null)]
+    public void Computed_rates_full_paths_and_clear_decimal_commas_are_read(string written, string? read)
+    {
+        var (job, path) = (JobOf(4, written), Path.Combine(_folder, "body.txt"));
+        File.WriteAllText(path, "a");
+        job.Workflows[0].Vus = null;
+        job.Workflows[0].Rate = 100 / 60.0;
+        job.Workflows[0].Steps![0].BodyFile = path;
+
+        if (read is null) Assert.Throws<InvalidJobException>(Read);
+        else Assert.Equal($"{read}, 1667, body.txt", Read());
+
+        string Read()
+        {
+            var (file, spec, _, _, _) = LibraryJob.Read(
+                JobSource.FromText(job.ToString(), _folder), new RunOptions { Target = "http://h" },
+                LoggerWriter.ContextOf(null));
+            return $"{spec.Thresholds[0].Text}, {spec.Workflows[0].Rate?.Thousandths}, "
+                + file.Files[0].Description.Name;
+        }
+    }
+
+    [Fact]
+    public async Task A_cancelled_test_runs_its_after_steps_and_keeps_its_reports()
+    {
+        await using TargetServer target = await TargetAsync(50), cleaner = await TargetAsync();
+        using var stop = new CancellationTokenSource();
+        var job = JobOf(10_000);
+        job.After = [new() { Url = $"{cleaner.Url}/products" }];
+        var running =
+            LoadTest.RunAsync(job, new() { Target = target.Url, ReportFolder = _folder }, stop.Token);
+        await WaitFor.TrueAsync(() => target.Served > 0);
+
+        await stop.CancelAsync();
+
+        var error = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        Assert.Equal(1, cleaner.Served);
+        Assert.Contains(
+            Assert.Single(Directory.GetFiles(_folder, "*.html")), error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

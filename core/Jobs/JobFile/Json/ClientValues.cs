@@ -18,6 +18,8 @@ public sealed class ClientValues(
 {
     private readonly SortedKeys<string> _secretSources = [];
 
+    public ClientWords Words { get; init; } = ClientWords.CommandLine;
+
     /// <summary>The environment variables that the secrets of the filled jobs name.</summary>
     public IEnumerable<string> SecretSources => _secretSources;
 
@@ -52,7 +54,7 @@ public sealed class ClientValues(
     private void RefuseUnknown(List<string> known, JobFileFindings findings)
     {
         foreach (var name in options.Select(option => option.Name).Where(name => !known.Contains(name)))
-            findings.Fault("$.variables", $"has no variable {FoundText.Quoted(name)} for --var; "
+            findings.Fault("$.variables", $"has no variable {FoundText.Quoted(name)} for {Words.Variables}; "
                 + (known.Count == 0
                     ? "add it to the job's variables"
                     : $"use one of {FoundText.Listed(known)}{NearestName.Hint(name, known)}"));
@@ -81,7 +83,7 @@ public sealed class ClientValues(
 
         var given = options.LastOrDefault(option => option.Name == name).Value;
         if (given is "" && isSecret)
-            findings.Fault(path, $"is a secret, and --var {name}= is empty; is the shell's variable set?");
+            findings.Fault(path, $"is a secret, and {Words.TellEmpty(name)}");
         if (given is not null) return new Value(given, isSecret);
         if (fields is null || sources is not ([] or ["env"])) return null;
         // An object without these fields is more likely a mistake, which the reader names.
@@ -96,9 +98,9 @@ public sealed class ClientValues(
         }
         else if (source is not null)
             findings.Fault(path, $"needs the environment variable {source}, which is empty or not set; "
-                + $"set it, use --var {name}=VALUE, or add a default");
+                + $"set it, {Words.GiveVariable(name)}, or add a default");
         else if (sources is [])
-            findings.Fault(path, $"has no value; use --var {name}=VALUE, or add env: NAME");
+            findings.Fault(path, $"has no value; {Words.GiveVariable(name)}, or add env: NAME");
         return Value.Missing;
     }
 

@@ -15,6 +15,8 @@ internal sealed class JobFileFindings(
     /// <summary>Whether a node has accepted the job before. Then it is decoded, and not judged.</summary>
     public bool IsStored { get; init; }
 
+    public ClientWords Words { get; init; } = ClientWords.CommandLine;
+
     /// <summary>Checks JSON paths and CSS selectors; null to take them as they are.</summary>
     public IResponseQueries? Queries { get; init; }
 

@@ -14,11 +14,13 @@ internal sealed class TargetPlaceholder
     private readonly string _path;
     private readonly string _slashes;
     private readonly string? _query;
+    private readonly ClientWords _words;
     private bool _isMissing;
     private long _room = JobLimits.SpecBytesMax;
 
     public TargetPlaceholder(string? target, JobFileFindings findings)
     {
+        _words = findings.Words;
         _isMissing = target is null;
         if (target is not null && UrlSyntax.FaultOf(target) is { } fault)
         {
@@ -38,7 +40,7 @@ internal sealed class TargetPlaceholder
         at.UseText(text, use);
         var parts = use == TextUse.Filled ? SplitUnescaped(text) : text.Split(Written);
         if (parts.Length == 1) return text;
-        if (_isMissing) at.Fault($"uses {Written}, but no target is given; add one (--target URL)");
+        if (_isMissing) at.Fault($"uses {Written}, but no target is given; {_words.GiveTarget}");
         _isMissing = false;
         var growth = parts.Skip(1).Sum(rest => (long)LengthBefore(rest) - Written.Length);
         var length = text.Length + growth;

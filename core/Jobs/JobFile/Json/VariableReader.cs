@@ -37,7 +37,7 @@ internal static class VariableReader
     {
         var value = fields.Find(name)!.Value;
         if (isSecret && name is not ("value" or "env"))
-            fields.Fault($"has {name}, which cannot be a secret; use secret with env, value or --var");
+            fields.Fault($"has {name}, which cannot be a secret; use secret alone, or with env or value");
         // Without a UUID there is no such variable.
         if (name == "uuid")
             return value.Flag() == true
