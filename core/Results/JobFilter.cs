@@ -11,7 +11,8 @@ public sealed partial record JobFilter(
     [Field(2)] JobState? State = null,
     [Field(3, Max = JobLimits.NameLengthMax)] string? Owner = null)
 {
-    /// <summary>Whether only jobs count that have not ended. The two fields below need it.</summary>
+    /// <summary>Whether only jobs count that have not ended. An ended job counts as cancelling while its
+    /// load may still run. The two fields below need this one.</summary>
     [Field(4)]
     public bool IsOpen { get; init; }
 

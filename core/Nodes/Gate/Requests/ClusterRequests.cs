@@ -64,7 +64,8 @@ internal sealed class ClusterRequests(
             where filter.Matches(job.Spec.Name, job.ShownState, job.Owner)
             let isOnTarget = filter.Target is null ? null : targets.IsOnTarget(job, filter.Target, now)
             where isOnTarget != false
-            select job.ToSummary() with { IsOnTarget = isOnTarget == true };
+            let state = job.IsEnded ? JobState.Cancelling : job.ShownState
+            select job.ToSummary() with { State = state, IsOnTarget = isOnTarget == true };
         return new ClientResponse.Jobs([.. open.Take(limit)], []) { Led = led };
     }
 

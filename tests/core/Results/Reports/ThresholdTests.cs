@@ -94,7 +94,7 @@ public sealed class ThresholdTests
     [InlineData("p95Ms < -1", "a number of 0 or more, such as 200 or 0.01")]
     [InlineData("p95Ms < 1e3", "a number of 0 or more, such as 200 or 0.01")]
     [InlineData("p95Ms < 200ms", "a number of 0 or more, such as 200 or 0.01")]
-    [InlineData("p95Ms < 1,5", "a number of 0 or more, such as 200 or 0.01")]
+    [InlineData("p95Ms < 1,500", "a number of 0 or more, such as 200 or 0.01")]
     [InlineData("p95Ms << 1", "a number of 0 or more, such as 200 or 0.01")]
     [InlineData("p95Ms < 0.0000001", "a number with at most six decimals")]
     [InlineData("errorRate < 5", "an errorRate from 0 to 1, such as 0.01 for one in a hundred")]

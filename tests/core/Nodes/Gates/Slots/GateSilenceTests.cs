@@ -100,7 +100,8 @@ public sealed class GateSilenceTests
         _bench.Ask(new ClientRequest.CancelJob(key.Job));
         _bench.Pass(Seconds(200));
 
-        Assert.Equal(JobState.Cancelled, Assert.Single(ListOpen()).State);
+        Assert.True(_bench.Job(key.Job).IsEnded);
+        Assert.Equal(key.Job, Assert.Single(ListOpen()).Id);
         _bench.Pass(Seconds(400));
         Assert.Empty(ListOpen());
 
