@@ -29,6 +29,15 @@ internal static class OptionParsers
             (string text, out Duration value) =>
                 Duration.TryParse(text, out value) && value.ToTimeSpan() <= max);
 
+    /// <summary>So many a second.</summary>
+    public static Option<decimal> Rate(string name, int max, string description) =>
+        Of(name, "N", 1m, $"a number from 0.001 to {max} with at most three decimals, such as 0.5",
+            description,
+            (string text, out decimal value) =>
+                decimal.TryParse(
+                    text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out value)
+                && value > 0 && value <= max && value == Math.Round(value, 3));
+
     /// <summary>A part of 1, in thousandths.</summary>
     public static Option<int> PerMille(string name, string description) =>
         Of(name, "RATE", 0, "a number from 0 to 1 in steps of 0.001, for example 0.05", description,

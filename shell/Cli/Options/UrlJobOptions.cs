@@ -16,15 +16,22 @@ internal sealed partial class UrlJobOptions
     private readonly Option<int> _vus = OptionParsers.Whole(
         "--vus", 1, JobLimits.VusMax, 1, "With a URL: users who each send one request after the other");
 
-    private readonly Option<int> _rate = OptionParsers.Whole(
-        "--rate", 1, RateMax, 1, "With a URL: requests a second, in place of --vus");
+    private readonly Option<decimal> _rate = OptionParsers.Rate(
+        "--rate", RateMax, "With a URL: requests a second, such as 50 or 0.5, in place of --vus");
+
+    private readonly Option<string[]> _headers = new("--header", "-H")
+    {
+        HelpName = "'NAME: VALUE'",
+        Description = "With a URL: a header of each request. Repeat it for more",
+        Arity = ArgumentArity.OneOrMore,
+    };
 
     private readonly Option<Duration> _duration = OptionParsers.Time(
         "--duration", TimeSpan.FromDays(1), "With a URL: how long the load lasts", Duration.FromSeconds(10));
 
     public UrlJobOptions() => _rate.DefaultValueFactory = null;
 
-    private Option[] All => [_vus, _rate, _duration];
+    private Option[] All => [_vus, _rate, _duration, _headers];
 
     public void AddTo(Command command)
     {
@@ -54,14 +61,16 @@ internal sealed partial class UrlJobOptions
         var url = OptionParsers.UrlOf("run", argument, "http://127.0.0.1:8080/", out var fault)
             ?? throw new CliException(ExitCode.Usage, fault);
 
-        var load = given.Contains(_rate) ? _rate : _vus;
+        var isRate = given.Contains(_rate);
+        var request = new JsonObject { ["url"] = url.AbsoluteUri };
+        if (parsed.GetValue(_headers) is [_, ..] headers) request["headers"] = ReadHeaders(headers);
         var workflow = new JsonObject
         {
             ["name"] = "get",
             ["kind"] = "http",
-            [load.Name.TrimStart('-')] = parsed.GetValue(load),
+            [isRate ? "rate" : "vus"] = isRate ? parsed.GetValue(_rate) : parsed.GetValue(_vus),
             ["duration"] = $"{parsed.GetValue(_duration)}",
-            ["http"] = new JsonObject { ["url"] = url.AbsoluteUri },
+            ["http"] = request,
         };
         // Without a threshold, one response would be enough to pass.
         var job = new JsonObject
@@ -71,6 +80,22 @@ internal sealed partial class UrlJobOptions
             ["workflows"] = new JsonArray(workflow),
         };
         return LocalJob.Of("run", job, scale);
+    }
+
+    // No message quotes a value, because it can be a token.
+    private static JsonObject ReadHeaders(string[] lines)
+    {
+        var headers = new JsonObject(new JsonNodeOptions { PropertyNameCaseInsensitive = true });
+        foreach (var line in lines)
+        {
+            if (line.Split(':', 2, StringSplitOptions.TrimEntries) is not [not "" and var name, var value])
+                throw new CliException(
+                    ExitCode.Usage, "--header: has no name before a ':'; use -H 'Accept: text/html'");
+            if (!headers.TryAdd(name, value))
+                throw new CliException(ExitCode.Usage, $"--header: {name} comes twice; join its values");
+        }
+
+        return headers;
     }
 
     [GeneratedRegex(@"^([\w.-]+:\d+|localhost|www\.[\w.-]+|\d+(\.\d+){3})(/|$)")]

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 using Hyperscale.Det.Tests.Shell.Node.Http;
 using Hyperscale.Det.Tests.Shell.Node.Json;
 
@@ -25,16 +26,23 @@ public sealed class FirstMinutesTests : IDisposable
     [Fact]
     public async Task A_url_is_tested_without_a_file()
     {
-        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         var result = await CliCall.RunAsync(
-            ["run", $"{target.Url}/a", "--rate", "5", "--duration", "2s", .. CliCall.Small]);
+        [
+            "run", "-H", "Referer: http://a/", $"{target.Url}/a", "--header", "X-Team:b", "--rate", "0.9",
+            "--duration", "2s", .. CliCall.Small,
+        ]);
 
-        Assert.Equal((0, 10), (result.Code, target.Served));
+        Assert.Equal((0, 2), (result.Code, target.Requests.Count));
+        Assert.All(target.Requests, one => Assert.Matches("Referer: http://a/\r\nX-Team: b\r\n", one.Text));
     }
 
     [Theory]
     [InlineData("job.yaml --vus 2", "--vus is only for a URL")]
+    [InlineData("http://127.0.0.1:1/ --rate 0", "a number from 0.001")]
+    [InlineData("http://127.0.0.1:1/ -H token", "has no name before a ':'")]
+    [InlineData("http://127.0.0.1:1/ -H a:1 -H A:2", "A comes twice")]
     [InlineData("localhost:1/a", "for a URL, write http://localhost:1/a")]
     [InlineData("http://127.0.0.1:1/ --vus 2 --rate 3", "--vus and --rate exclude each other")]
     public async Task What_is_no_test_of_a_url_is_refused(string arguments, string told)

@@ -22,7 +22,7 @@ internal static class RunCommand
 
         Examples:
           hyperscale run job.yaml
-          hyperscale run http://127.0.0.1:8080/products --rate 50 --duration 30s
+          hyperscale run http://127.0.0.1:8080/products --rate 50 --duration 30s -H 'Accept: text/html'
           hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
           hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
           hyperscale run job.yaml --baseline good/report.json --tolerance 20%
