@@ -1,4 +1,4 @@
-# What run and nightly share: the load tools, and the sum of all results.
+# What run and nightly share: the load tools, the sum of all results, and what repeats a failure.
 export COYOTE_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
 
 scratch=$(mktemp -d)
@@ -6,6 +6,8 @@ trap 'rm -rf "$scratch"' EXIT
 PATH="$PWD/.artifacts/bin/Hyperscale.Det.Sim/release:$PATH"
 
 passed=0 failed=0 skipped=0 failures=
+kept=.artifacts/failures
+rm -rf $kept
 
 # A step can fail without a failed test, by not building or by dying: that counts as one failure.
 broken() {
@@ -20,6 +22,36 @@ check() {
     if "$@" </dev/null; then passed=$((passed + 1)); else broken "failed with exit code $?: $*"; fi
 }
 
+build() {
+    dotnet build -c Release -v quiet "$@" || { broken "$1 does not build"; return 1; }
+}
+
+simulate() {
+    hyperscale-sim "$@" | tee "$scratch/simulated" && return
+    local code=$?
+    keep_replays <"$scratch/simulated"
+    return $code
+}
+
+# Reads the output of a failure. It keeps the first commands that replay it, each with its schedule or its plan.
+keep_replays() {
+    local line words file
+    mkdir -p $kept
+    while IFS= read -r line; do
+        read -ra words <<<"$line"
+        if [ "${words[1]}" = replay ]; then
+            hyperscale-sim shrink "${words[@]:2}" --within 20 --out "$kept/${words[5]}-${words[3]}.json" \
+                </dev/null >/dev/null || echo "seed ${words[3]} has left no plan" >&2
+        else
+            file=$(sed "s/.* --replay ['\"]\?//; s/\.schedule.*/.schedule/" <<<"$line")
+            cp "$file" $kept
+            line=${line/"$file"/$kept/${file##*/}}
+        fi
+        failures+=$'\n'"to repeat it: dotnet run -c Release --project sim -- ${line#* }"
+    done < <(grep -aoE 'hyperscale-sim (replay --seed|explore --coyote --replay) [^<&]*' | awk '!seen[$0]++' |
+        sed -n 1,5p)
+}
+
 # Adds the tests of a .trx file to the sum. It fails if no test ran.
 add_results() {
     local counters total executed ok line
@@ -30,6 +62,7 @@ add_results() {
     while IFS= read -r line; do failures+=$'\n'$line; done < <(
         grep -zoP '(?s)<UnitTestResult [^>]*outcome="Failed".*?</Message>' "$1" | tr '\n\0' ' \n' |
             sed 's/.* testName="\([^"]*\)".*<Message>\(.\{0,400\}\).*/failed: \1: \2/; s/<\/Message>//')
+    if [ "$ok" -lt "$executed" ]; then keep_replays < <(grep -zoP '(?s)<ErrorInfo>.*?</Message>' "$1"); fi
     passed=$((passed + ok))
     failed=$((failed + executed - ok))
     skipped=$((skipped + total - executed))
@@ -45,7 +78,11 @@ slowest_classes() {
 
 # The failures come again here, because a long log is often cut to its end.
 finish() {
-    if [ -n "$failures" ]; then echo "$failures"; fi
+    if [ -n "$failures" ]; then
+        mkdir -p $kept
+        tee $kept/failures.txt <<<"$failures"
+        sed 's/^/    /' <<<"$failures" >>"${GITHUB_STEP_SUMMARY:-/dev/null}"
+    fi
     echo "$passed passed, $failed failed, $skipped skipped"
     [ "$failed" -eq 0 ]
 }

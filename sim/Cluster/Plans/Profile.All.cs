@@ -171,7 +171,7 @@ public sealed partial record Profile
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "1ee11223",
+        Build = "6f8cc919",
         HasArchive = true,
     };
 

@@ -1,0 +1,39 @@
+name: ci
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: true
+
+jobs:
+  check:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [tests, coyote, seeds]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Some seeds compile earlier releases.
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/run ${{ matrix.part }}
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: failures-${{ matrix.part }}
+          path: .artifacts/failures
+          include-hidden-files: true
+          overwrite: true

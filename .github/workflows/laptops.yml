@@ -1,0 +1,23 @@
+# Tries the README's two commands. Start it by hand.
+name: windows and macos
+
+on: workflow_dispatch
+
+permissions:
+  contents: read
+
+jobs:
+  readme:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/run readme
+        shell: bash

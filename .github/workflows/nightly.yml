@@ -1,0 +1,91 @@
+# The parts of .ci/nightly that need no root on Debian. For more seeds, add numbers to `shard` and raise SEEDS.
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  # Of each profile, in all shards together.
+  SEEDS: 2000
+
+jobs:
+  check:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [coyote, long, properties, portable, judges, mutants]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Upgrades start from earlier releases.
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/nightly ${{ matrix.part }}
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: failures-${{ matrix.part }}
+          path: .artifacts/failures
+          include-hidden-files: true
+          overwrite: true
+
+  seeds:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [0, 1, 2, 3, 4, 5, 6, 7]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      # A shard that is run again keeps the run's number, and so its seeds.
+      - run: >-
+          .ci/nightly seeds --night "$GITHUB_RUN_NUMBER" --seeds "$SEEDS" --shards ${{ strategy.job-total }}
+          --shard ${{ matrix.shard }} --results results/${{ matrix.shard }}.json
+      - uses: actions/upload-artifact@v6
+        if: ${{ !cancelled() }}
+        with:
+          name: results-${{ matrix.shard }}
+          path: results
+          overwrite: true
+
+  merge:
+    needs: seeds
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: results-*
+          path: results
+          merge-multiple: true
+      - run: .ci/nightly merge results/*.json
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: failures-seeds
+          path: .artifacts/failures
+          include-hidden-files: true
+          overwrite: true
