@@ -34,7 +34,7 @@ public sealed class AccessReferenceTests
     public void The_example_of_allowed_targets_is_valid()
     {
         var line = Page.Text.Split('\n').Single(
-            line => line.StartsWith("    \"allowedTargets\": ", StringComparison.Ordinal));
+            line => line.StartsWith("\"allowedTargets\": ", StringComparison.Ordinal));
 
         Assert.Empty(FaultsOfWorker(file => file["allowedTargets"] = JsonNode.Parse(line.Split(": ", 2)[1])));
     }

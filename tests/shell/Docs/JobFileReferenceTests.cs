@@ -54,8 +54,7 @@ public sealed class JobFileReferenceTests
     public void The_job_at_its_beginning_is_valid(string page)
     {
         var lines = new ReferencePage($"docs/{page}.md").Text.Split('\n')
-            .SkipWhile(line => !line.StartsWith("    name:", default))
-            .TakeWhile(line => line != "").Select(line => line[4..]);
+            .SkipWhile(line => !line.StartsWith("name:", default)).TakeWhile(line => line != "```");
         var job = JobText.Of("job.yaml", Encoding.UTF8.GetBytes(string.Join('\n', lines)));
 
         Assert.Null(job.Fault);

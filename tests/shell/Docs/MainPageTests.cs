@@ -11,9 +11,9 @@ public sealed class MainPageTests
     public void The_page_shows_the_whole_job_file_that_it_runs()
     {
         var lines = File.ReadLines(Path.Combine(Examples.Directory, "ramp.yaml"));
-        var shown = string.Concat(lines.Select(line => $"    {line}\n"));
+        var shown = string.Concat(lines.Select(line => $"{line}\n"));
 
         Assert.Contains("shell -- run shell/examples/ramp.yaml", Page.Text, StringComparison.Ordinal);
-        Assert.Contains($"\n\n{shown}\n", Page.Text, StringComparison.Ordinal);
+        Assert.Contains($"```yaml\n{shown}```", Page.Text, StringComparison.Ordinal);
     }
 }

@@ -79,7 +79,7 @@ public sealed class NodeFileReferenceTests
     [Fact]
     public void The_file_at_its_beginning_is_valid()
     {
-        var lines = Page.Text.Split('\n').SkipWhile(line => line != "    {").TakeWhile(line => line != "");
+        var lines = Page.Text.Split('\n').SkipWhile(line => line != "{").TakeWhile(line => line != "```");
 
         Assert.Equal("gate-1", Parse(string.Join('\n', lines)).Id.Name);
     }
