@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Decisions.CapacitySpillover;
 

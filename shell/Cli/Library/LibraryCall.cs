@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Testing;
 

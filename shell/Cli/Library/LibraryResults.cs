@@ -2,7 +2,6 @@ using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Reports;
-using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Testing;
 

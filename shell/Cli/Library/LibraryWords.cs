@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs.JobFile.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Library;

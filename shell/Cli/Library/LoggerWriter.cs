@@ -1,7 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Shell.Cli.Terminal;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Shell.Cli.Library;
 

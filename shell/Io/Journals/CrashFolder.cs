@@ -8,7 +8,6 @@ using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Microsoft.Extensions.Logging;
 
 namespace Hyperscale.Det.Shell.Io.Journals;
 

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Microsoft.Extensions.Logging;
 
 namespace Hyperscale.Det.Shell.Io.Telemetry;
 

@@ -10,7 +10,6 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator.Queries;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
 namespace Hyperscale.Det.Shell.Node.Http;

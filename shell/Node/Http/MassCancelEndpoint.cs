@@ -5,7 +5,6 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
-using Microsoft.AspNetCore.Http;
 
 namespace Hyperscale.Det.Shell.Node.Http;
 

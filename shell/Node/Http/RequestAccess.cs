@@ -2,7 +2,6 @@ using System.Net;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
-using Microsoft.AspNetCore.Http;
 
 namespace Hyperscale.Det.Shell.Node.Http;
 

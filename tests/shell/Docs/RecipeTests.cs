@@ -1,6 +1,5 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
-using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
