@@ -7,7 +7,6 @@ PATH="$PWD/.artifacts/bin/Hyperscale.Det.Sim/release:$PATH"
 
 passed=0 failed=0 skipped=0 failures=
 kept=.artifacts/failures
-rm -rf $kept
 
 # A step can fail without a failed test, by not building or by dying: that counts as one failure.
 broken() {
