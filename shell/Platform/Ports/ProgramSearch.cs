@@ -11,16 +11,16 @@ internal static class ProgramSearch
     private static readonly string[] Endings = [".com", ".exe", ".bat", ".cmd"];
 
     /// <summary>The full path; null if there is none. A name without a folder is looked up in PATH.</summary>
-    public static string? Find(string name)
-    {
-        if (Path.GetFileName(name) != name)
-            return FilesOf(name).Where(File.Exists).Select(Path.GetFullPath).FirstOrDefault();
-        return (Environment.GetEnvironmentVariable("PATH") ?? "")
+    public static string? Find(string name) => ListFiles(name)
+        .Where(path => Path.GetFileName(name) != name || IsExecutable(path))
+        .Select(Path.GetFullPath).FirstOrDefault();
+
+    /// <summary>The files that the name can mean, also those that are not executable.</summary>
+    public static IEnumerable<string> ListFiles(string name) => Path.GetFileName(name) != name
+        ? FilesOf(name).Where(File.Exists)
+        : (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-            .SelectMany(directory => FilesOf(Path.Combine(directory.Trim('"'), name)))
-            .Where(path => File.Exists(path) && IsExecutable(path))
-            .Select(Path.GetFullPath).FirstOrDefault();
-    }
+            .SelectMany(directory => FilesOf(Path.Combine(directory.Trim('"'), name))).Where(File.Exists);
 
     public static bool IsExecutable(string file) =>
         OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & Executable) != 0;

@@ -21,7 +21,10 @@ internal sealed class ProgramStartException(string message, bool isMissing = fal
     /// <param name="error">The system's number.</param>
     public static ProgramStartException Of(string program, int error)
     {
-        var isHere = Path.GetFileName(program) == program && File.Exists(program);
+        var isName = Path.GetFileName(program) == program;
+        // A folder in PATH that this user may not enter also gives this error.
+        if (isName && error == AccessDenied && !ProgramSearch.ListFiles(program).Any()) error = NoSuchFile;
+        var isHere = isName && File.Exists(program);
         var advice = isHere ? $"; write ./{program} for the file in its directory" : "";
         if (error == NoSuchFile) return new($"command not found: {program}{advice}", isMissing: true);
         return new(error == AccessDenied

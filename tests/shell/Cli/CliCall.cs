@@ -23,5 +23,5 @@ internal static class CliCall
     // What a user keeps between two calls is not this user's. Child processes inherit it.
     [ModuleInitializer]
     internal static void KeepStateApart() => Environment.SetEnvironmentVariable(
-        "XDG_STATE_HOME", Path.Combine(Path.GetTempPath(), "hyperscale-test-state"));
+        "XDG_STATE_HOME", Path.Combine(Path.GetTempPath(), $"hyperscale-test-state-{Environment.UserName}"));
 }

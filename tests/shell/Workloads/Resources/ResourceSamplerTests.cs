@@ -41,6 +41,7 @@ public sealed class ResourceSamplerTests
             () => Instant.Zero, TimeProvider.System, new LogLines());
         List<NodeInput> told = [];
 
+        Assert.True(await mailbox.WaitAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(20)));
         await Task.Delay(200, TestContext.Current.CancellationToken);
         mailbox.Drain(told, max: 100);
         Assert.Single(told);
