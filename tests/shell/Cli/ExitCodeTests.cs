@@ -325,7 +325,7 @@ public sealed class ExitCodeTests : IDisposable
         string[][] commands =
         [
             ["jobs"], ["status", $"{status.Id}"], ["watch", $"{status.Id}"], ["submit", _job],
-            ["submit", _job, "--wait"], ["run", _job, "--out", Path.GetTempPath()],
+            ["submit", _job, "--wait"], ["run", _job, "--out", AppContext.BaseDirectory],
         ];
         foreach (var command in commands)
         {
