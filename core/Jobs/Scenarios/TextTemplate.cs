@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
@@ -68,12 +69,21 @@ public sealed class TextTemplate
     }
 
     /// <summary>The text with a value for each name.</summary>
-    /// <remarks>It stops once the text is longer than any step may use.</remarks>
+    /// <remarks>It stops once the values are longer than a request may use. An iteration fails before that,
+    /// so only a sample for checks or messages is ever cut.</remarks>
     public string Fill(Func<string, string> valueOf)
     {
-        var length = 0L;
-        return string.Concat(Parts.Select(part => part.IsName ? valueOf(part.Text) : part.Text)
-            .TakeWhile(text => (length += text.Length) <= JobLimits.ComputedLengthMax));
+        var filled = new StringBuilder();
+        var valuesLength = 0L;
+        foreach (var part in Parts)
+        {
+            var text = part.IsName ? valueOf(part.Text) : part.Text;
+            if (part.IsName) valuesLength += text.Length;
+            if (valuesLength > JobLimits.ComputedLengthMax) break;
+            filled.Append(text);
+        }
+
+        return filled.ToString();
     }
 
     /// <summary>Where the placeholder that begins there has its closing brace; -1 if it has none.</summary>
