@@ -42,7 +42,6 @@ public sealed class WaitRecorder(IReadOnlyList<LoadSpan> counted)
         }),
     ]);
 
-    // These waits are few, and a HistogramRecorder is large.
     private static void Add(SortedMap<int, long> buckets, Duration age, long count)
     {
         var index = HistogramBuckets.IndexOf(Math.Clamp(age.Nanoseconds, 0, HistogramBuckets.LatencyMax));

@@ -137,6 +137,22 @@ public sealed class LatencyHistogramTests
     }
 
     [Fact]
+    public void A_recorder_and_its_copy_have_only_the_buckets_around_their_latencies()
+    {
+        var recorder = new HistogramRecorder();
+        recorder.Record(20_000_000);
+        recorder.Record(5_000_000, count: 2);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var copy = recorder.Copy();
+        var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+        recorder.Record(5_000_000);
+
+        Assert.InRange(bytes, 0, 4096);
+        Assert.Equal(BytesOf(Of([5_000_000, 5_000_000, 20_000_000])), BytesOf(copy.ToHistogram()));
+    }
+
+    [Fact]
     public void What_came_since_is_what_was_added() =>
         Gen.Select(Nanoseconds.Array[0, 50], Nanoseconds.Array[0, 50]).Sample((before, added) =>
         {
