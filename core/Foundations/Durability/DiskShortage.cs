@@ -6,9 +6,8 @@ namespace Hyperscale.Det.Foundations.Durability;
 /// <param name="Directory">The node's data directory.</param>
 public sealed record DiskShortage(string Directory, long FreeBytes, long NeededBytes)
 {
-    public override string ToString() =>
-        $"the disk of {Directory} is full: {new DiskSize(FreeBytes)} free, "
-        + $"{new DiskSize(NeededBytes)} needed";
+    public override string ToString() => $"the disk of {Directory} is full: {new DiskSize(FreeBytes)} free, "
+        + (FreeBytes > NeededBytes ? "but check its inodes and quota" : $"{new DiskSize(NeededBytes)} needed");
 }
 
 /// <summary>A number of bytes as text.</summary>

@@ -123,7 +123,7 @@ internal static class DatacentersReader
             if (only.Count > 0 && !only.Contains(name)) at.Fault("is not in only; add it there");
             if (at.Scalar()?.Trim().TrimEnd('%', ' ') is not { } text) continue;
             const NumberStyles plain = NumberStyles.AllowDecimalPoint;
-            if (decimal.TryParse(text, plain, CultureInfo.InvariantCulture, out var share)
+            if (decimal.TryParse(text.Replace(',', '.'), plain, CultureInfo.InvariantCulture, out var share)
                 && share is >= PercentMin and <= 100)
                 shares.Add(new DatacenterShare(name, (int)(share * 10_000)));
             else at.Refuse("a percentage from 0.1% to 100%");

@@ -97,12 +97,14 @@ public static class ThresholdGrammar
         return true;
     }
 
-    // A program in German writes 0,01. Only a number such as 1,000 could mean two things.
-    private static string WithDecimalPoint(string text) =>
-        text[(text.LastIndexOfAny(['<', '>', '=']) + 1)..].Trim().Split(',')
-            is ["0", [_, ..]] or [[_, ..], { Length: not (0 or 3) }]
-            ? text.Replace(',', '.')
-            : text;
+    // A program in German writes 0,01 and p99,9Ms. Only a limit such as 1,000 could mean two things.
+    private static string WithDecimalPoint(string text)
+    {
+        var limitAt = text.LastIndexOfAny(['<', '>', '=']) + 1;
+        var limit = text[limitAt..];
+        var isClear = limit.Trim().Split(',') is ["0", [_, ..]] or [[_, ..], { Length: not (0 or 3) }];
+        return text[..limitAt].Replace(',', '.') + (isClear ? limit.Replace(',', '.') : limit);
+    }
 
     // Takes the phase off the name, and says which metrics may follow. The dot of p99.9Ms follows a digit.
     private static bool TryPhase(ref string name, out Phase? phase, out string allowed)

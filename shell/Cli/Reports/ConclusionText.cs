@@ -46,7 +46,7 @@ internal static class ConclusionText
             : conclusion == JobConclusion.Inconclusive ? null
             : troubles is [var worst, ..] ? worst
             : report.Totals.Requests == 0 || conclusion == JobConclusion.Failed ? null
-            : $"no errors in {Figures.Count(report.Totals.Requests)} requests";
+            : $"no errors in {Figures.Counted(report.Totals.Requests, "request")}";
         var why = conclusion switch
         {
             JobConclusion.ThresholdCrossed => Crossed(report),

@@ -19,6 +19,9 @@ internal sealed class ClusterDirectory : IDisposable
 
     public string Path { get; }
 
+    private static string OtherFolder =>
+        $"set {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to another folder";
+
     /// <summary>Takes the directory at <paramref name="path"/>, or makes a temporary one for null.</summary>
     /// <exception cref="DataDirectoryException">There can be no such directory.</exception>
     public static ClusterDirectory Open(string? path)
@@ -31,7 +34,7 @@ internal sealed class ClusterDirectory : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw Refusal(path ?? $"below {System.IO.Path.GetTempPath()}", e);
+            throw Refusal(path, e);
         }
     }
 
@@ -61,7 +64,7 @@ internal sealed class ClusterDirectory : IDisposable
         }
         catch (Exception e) when (e is UnauthorizedAccessException or DirectoryNotFoundException)
         {
-            throw Refusal(Path, e);
+            throw Refusal(_held is null ? Path : null, e);
         }
         catch (DiskFailureException e) when (DiskFailureException.IsFull(e.ErrorNumber))
         {
@@ -71,12 +74,18 @@ internal sealed class ClusterDirectory : IDisposable
 
     public DataDirectoryException DescribeFull() => new(_held is null
         ? $"the disk of the data directory {Path} is full; free some space on it"
-        : $"the temporary folder {System.IO.Path.GetTempPath()} is full; free some space on its disk, or set "
-            + $"{(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to another folder");
+        : $"the temporary folder {System.IO.Path.GetTempPath()} is full; free some space on its disk, or "
+            + OtherFolder);
 
     public void Dispose() => _held?.Delete();
 
-    private static DataDirectoryException Refusal(string place, Exception cause) => new(
-        $"the data directory {place} cannot be used: {cause.Message}; choose a directory that this user may "
-        + "write to");
+    /// <param name="path">Null for the temporary folder.</param>
+    private static DataDirectoryException Refusal(string? path, Exception cause)
+    {
+        var place = path is null
+            ? $"the temporary folder {System.IO.Path.GetTempPath()}"
+            : $"the data directory {path}";
+        var advice = path is null ? OtherFolder : "choose a directory that this user may write to";
+        return new($"{place} cannot be used: {cause.Message.TrimEnd('.')}; {advice}");
+    }
 }

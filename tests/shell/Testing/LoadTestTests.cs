@@ -128,6 +128,7 @@ public sealed class LoadTestTests : IDisposable
     [Theory]
     [InlineData("errorRate < 0,001", "errorRate < 0.001")]
     [InlineData("p95Ms <= 2,5", "p95Ms <= 2.5")]
+    [InlineData("p99,9Ms < 200", "p99.9Ms < 200")]
     [InlineData("p95Ms < 1,000", null)]
     public void Computed_rates_full_paths_and_clear_decimal_commas_are_read(string written, string? read)
     {
@@ -135,6 +136,7 @@ public sealed class LoadTestTests : IDisposable
         File.WriteAllText(path, "a");
         job.Workflows[0].Vus = null;
         job.Workflows[0].Rate = 100 / 60.0;
+        job.MaxMissingLoad = "7,5%";
         job.Workflows[0].Steps![0].BodyFile = path;
 
         if (read is null) Assert.Throws<InvalidJobException>(Read);

@@ -20,7 +20,7 @@ internal static class PercentText
 
         if (at.Trimmed() is not { } text) return null;
         const NumberStyles styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowTrailingWhite;
-        if (text is [.. var digits, '%']
+        if (text.Replace(',', '.') is [.. var digits, '%']
             && decimal.TryParse(digits, styles, CultureInfo.InvariantCulture, out var percent)
             && percent <= 100)
             return (int)(percent * MillionthsOfPercent);
