@@ -126,7 +126,6 @@ public sealed class LaneTable<TKey, TValue>
         return values;
     }
 
-    /// <summary>Throws if the table is inconsistent.</summary>
     /// <summary>Adds the entries in the order of their lanes. Which slot holds an entry does not
     /// count.</summary>
     public void AddTo(
@@ -143,11 +142,12 @@ public sealed class LaneTable<TKey, TValue>
         }
     }
 
+    /// <summary>Throws if the table is inconsistent.</summary>
     public void CheckInvariants()
     {
-        Invariant.Holds(_lanes.Sum(lane => lane.Count) == Count);
-        Invariant.Holds(_index.Count(cell => cell != 0) == Count);
+        Invariant.Holds(_index.Length - _index.AsSpan().Count(0) == Count);
         Invariant.Holds(Count * 2 <= _index.Length);
+        var inLanes = 0;
         for (var lane = 0; lane < _lanes.Length; lane++)
         {
             var (older, count) = (None, 0);
@@ -161,7 +161,10 @@ public sealed class LaneTable<TKey, TValue>
 
             Invariant.Holds(NewestIn(lane) == older);
             Invariant.Holds(CountIn(lane) == count);
+            inLanes += count;
         }
+
+        Invariant.Holds(inLanes == Count);
     }
 
     private int Home(ulong hash) => (int)(hash & (ulong)(_index.Length - 1));

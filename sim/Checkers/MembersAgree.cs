@@ -18,8 +18,10 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
     /// <summary>Two suspicions of the longest kind and three full exchanges.</summary>
     private static readonly Duration Bound = Duration.FromMinutes(6);
 
-    private readonly SortedMap<NodeId, long> _claimed = [];
-    private readonly SortedMap<(int Place, NodeId Member), View> _views = [];
+    private readonly Dictionary<string, long> _claimed = [];
+
+    // For each place, by the member's name.
+    private readonly Dictionary<int, Dictionary<string, View>> _views = [];
 
     public MembersAgree()
         : this(host => host.Node switch
@@ -31,29 +33,26 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
     {
     }
 
-    public override void OnStarted(SimHost host, RecoveredLog recovered)
-    {
-        foreach (var key in _views.Keys.Where(key => key.Place == host.Place.Index).ToList())
-            _views.Remove(key);
-    }
+    public override void OnStarted(SimHost host, RecoveredLog recovered) => _views[host.Place.Index] = [];
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
-        if (host.IsOtherBuild) _claimed[host.Id] = long.MaxValue;
+        if (host.IsOtherBuild) _claimed[host.Id.Name] = long.MaxValue;
         if (input is not (NodeInput.Started or NodeInput.Tick
             or NodeInput.Received { Message: Message.Membership })) return;
         if (swimOf(host) is not { } swim) return;
-        _claimed[host.Id] = Math.Max(_claimed.GetValueOrDefault(host.Id), swim.Own.Number);
+        _claimed[host.Id.Name] = Math.Max(_claimed.GetValueOrDefault(host.Id.Name), swim.Own.Number);
+        var views = _views[host.Place.Index];
         foreach (var (member, state) in swim.Others)
         {
             var view = new View(swim.IncarnationOf(member), state);
-            var before = _views.GetValueOrDefault((host.Place.Index, member));
+            var before = views.GetValueOrDefault(member.Name);
             Require(view.CompareTo(before) >= 0,
                 $"{host.Id} thought {before} of {member} and goes back to {view}");
-            Require(view.Incarnation.Number <= _claimed.GetValueOrDefault(member),
+            Require(view.Incarnation.Number <= _claimed.GetValueOrDefault(member.Name),
                 $"{host.Id} thinks {view} of {member}, which did not claim that");
-            _views[(host.Place.Index, member)] = view;
+            if (view != before) views[member.Name] = view;
         }
     }
 

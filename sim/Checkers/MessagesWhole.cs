@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
@@ -16,7 +17,7 @@ public sealed class MessagesWhole() : Checker("messages-whole", CheckerViews.Sen
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         var kind = (message.GetType(), KindOf(message));
-        var count = _counts[kind] = _counts.GetValueOrDefault(kind) + 1;
+        var count = ++CollectionsMarshal.GetValueRefOrAddDefault(_counts, kind, out _);
         // Comparing is slow, so it gets rarer for each kind.
         if (!long.IsPow2(count) || long.Log2(count) % 2 == 1) return;
         _writer.Clear();

@@ -23,7 +23,7 @@ public sealed class MovesToLiving() : Checker("moves-to-living", CheckerViews.St
         if (input is NodeInput.Received { Message: Message.ManagerHeartbeat { IsPrimary: true } heartbeat })
             _heardAt[(host.Place.Index, host.Life, heartbeat.Datacenter)] = host.LocalNow;
 
-        foreach (var replica in gate.Replicas)
+        foreach (var replica in host.Replicas)
         {
             if (replica.Op == replica.Commit || gate.FenceOf(replica.Group) == 0) continue;
             var lead = (host.Place.Index, replica.Group, gate.FenceOf(replica.Group));

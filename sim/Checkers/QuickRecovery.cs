@@ -23,7 +23,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
     private static readonly Duration LookEvery = Duration.FromMilliseconds(500);
 
-    private readonly SortedMap<(string Home, int Group), (Instant LedAt, long FirstView)> _led = [];
+    private readonly Dictionary<(string Home, int Group), (Instant LedAt, long FirstView)> _led = [];
     private readonly SortedMap<(int Place, int Group), (Instant At, long Op)> _owed = [];
     private Instant _lookedAt = Instant.Zero;
 
@@ -32,21 +32,37 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
         if (World.Now < _lookedAt + LookEvery) return;
 
         _lookedAt = World.Now;
-        var groups = World.Hosts
-            .SelectMany(one => one.Replicas.Select(replica => (Host: one, Replica: replica)))
-            .Where(one => World.Topology.CopiesOf(one.Host.Id) >= 3)
-            .GroupBy(one => (one.Host.Place.Datacenter, one.Replica.Group));
-        foreach (var group in groups)
+        foreach (var home in World.Hosts.Where(IsOneOfThree).GroupBy(one => one.Place.Datacenter))
         {
-            var scope = Scope.Around(group.First().Host);
-            if (World.Now < Formed || IsStormy(Harm.Failures, scope, out var fault))
-            {
-                _led.Remove(group.Key);
-                foreach (var (member, _) in group) _owed.Remove((member.Place.Index, group.Key.Group));
-                continue;
-            }
+            if (World.Now < Formed || IsStormy(Harm.Failures, Scope.Around(home.First()), out var fault))
+                Forget(home);
+            else
+                Judge(home, fault);
+        }
+    }
 
-            JudgeLeader(group.Key, [.. group], fault);
+    private bool IsOneOfThree(SimHost host) =>
+        host.Replicas.Length > 0 && World.Topology.CopiesOf(host.Id) >= 3;
+
+    private void Forget(IGrouping<string, SimHost> home)
+    {
+        if (_led.Count + _owed.Count == 0) return;
+        foreach (var member in home)
+        {
+            foreach (var replica in member.Replicas)
+            {
+                _led.Remove((home.Key, replica.Group));
+                _owed.Remove((member.Place.Index, replica.Group));
+            }
+        }
+    }
+
+    private void Judge(IGrouping<string, SimHost> home, PlannedFault? fault)
+    {
+        var replicas = home.SelectMany(one => one.Replicas, (host, replica) => (Host: host, Replica: replica));
+        foreach (var group in replicas.GroupBy(one => one.Replica.Group))
+        {
+            JudgeLeader((home.Key, group.Key), [.. group], fault);
             var commit = group.Max(one => one.Replica.Commit);
             foreach (var (member, replica) in group) JudgeMember(member, replica, commit, fault);
         }

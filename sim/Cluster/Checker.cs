@@ -102,7 +102,7 @@ public abstract class Checker(string name, CheckerViews views)
 
     /// <summary>Whether such a fault has hit these nodes since then. That counts as an excuse.</summary>
     private protected bool IsHit(Harm harm, Instant from, Scope scope, Instant? until = null) =>
-        World.Faults.Hits.Between(harm, from, until ?? World.Now, scope).FirstOrDefault() is { } hit
+        World.Faults.Hits.FindFirst(harm, from, until ?? World.Now, scope) is { } hit
         && Excuse((hit.Harm & Harm.Clocks) == Harm.None ? Probe.ExcusedByFault : Probe.ExcusedByClock);
 
     /// <summary>Whether a fault of another family has hit since then. That counts as an excuse.</summary>

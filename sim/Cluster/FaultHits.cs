@@ -62,6 +62,10 @@ internal sealed class FaultHits(World world)
     private (Plan? Plan, Instant AllUpAt) _madeFor;
     private List<Hit> _all = [];
 
+    // Those that were not over at some time, and when the first of them ends. Most questions are about now.
+    private List<Hit>? _current;
+    private Instant _currentUntil;
+
     /// <summary>Whether a search holds messages and syncs back until the world heals. Set it before the
     /// run.</summary>
     public bool AreEventsHeld { get; set; }
@@ -77,17 +81,31 @@ internal sealed class FaultHits(World world)
         }
     }
 
-    public IEnumerable<Hit> Between(Harm harm, Instant from, Instant until, Scope scope) =>
-        All.TakeWhile(hit => hit.At <= until)
-            .Where(hit => (hit.Harm & harm) != Harm.None && hit.Until >= from && scope.IsHitBy(hit));
+    public IEnumerable<Hit> Between(Harm harm, Instant from, Instant until, Scope scope)
+    {
+        var hits = ListCandidates(from);
+        var at = -1;
+        while ((at = FindIndex(hits, at + 1, new Question(harm, from, until, scope))) >= 0)
+            yield return hits[at];
+    }
+
+    /// <summary>The first of <see cref="Between"/>; null if there is none.</summary>
+    public Hit? FindFirst(Harm harm, Instant from, Instant until, Scope scope)
+    {
+        var hits = ListCandidates(from);
+        var at = FindIndex(hits, 0, new Question(harm, from, until, scope));
+        return at < 0 ? null : hits[at];
+    }
 
     /// <summary>The fault that hits these nodes now, if it is simple and no other has met it.</summary>
-    public PlannedFault? FindLone(Harm harm, Scope scope) =>
-        Between(harm, world.Now, world.Now, scope).FirstOrDefault() is { Fault: { } fault } first
-        && Between(harm, first.At, world.Now, scope).All(hit => ReferenceEquals(hit.Fault, fault))
-        && SingleFault.IsSimple(fault, world.Plan)
-            ? fault
-            : null;
+    public PlannedFault? FindLone(Harm harm, Scope scope)
+    {
+        if (FindFirst(harm, world.Now, world.Now, scope) is not { Fault: { } fault } first) return null;
+        var since = new Question(harm, first.At, world.Now, scope);
+        for (var at = FindIndex(_all, 0, since); at >= 0; at = FindIndex(_all, at + 1, since))
+            if (!ReferenceEquals(_all[at].Fault, fault)) return null;
+        return SingleFault.IsSimple(fault, world.Plan) ? fault : null;
+    }
 
     /// <summary>Slow networks and disks keep a tail after the faults. A message then takes up to five times
     /// as long, and an answer may wait for two syncs.</summary>
@@ -103,6 +121,7 @@ internal sealed class FaultHits(World world)
         var hit = new Hit(Harm.Outages, world.Now, AddAftermath(world.Now, end), [from], [to]);
         All.Insert(All.FindLastIndex(one => one.At <= hit.At) + 1, hit);
         _seen.Add(hit);
+        _current = null;
     }
 
     public void OnProcessEnded(SimHost host)
@@ -118,6 +137,29 @@ internal sealed class FaultHits(World world)
 
         var (end, healed) = (world.Now + restart.Value, Instant.Zero + world.Plan.FaultsEnd);
         AddOutage(host.Place, host.Place, world.Now < healed ? Instant.Sooner(end, healed) : end);
+    }
+
+    private static int FindIndex(List<Hit> hits, int start, in Question asked)
+    {
+        for (var at = start; at < hits.Count && hits[at].At <= asked.Until; at++)
+        {
+            var hit = hits[at];
+            if (hit.Until >= asked.From && (hit.Harm & asked.Harm) != Harm.None && asked.Scope.IsHitBy(hit))
+                return at;
+        }
+
+        return -1;
+    }
+
+    private List<Hit> ListCandidates(Instant from)
+    {
+        var all = All;
+        if (from < world.Now) return all;
+        if (_current is not null && world.Now <= _currentUntil) return _current;
+
+        _current = all.FindAll(hit => hit.Until >= world.Now);
+        _currentUntil = _current.Select(hit => hit.Until).DefaultIfEmpty(Instant.Never).Min();
+        return _current;
     }
 
     /// <summary>Null unless the fault waits for its moment. Such a fault hits only when it ends a
@@ -139,6 +181,7 @@ internal sealed class FaultHits(World world)
     {
         var plan = world.Plan;
         _madeFor = (plan, world.Faults.AllUpAt);
+        _current = null;
         _all =
         [
             .. plan.Options.Families.SelectMany(HitsOf)
@@ -244,4 +287,6 @@ internal sealed class FaultHits(World world)
 
     private List<NodePlace> PlacesOf(IEnumerable<string> nodes) =>
         [.. nodes.Select(node => world.HostOf(node).Place)];
+
+    private readonly record struct Question(Harm Harm, Instant From, Instant Until, Scope Scope);
 }

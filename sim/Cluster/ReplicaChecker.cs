@@ -31,7 +31,7 @@ public abstract class ReplicaChecker(string name, CheckerViews views) : Checker(
         {
             ref var all = ref _watched[host.Place.Index];
             if (all is null || input is NodeInput.Started)
-                all = [.. ((host.Node as IReplicaNode)?.Replicas ?? []).Select(one => new Watched(one))];
+                all = [.. host.Replicas.Select(one => new Watched(one))];
             foreach (ref var watched in all.AsSpan())
             {
                 if (!watched.HasMoved()) continue;

@@ -86,7 +86,7 @@ public sealed partial class SimHost
         _hasDiskEver = true;
     }
 
-    internal IEnumerable<VsrReplica> Replicas => (_node as IReplicaNode)?.Replicas ?? [];
+    internal VsrReplica[] Replicas { get; private set; } = [];
 
     /// <summary>The process ends and finds its disk empty or damaged at the next start.</summary>
     public void LoseDisk(PlannedFault.DiskLoss loss)

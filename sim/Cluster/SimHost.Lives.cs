@@ -268,6 +268,7 @@ public sealed partial class SimHost
         _log?.Kill();
         _log = null;
         _node = null;
+        Replicas = [];
         _process = null;
         _mailbox.Clear();
         _isInBatch = false;

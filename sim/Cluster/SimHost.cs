@@ -204,6 +204,7 @@ public sealed partial class SimHost : ISimLogOwner
         }
 
         UnfinishedInput = null;
+        if (input is NodeInput.Started && _node is IReplicaNode keeper) Replicas = [.. keeper.Replicas];
         _world.Checks.OnStep(this, input, verdict, _outbox);
         if (++_steps % _options.InvariantsEvery == 0) _node!.CheckInvariants();
         if (applied is not null) CrashIfArmedFor(CrashPoint.AfterApply, AppliedOps > applied);

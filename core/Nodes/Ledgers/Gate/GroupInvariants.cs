@@ -10,13 +10,17 @@ internal static class GroupInvariants
     public static void Check(LedgerGroup group)
     {
         Invariant.Holds(group.Archive is not null || !group.IsOverfull);
-        Invariant.Holds(group.Archive is null || group.Ended.All(id => group.Archive.FileOf(id.Op) is null));
         group.Archive?.CheckInvariants();
-        Invariant.Holds(group.EndedBytes == group.Ended.Sum(id => group.Jobs[id].Bytes));
-        Invariant.Holds(group.Ended.All(id => group.Jobs[id].IsEnded));
-        Invariant.Holds(group.Jobs.Keys.All(id => id.Group == group.Number));
-        Invariant.Holds(IsInOrder(group));
-        foreach (var job in group.Jobs.Values) CheckJob(job, group);
+        CheckEnded(group);
+        LedgerJob? before = null;
+        foreach (var job in group.Jobs.Values)
+        {
+            Invariant.Holds(job.Id.Group == group.Number);
+            Invariant.Holds(before is null || AreInOrder(before, job));
+            CheckJob(job, group);
+            before = job;
+        }
+
         CheckKeys(group);
     }
 
@@ -40,13 +44,27 @@ internal static class GroupInvariants
     public static bool IsConsistent(LedgerGroup group) =>
         group.Ended.All(id => group.Jobs.TryGetValue(id, out var job) && job.IsEnded)
         && group.Ended.Distinct().Count() == group.Ended.Count
-        && IsInOrder(group)
+        && group.Jobs.Values.Zip(group.Jobs.Values.Skip(1)).All(pair => AreInOrder(pair.First, pair.Second))
         && group.Jobs.Values.All(job => IsLinked(job, group))
         && group.Jobs.Values.Count(job => job.IsEnded) == group.Ended.Count
         && group.Jobs.Values.All(job => job.Id.Group == group.Number && job.ChangedOp <= group.AppliedOp)
         && group.Keys.Entries.All(entry => entry is { Ended: not null } || IsLive(entry, group))
         && group.Jobs.Values.All(job => job.IsEnded || job.Key is not { } key
             || group.Keys.Look(key).Entry?.Job == job.Id);
+
+    private static void CheckEnded(LedgerGroup group)
+    {
+        var bytes = 0L;
+        foreach (var id in group.Ended)
+        {
+            var job = group.Jobs[id];
+            Invariant.Holds(job.IsEnded);
+            Invariant.Holds(group.Archive?.FileOf(id.Op) is null);
+            bytes += job.Bytes;
+        }
+
+        Invariant.Holds(group.EndedBytes == bytes);
+    }
 
     private static void CheckJob(LedgerJob job, LedgerGroup group)
     {
@@ -67,9 +85,7 @@ internal static class GroupInvariants
         job.Retries.CheckInvariants();
         Invariant.Holds(job.IsEnded || job.IsCancelling
             || !job.BestEffort.CheckCompletion(isDeadlineReached: false).IsComplete);
-        var taken = job.RivalsOf(job.Slots[0]).Where(slot => slot.Datacenter.Length > 0)
-            .Select(slot => slot.Datacenter);
-        Invariant.Holds(taken.Distinct(StringComparer.Ordinal).Count() == taken.Count());
+        Invariant.Holds(job.Slots.Count == 1 || HasEachDatacenterOnce(job));
         foreach (var slot in job.Slots)
         {
             Invariant.Holds(slot.Outcome is not null == (slot.Stage is SlotStage.Reported or SlotStage.Lost));
@@ -91,16 +107,28 @@ internal static class GroupInvariants
     private static void CheckKeys(LedgerGroup group)
     {
         group.Keys.CheckInvariants();
-        var live = group.Keys.Entries.Where(entry => entry.Ended is null).ToList();
-        Invariant.Holds(live.Count == group.Jobs.Values.Count(job => !job.IsEnded && job.Key is not null));
-        foreach (var entry in live)
+        var unmatched = 0;
+        foreach (var job in group.Jobs.Values)
+            if (!job.IsEnded && job.Key is not null) unmatched++;
+        foreach (var entry in group.Keys.Entries)
         {
+            if (entry.Ended is not null) continue;
             Invariant.Holds(entry.Job is not null);
             var job = group.Jobs[entry.Job.Value];
             Invariant.Holds(job.Key == entry.Key);
             // Nothing may run before the client gets its answer.
             Invariant.Holds(entry.Status != IdempotencyStatus.Pending || job.State != JobState.Running);
+            unmatched--;
         }
+
+        Invariant.Holds(unmatched == 0);
+    }
+
+    private static bool HasEachDatacenterOnce(LedgerJob job)
+    {
+        var taken = job.RivalsOf(job.Slots[0]).Where(slot => slot.Datacenter.Length > 0)
+            .Select(slot => slot.Datacenter);
+        return taken.Distinct(StringComparer.Ordinal).Count() == taken.Count();
     }
 
     /// <summary>Whether a parent and its child name each other.</summary>
@@ -108,9 +136,8 @@ internal static class GroupInvariants
         (job.Parent is not { } parent || group.Jobs.GetValueOrDefault(parent)?.Once?.Child == job.Id)
         && (job.Once?.Child is not { } child || group.Jobs.GetValueOrDefault(child)?.Parent == job.Id);
 
-    private static bool IsInOrder(LedgerGroup group) =>
-        group.Jobs.Values.Zip(group.Jobs.Values.Skip(1)).All(pair =>
-            pair.First.Id < pair.Second.Id && pair.First.Submitted <= pair.Second.Submitted);
+    private static bool AreInOrder(LedgerJob first, LedgerJob second) =>
+        first.Id < second.Id && first.Submitted <= second.Submitted;
 
     private static bool IsLive(IdempotencyEntry entry, LedgerGroup group) =>
         entry.Job is { } id && group.Jobs.TryGetValue(id, out var job)

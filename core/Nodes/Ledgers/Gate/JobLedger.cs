@@ -232,11 +232,20 @@ public sealed partial class JobLedger : IBudgetLedger
     /// <summary>Throws if the ledger is inconsistent.</summary>
     public void CheckInvariants()
     {
+        var ended = 0;
+        var live = new List<LedgerJob>();
+        foreach (var group in _groups.Values)
+        {
+            GroupInvariants.Check(group);
+            ended += group.Ended.Count;
+            foreach (var job in group.Jobs.Values)
+                if (!job.IsEnded) live.Add(job);
+        }
+
         Invariant.Holds(Count == _groups.Values.Sum(group => group.Jobs.Count));
-        Invariant.Holds(LiveBytes == Live.Sum(job => job.Bytes));
-        Invariant.Holds(LiveFiles.SequenceEqual(Live.SelectMany(job => job.Stored.Files).Distinct().Order()));
-        Invariant.Holds(LiveCount + _groups.Values.Sum(group => group.Ended.Count) == Count);
-        foreach (var group in _groups.Values) GroupInvariants.Check(group);
+        Invariant.Holds(LiveCount + ended == Count);
+        Invariant.Holds(LiveBytes == live.Sum(job => job.Bytes));
+        Invariant.Holds(LiveFiles.SequenceEqual(live.SelectMany(job => job.Stored.Files).Distinct().Order()));
     }
 
     private LedgerGroup NewGroup(int number) => new(number, _limits, _totals);
