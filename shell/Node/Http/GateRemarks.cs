@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Shell.Node.Http;
 
 /// <summary>Adds to a job what this gate knows and no ledger has.</summary>
 /// <remarks>A repeated submission writes nothing, so that a client in a loop cannot fill the disks. Only the
-/// gate that got it can tell of it.</remarks>
+/// gate that got it can tell of it, and only in an explanation: a report is the same at every gate.</remarks>
 /// <param name="testTarget">That of <c>dev</c>; null for other clusters.</param>
 internal sealed class GateRemarks(Uri? testTarget)
 {
@@ -27,14 +27,9 @@ internal sealed class GateRemarks(Uri? testTarget)
     public ExplanationJson AddTo(ExplanationJson job) =>
         job with { Decisions = WithRepeats(job.Id, job.Decisions) };
 
-    public StatusJson AddTo(StatusJson job) => job.Report is not { } report ? job : job with
-    {
-        Report = report with
-        {
-            Decisions = WithRepeats(job.Id, report.Decisions),
-            IsTestTarget = report.Targets.Any(IsTestTarget),
-        },
-    };
+    public StatusJson AddTo(StatusJson job) => job.Report is { } report
+        ? job with { Report = report with { IsTestTarget = report.Targets.Any(IsTestTarget) } }
+        : job;
 
     private bool IsTestTarget(string target) => testTarget is not null
         && Uri.TryCreate(target, UriKind.Absolute, out var url)

@@ -76,10 +76,11 @@ public sealed class DevTests
         Assert.Matches("(?s)^load: .*conclusion: .*built-in test target", first.Out);
         Assert.DoesNotContain("load: ", second.Out, StringComparison.Ordinal);
         Assert.Contains("this is the earlier job's result", second.Out, StringComparison.Ordinal);
-        foreach (var view in (string[])["explain", "status"])
-            Assert.Contains(
-                "repeat: this gate got 1 more submission", (await CliCall.RunAsync([view, id, .. gate])).Out,
-                StringComparison.Ordinal);
+        Assert.Contains(
+            "repeat: this gate got 1 more submission", (await CliCall.RunAsync(["explain", id, .. gate])).Out,
+            StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "repeat:", (await CliCall.RunAsync(["status", id, .. gate])).Out, StringComparison.Ordinal);
         dev.Signal(PosixSignal.SIGINT);
         await dev.EndAsync();
     }
