@@ -118,5 +118,8 @@ public static class AllCheckers
     ];
 
     private static Checker[] OfCoverage() =>
-        [new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations()];
+    [
+        new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations(),
+        new ProfileSituations(),
+    ];
 }

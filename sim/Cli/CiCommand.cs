@@ -18,15 +18,16 @@ internal static class CiCommand
     private const string Loads = "loads";
     private const string SmallWorlds = "small-worlds";
     private const string Coyote = "coyote";
+    private const string Rollback = "rollback";
 
     public static Command Create()
     {
         var jobs = SimCommands.JobsOption();
         RunCommand.AtLeast(jobs, 1);
         string[] all = [SmallWorlds, Clusters, Loads, Coyote];
-        var only = SimCommands.Option("--only", all, "Runs only these parts.");
+        var only = SimCommands.Option("--only", all, $"Runs only these parts. {Rollback} needs git's history.");
         only.AllowMultipleArgumentsPerToken = true;
-        only.AcceptOnlyFromAmong(all);
+        only.AcceptOnlyFromAmong([.. all, Rollback]);
         var command = new Command("ci", "Runs the seeds and Coyote's schedules that every change must pass.")
         {
             jobs, only,
@@ -57,6 +58,7 @@ internal static class CiCommand
         if (parts.Contains(Clusters))
             passes &= RunWithCensus(Clusters, sets[Clusters], TypeCensus.Machines.Where(IsInClusters), run);
         if (parts.Contains(Loads)) passes &= Run(sets[Loads], run);
+        if (parts.Contains(Rollback)) passes &= Passes(Run((Rollback, [1, 2, 3, 4, 5, 6, 7, 8]), run));
         if (parts.Contains(Coyote)) passes &= Explore(coyote, jobs);
         Console.WriteLine(passes ? "every rule held" : "some checks failed; see above");
         if (!run.Failures.TellFirst()) coyote.TellFirst();
@@ -94,9 +96,10 @@ internal static class CiCommand
         var clusters = reports.Select(report => report.Tally).OfType<ClusterTally>();
         foreach (var row in ClusterTally.ListExcuses(clusters))
             Console.WriteLine($"    {row[0]} excuses {row[2]} of {row[1]} jobs");
-        return IsAllUsed(reports.SelectMany(report => report.Tally.Uses))
-            && reports.TrueForAll(report => report.Failures.Count == 0);
+        return IsAllUsed(reports.SelectMany(report => report.Tally.Uses)) && reports.TrueForAll(Passes);
     }
+
+    private static bool Passes(SeedReport report) => report is { Failures.Count: 0, MissedSubject: null };
 
     private static bool IsAllUsed(IEnumerable<KeyValuePair<string, long>> uses)
     {
@@ -115,6 +118,7 @@ internal static class CiCommand
         var verdict = ReportText.Verdict([.. report.Failures.Select(one => one.Failure.Checker)]);
         Console.WriteLine(
             $"{set.Profile}: {report.Seeds} seeds in {report.Took.TotalSeconds:F0} s: {verdict}");
+        if (report.MissedSubject is { } missed) Console.WriteLine(missed);
         return report;
     }
 

@@ -43,7 +43,7 @@ internal static class MergeCommand
         var merged = new MergedResults(files, expected);
         problems.AddRange(merged.Problems());
         MergeText.Print(merged, problems);
-        if (merged.Failures.Count > 0) return SimCommands.Failed;
+        if (merged.HasFailed) return SimCommands.Failed;
         return problems.Count > 0 ? SimCommands.Usage : SimCommands.Ok;
     }
 }

@@ -19,10 +19,13 @@ internal static class MergeText
         PrintCoverage("situations", "met", merged.Situations);
         var failures = merged.Failures;
         foreach (var failure in failures) Console.WriteLine($"{failure.Message}\n{failure.Replay}");
-        foreach (var problem in problems) Console.WriteLine(problem);
-        Console.WriteLine(failures.Count == 0 && problems.Count > 0
-            ? "no seed failed, but the results are not one whole run"
-            : ReportText.Verdict([.. failures.Select(failure => failure.Checker)]));
+        foreach (var problem in merged.MissedSubjects.Concat(problems)) Console.WriteLine(problem);
+        if (failures.Count == 0 && merged.HasFailed)
+            Console.WriteLine("no seed failed, but a profile has not tested its subject");
+        else if (failures.Count == 0 && problems.Count > 0)
+            Console.WriteLine("no seed failed, but the results are not one whole run");
+        else
+            Console.WriteLine(ReportText.Verdict([.. failures.Select(failure => failure.Checker)]));
     }
 
     private static void PrintCoverage(string what, string verb, SortedDictionary<string, Int128> counts)

@@ -77,6 +77,6 @@ internal static class NightlyCommand
         var merged = new MergedResults([("", file)], expected: null);
         MergeText.Print(merged, problems: []);
         failures.TellFirst();
-        return merged.Failures.Count == 0 ? SimCommands.Ok : SimCommands.Failed;
+        return merged.HasFailed ? SimCommands.Failed : SimCommands.Ok;
     }
 }

@@ -65,7 +65,10 @@ internal static class RunCommand
         ReportText.Print(report, twice);
         writer?.Write(
             ResultFile.OfThisBuild([BatchResult.Of(report, seeds!, seeds!, mutant)], mutant).Write());
-        return report.Failures.Count == 0 ? SimCommands.Ok : SimCommands.Failed;
+        if (report.Failures.Count > 0) return SimCommands.Failed;
+        if (count < Subject.SeedsMin || report.MissedSubject is null) return SimCommands.Ok;
+        Console.WriteLine(report.MissedSubject);
+        return SimCommands.Failed;
     }
 
     internal static Option<FileInfo?> ResultsOption() => new("--results")

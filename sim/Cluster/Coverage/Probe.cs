@@ -168,6 +168,20 @@ public enum Probe : byte
     KeyPending,
     KeyWithdrawn,
 
+    // What only some profiles have.
+    WorkloadGotFiles,
+    AfterStepsRan,
+    LoadMachineRan,
+    EndedJobsArchived,
+    NodeUpgraded,
+    NodeRolledBack,
+    WorkloadStartedInMixedCluster,
+    LedgerStoppedForGood,
+    ClusterRestored,
+    ClusterResized,
+    ManyJobsCancelled,
+    NodeStartedAfterPlantedError,
+
     // What a rule did not demand, and why. A run need not meet these, and they come last.
     ExcusedJobFitsNowhere,
     ExcusedKeyFitsNowhere,

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -28,6 +29,7 @@ internal static class EmergencyPlans
     {
         Name = Name,
         About = "an operator stops many jobs under faults, or an error is planted in one job",
+        Subject = [Probe.ManyJobsCancelled, Probe.NodeStartedAfterPlantedError],
         LedgerGroups = [1, 4, 8],
         HasMoodyTargets = false,
         GatesMax = 4,

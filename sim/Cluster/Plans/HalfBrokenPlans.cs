@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -16,6 +17,7 @@ internal static class HalfBrokenPlans
     {
         Name = Name,
         About = "a disk hangs, or a worker lacks a program, room or its route",
+        Subject = [Probe.JobCompleted, FaultFamily.HalfBroken],
         LedgerGroups = [1, 2],
         FaultsEnd = Second * 60,
         Families = [],

@@ -19,6 +19,7 @@ internal static class LastingPlans
     {
         Name = Name,
         About = "only a part of the cluster heals, and the load must go on there",
+        Subject = [Probe.JobCompleted, FaultFamily.StaysDown],
         GatesMax = 4,
         DatacentersMin = 2,
         DatacentersMax = 3,

@@ -16,6 +16,7 @@ internal static class OperatorPlans
     {
         Name = Name,
         About = "operators stop, drain, back up, restore and resize, and remove and add datacenters",
+        Subject = [Probe.ClusterRestored, Probe.ClusterResized, FaultFamily.Drain, FaultFamily.Retirement],
         GatesMax = 4,
         DatacentersMin = 2,
         ManagersMax = 3,

@@ -1,5 +1,7 @@
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Versions;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -60,6 +62,7 @@ public sealed partial record Profile
         [FaultFamily.Workload, FaultFamily.Runaway],
         IntensityMax: 5)
     {
+        Subject = [Probe.JobCompleted, FaultFamily.StaysDown],
         AlwaysOn = [FaultFamily.StaysDown],
     };
 
@@ -81,6 +84,7 @@ public sealed partial record Profile
         Enum.GetValues<FaultFamily>(),
         IntensityMax: 1)
     {
+        Subject = [Probe.JobCompleted],
         ManagersMin = 5,
         TargetsMax = 1,
         InvariantsEvery = 1024,
@@ -108,6 +112,7 @@ public sealed partial record Profile
 
     public static readonly Profile Users = FewUsers with
     {
+        Subject = [Probe.WorkflowQueuedForCores, Probe.SpilledOver],
         Variants =
         [
             .. Enumerable.Repeat(FewUsers, 6), FewUsers with { HasOnceSteps = true }, MixedCrowd.In(FewUsers),
@@ -118,6 +123,7 @@ public sealed partial record Profile
     {
         Name = "files",
         About = "small clusters whose jobs bring files",
+        Subject = [Probe.WorkloadGotFiles],
         AlwaysOn = [FaultFamily.ReadError],
         HasFiles = true,
     };
@@ -126,6 +132,7 @@ public sealed partial record Profile
     {
         Name = "once",
         About = "small clusters whose jobs have steps before and after their load",
+        Subject = [Probe.AfterStepsRan],
         // With wrong clocks, nobody can tell whether a silent datacenter still makes load.
         AlwaysOff = [FaultFamily.Clock],
         Families = [.. Smoke.Families, FaultFamily.StaysDown],
@@ -137,6 +144,7 @@ public sealed partial record Profile
     {
         Name = "jobs",
         About = "generated job files and settings; the real load machine makes the load",
+        Subject = [Probe.LoadMachineRan],
         DatacentersMin = 1,
         DatacentersMax = 3,
         WorkersMin = 2,
@@ -156,13 +164,11 @@ public sealed partial record Profile
     {
         Name = "upgrade",
         About = "small clusters of an earlier release that are upgraded node by node",
+        Subject = [Probe.NodeUpgraded, Probe.WorkloadStartedInMixedCluster],
         Variants =
         [
-            Smoke with { Build = "dda7331e" },
-            Smoke with { Build = "91e26500" },
-            Smoke with { Build = "7240ac4" },
-            Smoke with { Build = "04a4f079" },
-            Smoke with { Build = "c40d6f4" },
+            .. Release.All.Where(one => one.CanBeUpgraded && one.DataFormat < IdentityFile.DataFormat)
+                .Select(one => Smoke with { Build = one.Commit }),
         ],
         HasArchive = true,
     };
@@ -171,7 +177,8 @@ public sealed partial record Profile
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "6f8cc919",
+        Subject = [Probe.NodeRolledBack, Probe.WorkloadStartedInMixedCluster],
+        Build = Release.All[^1].Commit,
         HasArchive = true,
     };
 
@@ -179,6 +186,7 @@ public sealed partial record Profile
     {
         Name = "harsh",
         About = "small to large clusters with every fault that they must survive",
+        Subject = [Probe.JobCompleted, Probe.ViewChanged, Probe.LostDiskMadeGood],
         Families = [.. Enum.GetValues<FaultFamily>().Where(family => family != FaultFamily.QuorumLoss)],
         // With so many families, each strikes seldom. Otherwise no job would run before the faults end.
         Variants =
@@ -207,6 +215,7 @@ public sealed partial record Profile
     {
         Name = "archive",
         About = "ended jobs move to files and expire, under every fault that a cluster must survive",
+        Subject = [Probe.EndedJobsArchived],
         HasArchive = true,
     };
 
@@ -214,6 +223,7 @@ public sealed partial record Profile
     {
         Name = "ledgers",
         About = "ledgers of three to five replicas that lose leaders and disks all the time",
+        Subject = [Probe.ViewChanged, Probe.LostDiskMadeGood],
         GatesMin = 3,
         GatesMax = 5,
         DatacentersMax = 1,
@@ -238,6 +248,7 @@ public sealed partial record Profile
     {
         Name = "one-fault",
         About = "healthy clusters that meet one fault, and must be well again within seconds",
+        Subject = [Probe.JobCompleted, Probe.ViewChanged],
         FaultsEnd = Duration.FromSeconds(60),
         Families = [],
         HasSingleFault = true,
@@ -247,6 +258,7 @@ public sealed partial record Profile
     {
         Name = "guards",
         About = "healthy clusters whose workloads fail and run away",
+        Subject = [Probe.GuardThrottled, Probe.GuardKilled],
         GatesMax = 1,
         ManagersMax = 1,
         JobsMin = 10,
@@ -262,6 +274,7 @@ public sealed partial record Profile
     {
         Name = "beyond",
         About = "a ledger loses more disks than it survives; it must stop and never forget silently",
+        Subject = [Probe.LedgerStoppedForGood],
         GatesMax = 5,
         ManagersMax = 3,
         AlwaysOn = [FaultFamily.QuorumLoss],
@@ -271,6 +284,7 @@ public sealed partial record Profile
     {
         Name = "metastable",
         About = "a steady stream of jobs meets a surge; then jobs must be as fast as before",
+        Subject = [Probe.JobCompleted, FaultFamily.Surge],
         DatacentersMin = 2,
         WorkersMin = 2,
         JobsMin = 0,

@@ -26,6 +26,10 @@ public sealed partial record Profile(
     IReadOnlyList<FaultFamily> AlwaysOff,
     int IntensityMax)
 {
+    /// <summary>The situations and faults that it exists for. Its seeds fail if one of them never happens.
+    /// </summary>
+    public IReadOnlyList<Enum> Subject { get; init; } = [Probe.JobCompleted, FaultFamily.Crash];
+
     /// <summary>The fewest managers of a datacenter.</summary>
     public int ManagersMin { get; init; } = 1;
 

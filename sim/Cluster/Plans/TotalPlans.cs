@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 
@@ -19,6 +20,7 @@ internal static class TotalPlans
     {
         Name = Name,
         About = "datacenters share one total load, and are killed or cut off under it",
+        Subject = [Probe.PartMoved],
         DatacentersMin = 2,
         DatacentersMax = 4,
         ManagersMax = 3,

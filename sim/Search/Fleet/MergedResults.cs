@@ -1,3 +1,6 @@
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
+
 namespace Hyperscale.Det.Sim.Search.Fleet;
 
 /// <summary>The results of many processes together.</summary>
@@ -19,6 +22,20 @@ public sealed class MergedResults(IReadOnlyList<(string Name, ResultFile File)> 
     public SortedDictionary<string, Int128> Faults => Sum(batch => batch.Faults);
 
     public SortedDictionary<string, Int128> Situations => Sum(batch => batch.Situations);
+
+    /// <summary>A line for each profile whose seeds have never met its subject.</summary>
+    public IReadOnlyList<string> MissedSubjects =>
+    [
+        .. from batches in Batches.Select(one => one.Batch).GroupBy(batch => batch.Profile)
+           let profile = AllProfiles.Named(batches.Key)
+           where profile is not null && batches.Sum(batch => (decimal)batch.Seeds.Size()) >= Subject.SeedsMin
+           let counts = batches.SelectMany(batch => batch.Faults.Concat(batch.Situations))
+           let missed = Subject.DescribeMissed(profile, counts)
+           where missed is not null
+           select missed,
+    ];
+
+    public bool HasFailed => Failures.Count > 0 || MissedSubjects.Count > 0;
 
     /// <summary>Why the files are not one whole run. Empty if they are.</summary>
     public IEnumerable<string> Problems()

@@ -13,6 +13,8 @@ public sealed record ClusterProfile(Profile Worlds) : IProfile
 
     public string About => Worlds.About;
 
+    public IEnumerable<string> Subject => Worlds.Subject.Select(one => $"{one}");
+
     public IEnumerable<string> Builds => Worlds.Builds;
 
     /// <summary>The folder for each seed's <see cref="TlaTraceFile"/>; null for none.</summary>

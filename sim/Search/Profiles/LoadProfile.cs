@@ -14,6 +14,8 @@ internal sealed class LoadProfile : IProfile
 
     public string About => "the real load generator runs whole job files against simulated servers";
 
+    public IEnumerable<string> Subject => ["judged by requests", "judged by counts", "judged by times"];
+
     public IEnumerable<string> Builds => [];
 
     public IWorldPlan Draw(ulong seed) => new LoadCasePlan(ILoadCase.Draw(seed));

@@ -10,6 +10,9 @@ public interface IProfile
 
     string About { get; }
 
+    /// <summary>The faults and situations that it exists for, by their names in its tally.</summary>
+    IEnumerable<string> Subject { get; }
+
     /// <summary>The commits of core that its worlds need besides the running one.</summary>
     IEnumerable<string> Builds { get; }
 

@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
@@ -29,6 +30,7 @@ internal static class RebuiltRun
                 job) : new ClientRequest.GetJob(job) { Resumes = true });
         next.Run();
 
+        next.Coverage.Sometimes(planned.BackupAt is null ? Probe.ClusterResized : Probe.ClusterRestored);
         next.Checks.CountUses();
         old.Coverage.Add(next.Coverage);
         old.Scheduler.Mix(next.Scheduler.Hash);

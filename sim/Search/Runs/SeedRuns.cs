@@ -41,7 +41,10 @@ public sealed class SeedRuns(IProfile profile, int jobs, int twiceEvery)
         var failures = _failures.OrderBy(failure => failure.Seed).ToList();
         return new SeedReport(
             profile.Name, _done, _events, _simulated, Stopwatch.GetElapsedTime(started), jobs, _tally,
-            failures);
+            failures)
+        {
+            MissedSubject = Subject.DescribeMissed(profile, _tally.Faults.Concat(_tally.Situations)),
+        };
     }
 
     private void TryWork(Func<long, ulong> seedAt, long count)
@@ -97,6 +100,10 @@ public sealed record SeedReport(
     ITally Tally,
     IReadOnlyList<(ulong Seed, RunFailure Failure)> Failures)
 {
+    /// <summary>What the profile exists for and no seed has met, as a sentence; null if there is nothing.
+    /// </summary>
+    public string? MissedSubject { get; init; }
+
     /// <summary>Events per second in one thread.</summary>
     public double EventsPerSecond => Events / Took.TotalSeconds / Jobs;
 

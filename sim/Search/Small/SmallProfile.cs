@@ -64,6 +64,9 @@ internal sealed record SmallProfile(
     /// <summary>The folder for each seed's <see cref="TlaTraceFile"/>; null for none.</summary>
     public DirectoryInfo? TlaTraces { get; init; }
 
+    /// <summary>Its first rule. CI demands the rarer things too, because its seeds are fixed.</summary>
+    public IEnumerable<string> Subject => NewTally().Situations.Keys.Take(1);
+
     public IEnumerable<string> Builds => [];
 
     public IWorldPlan Draw(ulong seed) => new SmallPlan(this, seed, Moves: null);

@@ -1,5 +1,6 @@
 using CsCheck;
 using Hyperscale.Det.Sim.Search.Fleet;
+using Hyperscale.Det.Sim.Search.Profiles;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Fleet;
 
@@ -36,6 +37,37 @@ public sealed class MergeTests : IDisposable
             merged.Problems());
         Assert.Equal([Failure], merged.Failures);
     }
+
+    [Theory]
+    [InlineData(25, 0, true)]
+    [InlineData(25, 1, false)]
+    [InlineData(24, 0, false)]
+    public void Fifty_seeds_that_never_meet_their_subject_fail(ulong each, long rolledBack, bool fails)
+    {
+        var merged = Merge([OfRollback(new(1, each), 0), OfRollback(new(each + 1, 2 * each), rolledBack)]);
+
+        Assert.Equal(fails, merged.HasFailed);
+        Assert.Equal(
+            fails ? ["rollback: no seed met NodeRolledBack, which this profile must test"] : [],
+            merged.MissedSubjects);
+
+        static ResultFile OfRollback(SeedRange seeds, long count) => ResultFile.OfThisBuild(
+            [
+                new BatchResult(
+                    "rollback", seeds, seeds, 1, [], new Dictionary<string, long>(),
+                    new Dictionary<string, long> { ["NodeRolledBack"] = count, ["TornTailCut"] = 0 }),
+            ],
+            mutant: null);
+    }
+
+    [Fact]
+    public void Each_subject_is_something_that_its_profile_counts() => Assert.All(AllProfiles.List, profile =>
+    {
+        var tally = profile.NewTally();
+
+        Assert.NotEmpty(profile.Subject);
+        Assert.Empty(profile.Subject.Except(tally.Faults.Keys).Except(tally.Situations.Keys));
+    });
 
     [Fact]
     public void Different_commits_are_no_whole_run() => Assert.Contains(
