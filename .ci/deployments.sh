@@ -6,8 +6,8 @@ publish_native() {
 
 publish_old() {
     if [ -e "$scratch/old/hyperscale" ]; then return; fi
-    mkdir -p "$scratch/04a4f07" && git archive 04a4f07 | tar -x -C "$scratch/04a4f07" &&
-        dotnet publish "$scratch/04a4f07/shell" -v quiet -r linux-x64 -p:RunAnalyzers=false -o "$scratch/old"
+    mkdir -p "$scratch/packaged" && git archive "$(.ci/releases packaged)" | tar -x -C "$scratch/packaged" &&
+        dotnet publish "$scratch/packaged/shell" -v quiet -r linux-x64 -p:RunAnalyzers=false -o "$scratch/old"
 }
 
 # prepare NAME 'DEBIAN PACKAGES' [FUNCTION...]
@@ -15,7 +15,7 @@ prepare() {
     local packages step
     read -ra packages <<<"gcc zlib1g-dev $2"
     if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
-        skip_trial "$1" "root on Debian"
+        broken "the trial $1 needs root on Debian"
         return 1
     fi
     timeout 900 apt-get -o DPkg::Lock::Timeout=300 install -qq --no-install-recommends "${packages[@]}" \
@@ -39,17 +39,12 @@ arm() {
         check tests/deployments/arm/run .artifacts/bin
 }
 
-skip_trial() {
-    echo "the trial $1 needs $2" >&2
-    skipped=$((skipped + 1))
-}
-
 debian() { trial debian 'qemu-system-x86 e2fsprogs lintian' "$@"; }
 
 kubernetes() {
     local containers='runc containerd containernetworking-plugins buildah busybox-static'
     if [ ! -d /sys/fs/cgroup/memory ] || ! command -v micromamba >/dev/null; then
-        skip_trial kubernetes "cgroup v1 and micromamba"
+        broken "the trial kubernetes needs cgroup v1 and micromamba"
     # Later kubelets refuse cgroup v1.
     elif timeout 900 micromamba create -qy -p "$scratch/kubernetes" --override-channels -c conda-forge \
         kubernetes-{client,node,server}=1.34 kubernetes-helm etcd coredns k6 >/dev/null; then

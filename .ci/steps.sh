@@ -8,6 +8,10 @@ PATH="$PWD/.artifacts/bin/Hyperscale.Det.Sim/release:$PATH"
 passed=0 failed=0 skipped=0 failures=
 kept=.artifacts/failures
 
+# The IETF's test data is not ours, so it can only lie beside the checkout.
+cookies=$PWD/../shared/suites/cookies.json
+if [ -e "$cookies" ]; then export COOKIE_SUITE=${COOKIE_SUITE:-$cookies}; fi
+
 # A step can fail without a failed test, by not building or by dying: that counts as one failure.
 broken() {
     echo "$1" >&2
@@ -23,6 +27,30 @@ check() {
 
 build() {
     dotnet build -c Release -v quiet "$@" || { broken "$1 does not build"; return 1; }
+}
+
+# run_tests FOLDER [ARGUMENTS]
+run_tests() {
+    local folder=tests/$1 before=$failed name outcome
+    shift
+    build "$folder" || return
+    name=$(basename "$folder"/*.csproj .csproj)
+    rm -f "$scratch/chosen.trx"
+    ".artifacts/bin/$name/release/$name" -result-trx "$scratch/chosen.trx" "$@"
+    outcome=$?
+    add_results "$scratch/chosen.trx" || broken "$name ran no test"
+    if [ "$outcome" -ne 0 ] && [ "$failed" -eq "$before" ]; then broken "$name ended with $outcome"; fi
+}
+
+# Builds an earlier commit once, and names its program for the tests of upgrades.
+use_release() {
+    local kept_build=$PWD/.artifacts/releases/$1
+    export HYPERSCALE_BEFORE=$kept_build/hyperscale
+    if [ -e "$kept_build" ]; then return; fi
+    mkdir -p "$scratch/$1" .artifacts/releases
+    git archive "$1" | tar -x -C "$scratch/$1" || { broken "commit $1 is missing; run git fetch --unshallow"; return 1; }
+    build "$scratch/$1/shell" -p:RunAnalyzers=false &&
+        mv "$scratch/$1/.artifacts/bin/Hyperscale.Det.Shell/release" "$kept_build"
 }
 
 simulate() {

@@ -20,11 +20,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, coyote, seeds]
+        part: [tests, coyote, seeds, journeys]
     steps:
       - uses: actions/checkout@v5
         with:
-          # Some seeds compile earlier releases.
+          # Some checks compile earlier releases.
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:

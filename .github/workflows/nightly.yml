@@ -1,4 +1,4 @@
-# The parts of .ci/nightly that need no root on Debian. For more seeds, add numbers to `shard` and raise SEEDS.
+# The parts of .ci/nightly that need no Debian. For more seeds, add numbers to `shard` and raise SEEDS.
 name: nightly
 
 on:
@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [coyote, long, properties, portable, judges, mutants]
+        part: [coyote, long, upgrade, properties, portable, judges, mutants]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -30,7 +30,21 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - run: .ci/nightly ${{ matrix.part }}
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v5
+        with:
+          repository: abarth/http-state
+          path: .artifacts/cookies
+      - uses: actions/checkout@v5
+        with:
+          repository: jsonpath-standard/jsonpath-compliance-test-suite
+          ref: 7be7c1fc28057c91e8eefaf197060fba7ed43acd
+          path: .artifacts/jsonpath
+      # Root installs the tools of the tests, and makes their network namespaces.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/nightly ${{ matrix.part }}
+        env:
+          COOKIE_SUITE: ${{ github.workspace }}/.artifacts/cookies/tests/data/parser.json
+          JSONPATH_SUITE: ${{ github.workspace }}/.artifacts/jsonpath/cts.json
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

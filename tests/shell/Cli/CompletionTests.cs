@@ -46,7 +46,7 @@ public sealed class CompletionTests
     [NeedsLinux]
     public async Task Shells_ask_the_program(string shell, string script)
     {
-        Assert.SkipUnless(File.Exists($"/usr/bin/{shell}"), $"{shell} is not installed");
+        Missing.SkipWhen(!File.Exists($"/usr/bin/{shell}"), $"{shell} is not installed");
         var start = new ProcessStartInfo(shell, ["-c", script]) { RedirectStandardOutput = true };
         var program = Path.GetDirectoryName(WorkloadProgram.Own.Path);
         start.Environment["PATH"] = $"{program}:{Environment.GetEnvironmentVariable("PATH")}";

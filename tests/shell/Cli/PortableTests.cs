@@ -44,7 +44,7 @@ public sealed class PortableTests : IDisposable
     [Fact(Explicit = true)]
     public async Task The_results_of_a_load_tool_come_through_a_file()
     {
-        Assert.SkipWhen(ToolAdapter.Find(LoadTool.Wrk) is null, "wrk is not installed");
+        Missing.SkipWhen(ToolAdapter.Find(LoadTool.Wrk) is null, "wrk is not installed");
         using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var run = Run(
             $$"""

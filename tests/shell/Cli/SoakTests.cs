@@ -95,7 +95,7 @@ public sealed class SoakTests : IDisposable
     public async Task A_soak_test_goes_on_through_an_upgrade()
     {
         var before = Environment.GetEnvironmentVariable("HYPERSCALE_BEFORE");
-        Assert.SkipWhen(before is null, "HYPERSCALE_BEFORE names no older build");
+        Missing.SkipWhen(before is null, "HYPERSCALE_BEFORE names no older build");
         await using var cluster = await ProcessCluster.StartBuildAsync(before!);
         await SubmitAsync(cluster, seconds: 90, retries: 3, hasRows: false);
         await WaitFor.TrueAsync(() => _log.Count > 2 * Rate);

@@ -28,7 +28,7 @@ internal sealed class TestNetwork : IAsyncDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "network namespaces need root");
         foreach (var program in new[] { "ip", "nft" })
-            Assert.SkipUnless(IsInstalled(program), $"{program} is missing; install iproute2 and nftables");
+            Missing.SkipWhen(!IsInstalled(program), $"{program} is missing; install iproute2 and nftables");
         var network = new TestNetwork();
         // Root in a container often lacks the right.
         var made = await TryAsync("", "ip", "netns", "add", network.Router);

@@ -25,7 +25,7 @@ public sealed class TotalUpgradeTests(ITestOutputHelper output)
     public async Task A_total_runs_only_on_upgraded_nodes()
     {
         var before = Environment.GetEnvironmentVariable("HYPERSCALE_BEFORE");
-        Assert.SkipWhen(before is null, "HYPERSCALE_BEFORE names no older build");
+        Missing.SkipWhen(before is null, "HYPERSCALE_BEFORE names no older build");
         await using var cluster =
             await NetworkCluster.CreateOfBuildAsync(before, gates: 3, managers: 1, "dc-a", "dc-b", "dc-c");
         await cluster.StartAsync();

@@ -145,7 +145,7 @@ public sealed class ChartTests : IDisposable
 
     private static async Task<CliResult> RunAsync(string program, params string[] arguments)
     {
-        Assert.SkipWhen(ProgramSearch.Find("helm") is null, "Helm is not installed");
+        Missing.SkipWhen(ProgramSearch.Find("helm") is null, "Helm is not installed");
         await using var process = CliProcess.StartBuild(program, arguments);
         return await process.EndAsync();
     }

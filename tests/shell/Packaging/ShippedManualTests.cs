@@ -15,7 +15,7 @@ public sealed partial class ShippedManualTests : IDisposable
     [Fact]
     public async Task Every_relative_link_leads_to_a_file_of_the_package()
     {
-        Assert.SkipUnless(Path.Exists($"{Examples.Directory}/../../.git"), "packages need a git checkout");
+        Missing.SkipWhen(!Path.Exists($"{Examples.Directory}/../../.git"), "packages need a git checkout");
         using var copy = Process.Start(
             "bash", [Path.Combine(Examples.Directory, "../packaging/copy-manual"), _folder]);
         await copy.WaitForExitAsync(TestContext.Current.CancellationToken);

@@ -25,9 +25,10 @@ public sealed class RollingUpgradeTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
+    [Trait("journey", "short")]
     public async Task Every_job_completes_while_each_node_is_replaced()
     {
-        Assert.SkipWhen(Before is null, "HYPERSCALE_BEFORE names no older build");
+        Missing.SkipWhen(Before is null, "HYPERSCALE_BEFORE names no older build");
         await using var cluster = await ProcessCluster.StartBuildAsync(Before!);
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(60) };
         using var enough = new CancellationTokenSource();

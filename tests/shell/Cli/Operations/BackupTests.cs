@@ -11,6 +11,7 @@ public sealed class BackupTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
+    [Trait("journey", "short")]
     public async Task A_cluster_from_copies_knows_all_earlier_jobs_and_holds_those_that_ran()
     {
         await using var cluster = await ProcessCluster.StartAsync();
@@ -21,7 +22,7 @@ public sealed class BackupTests
             cluster, "running", $"cat data.txt && until [ -e {flag} ]; do sleep 0.2; done");
         foreach (var gate in Gates)
             await RunAsync("backup", "--config", cluster.FileOf(gate), CopyOf(cluster, gate));
-        var later = await SubmitAsync(cluster, "later", "true");
+        await SubmitAsync(cluster, "later", "true");
 
         foreach (var node in Examples.Nodes) await cluster.KillAsync(node);
         var refused = await CliCall.RunAsync(Restore(cluster));
@@ -51,8 +52,7 @@ public sealed class BackupTests
         var list = await RunAsync("jobs", "--json", "--gate", cluster.Url);
         var jobs = JsonSerializer.Deserialize(list, ApiJson.Compact.JobListJson)!.Jobs;
         Assert.Equal([running, ended], jobs.Select(job => job.Id.ToString()));
-        Assert.Equal(ended, await SubmitAsync(cluster, "ended", "true"));
-        Assert.NotEqual("", later);
+        Assert.Equal(ended, await SubmitAsync(cluster, "ended", "true", isRepeat: true));
     }
 
     private static string CopyOf(ProcessCluster cluster, string gate) =>
@@ -64,7 +64,8 @@ public sealed class BackupTests
         .. Gates.Select(gate => CopyOf(cluster, gate)),
     ];
 
-    private static async Task<string> SubmitAsync(ProcessCluster cluster, string key, string command)
+    private static async Task<string> SubmitAsync(
+        ProcessCluster cluster, string key, string command, bool isRepeat = false)
     {
         var data = Path.Combine(Path.GetDirectoryName(cluster.FileOf("job"))!, "data.txt");
         await File.WriteAllTextAsync(data, "travels with the job", Cancellation);
@@ -76,9 +77,11 @@ public sealed class BackupTests
               "duration": "5m", "exec": { "command": ["sh", "-c", "{{command}}"] } } ] }
             """,
             Cancellation);
-        var told = await RunAsync(
+        var told = await CliCall.RunAsync(
             "submit", cluster.FileOf("job"), "--idempotency-key", key, "--gate", cluster.Url);
-        return told.Trim();
+        Assert.Equal(0, told.Code);
+        Assert.Matches(isRepeat ? @"\A.*repeat: an earlier submission.*\n\z" : @"\A\z", told.Complaints);
+        return told.Out.Trim();
     }
 
     private static async Task<string> RunAsync(params string[] arguments)

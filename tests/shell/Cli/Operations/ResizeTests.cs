@@ -64,11 +64,19 @@ public sealed class ResizeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task Jobs_reports_and_keys_stay_from_1_to_3_to_5_to_3_nodes_also_after_interruptions()
+    [Trait("journey", "short")]
+    public Task Jobs_reports_and_keys_stay_from_1_to_3_nodes_also_after_interruptions() =>
+        ResizeAsync(sizes: [1, 3], jobsEach: 3);
+
+    [Fact(Explicit = true)]
+    public Task Jobs_reports_and_keys_stay_from_3_to_5_to_3_nodes_also_after_interruptions() =>
+        ResizeAsync(sizes: [3, 5, 3], jobsEach: 12);
+
+    private async Task ResizeAsync(int[] sizes, int jobsEach)
     {
         var jobs = new Dictionary<string, string>();
         var (seen, open, go) = ("", "", _folder.PathOf("go"));
-        foreach (var size in new[] { 1, 3, 5, 3 })
+        foreach (var size in sizes)
         {
             await _folder.SetUpAsync(_folder.Local(size, size, 1) + "settings: { DRAIN_TIMEOUT_SECONDS: 1 }");
             if (jobs.Count > 0) await ResizeWithStopsAsync();
@@ -83,7 +91,7 @@ public sealed class ResizeTests : IDisposable
                 jobs[$"open-{jobs.Count}"] = open;
             }
 
-            foreach (var key in Enumerable.Range(jobs.Count, 12).Select(number => $"ended-{number}"))
+            foreach (var key in Enumerable.Range(jobs.Count, jobsEach).Select(number => $"ended-{number}"))
                 await _folder.AskAsync("watch", jobs[key] = await _folder.SubmitAsync(key, Short));
             foreach (var (key, id) in jobs)
                 Assert.Equal(id, await _folder.SubmitAsync(key, key[0] == 'o' ? Waiting(go) : Short));

@@ -39,7 +39,7 @@ public sealed class PrometheusTests : IDisposable
     [Fact(Explicit = true)]
     public async Task Its_sums_equal_the_report_although_the_leading_gate_is_killed()
     {
-        Assert.SkipWhen(ProgramSearch.Find("promtool") is null, "Prometheus is not installed");
+        Missing.SkipWhen(ProgramSearch.Find("promtool") is null, "Prometheus is not installed");
         using var target = new ScriptedTarget(
             one => ScriptedResponse.Status(one.Number % 10 == 0 ? 500 : 200));
         await using var cluster = await ProcessCluster.StartAsync();
@@ -77,7 +77,7 @@ public sealed class PrometheusTests : IDisposable
     [Fact(Explicit = true)]
     public async Task It_verifies_every_role_and_alerts_until_the_certificates_are_renewed()
     {
-        Assert.SkipWhen(ProgramSearch.Find("promtool") is null, "Prometheus is not installed");
+        Missing.SkipWhen(ProgramSearch.Find("promtool") is null, "Prometheus is not installed");
         using var bundles = new SetupFolder();
         var (manager, worker, joined) = (FreePorts.Take(), FreePorts.Take(), FreePorts.Take());
         var cluster = $$"""

@@ -22,7 +22,7 @@ internal sealed class Browser : IAsyncDisposable
     {
         var path = Names.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
             .Select(folder => Path.Combine(folder, name))).FirstOrDefault(File.Exists);
-        Assert.SkipWhen(path is null, "no Chromium is installed");
+        Missing.SkipWhen(path is null, "no Chromium is installed");
         var browser = await Puppeteer.LaunchAsync(new LaunchOptions
         {
             ExecutablePath = path,

@@ -24,7 +24,7 @@ public sealed class InstalledK6Tests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Assert.SkipWhen(ToolAdapter.Find(LoadTool.K6) is null, "k6 is not installed");
+        Missing.SkipWhen(ToolAdapter.Find(LoadTool.K6) is null, "k6 is not installed");
         _target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
     }
 

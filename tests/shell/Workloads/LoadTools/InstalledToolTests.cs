@@ -34,7 +34,9 @@ public sealed class InstalledToolTests
     private static async Task CompareAsync(LoadTool tool, string? script)
     {
         var name = ToolRules.Of(tool).Name;
-        Assert.SkipWhen(ToolAdapter.Find(tool) is null, $"{name} is not installed");
+        var isMissing = ToolAdapter.Find(tool) is null;
+        Assert.SkipWhen(isMissing && tool == LoadTool.JMeter, "neither Debian nor conda-forge has JMeter 5");
+        Missing.SkipWhen(isMissing, $"{name} is not installed");
         await using var target = await TargetServer.StartAsync(
             TargetOptions.Default with { ErrorPerMille = 100 }, TestContext.Current.CancellationToken);
         await using var attempts = new Attempts();

@@ -52,7 +52,7 @@ public sealed class ScriptValueTests : IDisposable
     public async Task A_script_gets_the_values_and_its_result_has_no_secret(
         string tool, string file, string script)
     {
-        Assert.SkipWhen(ProgramSearch.Find(tool) is null, $"{tool} is not installed");
+        Missing.SkipWhen(ProgramSearch.Find(tool) is null, $"{tool} is not installed");
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
         var (job, page) = (Path.Combine(_folder, "job.json"), Path.Combine(_folder, "report.html"));
         await File.WriteAllTextAsync(Path.Combine(_folder, file), script, Cancellation);
@@ -75,7 +75,7 @@ public sealed class ScriptValueTests : IDisposable
     [NeedsLinux]
     public async Task No_variable_of_the_worker_hides_the_exceptions_of_k6(string name, string value)
     {
-        Assert.SkipWhen(ProgramSearch.Find("k6") is null, "k6 is not installed");
+        Missing.SkipWhen(ProgramSearch.Find("k6") is null, "k6 is not installed");
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
         var job = Path.Combine(_folder, "job.json");
         await File.WriteAllTextAsync(Path.Combine(_folder, "a.js"), K6, Cancellation);

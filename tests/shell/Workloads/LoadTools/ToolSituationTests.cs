@@ -58,7 +58,7 @@ public sealed class ToolSituationTests : IDisposable
 
     private async Task JudgeAsync(LoadTool tool)
     {
-        Assert.SkipWhen(ToolAdapter.Find(tool) is null, $"{ToolRules.Of(tool).Name} is not installed");
+        Missing.SkipWhen(ToolAdapter.Find(tool) is null, $"{ToolRules.Of(tool).Name} is not installed");
         // A busy machine must not make the worker refuse work, or slow a tool down.
         await using var dev = CliProcess.StartBuild(
             "env", "RESOURCE_GUARD_ENABLED=false",

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using CsCheck;
@@ -20,13 +19,13 @@ public sealed class CookieJarTests
 
     private readonly CookieJar _jar = new();
 
-    public static bool HasSuite => File.Exists(SuiteFile);
+    // The file tests/data/parser.json of github.com/abarth/http-state.
+    private static string? SuiteFile => Environment.GetEnvironmentVariable("COOKIE_SUITE");
 
-    private static string SuiteFile => Path.Combine(Here(), "../../../../shared/suites/cookies.json");
-
-    [Fact(Skip = "the test data of the http-state working group is not there", SkipUnless = nameof(HasSuite))]
+    [Fact]
     public void The_test_data_of_the_IETF_passes()
     {
+        Missing.SkipWhen(SuiteFile is null, "COOKIE_SUITE is not set");
         using var suite = JsonDocument.Parse(File.ReadAllBytes(SuiteFile));
         var from = new Uri("http://home.example.org:8888/cookie-parser");
 
@@ -172,8 +171,6 @@ public sealed class CookieJarTests
     [InlineData("1 Jan 2030")]
     public void What_is_no_date_is_not_read(string text) =>
         Assert.Null(CookieDate.Read(Encoding.ASCII.GetBytes(text)));
-
-    private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
     private static CookieSite SiteOf(string url)
     {

@@ -105,8 +105,8 @@ public sealed class CurlJudgeTests : IDisposable
         return $"curl: {Of(wanted.Except(got))}\njob:  {Of(got.Except(wanted))}\nnotes: {Of(notes)}";
     }
 
-    private async Task SkipWithoutCurlAsync() => Assert.SkipUnless(
-        await BashAsync("curl --help all | grep -q -e --url-query") == 0,
+    private async Task SkipWithoutCurlAsync() => Missing.SkipWhen(
+        await BashAsync("curl --help all | grep -q -e --url-query") != 0,
         "no curl 7.87 or later is installed");
 
     private async Task<int> BashAsync(string text)

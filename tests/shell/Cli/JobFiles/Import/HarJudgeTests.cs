@@ -100,7 +100,7 @@ public sealed class HarJudgeTests
         var program = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
             .SelectMany(folder => (string[])[$"{folder}/chromium", $"{folder}/google-chrome"])
             .FirstOrDefault(File.Exists);
-        Assert.SkipWhen(program is null, "no Chromium is installed");
+        Missing.SkipWhen(program is null, "no Chromium is installed");
         var address = $"127.0.0.1:{FreePorts.Take()}";
         await using var browser = await Puppeteer.LaunchAsync(new LaunchOptions
         {

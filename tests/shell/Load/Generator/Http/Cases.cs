@@ -41,7 +41,7 @@ internal static class Cases
     {
         var path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
             .Select(folder => Path.Combine(folder, "curl")).FirstOrDefault(File.Exists);
-        Assert.SkipWhen(path is null, "curl is not installed");
+        Missing.SkipWhen(path is null, "curl is not installed");
         var start = new ProcessStartInfo(path, ["-q", "-s", "-g", "--noproxy", "*", "-m", "60", .. arguments])
         {
             RedirectStandardOutput = true,

@@ -14,7 +14,7 @@ public sealed class JsonPathSuiteTests(ITestOutputHelper output)
     public void Only_simple_paths_differ_from_the_compliance_suite()
     {
         var file = Environment.GetEnvironmentVariable("JSONPATH_SUITE");
-        Assert.SkipWhen(file is null, "JSONPATH_SUITE is not set");
+        Missing.SkipWhen(file is null, "JSONPATH_SUITE is not set");
         var cases = JsonNode.Parse(File.ReadAllText(file))!["tests"]!.AsArray();
 
         var differing = cases.Where(one => !Agrees(one!)).ToList();
