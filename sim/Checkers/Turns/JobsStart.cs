@@ -31,6 +31,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     // When a datacenter last had too many slots to take one of a job. Its free cores are of no use then.
     private readonly SortedMap<(JobId Job, string Datacenter), Instant> _crowdedAt = [];
+    private readonly SortedKeys<SlotKey> _crowdedOut = [];
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
 
@@ -43,7 +44,11 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         if (told is TelemetryEvent.SlotRefused refused
             && World.Plan.Options.Manager.LiveSlotsMax < ManagerConfig.Default.LiveSlotsMax
             && refused.Reason.Contains("slots; at most", StringComparison.Ordinal))
+        {
             _crowdedAt[(refused.Slot.Job, refused.Datacenter)] = World.Now;
+            _crowdedOut.Add(refused.Slot);
+        }
+
         if (told is not TelemetryEvent.SlotEnded ended) return;
         foreach (var retry in _granted.Where(one => one.Slot == ended.Slot).ToList()) _granted.Remove(retry);
     }
@@ -127,7 +132,8 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     private List<string>? RoomFor(Waiter waiter, Func<string, IdleCores> coresOf)
     {
         var job = waiter.Job;
-        var homes = job.Slots.Select(stay => stay?.Datacenter).ToList();
+        var homes = job.Slots
+            .Select(stay => stay is null || _crowdedOut.Contains(stay.Key) ? null : stay.Datacenter).ToList();
         var room = job.Places.Where(name => coresOf(name).HasRoomFor(waiter, homes.Contains(name))
             && (homes.Contains(name) || !WasCrowded(job.Id, name))).ToList();
         if (room.Count < homes.Count) return null;

@@ -28,6 +28,7 @@ public static class AllProfiles
     private static ulong[] RareHarsh =>
     [
         7_000_525, // A job that fits only one datacenter must start there after the faults.
+        53, // A datacenter that has refused a slot for its limit of slots is no place for it.
         8030, // A gate must get a lease although the only other one has restarted and drains.
         9_200_112, // A primary that returns on an old disk must learn that, also if the first answer is lost.
     ];
