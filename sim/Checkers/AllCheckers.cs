@@ -74,7 +74,8 @@ public static class AllCheckers
     private static Checker[] OfEmergencies() =>
         [new TimelyStops(), new StopHolds(), new ErrorContained(), new TrueSharing()];
 
-    private static Checker[] OfStatus() => [new ProgressRises(), new TrueStatus(), new TrueDecisions()];
+    private static Checker[] OfStatus() =>
+        [new ProgressRises(), new TrueStatus(), new TrueDecisions(), new SameReport()];
 
     private static Checker[] OfResources() =>
         [new ResourceGuards(), new LeaksContained(), new TrueReports(), new TrueStrain()];

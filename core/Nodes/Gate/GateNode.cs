@@ -15,6 +15,7 @@ using Hyperscale.Det.Nodes.Gate.Statuses;
 using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate;
 
@@ -137,6 +138,9 @@ public sealed partial class GateNode : IReplicaNode
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => _ledger.StateOf(group);
+
+    /// <summary>The status that it would tell as the leader, for checkers; null if it lacks the job.</summary>
+    public JobStatus? FindStatus(JobId job, Instant now) => _ofJobs.FindStatus(job, now);
 
     /// <summary>The routing decision of a job, for tests and checkers; null if this gate did not decide it
     /// since its start, or it was dropped.</summary>

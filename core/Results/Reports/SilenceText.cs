@@ -5,11 +5,9 @@ namespace Hyperscale.Det.Results.Reports;
 
 /// <summary>Says that a datacenter is silent, and until when load may run there. Null if there is nothing to
 /// say.</summary>
+/// <remarks>It changes with the time and the gate, so it is no part of a report.</remarks>
 public static class SilenceText
 {
-    public static string? Of(SlotStatus slot, JobState state) =>
-        Of(slot.Datacenter, slot.SilentFor?.Milliseconds / 1000, slot.LoadUntil, state);
-
     public static string? Of(string datacenter, long? seconds, WallTime? until, JobState state)
     {
         if (seconds is null && until is null) return null;

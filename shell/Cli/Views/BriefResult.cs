@@ -85,7 +85,8 @@ internal static partial class BriefResult
             .. Plain(digest.Checks()),
             .. digest.Troubles(),
             .. Plain(DecisionLines.Of(report.Decisions)),
-            .. ConclusionText.ListNotes(report).Select(note => new ShownLine($"note: {note}")),
+            .. ProgressSheet.Silences(status).Concat(ConclusionText.ListNotes(report))
+                .Select(note => new ShownLine($"note: {note}")),
         ];
         if (digest.LeftOut.Text is { } rest)
             lines.Add(new($"not shown: {rest}; see {words.Details}"));

@@ -69,7 +69,7 @@ internal static class ResultView
         foreach (var line in SlotLines.Shares(report.Shares)) context.Out.WriteLine(Figures.Clean(line));
         context.Out.WriteLine(Figures.Clean(SlotLines.Coverage(report)));
         foreach (var line in DecisionLines.Of(report.Decisions)) context.Out.WriteLine(Figures.Clean(line));
-        foreach (var note in ConclusionText.ListNotes(report))
+        foreach (var note in ProgressSheet.Silences(status).Concat(ConclusionText.ListNotes(report)))
             context.Out.WriteLine(Figures.Clean($"note: {note}"));
         DrawEnd(status, context);
         ComparisonView.DrawBaseline(report, context);

@@ -7,6 +7,7 @@ using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Gate.Statuses;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 
@@ -36,6 +37,9 @@ internal sealed partial class JobRequests(
     public int Waiters => _watches.Count + _cancelCallers;
 
     public Instant NextDeadline => _watches.NextDeadline;
+
+    public JobStatus? FindStatus(JobId id, Instant now) =>
+        jobs.TryGet(id, out var job) ? statuses.GetStatus(job, now) : null;
 
     public NodeVerdict OnAsked(Asked asked, JobId job, Turn turn)
     {

@@ -151,12 +151,7 @@ public sealed record ReportJson(
             .. report.Cells.Select(row =>
                 new CellJson(row.Workflow!, row.Datacenter!, NumbersJson.Of(row))),
         ],
-        Notes =
-        [
-            .. status.Slots.Select(slot => SilenceText.Of(slot, status.State)).OfType<string>(),
-            .. report.Notes,
-            .. status.IsMasked ? [MaskNote] : Array.Empty<string>(),
-        ],
+        Notes = status.IsMasked ? [.. report.Notes, MaskNote] : report.Notes,
         Decisions = DecisionNotes.Of(status, report.Runs) is [_, ..] notes ? notes : null,
         Caveats = Reports.Caveats.Find(status, report.Runs).ToList() is [_, ..] caveats ? caveats : null,
         Events = EventJson.Find(report),

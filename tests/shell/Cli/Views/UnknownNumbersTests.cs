@@ -28,9 +28,14 @@ public sealed class UnknownNumbersTests
         ]));
 
     [Fact]
-    public void The_first_note_says_until_when_load_may_run() => Assert.StartsWith(
-        "dc-a has been silent for 45s; load may still run there until 1970-01-01T00:01:30",
-        Status.Report!.Notes[0], StringComparison.Ordinal);
+    public void The_status_says_until_when_load_may_run_and_the_report_has_no_such_time()
+    {
+        Assert.StartsWith(
+            "dc-a has been silent for 45s; load may still run there until 1970-01-01T00:01:30",
+            Assert.Single(ProgressSheet.Silences(Status)), StringComparison.Ordinal);
+        Assert.DoesNotContain(Status.Report!.Notes, note => note.Contains("45s", StringComparison.Ordinal));
+        Assert.Contains(Status.Report.Notes, note => note.Contains("dc-a", StringComparison.Ordinal));
+    }
 
     [Fact]
     public void No_table_has_a_zero()
