@@ -59,7 +59,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
 
     private void Judge(IGrouping<string, SimHost> home, PlannedFault? fault)
     {
-        var replicas = home.SelectMany(one => one.Replicas, (host, replica) => (Host: host, Replica: replica));
+        var replicas = home.SelectMany(one => one.Replicas, (host, kept) => (Host: host, Replica: kept));
         foreach (var group in replicas.GroupBy(one => one.Replica.Group))
         {
             JudgeLeader((home.Key, group.Key), [.. group], fault);

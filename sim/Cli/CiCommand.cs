@@ -25,7 +25,8 @@ internal static class CiCommand
         var jobs = SimCommands.JobsOption();
         RunCommand.AtLeast(jobs, 1);
         string[] all = [SmallWorlds, Clusters, Loads, Coyote];
-        var only = SimCommands.Option("--only", all, $"Runs only these parts. {Rollback} needs git's history.");
+        var only = SimCommands.Option(
+            "--only", all, $"Runs only these parts. {Rollback} needs git's history.");
         only.AllowMultipleArgumentsPerToken = true;
         only.AcceptOnlyFromAmong([.. all, Rollback]);
         var command = new Command("ci", "Runs the seeds and Coyote's schedules that every change must pass.")

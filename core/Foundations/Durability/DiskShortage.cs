@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Foundations.Durability;
 public sealed record DiskShortage(string Directory, long FreeBytes, long NeededBytes)
 {
     public override string ToString() => $"the disk of {Directory} is full: {new DiskSize(FreeBytes)} free, "
-        + (FreeBytes > NeededBytes ? "but check its inodes and quota" : $"{new DiskSize(NeededBytes)} needed");
+        + (FreeBytes > NeededBytes ? "so check inodes and quota" : $"{new DiskSize(NeededBytes)} needed");
 }
 
 /// <summary>A number of bytes as text.</summary>

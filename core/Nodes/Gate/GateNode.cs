@@ -139,7 +139,7 @@ public sealed partial class GateNode : IReplicaNode
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => _ledger.StateOf(group);
 
-    /// <summary>The status that it would tell as the leader, for checkers; null if it lacks the job.</summary>
+    /// <summary>The status that it would tell as leader, for checkers; null without the job.</summary>
     public JobStatus? FindStatus(JobId job, Instant now) => _ofJobs.FindStatus(job, now);
 
     /// <summary>The routing decision of a job, for tests and checkers; null if this gate did not decide it

@@ -17,7 +17,8 @@ internal sealed record Release(string Commit, int DataFormat, bool CanBeUpgraded
             .. from line in table.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries)
                where line is not ("" or ['#', ..])
                let cells = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-               select new Release(cells[0], int.Parse(cells[2], CultureInfo.InvariantCulture), cells[3] != "none"),
+               let format = int.Parse(cells[2], CultureInfo.InvariantCulture)
+               select new Release(cells[0], format, CanBeUpgraded: cells[3] != "none"),
         ];
     }
 }
