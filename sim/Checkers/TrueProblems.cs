@@ -158,7 +158,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
         PlannedFault.Stop stop => (stop.Node, Duration.Zero),
         PlannedFault.DiskFull full => (full.Node, full.Until),
         // A gate without a ledger group stamps nothing, and compares its clock with nobody.
-        PlannedFault.WallJump jump when World.HostOf(jump.Node).Replicas.Any() =>
+        PlannedFault.WallJump jump when World.HostOf(jump.Node).Replicas.Length > 0 =>
             (jump.Node, World.Plan.FaultsEnd),
         PlannedFault.Partition cut when QuietFaults.CutsOffWorkers(cut) => (cut.From[0], cut.Until),
         _ => null,
