@@ -33,7 +33,8 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
     {
     }
 
-    public override void OnStarted(SimHost host, RecoveredLog recovered) => _views[host.Place.Index] = [];
+    public override void OnStarted(SimHost host, RecoveredLog recovered) =>
+        _views.Remove(host.Place.Index);
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -43,7 +44,7 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
             or NodeInput.Received { Message: Message.Membership })) return;
         if (swimOf(host) is not { } swim) return;
         _claimed[host.Id.Name] = Math.Max(_claimed.GetValueOrDefault(host.Id.Name), swim.Own.Number);
-        var views = _views[host.Place.Index];
+        if (!_views.TryGetValue(host.Place.Index, out var views)) _views[host.Place.Index] = views = [];
         foreach (var (member, state) in swim.Others)
         {
             var view = new View(swim.IncarnationOf(member), state);

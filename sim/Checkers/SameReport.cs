@@ -23,7 +23,7 @@ public sealed class SameReport() : Checker("same-report", CheckerViews.Effects |
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobEnded ended }
-            && FindStatus(host, ended.Job) is { IsTerminal: true } status)
+            && FindStatus(host, ended.Job) is { } status)
             _ended.Enqueue((World.Now, status));
     }
 
@@ -35,7 +35,9 @@ public sealed class SameReport() : Checker("same-report", CheckerViews.Effects |
 
     // Its lines about an slo are about the present, and no report has them.
     private static JobStatus? FindStatus(SimHost host, JobId job) =>
-        (host.Node as GateNode)?.FindStatus(job, host.LocalNow) is { } found ? found with { Slo = [] } : null;
+        (host.Node as GateNode)?.FindEndedStatus(job, host.LocalNow) is { } found
+            ? found with { Slo = [] }
+            : null;
 
     private void Compare(JobStatus first)
     {

@@ -139,8 +139,8 @@ public sealed partial class GateNode : IReplicaNode
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => _ledger.StateOf(group);
 
-    /// <summary>The status that it would tell as leader, for checkers; null without the job.</summary>
-    public JobStatus? FindStatus(JobId job, Instant now) => _ofJobs.FindStatus(job, now);
+    /// <summary>What it would tell as leader, for checkers; null unless the job has ended.</summary>
+    public JobStatus? FindEndedStatus(JobId job, Instant now) => _ofJobs.FindEndedStatus(job, now);
 
     /// <summary>The routing decision of a job, for tests and checkers; null if this gate did not decide it
     /// since its start, or it was dropped.</summary>

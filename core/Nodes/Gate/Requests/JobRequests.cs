@@ -38,8 +38,8 @@ internal sealed partial class JobRequests(
 
     public Instant NextDeadline => _watches.NextDeadline;
 
-    public JobStatus? FindStatus(JobId id, Instant now) =>
-        jobs.TryGet(id, out var job) ? statuses.GetStatus(job, now) : null;
+    public JobStatus? FindEndedStatus(JobId id, Instant now) =>
+        jobs.TryGet(id, out var job) && job.IsEnded ? statuses.GetStatus(job, now) : null;
 
     public NodeVerdict OnAsked(Asked asked, JobId job, Turn turn)
     {

@@ -224,7 +224,7 @@ internal sealed class JobStatuses(
             SlotStage.Unassigned => SlotPhase.Unassigned,
             SlotStage.Assigned => life?.Phase switch
             {
-                LifePhase.Holding when !ListUnready(job, slot).Any() => SlotPhase.Starting,
+                LifePhase.Holding when !job.IsEnded && !ListUnready(job, slot).Any() => SlotPhase.Starting,
                 LifePhase.Holding or LifePhase.Queued => SlotPhase.Queued,
                 _ => SlotPhase.Reserving,
             },
