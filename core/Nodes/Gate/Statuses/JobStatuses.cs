@@ -48,7 +48,8 @@ internal sealed class JobStatuses(
             SharedWith = targets.ListMet(job, now),
             Before = GetStatus(job, job.Once?.Before, now),
             After = after,
-            Decisions = ListDecisions(job, work),
+            // Only the leader has the work, and an ended job has the same report at every gate.
+            Decisions = ListDecisions(job, job.IsEnded ? null : work),
             Slo = routing.SloLines(job.Spec, ListDatacenters(job), now),
         };
     }
