@@ -27,7 +27,7 @@ internal sealed class JobStatuses(
 
     public JobStatus GetStatus(LedgerJob job, Instant now)
     {
-        var work = works.Find(job.Id);
+        var work = FindWork(job);
         var after = GetStatus(job, job.Once?.After, now);
         var waits = after?.State == BeforeAfterState.Waiting
             && job.Once?.After?.State == BeforeAfterState.Running;
@@ -48,8 +48,7 @@ internal sealed class JobStatuses(
             SharedWith = targets.ListMet(job, now),
             Before = GetStatus(job, job.Once?.Before, now),
             After = after,
-            // Only the leader has the work, and an ended job has the same report at every gate.
-            Decisions = ListDecisions(job, job.IsEnded ? null : work),
+            Decisions = ListDecisions(job, work),
             Slo = routing.SloLines(job.Spec, ListDatacenters(job), now),
         };
     }
@@ -74,7 +73,7 @@ internal sealed class JobStatuses(
         job.Id.AddTo(ref hash);
         hash.Add(job.ChangedOp);
         if (jobs.ChildOf(job) is { } child) hash.Add(GetRevision(child, now));
-        if (!job.IsEnded && works.Find(job.Id) is { } work)
+        if (FindWork(job) is { } work)
         {
             // Changes outside the ledger are counted anew after each restart.
             hash.Add(replicas.Boot.Value);
@@ -115,6 +114,10 @@ internal sealed class JobStatuses(
             || (GetPhase(child, slot, work) != SlotPhase.Running && ExpectedAt(work) is null);
         return waits && replicas.Clock.Since(child.Submitted, now) >= AfterStartsWithin ? child : null;
     }
+
+    /// <summary>Only the leader has the work, and an ended job must have the same report at every
+    /// gate.</summary>
+    private JobWork? FindWork(LedgerJob job) => job.IsEnded ? null : works.Find(job.Id);
 
     /// <summary>Steps that run are as far as the job's child is.</summary>
     private BeforeAfterStatus? GetStatus(LedgerJob job, BeforeAfterStatus? steps, Instant now)
@@ -225,7 +228,7 @@ internal sealed class JobStatuses(
             SlotStage.Unassigned => SlotPhase.Unassigned,
             SlotStage.Assigned => life?.Phase switch
             {
-                LifePhase.Holding when !job.IsEnded && !ListUnready(job, slot).Any() => SlotPhase.Starting,
+                LifePhase.Holding when !ListUnready(job, slot).Any() => SlotPhase.Starting,
                 LifePhase.Holding or LifePhase.Queued => SlotPhase.Queued,
                 _ => SlotPhase.Reserving,
             },

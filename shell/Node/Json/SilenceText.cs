@@ -1,12 +1,13 @@
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Results.Reports;
+namespace Hyperscale.Det.Shell.Node.Json;
 
 /// <summary>Says that a datacenter is silent, and until when load may run there. Null if there is nothing to
 /// say.</summary>
 /// <remarks>It changes with the time and the gate, so it is no part of a report.</remarks>
-public static class SilenceText
+internal static class SilenceText
 {
     public static string? Of(string datacenter, long? seconds, WallTime? until, JobState state)
     {
