@@ -14,12 +14,8 @@ publish_old() {
 prepare() {
     local packages step
     read -ra packages <<<"gcc zlib1g-dev $2"
-    if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
-        broken "the trial $1 needs root on Debian"
-        return 1
-    fi
-    timeout 900 apt-get -o DPkg::Lock::Timeout=300 install -qq --no-install-recommends "${packages[@]}" \
-        >/dev/null || { broken "the packages of the trial $1 could not be installed"; return 1; }
+    is_root_on_debian || { broken "the trial $1 needs root on Debian"; return 1; }
+    install_from_debian "${packages[@]}" || { broken "the trial $1 lacks its packages"; return 1; }
     for step in "${@:3}"; do "$step" || { broken "the trial $1 failed in $step"; return 1; }; done
 }
 

@@ -4,10 +4,7 @@
 linux=$PWD/.artifacts/bin/Hyperscale.Det.Shell/release/hyperscale
 
 install_wine() {
-    if ! command -v wine >/dev/null && [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; then
-        timeout 600 apt-get -o DPkg::Lock::Timeout=300 install -qq --no-install-recommends wine wine64 \
-            >/dev/null 2>&1
-    fi
+    install_from_debian wine wine64
     command -v wine >/dev/null || { broken "wine is missing; install it"; return 1; }
     export WINEPREFIX=$scratch/wine WINEDEBUG=-all
     # Else Wine offers to download a .NET and a browser of its own.

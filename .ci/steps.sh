@@ -40,6 +40,7 @@ run_tests() {
     outcome=$?
     add_results "$scratch/chosen.trx" || broken "$name ran no test"
     if [ "$outcome" -ne 0 ] && [ "$failed" -eq "$before" ]; then broken "$name ended with $outcome"; fi
+    slowest_classes "$scratch/chosen.trx"
 }
 
 # Builds an earlier commit once, and names its program for the tests of upgrades.
@@ -53,8 +54,9 @@ use_release() {
         mv "$scratch/$1/.artifacts/bin/Hyperscale.Det.Shell/release" "$kept_build"
 }
 
+# Profiling costs the runtime 20 seconds, and then makes a long search a quarter faster.
 simulate() {
-    hyperscale-sim "$@" | tee "$scratch/simulated" && return
+    DOTNET_TieredPGO=1 hyperscale-sim "$@" | tee "$scratch/simulated" && return
     local code=$?
     keep_replays <"$scratch/simulated"
     return $code
@@ -114,14 +116,26 @@ finish() {
     [ "$failed" -eq 0 ]
 }
 
+is_root_on_debian() { [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; }
+
+# A fresh machine has no package lists.
+update_packages() {
+    if [ -z "${has_lists:-}" ]; then timeout 120 apt-get update -qq >/dev/null 2>&1 && has_lists=1; fi
+}
+
+# Elsewhere, the user installs them.
+install_from_debian() {
+    if ! is_root_on_debian || dpkg -s "$@" >/dev/null 2>&1; then return; fi
+    update_packages
+    timeout 900 apt-get -o DPkg::Lock::Timeout=300 install -qq --no-install-recommends "$@" >/dev/null 2>&1 ||
+        { echo "$* could not be installed" >&2; return 1; }
+}
+
 # Small load tools. The tests of those that are missing are skipped.
 install_tools() {
-    if [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; then
-        timeout 60 apt-get install -qq --no-install-recommends wrk hey apache2-utils >/dev/null 2>&1 ||
-            echo "the load tools could not be installed" >&2
-        # The tests of pages come late, so a browser is there by then.
-        timeout 300 apt-get install -qq --no-install-recommends chromium >/dev/null 2>&1 &
-    fi
+    install_from_debian wrk hey apache2-utils
+    # The tests of pages come late, so a browser is there by then.
+    install_from_debian chromium &
     if ! type k6 locust helm >/dev/null 2>&1 && command -v micromamba >/dev/null; then
         timeout 120 micromamba create -qy -p "$scratch/conda" --override-channels -c conda-forge k6 locust \
             kubernetes-helm >/dev/null 2>&1 || echo "k6, Locust and Helm could not be installed" >&2
