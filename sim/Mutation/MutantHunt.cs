@@ -56,7 +56,7 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         }
 
         if (test is not null)
-            return verdict with { TestFailure = mutated.Run(test, usual!.RoundsMax).Broken };
+            return verdict with { TestFailure = mutated.Run(test, usual).Broken };
         var profile = ProfileOf(mutant);
         if (mutated.FirstFailure(profile, From, Seeds) is not { } death) return verdict;
         var (shrunk, items) =

@@ -56,7 +56,7 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         foreach (var (trial, usual) in Reaching(number, kind))
         {
             if (spent >= budget) break;
-            var result = (own ?? simulator.SwitchTo(number)).Run(trial, usual.RoundsMax);
+            var result = (own ?? simulator.SwitchTo(number)).Run(trial, usual);
             spent += result.Took;
             if (result.Broken is { } rule && IsToBlame(simulator, trial))
                 return new Catch(Outcome.Caught, spent, $"{trial}: {rule.Split('\n')[0]}");

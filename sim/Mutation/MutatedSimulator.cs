@@ -56,13 +56,20 @@ public sealed class MutatedSimulator
         });
     }
 
-    /// <param name="roundsMax">After so many rounds, the loops of a core with switches throw.</param>
-    internal TrialResult Run(Trial trial, long roundsMax = long.MaxValue)
+    /// <param name="usual">The result without a mutant. If the trial takes far longer, the loops of a core
+    /// with switches throw.</param>
+    internal TrialResult Run(Trial trial, TrialResult? usual = null)
     {
         var fuel = _switches?.GetField(MutantSwitches.Fuel);
+        var roundsMax = usual?.RoundsMax ?? long.MaxValue;
         fuel?.SetValue(null, roundsMax);
+        // The rounds of an endless loop can get ever slower. It repeats, because a round can undo its write.
+        var watchdog = new Timer(
+            _ => fuel?.SetValue(null, -1L), null, usual?.TimeMax ?? Timeout.InfiniteTimeSpan,
+            TimeSpan.FromSeconds(1));
         var started = Stopwatch.GetTimestamp();
         var (broken, hash) = Judge(trial);
+        watchdog.Dispose();
         var left = (long?)fuel?.GetValue(null) ?? roundsMax;
         fuel?.SetValue(null, long.MaxValue);
         return new TrialResult(

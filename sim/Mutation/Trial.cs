@@ -48,4 +48,7 @@ internal sealed record TrialResult(string? Broken, ulong Hash, long Rounds, Time
 {
     /// <summary>The same trial with a mutant does not end if it takes more rounds.</summary>
     public long RoundsMax => 5_000_000 + (Rounds * 30);
+
+    /// <summary>Or if it takes longer, even on a busy machine.</summary>
+    public TimeSpan TimeMax => TimeSpan.FromSeconds(30) + (Took * 30);
 }
