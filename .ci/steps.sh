@@ -94,7 +94,8 @@ add_results() {
     if [ "$ok" -lt "$executed" ]; then keep_replays < <(grep -zoP '(?s)<ErrorInfo>.*?</Message>' "$1"); fi
     passed=$((passed + ok))
     failed=$((failed + executed - ok))
-    skipped=$((skipped + total - executed))
+    # Tests that the command did not choose are not runnable.
+    skipped=$((skipped + total - executed - $(count notRunnable)))
 }
 
 # Prints the 20 classes whose tests took longest in these .trx files.
