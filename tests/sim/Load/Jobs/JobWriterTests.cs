@@ -35,7 +35,8 @@ public sealed class JobWriterTests
             from profile in new[] { Profile.Jobs, TotalPlans.Profile }
             from seed in SeedsInCi(profile.Name)
             from submit in PlanGenerator.Generate(seed, profile).Operations.OfType<PlannedOperation.Submit>()
-            select submit.Job.Written!;
+            where submit.Job.Written is not null
+            select submit.Job.Written;
         var used = SeedsInCi("load").Select(JobWriter.Write).Concat(inClusters)
             .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
 

@@ -39,7 +39,7 @@ public sealed partial class LatencyRankTests
 
     [Theory]
     [MemberData(nameof(Shapes))]
-    public void The_p99_that_a_gate_tells_is_within_a_hundredth_of_the_exact_rank(string shape)
+    public void The_p99_that_a_gate_tells_is_within_a_thousandth_of_the_exact_rank(string shape)
     {
         var microseconds = Samples.Of(shape, Workers * PerWorker)
             .Select(sample => (long)(sample / 1_000)).ToArray();
@@ -62,8 +62,9 @@ public sealed partial class LatencyRankTests
         Assert.InRange(Math.Abs(totals.Quantile(990_000).Nanoseconds - p99), 0, p99 * 0.005);
     }
 
-    private static void IsNear(double[] exact, double nanoseconds) =>
-        Assert.InRange(Samples.ErrorOfRank(exact, 0.99, nanoseconds), 0, 0.01);
+    // Workers count latencies in buckets, which moves each by up to 0.4%.
+    private static void IsNear(double[] exact, double nanoseconds) => Assert.InRange(
+        nanoseconds, exact[exact.Length * 989 / 1000] * 0.996, exact[exact.Length * 991 / 1000] * 1.004);
 
     [GeneratedRegex(@"p99 ([0-9.]+) ms of ([0-9]+) recent requests")]
     private static partial Regex Told();
