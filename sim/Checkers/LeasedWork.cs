@@ -65,7 +65,11 @@ public sealed class LeasedWork() : Checker(
     private void HasExpired(SimHost host, Message.AttemptFinished finished)
     {
         var job = finished.Attempt.Slot.Job;
-        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), Scope.Around(host)))) return;
+        // The gates give the lease of a part that may move.
+        var mayMove = World.Processes.Of(job, host.Place.Datacenter)
+            .Any(one => one.Workflow.LoadPart is { MayMove: true });
+        var scope = mayMove ? Scope.WayTo(host) : Scope.Around(host);
+        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), scope))) return;
         Require(!finished.Outcome.Reason.StartsWith("lease expired", StringComparison.Ordinal),
             $"{finished.Attempt} has lost its lease, although its datacenter is well");
     }

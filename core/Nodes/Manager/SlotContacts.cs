@@ -25,6 +25,10 @@ internal sealed partial class SlotContacts(
 
     private static readonly Duration AskPause = Duration.FromMilliseconds(10);
 
+    /// <summary>For a slot that stops without a gate, after a question without an answer. At the usual
+    /// interval, two lost questions would stop its load.</summary>
+    private static readonly Duration AskAgainAfter = Duration.FromSeconds(1);
+
     /// <summary>By then a gate has the waits of a job's other datacenters. Its answer tells them.</summary>
     private static readonly Duration OthersKnownAfter = Duration.FromMilliseconds(300);
 
@@ -190,7 +194,8 @@ internal sealed partial class SlotContacts(
             return;
         }
 
-        IReadOnlyList<NodeId> gates = contact.IsAnswered
+        var wasAnswered = contact.IsAnswered;
+        IReadOnlyList<NodeId> gates = wasAnswered
             ? [context.Ledger.GateOf(slot.Job)]
             : context.Topology.ReplicasOfGroup(slot.Job.Group);
         contact.Ask(context.Now);
@@ -201,7 +206,8 @@ internal sealed partial class SlotContacts(
             Lack = lacks.Of(held),
         };
         foreach (var gate in gates) context.Send(gate, question);
-        AskLater(slot);
+        if (wasAnswered || LimitOf(slot) is null) AskLater(slot);
+        else _askAt.Set(slot, context.Now + AskAgainAfter);
         // What a waiting workflow lacks changes with the workers, and a report may have been lost.
         var isWaiting = held.Workflows.Any(one => one.State is WorkflowState.Ready or WorkflowState.Retrying);
         if (isWaiting || !contact.IsWanted(context.Now)) progress.Mark(slot);

@@ -276,6 +276,20 @@ public sealed class ManagerContactTests
         Assert.NotEmpty(_bench.SentTo<Message.StopAttempt>(Worker1));
     }
 
+    [Fact]
+    public void A_slot_that_stops_without_a_gate_asks_every_second_once_an_answer_is_missing()
+    {
+        var bench = new ManagerBench { IsGateThere = false };
+        bench.Join(Worker1);
+        bench.Run(Job(Workflow() with { Duration = Seconds(600) }) with { StopWithoutGate = Seconds(15) });
+        bench.Accept(Worker1, Attempt());
+        while (bench.SentTo<Message.SlotHeld>(Gate).Count < 2) bench.Pass(Seconds(1), Worker1);
+
+        bench.Pass(Seconds(2), Worker1);
+
+        Assert.Equal(4, bench.SentTo<Message.SlotHeld>(Gate).Count);
+    }
+
     private IReadOnlyList<AttemptKey> Started(NodeId worker) =>
         [.. _bench.SentTo<Message.StartAttempt>(worker).Select(start => start.Attempt).Distinct()];
 
