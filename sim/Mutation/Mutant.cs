@@ -30,7 +30,7 @@ public sealed record Mutant(
     /// <summary>The only profile that detects it; null if others do as well.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>How many seeds were needed in the last hunt; null if there was none.</summary>
+    /// <summary>The seed that detected it in the last hunt; null if there was none.</summary>
     public long? Seeds { get; init; }
 
     /// <summary>Where <see cref="Find"/> begins in the file; null if it has to be there once.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
-/// <summary>Finds the first seed that detects a mutant, or runs the test of core that does.</summary>
+/// <summary>Finds a seed that detects a mutant, or runs the test of core that does.</summary>
 /// <param name="Seeds">How many seeds to try.</param>
 /// <param name="Tests">Path of core's test assembly.</param>
 public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? Tests = null)
@@ -58,7 +58,8 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         if (test is not null)
             return verdict with { TestFailure = mutated.Run(test, usual).Broken };
         var profile = ProfileOf(mutant);
-        if (mutated.FirstFailure(profile, From, Seeds) is not { } death) return verdict;
+        if ((TryLastSeed(mutant, mutated) ?? mutated.FirstFailure(profile, From, Seeds)) is not { } death)
+            return verdict;
         var (shrunk, items) =
             ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : default;
         var unmutated = _unmutated.GetOrAdd(
@@ -71,6 +72,13 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
             ? verdict with { Fault = $"the small plan of {mutant.Name} fails without it: {real.Message}" }
             : verdict with { ShrunkTo = items };
     }
+
+    /// <summary>Most changes of the code leave a seed its bug, so this saves the seeds before it.</summary>
+    private MutantDeath? TryLastSeed(Mutant mutant, MutatedSimulator mutated) =>
+        From == 1 && mutant.Seeds is { } last && last <= Seeds
+        && mutated.FirstFailure(ProfileOf(mutant), (ulong)last, 1) is { } death
+            ? death with { Seeds = last }
+            : null;
 }
 
 /// <summary>The result for a mutant.</summary>
