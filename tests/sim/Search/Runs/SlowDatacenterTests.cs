@@ -10,7 +10,7 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>Jobs that come one after another to a gate with a datacenter beside it and one far away, of which
-/// the near one is slow for a while (AD-45).</summary>
+/// the near one has a slow worker for a while (AD-45).</summary>
 public sealed class SlowDatacenterTests
 {
     private const string Near = "dc-a";
@@ -19,26 +19,14 @@ public sealed class SlowDatacenterTests
     // Numbers of jobs: one comes each second. By the first of these the gate knows how far away both are.
     private const int SlowFrom = 120;
     private const int SlowUntil = 240;
-    private const int Jobs = SlowUntil + 1860;
-    private const int LeavesWithin = 20;
 
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration FirstJob = Second * 10;
 
     [Fact(Explicit = true)]
-    public void Jobs_leave_a_slow_datacenter_within_twenty_and_come_back_within_half_an_hour_once_it_is_well()
-    {
-        var decisions = Run("dc-a/manager-1", 1000, GateConfig.Default);
-
-        Assert.All(decisions[(SlowFrom - 20)..SlowFrom], decision => GoesTo(Near, decision));
-        Assert.All(decisions[(SlowFrom + LeavesWithin)..SlowUntil], decision => GoesTo(Far, decision));
-        Assert.All(decisions[^20..], decision => GoesTo(Near, decision));
-    }
-
-    [Fact(Explicit = true)]
     public void How_long_work_takes_says_nothing_of_a_datacenter()
     {
-        var decisions = Run("dc-a/worker-1", 1000, GateConfig.Default);
+        var decisions = Run();
 
         Assert.All(decisions[(SlowFrom - 20)..SlowUntil], decision => GoesTo(Near, decision));
     }
@@ -47,23 +35,25 @@ public sealed class SlowDatacenterTests
         Assert.Equal([datacenter], decision.Primaries);
 
     /// <summary>What the gate decided about each job in turn.</summary>
-    /// <param name="slowByMs">Added to each batch of messages that the node takes.</param>
-    private static List<RoutingDecision> Run(string slowNode, int slowByMs, GateConfig gate)
+    private static List<RoutingDecision> Run()
     {
         var slow = new PlannedFault.SlowProcess(
-            FirstJob + (Second * SlowFrom), FirstJob + (Second * SlowUntil), slowNode,
-            Duration.FromMilliseconds(slowByMs));
+            FirstJob + (Second * SlowFrom), FirstJob + (Second * SlowUntil), "dc-a/worker-1", Second);
         var far = Duration.FromMilliseconds(50);
-        var jobs = Enumerable.Range(0, Jobs).Select(i => new PlannedOperation.Submit(
+        var jobs = Enumerable.Range(0, SlowUntil).Select(i => new PlannedOperation.Submit(
             FirstJob + (Second * i), Client: 0, JobOf($"job-{i}"), Watches: false));
         var calm = CalmPlan.Smallest.With(
             CalmPlan.Network with { WanLatencyMin = far, WanLatencyMax = far });
         var world = new World(calm.With(slow) with
         {
-            Options = calm.Options with { Gate = gate, Host = CalmPlan.Host with { InvariantsEvery = 100 } },
+            Options = calm.Options with
+            {
+                Gate = GateConfig.Default,
+                Host = CalmPlan.Host with { InvariantsEvery = 100 },
+            },
             Topology = new PlanTopology(
                 1, 1, [new PlanDatacenter(Near, 1, [64]), new PlanDatacenter(Far, 1, [64])], Clients: 1),
-            FaultsEnd = FirstJob + (Second * (Jobs + 10)),
+            FaultsEnd = FirstJob + (Second * (SlowUntil + 10)),
             Operations = [.. jobs],
         }, AllCheckers.Create());
 

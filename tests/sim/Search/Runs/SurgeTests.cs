@@ -44,7 +44,10 @@ public sealed class SurgeTests
         Assert.All(after, decision => Assert.Equal(
             (DatacenterHealth.Healthy, DatacenterHealth.Healthy),
             (HealthOf(decision), HealthOf(decision, Second))));
-        Assert.All(after, decision => Assert.Equal(after[0].Primaries, decision.Primaries));
+        // Also without a surge, some jobs go around workers that are busy with the job before.
+        var direct = after.FindAll(decision => decision.Reason != RoutingReason.SloPredicted);
+        Assert.InRange(direct.Count, 85, 99);
+        Assert.All(direct, decision => Assert.Equal(direct[0].Primaries, decision.Primaries));
         var jobs = GateOf(world).Ledger.All.OrderBy(job => job.Submitted).ToList();
         Assert.All(jobs, job => Assert.Equal(JobState.Completed, job.State));
         Assert.All(jobs[^(BackWithin + 50)..], job => Assert.True(TimeOf(job) <= SecondLong * 3));
