@@ -101,7 +101,8 @@ add_results() {
 # Prints the 20 classes whose tests took longest in these .trx files.
 slowest_classes() {
     echo "The slowest classes, in seconds:"
-    sed -n 's/.*<UnitTestResult .* testName="Hyperscale\.Det\.Tests\.\([^("]*\)\.[^.("]*[("].* duration="\([^"]*\)".*/\1:\2/p' "$@" |
+    grep -ho '<UnitTestResult [^>]*>' "$@" |
+        sed -n 's/.* testName="Hyperscale\.Det\.Tests\.\([^("]*\)\.[^.("]*[("].* duration="\([^"]*\)".*/\1:\2/p' |
         awk -F: '{ sum[$1] += $2 * 3600 + $3 * 60 + $4 } END { for (one in sum) printf "%6.1f %s\n", sum[one], one }' |
         sort -rn | sed -n 1,20p
 }
