@@ -142,7 +142,7 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
     private ObservationVerdict Add(DatacenterName datacenter, long sequence, double? measuredMs, Instant now)
     {
         var own = GetState(datacenter);
-        if (own.SampleCount > 0 && sequence < own.LastSequence) return ObservationVerdict.Older;
+        if (sequence < own.LastSequence) return ObservationVerdict.Older;
         // An old mean counts less, or a rare job could not correct it. A forgotten one earns no trust.
         var freshness = GetFreshness(own, now);
         if (freshness == 0) own = default;

@@ -23,33 +23,25 @@ public sealed class WaitRecorder(IReadOnlyList<LoadSpan> counted)
             var ageAtEnd = Duration.Shorter(to, span.To) - from;
             if (to <= span.From || ageAtEnd <= WaitStats.StallMin) continue;
             var kind = FindOrAdd(step, phase, span.PeakLevel);
-            Add(kind.AgesAtEnd, ageAtEnd, users);
-            if (span.From - from > WaitStats.StallMin) Add(kind.AgesAtStart, span.From - from, users);
+            kind.AgesAtEnd.Record(ageAtEnd.Nanoseconds, users);
+            var ageAtStart = span.From - from;
+            if (ageAtStart > WaitStats.StallMin) kind.AgesAtStart.Record(ageAtStart.Nanoseconds, users);
         }
     }
 
     /// <summary>A wait was cut off, so it has no latency.</summary>
     public void RecordOpen(string step, Phase? phase, Duration age) =>
-        Add(FindOrAdd(step, phase, peakLevel: 0).Open, age, count: 1);
+        FindOrAdd(step, phase, peakLevel: 0).Open.Record(age.Nanoseconds);
 
     public IReadOnlyList<WaitStats> ToStats() => WaitStats.Merge([],
     [
         .. _steps.Values.SelectMany(kinds => kinds).Select(kind => kind.Key with
         {
-            AgesAtEnd = ToHistogram(kind.AgesAtEnd),
-            AgesAtStart = ToHistogram(kind.AgesAtStart),
-            Open = ToHistogram(kind.Open),
+            AgesAtEnd = kind.AgesAtEnd.ToHistogram(),
+            AgesAtStart = kind.AgesAtStart.ToHistogram(),
+            Open = kind.Open.ToHistogram(),
         }),
     ]);
-
-    private static void Add(SortedMap<int, long> buckets, Duration age, long count)
-    {
-        var index = HistogramBuckets.IndexOf(Math.Clamp(age.Nanoseconds, 0, HistogramBuckets.LatencyMax));
-        buckets[index] = buckets.GetValueOrDefault(index) + count;
-    }
-
-    private static LatencyHistogram ToHistogram(SortedMap<int, long> buckets) =>
-        LatencyHistogram.From(buckets.Select(one => (HistogramBuckets.MiddleOf(one.Key) / 1000, one.Value)));
 
     private Kind FindOrAdd(string step, Phase? phase, long peakLevel)
     {
@@ -58,11 +50,10 @@ public sealed class WaitRecorder(IReadOnlyList<LoadSpan> counted)
         if (!_steps.TryGetValue(step, out var kinds)) _steps[step] = kinds = [];
         foreach (var kind in kinds)
             if (kind.Key.Phase == phase && kind.Key.PeakLevel == peakLevel) return kind;
-        kinds.Add(new Kind(new WaitStats(step, phase, peakLevel), [], [], []));
+        kinds.Add(new Kind(new WaitStats(step, phase, peakLevel), new(), new(), new()));
         return kinds[^1];
     }
 
     private sealed record Kind(
-        WaitStats Key, SortedMap<int, long> AgesAtEnd, SortedMap<int, long> AgesAtStart,
-        SortedMap<int, long> Open);
+        WaitStats Key, HistogramRecorder AgesAtEnd, HistogramRecorder AgesAtStart, HistogramRecorder Open);
 }

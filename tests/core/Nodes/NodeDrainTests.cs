@@ -94,6 +94,18 @@ public sealed class NodeDrainTests
         Assert.Equal([order], _manager.SentTo<Message.ClientCall>(Worker1));
     }
 
+    [Theory]
+    [InlineData(86_400, 0)]
+    [InlineData(86_401, 1)]
+    public void A_drain_may_take_a_day_at_most(int seconds, int count)
+    {
+        var faults = new List<string>();
+
+        DrainConfig.Read([new("DRAIN_TIMEOUT_SECONDS", $"{seconds}")], faults);
+
+        Assert.Equal(count, faults.Count);
+    }
+
     private IEnumerable<int> StartedOn(NodeId worker) =>
         _manager.SentTo<Message.StartAttempt>(worker).Select(start => start.Attempt.Workflow).Distinct();
 }

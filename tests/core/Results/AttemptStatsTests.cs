@@ -158,6 +158,46 @@ public sealed class AttemptStatsTests
         Assert.Equal(15, (open with { Part = new WorkflowPart(1, 2) }).PlannedRequests);
     }
 
+    [Fact]
+    public void Users_and_each_kind_of_iterations_add_up()
+    {
+        var iterations = new IterationStats(1, 2, 4, 8, 16, 32) { Overdue = 5, Disconnected = 7 };
+        var one = AttemptStats.None with { Users = 3, Iterations = iterations };
+
+        var sum = AttemptStats.Sum([one, one, AttemptStats.None]);
+
+        Assert.Equal((6, 126, 10, 14),
+            (sum.Users, sum.Iterations!.Begun, sum.Iterations.Overdue, sum.Iterations.Disconnected));
+    }
+
+    [Fact]
+    public void A_step_keeps_its_phases_only_for_a_threshold_on_one_of_them()
+    {
+        var steps = WithSteps(("a", 1, 1), ("b", 1, 1)).Steps
+            .Select(step => step with { Traffic = new(1, 1, 1, [], []) });
+        var stats = AttemptStats.None with { Steps = [.. steps] };
+        var limit = new Threshold(ThresholdMetric.P95Ms, ThresholdOperator.Below, 1, "");
+
+        var kept = stats.WithoutStepTraffic(
+            [limit with { Step = "a", Phase = Phase.Run }, limit with { Step = "b" }]);
+
+        Assert.Equal([true, false], kept.Steps.Select(step => step.Traffic is not null));
+    }
+
+    [Fact]
+    public void The_sum_of_further_checks_has_one_row_also_where_the_list_ends_with_it()
+    {
+        List<CheckCount> full =
+        [
+            .. Enumerable.Range(0, JobLimits.ChecksMax - 1).Select(i => new CheckCount("s", $"{i}", 1, 0)),
+            new("other", "other", 1, 0),
+        ];
+
+        var sum = CheckCount.Merge([.. full, new("s", "x", 1, 0), new("s", "y", 1, 0)], []);
+
+        Assert.Equal((JobLimits.ChecksMax, 3), (sum.Count, sum[^1].Passed));
+    }
+
     private static AttemptStats WithSteps(params (string Name, long Requests, long Ms)[] steps) =>
         AttemptStats.None with
         {

@@ -21,6 +21,8 @@ public sealed class SecretMaskTests
         text => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text)),
         Base64,
         text => Base64($"a:{text}"),
+        text => $"xyz{Base64(text)}",
+        text => Base64(Uri.EscapeDataString($"({text})")),
         text => Base64($"abc:{text}").Replace('+', '-').Replace('/', '_'),
     ];
 
@@ -55,6 +57,10 @@ public sealed class SecretMaskTests
 
         Assert.Equal($"***== {other}", new SecretMask(["7"]).Of($"{basic} {other}"));
     }
+
+    [Fact]
+    public void A_secret_of_one_letter_is_masked_in_Base64() =>
+        Assert.Equal("***==", new SecretMask(["7"]).Of(Base64("7")));
 
     [Fact]
     public void A_body_that_is_no_text_keeps_its_other_bytes()

@@ -51,6 +51,15 @@ public sealed class SeenRequestTests
     }
 
     [Fact]
+    public void A_header_without_a_blank_gives_its_whole_secret_and_a_plain_place_gives_none()
+    {
+        var source = new ResponseSource.Json(JsonPath.TryParse("$.id")!);
+        var seen = Failed with { Headers = ["X-Token:abcdef"], Extracted = [(source, "1234")] };
+
+        Assert.Equal("*** 1234", (seen with { Body = "abcdef 1234" }).ToSample("", default).Body);
+    }
+
+    [Fact]
     public void A_value_from_a_secret_place_is_masked_whatever_its_name_is()
     {
         var source = new ResponseSource.Json(JsonPath.TryParse("$.access_token")!);

@@ -57,6 +57,21 @@ public sealed class CapacityConfigTests
         Assert.Equal([fault], _faults);
     }
 
+    [Theory]
+    [InlineData("JOB_MAX_WAIT_SECONDS", 1, 30 * 86_400)]
+    [InlineData("JOB_STOP_WITHOUT_GATE_SECONDS", 15, 30 * 86_400)]
+    [InlineData("SPILLOVER_MAX_WAIT_SECONDS", 0, 86_400)]
+    [InlineData("CAPACITY_STALENESS_THRESHOLD_SECONDS", 1, 3600)]
+    [InlineData("CAPACITY_HEARTBEAT_INTERVAL_SECONDS", 1, 15)]
+    public void A_time_has_its_range(string name, int min, int max)
+    {
+        foreach (var seconds in (int[])[min, max]) Read((name, $"{seconds}"));
+        Assert.Empty(_faults);
+
+        foreach (var seconds in (int[])[min - 1, max + 1]) Read((name, $"{seconds}"));
+        Assert.Equal(2, _faults.Count);
+    }
+
     private CapacityConfig Read(params (string Name, string Value)[] given) =>
         CapacityConfig.Read(given.Select(pair => new GivenSetting(pair.Name, pair.Value)), _faults);
 }

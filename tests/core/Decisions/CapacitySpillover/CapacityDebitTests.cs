@@ -191,6 +191,28 @@ public sealed class CapacityDebitTests
         Assert.Equal(DebitReport.Read(ref reader) is null, reader.Fault is not null);
     });
 
+    [Fact]
+    public void An_old_debit_is_not_told_to_other_gates()
+    {
+        Hear(_gate, version: 1, free: 10);
+        Dispatch(_gate, slot: 0, cores: 4);
+
+        Assert.Empty(_gate.Debits(GateA, 1, At(600)).Shares);
+    }
+
+    [Fact]
+    public void A_gate_keeps_a_debit_that_it_hears_of_before_the_manager()
+    {
+        var other = new DatacenterCapacityAggregator(CapacityConfig.Default);
+        Hear(_gate, version: 1, free: 10);
+        Dispatch(_gate, slot: 0, cores: 4);
+
+        other.Merge(_gate.Debits(GateA, 1, Instant.Zero), Instant.Zero);
+        Hear(other, version: 1, free: 10);
+
+        Assert.Equal(6, Available(other));
+    }
+
     private static Instant At(int seconds) => Instant.Zero + Duration.FromSeconds(seconds);
 
     private static void Hear(

@@ -183,6 +183,17 @@ public sealed class DatacenterCapacityAggregatorTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(0, 40)]
+    public void Cores_that_a_replaced_or_silent_manager_expected_shorten_no_wait(long view, int at)
+    {
+        Accept("old", free: 0, total: 4, details: Freeing(4, (4, 5)));
+        Accept("new", free: 0, total: 4, view, at: at, details: Freeing(4, (4, 50)));
+
+        Assert.Equal(Duration.FromSeconds(50), View(cores: 4, at).EstimatedWait);
+    }
+
     private static HeartbeatCapacity Freeing(int total, params (int Cores, int Seconds)[] work) =>
         HeartbeatCapacity.Of(
             total, [.. work.Select(w => CapacityGens.Work(w.Cores, w.Seconds, elapsed: 0))], [],

@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 
@@ -81,5 +82,28 @@ public sealed class FreeingScheduleTests
         Assert.Equal(Duration.Zero, schedule.WaitFor(2, Duration.FromSeconds(1)));
         Assert.Equal(Duration.FromSeconds(6), schedule.WaitFor(3, Duration.FromSeconds(4)));
         Assert.Equal(Duration.Zero, schedule.WaitFor(5, Duration.FromSeconds(40)));
+    }
+
+    [Fact]
+    public void As_many_steps_as_a_schedule_holds_are_not_joined()
+    {
+        List<FreeingStep> steps =
+        [
+            .. Enumerable.Range(1, CapacityLimits.StepsMax)
+                .Select(
+                    i => new FreeingStep(Duration.FromSeconds(i), i == CapacityLimits.StepsMax ? 1000 : 1)),
+        ];
+
+        Assert.Equal(steps, FreeingSchedule.Of(steps).Steps);
+    }
+
+    [Theory]
+    [InlineData(CapacityLimits.CoresMax, true)]
+    [InlineData(CapacityLimits.CoresMax + 1, false)]
+    public void A_schedule_of_another_node_has_a_limit_of_cores(int cores, bool isRead)
+    {
+        var reader = new FieldReader([]);
+
+        Assert.Equal(isRead, FreeingSchedule.FromWire(ref reader, [new(default, cores)]) is not null);
     }
 }

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Tests.Core.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 
@@ -128,6 +129,22 @@ public sealed class ManagerIdempotencyLedgerTests
         back.CheckInvariants();
         Assert.Equal(FingerprintOf(_ledger), FingerprintOf(back));
         Assert.Equal(_ledger.Entries, back.Entries);
+    }
+
+    [Theory]
+    [InlineData(2, "is there twice")]
+    [InlineData(3, "is not the key of")]
+    public void Bytes_with_a_job_or_a_key_twice_are_refused(int field, string fault)
+    {
+        Reserve(Job);
+        var writer = new FieldWriter();
+        ManagerIdempotencyLedger.Write(writer, _ledger);
+        var again = RawFields.Without(writer.ToArray(), 5 - field);
+        var reader = new FieldReader([.. writer.Written, .. again]);
+
+        ManagerIdempotencyLedger.Read(ref reader);
+
+        Assert.Contains(fault, reader.Fault, StringComparison.Ordinal);
     }
 
     private static WallTime At(long seconds) => new(seconds * 1000);

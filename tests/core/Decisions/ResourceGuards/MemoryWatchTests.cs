@@ -73,6 +73,18 @@ public sealed class MemoryWatchTests
     public void The_default_budget_fits_the_worker(long worker, long budget) =>
         Assert.Equal(budget, ResourceConfig.Fit(ResourceLimits.Default, worker * MiB).MemoryBytes / MiB);
 
+    [Fact]
+    public void Workloads_are_measured_only_when_memory_is_short_and_no_eviction_is_under_way()
+    {
+        var (leak, later) = (Growing(3500), Now + Duration.FromSeconds(5));
+        MemoryRoom Free(long free) => new((4096 - free) * MiB, 4096 * MiB);
+
+        Assert.False(_watch.Observe(Free(512), [leak], Now));
+        Assert.Same(leak, Look(free: 500, leak));
+        Assert.False(_watch.Observe(Free(500), [leak], later));
+        Assert.True(_watch.Observe(Free(500), [], later));
+    }
+
     private MemoryHolder? Look(long free, params MemoryHolder[] holders)
     {
         var room = new MemoryRoom((4096 - free) * MiB, 4096 * MiB);

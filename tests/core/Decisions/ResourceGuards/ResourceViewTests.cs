@@ -2,6 +2,7 @@ using CsCheck;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Tests.Core.Protocol;
@@ -186,6 +187,49 @@ public sealed class ResourceViewTests
         }
 
         Assert.Equal(others, told);
+    }
+
+    [Theory]
+    [InlineData(Pressure.High, false, true)]
+    [InlineData(0.84, false, false)]
+    [InlineData(Pressure.LowAgain, true, true)]
+    [InlineData(0.74, true, false)]
+    public void High_pressure_lasts_until_it_is_clearly_lower(double pressure, bool wasHigh, bool isHigh) =>
+        Assert.Equal(isHigh, Pressure.IsHigh(pressure, wasHigh));
+
+    [Fact]
+    public void A_sum_names_the_versions_that_it_is_made_of() => Assert.Equal(
+        [(NodeId.Of("a"), new StateVersion(1, 3)), (NodeId.Of("b"), new StateVersion(1, 5))],
+        Merged([ViewOf("b", 5), ViewOf("a", 3)]).Resources(Noon).Versions.Entries);
+
+    [Fact]
+    public void Versions_out_of_order_are_refused()
+    {
+        var writer = new FieldWriter();
+        VersionVector.Write(writer, VectorOf("b1"));
+        VersionVector.Write(writer, VectorOf("a1"));
+        var reader = new FieldReader(writer.Written);
+
+        Assert.Null(VersionVector.Read(ref reader));
+    }
+
+    [Fact]
+    public void A_message_has_a_limit_of_views_however_small_they_are()
+    {
+        List<ManagerLocalView> views =
+            [.. Enumerable.Range(0, GossipRounds.ViewsMax + 1).Select(i => ViewOf($"m{i:d3}", 1))];
+
+        Assert.Equal(GossipRounds.ViewsMax, new GossipRounds([]).Choose(views[0].Manager, views).Count);
+    }
+
+    [Fact]
+    public void A_manager_without_others_sets_no_timer_for_gossip()
+    {
+        var gossip = new GossipRounds([]);
+
+        gossip.Start(NodeId.Of("m"), new BootId(1), seed: 7, Noon);
+
+        Assert.Equal(Instant.Never, gossip.NextDeadline);
     }
 
     private static ManagerLocalView ViewOf(string manager, long version, params WorkerAggregate[] workers) =>

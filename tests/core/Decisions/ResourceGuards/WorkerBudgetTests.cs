@@ -58,6 +58,16 @@ public sealed class WorkerBudgetTests
         Assert.False(Show(2, 9));
     }
 
+    [Fact]
+    public void A_machine_whose_memory_cannot_be_read_any_more_is_not_overloaded()
+    {
+        Look(8, memory: 0.98);
+
+        for (var second = 9; second < 30; second++) Show(second, cpuMs: 0);
+
+        Assert.Null(_budget.OverBudget);
+    }
+
     private bool Show(long seconds, long cpuMs) => _budget.Observe(
         new NodeReading(new Instant(seconds * 1_000_000_000), cpuMs * 1_000_000, 0, 0), default);
 

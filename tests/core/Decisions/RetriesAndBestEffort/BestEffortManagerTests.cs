@@ -58,4 +58,20 @@ public sealed class BestEffortManagerTests
 
         Assert.Equal(now + (Second * 58), _machine.NextDeadline);
     }
+
+    [Fact]
+    public void Time_between_two_workflows_does_not_count_as_waiting_for_cores()
+    {
+        var (slot, now) = (new SlotKey(Job, 0, 1), Instant.Zero + (Second * 8));
+        var job = new JobTimes(
+            Job, JobActivity.Load, MaxWait: Second * 10, default, Waited: default, Term: Second * 60, null,
+            [new(1, Age: Duration.Zero, Ran: null)]);
+        _machine.Step(new DeadlineInput.Changed(job), Instant.Zero, new());
+
+        _machine.Step(
+            new DeadlineInput.SlotHeard(slot, new(WaitsForCores: false, Works: false)), default, new());
+        _machine.Step(new DeadlineInput.SlotHeard(slot, new(WaitsForCores: true, Works: false)), now, new());
+
+        Assert.Equal(now + (Second * 10), _machine.EndOf(Job, now));
+    }
 }

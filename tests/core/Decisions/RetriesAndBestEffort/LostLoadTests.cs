@@ -128,6 +128,15 @@ public sealed class LostLoadTests : IBudgetLedger
 
     public CountedRetries RetriesOf(JobId job) => _retries;
 
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public void A_failure_counts_as_a_loss_only_while_a_retry_could_mend_it(
+        bool mayRepeat, bool isExhausted, bool isLoss) =>
+        Assert.Equal(
+            isLoss, new EndedWorkflow(WorkflowEnd.Failed, mayRepeat, isExhausted, false).CountsAsLost);
+
     private BudgetVerdict When(BudgetInput input) =>
         new RetryBudgetGate(this).Step(input, Instant.Zero, _effects);
 }

@@ -85,6 +85,16 @@ public sealed class AdaptiveRoutingConfigTests
         Assert.StartsWith($"{name}: is unknown", Assert.Single(_faults), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(86_400, 0)]
+    [InlineData(86_401, 1)]
+    public void A_delay_is_remembered_for_a_day_at_most(int seconds, int faults)
+    {
+        Read(("ADAPTIVE_ROUTING_MAX_STALENESS_SECONDS", $"{seconds}"));
+
+        Assert.Equal(faults, _faults.Count);
+    }
+
     private AdaptiveRoutingConfig Read(params (string Name, string Value)[] given) =>
         AdaptiveRoutingConfig.Read(
             given.Select(pair => new GivenSetting(pair.Name, pair.Value)), _faults, _warnings);

@@ -82,6 +82,16 @@ public sealed class RecordedDispatchesTests
         Assert.True(_jobs.TryEnd(new JobId(0, 1), 0, East, out _));
     }
 
+    [Fact]
+    public void Only_the_first_reservation_in_its_own_datacenter_finds_a_dispatch()
+    {
+        Send(East, at: 3);
+
+        Assert.Null(_jobs.Reserve(Job, 0, West));
+        Assert.NotNull(_jobs.Reserve(Job, 0, East));
+        Assert.Null(_jobs.Reserve(Job, 0, East));
+    }
+
     private void Send(DatacenterName datacenter, int at)
     {
         _jobs.Sent(Job, 0, datacenter, deadline: At(100), now: At(at));

@@ -77,6 +77,15 @@ public sealed class RouteLearningTests
         Assert.Equal(["b"], Route(views).Primaries);
     }
 
+    [Fact]
+    public void Each_result_is_a_lesson_to_tell_the_other_gates()
+    {
+        Learn("a", 200);
+        Learn("b", 200);
+
+        Assert.Equal(2, _tracker.Lessons);
+    }
+
     /// <summary>Routes so many jobs and tells where the last one went.</summary>
     private string Run(double jobs, DatacenterCandidate[] views)
     {

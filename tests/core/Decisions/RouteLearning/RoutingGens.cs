@@ -23,6 +23,9 @@ internal static class RoutingGens
             {
                 Reason = reason,
                 SloLevel = level,
+                ObservedJobs = (long)parts[0] % 3,
+                ObservedAge = new Duration((long)parts[1] % 3),
+                IsPenalized = level is null,
             });
 
     private static readonly Gen<Duration> Wait =

@@ -1,5 +1,7 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Tests.Core.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 
@@ -87,6 +89,34 @@ public sealed class RequestLatenciesTests
         Report(At(600));
         Assert.Equal(LatencyVerdict.Accepted, Put("new", ms: 10, samples: 1, at: 600));
     }
+
+    [Fact]
+    public void The_score_is_the_mean_of_how_each_request_meets_its_own_target()
+    {
+        Put("a", ms: 50, samples: 100, at: 0, new(100, 100, 100));
+        Put("b", ms: 30, samples: 100, at: 0, new(10, 10, 10));
+
+        Assert.Equal(1.75, Report(At(1)).Summary.Score, precision: 3);
+    }
+
+    [Fact]
+    public void An_older_window_is_left_out_once_the_newer_ones_have_just_enough()
+    {
+        var half = SloConfig.Default.MinSampleCount / 2;
+        for (var minute = 0; minute < 3; minute++) Put("a", ms: 10, samples: half, at: 60 * minute);
+
+        Assert.Equal(2 * half, Assert.Single(Report(At(121)).Requests).Samples);
+    }
+
+    [Fact]
+    public void A_latency_that_lacks_a_number_is_refused() => Assert.All((int[])[1, 5, 6, 7, 8], field =>
+    {
+        var writer = new FieldWriter();
+        RequestLatency.Write(writer, new("a", Target, 1, 2, 3, 4, S(6), S(5)));
+        var reader = new FieldReader(RawFields.Without(writer.ToArray(), field));
+
+        Assert.Null(RequestLatency.Read(ref reader));
+    });
 
     private LatencyVerdict Put(
         string request, int ms, int samples, long at, LatencySlo? target = null, int failed = 0) =>

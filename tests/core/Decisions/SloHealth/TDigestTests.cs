@@ -231,6 +231,32 @@ public sealed class TDigestTests
         Assert.InRange(digest.Cdf(Math.BitDecrement(5.0 + others)), 0, 1);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Single_samples_are_kept_when_many_come_at_once(int singles)
+    {
+        var (repeated, merged) = (Of(Enumerable.Repeat(1.0, singles)), Of(Enumerable.Repeat(1.0, singles)));
+
+        repeated.AddRepeated(5000, 100_000);
+        LatencyDigest.From([(5, 100_000)]).AddTo(merged);
+
+        foreach (var digest in (TDigest[])[repeated, merged])
+        {
+            digest.CheckInvariants();
+            Assert.Equal((100_000 + singles, 5000), (digest.Count, digest.Quantile(0.5)));
+            Assert.InRange(LatencyDigest.Of(digest).Centroids[0].MeanNanoseconds, 1, 4999);
+        }
+    }
+
+    [Fact]
+    public void The_share_below_a_value_between_two_samples_is_exact_at_the_edge()
+    {
+        var digest = Of(Enumerable.Range(1, 5000).Select(i => (double)i));
+
+        Assert.Equal(100, digest.Cdf(100.25) * 5000, precision: 6);
+    }
+
     private static TDigest Of(IEnumerable<double> samples)
     {
         var digest = new TDigest();

@@ -74,6 +74,43 @@ public sealed class MassCancelTests
         Assert.Equal(MassCancel.RequestsMax, Cancelled.Count());
     }
 
+    [Fact]
+    public void A_list_without_an_answer_is_asked_for_again_before_the_patience_ends()
+    {
+        Tick();
+
+        Assert.Equal((2, MassCancelPhase.List), (_asked.Effects.Count, _stop.Phase));
+    }
+
+    [Fact]
+    public void A_refused_cancel_is_the_doubt_about_its_job()
+    {
+        Answer(new ClientResponse.Jobs([Running], []));
+
+        Answer(new ClientResponse.Unavailable("no leader", default));
+
+        Assert.Contains("no leader", Assert.Single(_stop.Report.Jobs).Doubt, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_datacenter_that_never_confirms_is_no_progress()
+    {
+        var slot = new SlotStatus(0, "east", SlotPhase.Running, "", null, []) { LoadUntil = new WallTime(1) };
+        var status = new JobStatus(Running.Id, Specs.Job(), JobState.Cancelled, "", 1, default, null, [slot]);
+        Answer(new ClientResponse.Jobs([Running], []));
+
+        for (var answered = 1; _stop.Phase != MassCancelPhase.Done; Tick())
+        {
+            var open = _asked.Effects.Skip(answered).Where(one => one is not ClientRequest.ListJobs).ToList();
+            foreach (var request in open)
+                When(new MassCancelInput.Answered(request, new ClientResponse.Status(status)));
+            answered = _asked.Effects.Count;
+        }
+
+        Assert.Equal(Instant.Zero + Duration.FromSeconds(10), _now);
+        Assert.Equal("east did not confirm the stop", Assert.Single(_stop.Report.Jobs).Doubt);
+    }
+
     private static JobSummary Job(int op, JobState state) => new(new JobId(0, op), "j", state, "", default);
 
     private void Answer(ClientResponse response) =>

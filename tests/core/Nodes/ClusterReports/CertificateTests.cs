@@ -66,6 +66,19 @@ public sealed class CertificateTests
             Next.NotUsedBy(cluster with { Nodes = [cluster.Nodes![0]] }));
     }
 
+    [Fact]
+    public void A_joined_worker_may_have_a_certificate_of_the_new_authority_for_workers()
+    {
+        var nodes = With(Held(99, 99) with { Authority = "new" });
+        nodes[2] = nodes[2] with { Certificate = Held(99, 99) with { Authority = "joined" } };
+
+        Assert.Empty(Next.NotUsedBy(ClusterSamples.Of(nodes)));
+    }
+
+    [Fact]
+    public void A_node_whose_certificate_ends_soon_is_a_problem() =>
+        Assert.All(ClusterSamples.Of(With(Held(5, 365))).Nodes!, node => Assert.True(node.IsProblem));
+
     private static List<NodeReport> With(CertificateReport held) =>
         ClusterSamples.Nodes(["a"], workers: 1).ConvertAll(node => node with { Certificate = held });
 

@@ -1,3 +1,6 @@
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
 
@@ -45,5 +48,67 @@ public sealed class ClusterProblemsTests
         Assert.Equal(
             ["gate-1 reaches no quorum", "datacenter dc-b is gone", "1 ledger group has no leader"],
             ClusterProblems.Add(cluster with { Replicas = [new GateJson("gate-1", [replica])] }).Problems!);
+    }
+
+    [Theory]
+    [InlineData(7L, 1)]
+    [InlineData(null, 0)]
+    public void A_group_is_led_if_a_gate_has_its_fence(long? fence, int led)
+    {
+        var replica = new GroupJson(7, "primary", 3, "gate-1", fence, false, 20, 21, 0, 1);
+
+        var cluster = ClusterSamples.Of(_small) with { Replicas = [new GateJson("gate-1", [replica])] };
+
+        Assert.Equal((1, led), ClusterProblems.GroupsOf(cluster));
+    }
+
+    [Theory]
+    [InlineData(10, "up")]
+    [InlineData(11, ClusterProblems.Gone)]
+    public void An_older_gate_names_no_managers_so_two_missed_heartbeats_decide(int seconds, string state)
+    {
+        var heard = new CapacityJson(Duration.FromSeconds(seconds), 1, 4, 4, 4, 0);
+        var cluster = new ClusterJson("test", "gate-1", ["gate-1"], [new("a", ["m"], heard, null)], [], []);
+
+        Assert.Equal(state, ClusterProblems.Add(cluster).Datacenters[0].State);
+    }
+
+    [Fact]
+    public void A_datacenter_that_a_new_gate_has_not_heard_yet_is_no_problem()
+    {
+        _small[1] = _small[1].Outdated(NodeState.Unknown) with { Leads = false };
+
+        var datacenter = ClusterSamples.Of(_small).Datacenters[0];
+
+        Assert.Equal((NodeJson.Unknown, false), (datacenter.State, datacenter.IsProblem));
+    }
+
+    [Theory]
+    [InlineData(1, "")]
+    [InlineData(3, "")]
+    [InlineData(4, " and 1 more")]
+    public void A_node_that_has_crashed_is_a_problem_that_names_three_jobs(int jobs, string more)
+    {
+        var crashes =
+            Enumerable.Range(1, jobs).Select(op => new NodeCrash(new JobId(0, op), "error", default));
+        _small[0] = _small[0] with { Crashes = [.. crashes] };
+
+        var cluster = ClusterSamples.Of(_small);
+
+        Assert.Equal((NodeJson.Crashed, true), (cluster.Nodes![0].State, cluster.Nodes[0].IsProblem));
+        Assert.Contains($"job {new JobId(0, Math.Min(jobs, 3))}{more}: ", Assert.Single(cluster.Problems!));
+    }
+
+    [Theory]
+    [InlineData(0, "Healthy", "none")]
+    [InlineData(1, "Degraded", "slower_than_others")]
+    public void One_slow_target_degrades_the_latencies_of_a_datacenter(int slow, string health, string rule)
+    {
+        var summary = new SloSummary(1, 2, 3, 4, 1, Duration.FromMilliseconds(1500));
+        var targets = Enumerable.Repeat(new SlowTarget("http://h:80", false, default), slow);
+
+        var json = LatenciesJson.Of(new SloView(summary, null, [.. targets], default), "a");
+
+        Assert.Equal((health, rule, 1.5), (json.Health, json.Rule, json.AgeSeconds));
     }
 }

@@ -103,6 +103,21 @@ public sealed class GateUpgradeTests
         Assert.All(GateTrio.Gates, gate => Assert.NotNull(trio.LedgerOf(gate).ArchiveOf(0)));
     }
 
+    [Theory]
+    [InlineData(12, false, false)]
+    [InlineData(13, true, false)]
+    [InlineData(14, true, false)]
+    [InlineData(15, true, true)]
+    public void A_job_is_judged_by_the_newest_rules_that_every_node_knows(
+        int minor, bool byProof, bool byCounts)
+    {
+        Hear(minor, version: 1);
+
+        var job = _bench.Status(_bench.Submit(Specs.Job()));
+
+        Assert.Equal((byProof, byCounts), (job.NeedsProof, job.JudgesByCounts));
+    }
+
     private ClientResponse Submit(JobSpec spec)
     {
         _bench.Forget();

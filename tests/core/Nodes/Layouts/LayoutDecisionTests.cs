@@ -104,10 +104,32 @@ public sealed class LayoutDecisionTests
         Assert.Matches("^either the node file.*delete the file 'layout'.*Otherwise undo", refusal);
     }
 
-    private static CrashableDisk Recorded(NodeId node, LayoutOrigin origin = LayoutOrigin.New)
+    [Fact]
+    public void A_restore_needs_another_cluster_id()
+    {
+        var copies = new LayoutCopies();
+        copies.Add(new WalIdentity("test", Gates[0]), Recorded(Gates[0]).Read());
+
+        Assert.Contains("write another clusterId", copies.Refusal(Topology, new()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void A_restore_needs_a_copy_of_one_keeper_of_each_group(int count, bool isEnough)
+    {
+        var (copies, single) = (new LayoutCopies(), Topology with { ReplicasPerGroup = 1 });
+        foreach (var gate in Gates[..count])
+            copies.Add(new WalIdentity("old", gate), Recorded(gate, topology: single).Read());
+
+        Assert.Equal(isEnough, copies.Refusal(Topology, new LedgerCopies()) is null);
+    }
+
+    private static CrashableDisk Recorded(
+        NodeId node, LayoutOrigin origin = LayoutOrigin.New, Topology? topology = null)
     {
         var disk = new CrashableDisk();
-        foreach (var command in new LayoutFile(DataLayout.Of(Topology, node), origin).Write())
+        foreach (var command in new LayoutFile(DataLayout.Of(topology ?? Topology, node), origin).Write())
             disk.Execute(command);
         return disk;
     }

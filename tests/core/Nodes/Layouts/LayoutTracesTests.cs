@@ -75,6 +75,15 @@ public sealed class LayoutTracesTests
             @"^no copy has ledger group \d+; add copies of the other", copies.Refusal(Of(gates), ledgers));
     }
 
+    [Fact]
+    public void One_entry_shows_that_a_log_was_in_use()
+    {
+        var disks = new Disks();
+        disks.Run(Of(1), [First]);
+
+        Assert.True(disks.TracesOf(First)!.HasEntries);
+    }
+
     private static (LayoutCopies, LedgerCopies) CopyOfFirst(Topology topology)
     {
         var (disks, copies, ledgers) = (new Disks(), new LayoutCopies(), new LedgerCopies());
@@ -122,12 +131,14 @@ public sealed class LayoutTracesTests
 
         public List<ReadOnlyMemory<byte>> LogOf(NodeId gate) => _logs[gate];
 
-        public string? Contradiction(NodeId gate, Topology topology)
+        public LayoutTraces? TracesOf(NodeId gate)
         {
             var records = _logs.GetValueOrDefault(gate, [])
                 .ConvertAll(record => new WalRecord(WalRecordKind.LogEntry, record));
-            return LayoutTraces.Of(new RecoveredLog(0, default, records))
-                ?.Contradiction(gate, DataLayout.Of(topology, gate));
+            return LayoutTraces.Of(new RecoveredLog(0, default, records));
         }
+
+        public string? Contradiction(NodeId gate, Topology topology) =>
+            TracesOf(gate)?.Contradiction(gate, DataLayout.Of(topology, gate));
     }
 }

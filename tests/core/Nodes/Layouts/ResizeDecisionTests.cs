@@ -56,6 +56,32 @@ public sealed class ResizeDecisionTests
         Assert.Contains("different topologies", Decide(Of(1, 1), found).Refusal, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Another_number_of_ledger_groups_is_refused()
+    {
+        var decision = Decide(Of(2, 1) with { LedgerGroups = 8 }, [Stopped(Of(1, 1), NodeId.Of("gate-1"))]);
+
+        Assert.Contains(
+            "has ledgerGroups 4, but the files say 8", decision.Refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_new_gate_may_have_a_directory_that_was_never_used()
+    {
+        var (before, after) = (Of(gates: 1, managers: 1), Of(gates: 2, managers: 1));
+        var found = NodesOf(before).Select(node => Stopped(before, node));
+
+        Assert.Null(Decide(after, [.. found, Stopped(after, NodeId.Of("gate-2"))]).Refusal);
+    }
+
+    [Fact]
+    public void Managers_keep_only_their_one_group()
+    {
+        var decision = Decide(Of(1, 3), [.. NodesOf(Of(1, 1)).Select(node => Stopped(Of(1, 1), node))]);
+
+        Assert.Equal([0], decision.Moves[0].GroupsOf(NodeId.Of("manager-2")));
+    }
+
     private static ResizeDecision Decide(Topology after, StoppedNode[] found) =>
         ResizeDecision.Of(after, [.. NodesOf(after)], found);
 

@@ -362,6 +362,23 @@ public sealed class ManagerAttemptTests
         Expect.Messages(_bench.SentTo(Gate), refused, refused);
     }
 
+    [Fact]
+    public void An_attempt_that_a_worker_no_longer_lists_is_sent_again_however_long_ago_it_began()
+    {
+        var bench = new ManagerBench();
+        bench.Join(Worker1);
+        bench.Run(Job(Workflow() with { Duration = Seconds(600) }));
+        bench.Accept(Worker1, Attempt());
+        bench.Pass(ManagerConfig.Default.DeadAfter * 2, Worker1);
+        bench.Forget();
+
+        bench.Inventories.Clear();
+        bench.Heartbeat(Worker1);
+
+        Assert.Equal(Attempt(), Assert.Single(bench.SentTo<Message.StartAttempt>(Worker1)).Attempt);
+        Assert.Null(bench.Node.Ledger.Find(Attempt() with { Attempt = 2 }));
+    }
+
     private NodeVerdict Cancel() =>
         _bench.Receive(Gate, new Message.CancelSlot(Slot(), 1, "taken back"));
 

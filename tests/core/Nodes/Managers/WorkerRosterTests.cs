@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Managers;
@@ -72,5 +73,34 @@ public sealed class WorkerRosterTests
 
         Assert.InRange(Reports.Count(), 4, 16);
         Assert.InRange(Reports.Count(report => report.ListsWorkers), 0, 1);
+    }
+
+    [Fact]
+    public void A_worker_that_begins_to_drain_is_listed_with_the_next_heartbeat()
+    {
+        _bench.Join(Worker1);
+        _bench.Pass(Seconds(7), Worker1);
+
+        _bench.Draining[Worker1] = "1 workflow";
+        _bench.Heartbeat(Worker1);
+        _bench.Run(Job());
+        _bench.Pass(Seconds(1));
+
+        Assert.Equal(NodeState.Draining, Assert.Single(Listed).State);
+    }
+
+    [Fact]
+    public void A_worker_is_doubted_once_work_that_failed_there_has_completed_on_another()
+    {
+        _bench.Join(Worker1);
+        _bench.Run(Job());
+        _bench.Join(Worker2);
+        _bench.Finish(Worker1, Attempt(), Failed with { ExitCode = 127, Stats = AttemptStats.None });
+        _bench.Run(Job(), job: 2);
+
+        _bench.Finish(Worker2, Attempt(job: 2));
+        _bench.Pass(Seconds(8), Worker1, Worker2);
+
+        Assert.EndsWith("later ran on east/worker-2", Listed.Single(one => one.Node == Worker1).Note);
     }
 }

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Quotas;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Quotas;
 
@@ -61,6 +62,27 @@ public sealed class TokenQuotaTests
         _quota.Close(Job);
         Assert.True(_quota.TryBegin(null, 1));
     }
+
+    [Fact]
+    public void Another_key_is_no_repeat()
+    {
+        var other = IdempotencyKey.Of("client", 1, 3);
+        _quota.CountOrWait(Key, 1, At(0));
+        _quota.TryBegin(Key, 1);
+        _quota.End(Key, Job);
+
+        Assert.NotNull(_quota.CountOrWait(other, 1, At(1)));
+        Assert.False(_quota.TryBegin(other, 1));
+    }
+
+    [Theory]
+    [InlineData(null, "ann", true)]
+    [InlineData(null, null, true)]
+    [InlineData("ann", "ann", true)]
+    [InlineData("ann", "bob", false)]
+    [InlineData("ann", null, false)]
+    public void A_limited_token_cancels_and_reads_only_its_own_jobs(string? token, string? owner, bool may) =>
+        Assert.Equal((may, !may), (new CancelRights(token).Covers(owner), new JobMask(token).Hides(owner)));
 
     private static Instant At(int second) => Instant.Zero + Duration.FromSeconds(second);
 }

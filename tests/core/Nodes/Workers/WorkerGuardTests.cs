@@ -240,6 +240,21 @@ public sealed class WorkerGuardTests
         Assert.Equal((sent, 1, "cgroup-v9"), (told.Report, told.Processes, told.Enforcer));
     }
 
+    [Theory]
+    [InlineData(16, false)]
+    [InlineData(1, true)]
+    public void A_kill_names_the_workers_memory_only_if_a_larger_budget_would_not_help(long gib, bool isNamed)
+    {
+        _bench.When(new NodeInput.ResourcesSampled([], new NodeReading(_bench.Now, 0, 0, gib << 30)));
+        _bench.Start(Attempt(), Small);
+        _bench.Use(Attempt(), seconds: 6, gib: 2);
+
+        _bench.Exit(Attempt(), 143);
+
+        Assert.Equal(
+            isNamed, Finished(Attempt()).Reason.Contains("worker has only", StringComparison.Ordinal));
+    }
+
     private AttemptOutcome Finished(AttemptKey attempt) =>
         _bench.SentTo<Message.AttemptFinished>(Dispatch.Manager).Last(m => m.Attempt == attempt).Outcome;
 }

@@ -32,6 +32,7 @@ public sealed class WorkerHandoverTests
 
         Assert.Equal(isHandedOver, _bench.Workloads.OfType<NodeEffect.StopWorkload>().Any());
         Assert.Equal(isHandedOver, Outcome.IsHandedOver);
+        Assert.Equal(isHandedOver, Outcome.Reason == "its worker stops and handed it over");
     }
 
     [Fact]

@@ -197,6 +197,23 @@ public sealed class WorkerLeaseTests
         Assert.Empty(_bench.SentTo<Message.AttemptFinished>(Dispatch.Manager));
     }
 
+    [Theory]
+    [InlineData(15, 1)]
+    [InlineData(0, 0)]
+    public void A_part_that_may_move_starts_only_within_a_term_of_the_gates(int seconds, int started)
+    {
+        var bench = new WorkerBench();
+        bench.Start(Attempt(), Workflow() with { LoadPart = new(0, [1, 1]) { MayMove = true } });
+        bench.Pass(Seconds(1));
+        Assert.Empty(bench.Workloads);
+
+        bench.Receive(
+            new Message.HeartbeatAnswered(
+                bench.Sequence, Seconds(10), 1) { Terms = [new(Slot(), Seconds(seconds))] });
+
+        Assert.Equal(started, bench.Workloads.OfType<NodeEffect.StartWorkload>().Count());
+    }
+
     private static NodeVerdict AnswerAgain(WorkerBench bench, Duration term)
     {
         bench.Pass(Seconds(1));

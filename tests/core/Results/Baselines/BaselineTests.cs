@@ -1,18 +1,13 @@
-using System.Text;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Results.Measurement;
-using Hyperscale.Det.Results.Reports;
-using Hyperscale.Det.Results.Reports.Json;
+using static Hyperscale.Det.Tests.Core.Results.Baselines.SteadyRun;
 
 namespace Hyperscale.Det.Tests.Core.Results.Baselines;
 
 public sealed class BaselineTests
 {
-    private const string Steady = "'duration': '10s', 'rate': 20";
-
     [Theory]
     [InlineData(10, ChangeVerdict.Worse, JobConclusion.ThresholdCrossed)]
     [InlineData(60, ChangeVerdict.Tolerated, JobConclusion.Passed)]
@@ -50,6 +45,7 @@ public sealed class BaselineTests
         var judged = new Baseline(Run(20), 0.1m).Judge(Run(milliseconds, datacenter: "dc-b"));
 
         Assert.Equal(JobConclusion.Inconclusive, judged.Conclusion);
+        Assert.Equal((0, true), (judged.Baseline!.Differences.Count, judged.ThresholdsPassed));
         Assert.Contains("set datacenters.only", Assert.Single(judged.Notes), StringComparison.Ordinal);
     }
 
@@ -97,33 +93,39 @@ public sealed class BaselineTests
         Assert.Null(Baseline.FaultOf(Run(20), job with { Workflows = [job.Workflows[0], command] }));
     }
 
-    private static JobSpec Job(string load)
+    [Fact]
+    public void A_job_that_did_not_complete_is_not_compared()
     {
-        var file = $"{{ 'name': 'j', 'workflows': [{{ 'name': 'w', 'kind': 'http', {load}, "
-            + "'http': { 'url': 'http://h/' } }] }";
-        return JobSpecReader.Read(Encoding.UTF8.GetBytes(file.Replace('\'', '"')), null, [])!;
+        var judged = new Baseline(Run(20), 0.1m).Judge(Run(30) with { State = JobState.Failed });
+
+        Assert.Null(judged.Baseline);
+        Assert.Contains("not compared with its baseline", Assert.Single(judged.Notes));
     }
 
-    private static ReportJson Lacking(ReportJson run) => run with
+    [Fact]
+    public void Each_total_is_a_threshold_and_a_part_is_one_only_if_it_is_worse()
     {
-        MissingLoad = [new("w", 0.5m, MissingCause.NoSession, "half is missing", IsTolerated: false)],
-    };
+        var before = Run(20, change: stats => WithSteps(stats, 20, 20));
 
-    private static ReportJson Run(int milliseconds, int seconds = 10, string datacenter = "dc-a")
+        var judged = new Baseline(before, 0.1m).Judge(Run(20, change: stats => WithSteps(stats, 20, 40)));
+
+        Assert.Equal(
+            ["requests/s", "error rate", "p50 ms", "p95 ms", "p99 ms"],
+            judged.Thresholds.Where(one => one.Passed).Select(
+                one => one.Text.Split(" at most 10% worse")[0]));
+        Assert.All(judged.Thresholds.Skip(5), one => Assert.Contains("s1", one.Text));
+        Assert.Equal((8, false), (judged.Thresholds.Count, judged.ThresholdsPassed));
+    }
+
+    [Fact]
+    public void A_run_that_equals_its_baseline_still_fails_by_its_own_thresholds()
     {
-        var stats = AttemptStats.None with
-        {
-            Requests = 20 * seconds,
-            Succeeded = LatencyHistogram.From([(milliseconds * 1000, 20 * seconds)]),
-            Timeline = Enumerable.Range(1_700_000_000, seconds)
-                .Select(second => Timeline.Of(second, new TimelineInterval(
-                    20, 0, 0, 1000, LatencyHistogram.From([(milliseconds * 1000, 20)]))))
-                .Aggregate((all, next) => all.Merge(next)),
-        };
-        var attempt = new AttemptOutcome(AttemptState.Completed, "", 0, stats, default);
-        var outcome = new SlotOutcome(SlotState.Completed, "", [new WorkflowResult(0, 1, "worker", attempt)]);
-        var slot = new SlotStatus(0, datacenter, SlotPhase.Reported, "", outcome, []);
-        return ReportJson.Of(
-            new JobStatus(default, Job(Steady), JobState.Completed, "", 1, default, null, [slot]));
+        var baseline = new Baseline(Run(20), 0.1m);
+
+        var (passed, crossed) =
+            (baseline.Judge(Run(20)), baseline.Judge(Run(20) with { ThresholdsPassed = false }));
+
+        Assert.Equal((true, JobConclusion.Passed), (passed.ThresholdsPassed, passed.Conclusion));
+        Assert.Equal((false, JobConclusion.ThresholdCrossed), (crossed.ThresholdsPassed, crossed.Conclusion));
     }
 }

@@ -3,7 +3,13 @@ using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Tests.Core.Load;
+using Hyperscale.Det.Tests.Core.Results.Reports;
 
 namespace Hyperscale.Det.Tests.Core.Results.LoadLimits;
 
@@ -120,6 +126,63 @@ public sealed class TrialJobsTests
                 Assert.InRange(made, jobs.LoadOf(level) - 0.01m, Math.Min(most, jobs.LoadOf(level)));
             }
         });
+
+    [Fact]
+    public void A_load_below_the_lowest_level_has_none()
+    {
+        var jobs = new TrialJobs(Read(Job("'duration': 9, 'vus': 4", "'duration': 9, 'vus': 4")), Length);
+
+        Assert.Equal((null, 2), (jobs.LevelOf(3), jobs.LevelOf(4)));
+    }
+
+    [Fact]
+    public void One_step_has_no_later_steps_that_could_lack_load() => Assert.Null(
+        new TrialJobs(Read(Scenario("'vus': 5", "'think': 1")), Length).WhyCutShort((_, _) => Length * 9));
+
+    [Fact]
+    public void A_trial_is_read_from_its_report()
+    {
+        var spec = Read(Scenario("'rate': 5", "'name': 'a'", "'name': 'b'"));
+        var slow = LatencyHistogram.From([(9_000_000, 500)]);
+        var step = new StepStats("a", 500, 0, 0, slow, LatencyHistogram.Empty);
+        var stats = new AttemptStats(500, 0, 7, 0, slow, [])
+        {
+            Steps = [step],
+            Apart = [new(StepRole.Setup, [step with { Name = "s", Errors = 3 }], [], [])],
+        };
+
+        var trial = TrialReport.Read(
+            ReportJson.Of(EndedJob.Of(spec, stats, AttemptStats.None)), spec, new(spec, Length));
+
+        Assert.Equal(
+            new ThresholdVerdict(spec.Thresholds[1], 9_000_000_000, true), Assert.Single(trial.Crossed));
+        Assert.Equal(
+            new TrialResult(JobConclusion.ThresholdCrossed, 500, 7, trial.Crossed)
+            {
+                SetupErrors = 3,
+                IsCutShort = true,
+                LatencyP50 = Duration.FromSeconds(9),
+            },
+            trial);
+    }
+
+    [Theory]
+    [InlineData(true, 1, null, 1)]
+    [InlineData(false, 1, null, 0)]
+    [InlineData(true, 0, null, 0)]
+    [InlineData(true, 1, 5L, 0)]
+    public void Values_repeat_if_a_node_does_not_say_where_the_next_trial_begins(
+        bool hasValues, long requests, long? next, int notes)
+    {
+        var spec = ScriptedHost.Read(
+            """ "rate": 5, "duration": 9, "steps": [{ "url": "http://h/${n}" }] """,
+            $$""" "variables": { "n": {{(hasValues ? "{ \"counter\": 1 }" : "1")}} }, """);
+        var report = ReportJson.Of(EndedJob.Of(spec, AttemptStats.None with { Requests = requests }));
+
+        report = report with { Workflows = [report.Workflows[0] with { NextRun = next }] };
+
+        Assert.Equal(notes, NextIterations.RepeatedValues(report, spec).Count());
+    }
 
     private static JobSpec StepOf(byte[] file, decimal load)
     {

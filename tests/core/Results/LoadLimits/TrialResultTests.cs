@@ -43,6 +43,7 @@ public sealed class TrialResultTests
 
     [Theory]
     [InlineData(ThresholdMetric.P95Ms, 115, LoadVerdict.GeneratorLimit)]
+    [InlineData(ThresholdMetric.P95Ms, 120, LoadVerdict.GeneratorLimit)]
     [InlineData(ThresholdMetric.P95Ms, 125, LoadVerdict.Crossed)]
     [InlineData(ThresholdMetric.P50Ms, 115, LoadVerdict.Crossed)]
     [InlineData(ThresholdMetric.ErrorRate, 101, LoadVerdict.Crossed)]
@@ -97,6 +98,10 @@ public sealed class TrialResultTests
         Assert.Equal(
             LoadVerdict.Crossed, (slow with { Crossed = [.. empty.Crossed, .. slow.Crossed] }).Verdict);
     }
+
+    [Fact]
+    public void Exactly_one_dropped_request_in_a_hundred_still_holds() =>
+        Assert.Equal(LoadVerdict.Held, (Passed with { Requests = 990, Dropped = 10 }).Verdict);
 
     private static GeneratorLag Lag(long p50, long p95) => new(
         Duration.FromMilliseconds(p50), Duration.FromMilliseconds(p95), Duration.FromSeconds(1),

@@ -45,6 +45,30 @@ public sealed class BaselineChangeTests
     public void More_than_a_few_errors_after_a_run_without_any_are_worse(int errors, ChangeVerdict verdict) =>
         Assert.Equal(verdict, Change(Calm).OfErrors(Sample(_ => 1), Sample(_ => 1) with { Errors = errors }));
 
+    [Theory]
+    [InlineData(1000, 100, ChangeVerdict.Better)]
+    [InlineData(1000, 480, ChangeVerdict.WithinNoise)]
+    [InlineData(0, 0, ChangeVerdict.Unknown)]
+    public void Clearly_fewer_errors_are_better(long requests, long errors, ChangeVerdict verdict) =>
+        Assert.Equal(verdict, Change(Calm).OfErrors(new(1000, 500, 0, []), new(requests, errors, 0, [])));
+
+    [Fact]
+    public void Errors_of_one_interval_count_as_one_burst_and_even_ones_count_singly()
+    {
+        // Pearson's sum is (36 * 36 + 9 * 4 * 4) / (100 * 0.04 * 0.96), with 9 degrees of freedom.
+        Assert.Equal(375 / 9.0, NoiseOf(i => new(100, i == 3 ? 40 : 0, 50)).ErrorsInBurst, precision: 6);
+        Assert.Equal(1, NoiseOf(_ => new(100, 4, 50)).ErrorsInBurst);
+    }
+
+    [Theory]
+    [InlineData(46, ChangeVerdict.Tolerated)]
+    [InlineData(40, ChangeVerdict.Worse)]
+    public void Stalls_may_explain_the_slowest_twentieth_of_a_short_run(int fast, ChangeVerdict verdict) =>
+        Assert.Equal(
+            verdict,
+            Change(Calm).OfLatency(
+                0.5, Sample(_ => 100), Sample(percent => percent <= fast + 2 ? 105 : 200)));
+
     [Fact]
     public void Two_bursts_of_errors_are_no_worse_than_one()
     {

@@ -4,6 +4,8 @@ using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Waits;
+using Hyperscale.Det.Tests.Core.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Results.Measurement;
 
@@ -162,6 +164,33 @@ public sealed class LatencyHistogramTests
             Assert.True(since.Min <= since.Max);
             Assert.Equal(0, Of(before).Since(Of([.. before, 1])).Count);
         });
+
+    [Theory]
+    [InlineData(0, 0, true)]
+    [InlineData(0, 1, false)]
+    [InlineData(1, 0, false)]
+    public void An_empty_histogram_has_no_extremes(long min, long max, bool isValid) =>
+        Assert.Equal(isValid, LatencyHistogram.TryCreate([], new(min), new(max), out _));
+
+    [Fact]
+    public void A_histogram_without_one_of_its_fields_is_refused() => Assert.All((int[])[1, 2, 3], field =>
+    {
+        var writer = new FieldWriter();
+        LatencyHistogramFields.Write(writer, LatencyHistogram.Empty);
+        var reader = new FieldReader(RawFields.Without(writer.ToArray(), field));
+
+        Assert.Null(LatencyHistogramFields.Read(ref reader));
+    });
+
+    [Fact]
+    public void Latencies_in_the_bucket_of_a_limit_are_not_beyond_it()
+    {
+        var ages = LatencyHistogram.From([(2_000_000, 1000), (3_000_000, 1)]);
+
+        var beyond = new WaitStats("", null) { AgesAtEnd = ages }.SumBeyond(Duration.FromSeconds(2));
+
+        Assert.InRange(beyond, 980, 1020);
+    }
 
     private static LatencyHistogram Of(long[] latencies)
     {

@@ -109,5 +109,11 @@ public sealed class TimelineTests
     public void Kinds_must_match_the_errors_and_intervals(params long[] counts) => Assert.Null(
         Timeline.Of(0, Requests(5) with { Errors = 1 }).WithErrorKinds([new("timeout", [.. counts])]));
 
+    [Theory]
+    [InlineData(Timeline.IntervalsMax, true)]
+    [InlineData(Timeline.IntervalsMax + 1, false)]
+    public void A_timeline_has_a_limit_of_intervals(int count, bool isValid) => Assert.Equal(
+        isValid, Timeline.TryCreate(1, 0, [.. Enumerable.Repeat(TimelineInterval.None, count)], out _));
+
     private static TimelineInterval Requests(long count) => TimelineInterval.None with { Requests = count };
 }

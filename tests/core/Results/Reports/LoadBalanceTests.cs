@@ -136,6 +136,29 @@ public sealed class LoadBalanceTests
         Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths), tolerance: 2000.0);
     }
 
+    [Fact]
+    public void A_request_that_a_user_could_not_send_costs_its_whole_iteration()
+    {
+        const string Users =
+            "'duration': '100s', 'vus': 1, 'steps': [{ 'url': 'http://h/' }, { 'url': 'http://h/b' }]";
+        var stats = Sent(1000) with { Dropped = 20, Iterations = new(Completed: 100), Unsent = new(100_000) };
+
+        var missing = JobReport.Of(Job(Users, "'p95Ms < 9'", Result(stats))).Missing;
+
+        Assert.Equal(200_000, Assert.Single(missing).Millionths);
+    }
+
+    [Fact]
+    public void Missing_load_is_said_to_be_of_the_completed_datacenters_if_one_did_not_complete()
+    {
+        var job = Job(Plain, "'p95Ms < 9'", Result(Sent(49)));
+        var failed = new SlotStatus(1, "b", SlotPhase.Reported, "", new(SlotState.Failed, "", []), []);
+
+        var missing = JobReport.Of(job with { Slots = [job.Slots[0], failed] }).Missing;
+
+        Assert.Contains("in the completed datacenters", missing[0].Text, StringComparison.Ordinal);
+    }
+
     private static AttemptStats GaveUp() => Sent(4120) with
     {
         Errors = 40,

@@ -100,6 +100,19 @@ public sealed class LoadOverTimeTests
         Assert.Equal(("home pay", shown), (Read("home pay"), Read(later)));
     }
 
+    [Fact]
+    public void The_plan_lasts_until_the_datacenter_that_began_last_has_ended()
+    {
+        var second = Timeline.Of(100, TimelineInterval.None);
+        var early = AttemptStats.None with { Began = new(100_000), Timeline = second };
+        var spec = ScriptedHost.Read(
+            $""" "rate": 10, "duration": 2, {Request}""", """ "datacenters": { "count": 2 }, """);
+
+        var report = ReportJson.Of(EndedJob.Of(spec, early, early with { Began = new(101_000) }));
+
+        Assert.Equal([10, 20, 10], report.Workflows[0].SentLoad!.Planned);
+    }
+
     private static JobStatus Ended(string workflow, AttemptStats stats, string job = "") =>
         EndedJob.Of(ScriptedHost.Read(workflow, job), stats);
 }

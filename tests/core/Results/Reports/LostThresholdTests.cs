@@ -130,6 +130,25 @@ public sealed class LostThresholdTests
                 Duration.FromMilliseconds(12_400)));
     }
 
+    [Theory]
+    [InlineData("checkRate >= 0.99", 10, false)]
+    [InlineData("checkRate >= 0.99", 11, true)]
+    [InlineData("checkRate < 0.5", 0, false)]
+    public void A_rate_of_checks_is_lost_only_if_the_best_rest_cannot_save_it(
+        string condition, long failed, bool isLost)
+    {
+        var stats = Stats(
+            50, 0, 0) with { Ran = Duration.FromSeconds(5), Checks = [new("", "c", 50 - failed, failed)] };
+        var status = Running(Open, "maxMs < 100", stats);
+        var spec = TestJob.ReadValid($$"""
+            { "name": "j", "thresholds": [{ "condition": "{{condition}}", "abort": true }],
+              "workflows": [{ "name": "w", "kind": "http", {{Open}},
+                "steps": [{ "url": "http://h/", "check": { "c": { "status": 200 } } }] }] }
+            """);
+
+        Assert.Equal(isLost, LostThreshold.In(status with { Spec = spec }) is not null);
+    }
+
     private static ThresholdVerdict? LostIn(string load, string condition, AttemptStats stats) =>
         LostThreshold.In(Running(load, condition, stats));
 

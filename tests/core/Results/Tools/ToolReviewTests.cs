@@ -75,6 +75,99 @@ public sealed class ToolReviewTests
         Assert.Equal("tool made requests only in setup or teardown; see its output", review.Fault);
     }
 
+    [Theory]
+    [InlineData(1, null, false, false)]
+    [InlineData(0, null, false, true)]
+    [InlineData(0, null, true, false)]
+    [InlineData(0, 1L, true, true)]
+    public void A_tool_must_make_requests_unless_its_script_has_less_to_do_than_there_are_workers(
+        long requests, long? users, bool isPart, bool fails)
+    {
+        var facts = new ToolFacts(_facts.Plan with { Users = users, IsPart = isPart });
+
+        var fault = new ToolReview(facts, AttemptStats.None with { Requests = requests }, Second).Fault;
+
+        Assert.Equal(fails ? "tool made no requests, or none of them ended; see its output" : null, fault);
+    }
+
+    [Theory]
+    [InlineData("value", true)]
+    [InlineData("passed failed", true)]
+    [InlineData("failed passed", true)]
+    [InlineData("value cut", true)]
+    [InlineData("", false)]
+    [InlineData("value failed failed", false)]
+    [InlineData("value cut cut", false)]
+    [InlineData("value cut error", false)]
+    [InlineData("value invalid", false)]
+    [InlineData("value hidden", false)]
+    public void A_script_without_requests_has_worked_if_most_runs_ended_with_results_of_their_own(
+        string seen, bool hasWorked)
+    {
+        var words = seen.Split(' ');
+        var facts = new ToolFacts(_facts.Plan with { HidesErrors = words.Contains("hidden") })
+        {
+            HasInvalidRequests = words.Contains("invalid"),
+        };
+        facts.Script.AddRuns(2);
+        facts.Script.AddCut(words.Count(word => word == "cut"));
+        if (words.Contains("error")) facts.Script.Add("error", 1);
+        if (words.Contains("value")) facts.Script.SeeOwnValue();
+        foreach (var word in words.Where(word => word is "passed" or "failed"))
+            facts.Script.SeeCheck(word == "passed");
+
+        var review = new ToolReview(facts, AttemptStats.None, Second);
+
+        Assert.Equal((hasWorked, hasWorked), (review.Fault is null, review.AtEnd(true).WorksWithoutRequests));
+        Assert.Equal(words.Contains("hidden"), review.SoFar().Iterations is null);
+        var withRequests = new ToolReview(facts, AttemptStats.None with { Requests = 1 }, Second);
+        Assert.False(withRequests.AtEnd(true).WorksWithoutRequests);
+    }
+
+    [Theory]
+    [InlineData(3, 2, true)]
+    [InlineData(2, 0, false)]
+    [InlineData(3, 3, false)]
+    public void A_script_fails_if_every_run_threw_and_fewer_were_cut_off(long errors, long cut, bool fails)
+    {
+        _facts.Script.AddRuns(3);
+        _facts.Script.Add("first", 1);
+        _facts.Script.Add("second", errors - 1);
+        _facts.Script.AddCut(cut);
+
+        Assert.Equal(
+            fails ? "every iteration of the script ended with an error, such as first" : null,
+            new ToolReview(_facts, AttemptStats.None with { Requests = 1 }, Second).Fault);
+    }
+
+    [Theory]
+    [InlineData(1, 3)]
+    [InlineData(4, 4)]
+    public void Failed_iterations_are_those_that_threw_or_that_the_tool_names(long named, long failed)
+    {
+        Assert.Null(Stats().Iterations);
+        _facts.Script.AddRuns(10);
+        _facts.Script.Add("error", 3);
+        _facts.Script.Failed = named;
+
+        var all = Stats().Iterations!;
+
+        Assert.Equal((10 - failed, failed, 0), (all.Completed, all.Failed, all.Scenarios.Count));
+    }
+
+    [Fact]
+    public void Further_scenarios_count_only_in_the_sums()
+    {
+        for (var i = 0; i <= ScenarioCount.CountMax; i++) _facts.Script.AddRuns(1, $"{i}");
+        _facts.Script.Add("error", 1, "0");
+        _facts.Script.Add("error", 2, "0");
+
+        var all = Stats().Iterations!;
+
+        Assert.Equal((ScenarioCount.CountMax + 1, ScenarioCount.CountMax), (all.Begun, all.Scenarios.Count));
+        Assert.Equal(new("0", 3, 3), all.Scenarios[0]);
+    }
+
     private static WallTime At(int second) => new(1_800_000_000_000 + (second * 1000));
 
     private AttemptStats Stats() => new ToolReview(_facts, AttemptStats.None, Second * 10).AtEnd(true);

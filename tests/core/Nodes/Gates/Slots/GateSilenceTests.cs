@@ -122,6 +122,24 @@ public sealed class GateSilenceTests
         Assert.Equal(("ci", "ci"), (_bench.Status(id).Owner, _bench.Job(id).ToSummary().Owner));
     }
 
+    [Fact]
+    public void A_retry_of_the_second_workflow_can_begin_the_load_anew_too()
+    {
+        var key =
+            _bench.Run(Load with { Workflows = [Load.Workflows[0], Load.Workflows[0] with { Name = "b" }] });
+        var first = new WorkflowProgress(
+            0, WorkflowPhase.Running, "w", AttemptStats.None) { Attempt = 1, Started = _bench.Wall };
+        _bench.Pass(Seconds(100));
+        _bench.Receive(GateBench.East, new Message.SlotProgressed(
+            key, new BootId(1), 1, [first, first with { Workflow = 1 }]));
+
+        _bench.Receive(GateBench.East, new Message.RetryAsked(new AttemptKey(key, 1, 2)));
+        var asked = _bench.Wall;
+        _bench.Pass(Seconds(20));
+
+        Assert.Equal(asked + Seconds(638), SlotOf(key).LoadUntil);
+    }
+
     private static Duration Seconds(long seconds) => Duration.FromSeconds(seconds);
 
     /// <summary>Runs a job for 100 s, with a report at the end.</summary>

@@ -233,6 +233,16 @@ public sealed class JobLedgerArchiveTests
         Assert.Equal(Content.Of(Specs.Job()), Content.Of(_bench.Job(first).Spec));
     }
 
+    [Fact]
+    public void A_file_cannot_have_been_sealed_after_its_own_entry()
+    {
+        var job = End();
+
+        var file = FileId.OfArchive(0, Ledger.AppliedOp(0) + 1, [1]);
+
+        Assert.Equal(JobVerdict.Conflict, _bench.When(new JobCommand.JobsArchived(file, [job.Op])));
+    }
+
     private SealedJobs Seal() => Ledger.Archive.Seal(0, Each, 1)!;
 
     private JobId End()

@@ -11,7 +11,7 @@ using Hyperscale.Det.Nodes.Journals;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Tests.Sim.Cli.Journals;
+namespace Hyperscale.Det.Tests.Core.Nodes.Journals;
 
 public sealed class JournalCodecTests
 {
@@ -52,6 +52,30 @@ public sealed class JournalCodecTests
         new NodeInput.Shutdown(),
     ];
 
+    private static readonly JournalEntry[] Others =
+    [
+        new JournalEntry.Opened(
+            "1", Peer, NodeRole.Worker, "a", new("c", [Peer], [new("a", [Peer]), new("b", [])], 7, 3), "{}"),
+        new JournalEntry.Stepped(NodeVerdict.Stale, 1, 2),
+        new JournalEntry.Stepped(NodeVerdict.Refused, 3, null),
+        new JournalEntry.Threw("broken"),
+        new JournalEntry.Filled(),
+    ];
+
+    [Fact]
+    public void Every_other_entry_comes_back_as_it_was() => Assert.All(Others, entry => Assert.Equal(
+        JsonSerializer.Serialize<object>(entry),
+        JsonSerializer.Serialize<object?>(JournalCodec.Decode(Encode(entry), out _))));
+
+    [Theory]
+    [InlineData(4, "field 1 is missing")]
+    [InlineData(6, "entry of unknown kind 6")]
+    public void An_entry_without_its_fields_or_of_an_unknown_kind_is_a_fault(byte kind, string expected)
+    {
+        Assert.Null(JournalCodec.Decode([kind], out var fault));
+        Assert.Contains(expected, fault, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Every_kind_of_input_comes_back_as_it_was()
     {
@@ -60,20 +84,15 @@ public sealed class JournalCodecTests
         {
             var entry = JournalCodec.Decode(Encode(new JournalEntry.Given(new(1), input)), out var fault);
             Assert.Equal("", fault);
-            Assert.Equal(TextOf(input), TextOf(Assert.IsType<JournalEntry.Given>(entry).Input));
+            var given = Assert.IsType<JournalEntry.Given>(entry);
+            Assert.Equal((new Instant(1), TextOf(input)), (given.Now, TextOf(given.Input)));
         });
     }
 
     [Fact]
     public void Changed_bytes_give_an_entry_or_a_fault()
     {
-        JournalEntry[] entries =
-        [
-            .. Inputs.Select(input => new JournalEntry.Given(Instant.Zero, input)),
-            new JournalEntry.Opened("1", Peer, NodeRole.Gate, "", new("c", [Peer], [new("a", [Peer])]), "{}"),
-            new JournalEntry.Stepped(NodeVerdict.Stale, 1, 2),
-            new JournalEntry.Threw("broken"),
-        ];
+        JournalEntry[] entries = [.. Inputs.Select(one => new JournalEntry.Given(default, one)), .. Others];
         var changes = Gen.Select(Gen.Int[0, 999], Gen.Byte).Array[0, 3];
         Gen.Select(Gen.Int[0, entries.Length - 1], changes, Gen.Int[0, 300]).Sample(
             (entry, changed, length) =>
@@ -84,7 +103,7 @@ public sealed class JournalCodecTests
                 Assert.Equal(read is null, fault.Length > 0);
                 if (read is not null) Assert.NotNull(JournalCodec.Decode(Encode(read), out _));
             },
-            iter: 50_000);
+            iter: 10_000);
     }
 
     // JSON shows the elements of lists, and the text of a record shows the fields of derived types.

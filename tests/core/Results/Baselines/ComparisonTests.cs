@@ -1,0 +1,146 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports.Json;
+using static Hyperscale.Det.Tests.Core.Results.Baselines.SteadyRun;
+
+namespace Hyperscale.Det.Tests.Core.Results.Baselines;
+
+/// <summary>The rows and notes of two results side by side.</summary>
+public sealed class ComparisonTests
+{
+    [Fact]
+    public void A_job_of_one_workflow_in_one_datacenter_has_only_the_rows_of_its_totals()
+    {
+        var comparison = ComparisonJson.Of(Run(20), Run(30, change: stats => stats with { Errors = 50 }));
+
+        Assert.Equal(
+            [
+                ("requests/s", 20, 20, ChangeVerdict.WithinNoise),
+                ("error rate", 0, 0.25m, ChangeVerdict.Worse),
+                ("p50 ms", 20, 30, ChangeVerdict.Worse), ("p95 ms", 20, 30, ChangeVerdict.Worse),
+                ("p99 ms", 20, 30, ChangeVerdict.Worse),
+            ],
+            comparison.Differences.Select(RowOf));
+        Assert.Equal((0, 0), (comparison.Parts.Count, comparison.Notes.Count));
+    }
+
+    [Theory]
+    [InlineData(10, false, ChangeVerdict.Better)]
+    [InlineData(10, true, ChangeVerdict.WithinNoise)]
+    [InlineData(30, true, ChangeVerdict.Worse)]
+    public void A_run_with_less_load_is_never_better(int milliseconds, bool lacks, ChangeVerdict verdict)
+    {
+        var run = Run(milliseconds);
+
+        Assert.Equal(verdict, ComparisonJson.Of(Run(20), lacks ? Lacking(run) : run).Verdict);
+        Assert.Equal(
+            verdict, ComparisonJson.Of(Run(20), lacks ? run with { State = JobState.Failed } : run).Verdict);
+    }
+
+    [Theory]
+    [InlineData(2, null, ChangeVerdict.Unknown)]
+    [InlineData(3, 20, ChangeVerdict.Unknown)]
+    [InlineData(6, 20, ChangeVerdict.Unknown)]
+    [InlineData(7, 20, ChangeVerdict.WithinNoise)]
+    public void A_throughput_needs_one_whole_second_and_a_verdict_five(
+        int seconds, int? throughput, ChangeVerdict verdict)
+    {
+        var comparison = ComparisonJson.Of(Run(20), Run(20, seconds));
+
+        Assert.Equal((throughput, verdict), (comparison.Differences[0].B, comparison.Verdict));
+        Assert.Equal(verdict, ComparisonJson.Of(Run(20, seconds), Run(20)).Verdict);
+    }
+
+    [Theory]
+    [InlineData(24, 0)]
+    [InlineData(25, 1)]
+    public void Another_datacenter_is_alike_within_a_tenth_and_two_milliseconds(
+        int milliseconds, int notes) =>
+        Assert.Equal(notes, ComparisonJson.Of(Run(20), Run(milliseconds, datacenter: "dc-b")).Notes.Count);
+
+    // The baseline has 100 iterations of two requests.
+    [Theory]
+    [InlineData(96, "requests/s", 20, 20, ChangeVerdict.WithinNoise)]
+    [InlineData(95, "iterations/s", 10, 9.5, ChangeVerdict.WithinNoise)]
+    [InlineData(80, "iterations/s", 10, 8, ChangeVerdict.WithinNoise)]
+    [InlineData(79, "iterations/s", 10, 7.9, ChangeVerdict.Worse)]
+    public void Iterations_are_the_work_if_each_needs_more_requests_than_before(
+        long completed, string metric, double was, double now, ChangeVerdict verdict)
+    {
+        var comparison = ComparisonJson.Of(WithIterations(new(100)), WithIterations(new(completed)));
+
+        Assert.Equal((metric, (decimal)was, (decimal)now, verdict), RowOf(comparison.Differences[0]));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Iterations_are_the_work_if_either_run_polls(bool before, bool after)
+    {
+        var run = WithIterations(new(Completed: 90, CutOff: 10));
+        ReportJson Polling(bool polls) => run with
+        {
+            Totals = run.Totals with { Iterations = run.Totals.Iterations! with { HasPolls = polls } },
+        };
+
+        var comparison = ComparisonJson.Of(Polling(before), Polling(after));
+
+        Assert.Equal(("iterations/s", 10, 10, ChangeVerdict.WithinNoise), RowOf(comparison.Differences[0]));
+    }
+
+    [Fact]
+    public void A_workflow_has_rows_for_its_checks_and_for_the_failures_and_lengths_of_its_iterations()
+    {
+        var (before, after) =
+            (WithIterations(new(100), 100), WithIterations(new(70, 30), 200, failedChecks: 40));
+
+        Assert.Equal(
+            [
+                ("failed checks", 0, 0.4m, ChangeVerdict.Worse),
+                ("iteration error rate", 0, 0.3m, ChangeVerdict.Worse),
+                ("iteration p50 ms", 100, 200, ChangeVerdict.Worse),
+                ("iteration p95 ms", 100, 200, ChangeVerdict.Worse),
+            ],
+            ComparisonJson.Of(before, after).Parts.Select(RowOf));
+    }
+
+    [Theory]
+    [InlineData(100, 100, null, 2)]
+    [InlineData(100, null, 100, 2)]
+    [InlineData(200, 100, 100, 1)]
+    public void Iterations_have_no_rows_for_what_a_run_lacks_or_what_its_requests_tell(
+        long completed, int? before, int? after, int rows) => Assert.Equal(
+        rows, ComparisonJson.Of(
+            WithIterations(new(completed), before), WithIterations(new(100), after)).Parts.Count);
+
+    [Fact]
+    public void What_only_one_run_has_is_named()
+    {
+        var (plain, steps) = (Run(20), Run(20, change: stats => WithSteps(stats, 20, 20)));
+        var workflow = steps.Workflows[0] with { Stages = [] };
+        var more = steps with { Workflows = [workflow, workflow with { Name = "x" }] };
+
+        Assert.Equal(
+            ["workflow 'x'", "step 's0'", "step 's1'", "numbers for"],
+            ComparisonJson.Of(plain, more).Notes.Select(
+                note => string.Join(' ', note.Split(';', ' ')[4..6])));
+        Assert.Empty(ComparisonJson.Of(more, more).Notes);
+    }
+
+    private static (string, decimal?, decimal?, ChangeVerdict) RowOf(DifferenceJson row) =>
+        (row.Metric, row.A, row.B, row.Change);
+
+    private static ReportJson WithIterations(
+        IterationStats all, int? lengthMs = null, long failedChecks = 0) =>
+        Run(20, change: stats => stats with
+        {
+            Iterations = all,
+            Checks = [new("s", "c", 100 - failedChecks, failedChecks)],
+            Traffic = lengthMs is { } ms
+                ? new(
+                    200, 1, 0, [], []) { Spans = [new(Phase.Run, LatencyHistogram.From([(ms * 1000, 100)]))] }
+                : null,
+        });
+}
