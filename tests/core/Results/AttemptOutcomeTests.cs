@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Load;
@@ -48,5 +49,20 @@ public sealed class AttemptOutcomeTests
 
         Assert.InRange(next.FirstRun, 50, 60);
         Assert.Equal(next.FirstRun - 20, next.Skipped);
+    }
+
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    [InlineData(false, false, false)]
+    public void Unique_rows_are_retried_only_if_none_was_used_or_the_next_is_known(
+        bool isUntouched, bool hasNext, bool isRetried)
+    {
+        var rows =
+            Unique with { Scenario = Unique.Scenario! with { Data = [new("d", "d.csv", RowPick.Unique)] } };
+
+        var outcome = Lost with { IsUntouched = isUntouched, Next = hasNext ? ResumePoint.Start : null };
+
+        Assert.Equal(isRetried, outcome.MayBeRetried(rows));
     }
 }

@@ -198,6 +198,21 @@ public sealed class AttemptStatsTests
         Assert.Equal((JobLimits.ChecksMax, 3), (sum.Count, sum[^1].Passed));
     }
 
+    [Fact]
+    public void Checks_keep_the_order_in_which_they_came() => Assert.Equal(
+        ["b", "a"], AttemptStats.Sum([WithSteps(("b", 1, 1)), WithSteps(("a", 1, 1))]).Checks.Select(
+            one => one.Step));
+
+    [Fact]
+    public void A_sum_of_a_metric_that_has_reached_its_limit_stays_there()
+    {
+        ScriptMetric[] full = [new("m", ScriptMetric.SumMax, Histogram(1))], less =
+            [new("m", -5, Histogram(1))];
+
+        Assert.True(ScriptMetric.Merge(full, less)[0].IsSumClamped);
+        Assert.True(ScriptMetric.Merge(less, full)[0].IsSumClamped);
+    }
+
     private static AttemptStats WithSteps(params (string Name, long Requests, long Ms)[] steps) =>
         AttemptStats.None with
         {

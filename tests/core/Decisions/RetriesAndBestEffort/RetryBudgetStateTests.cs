@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.RetriesAndBestEffort;
 
@@ -70,4 +71,38 @@ public sealed class RetryBudgetStateTests
             Assert.Contains(drawn, backoff => backoff > ceiling * 3 / 4);
             Assert.Equal(drawn[0], RetryBackoff.Draw(attempts, new Rng(seed)));
         });
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(4, false)]
+    public void A_share_of_more_than_the_whole_budget_is_refused(int share, bool isRead)
+    {
+        var writer = new FieldWriter();
+        RetryShare.Write(writer, new RetryShare(3, 3, share));
+        var reader = new FieldReader(writer.Written);
+
+        RetryShare.Read(ref reader);
+
+        Assert.Equal(isRead, reader.Fault is null);
+    }
+
+    [Fact]
+    public void A_workflow_that_has_used_its_last_retry_says_so()
+    {
+        var slot = new RetryingSlot(new RetryShare(1, 1, 1));
+        slot.Grant(2);
+
+        slot.RunAndFail();
+
+        Assert.True(slot.Workflow.Outcome!.IsExhausted);
+    }
+
+    [Fact]
+    public void A_slot_never_gives_back_more_than_its_share()
+    {
+        var retries = new CountedRetries(5, 5, [], []).Take(slot: 0, amount: 2);
+
+        Assert.Equal(
+            (4, 3), (retries.WithoutUnused(0, used: 1).Left, retries.WithoutUnused(0, used: 3).Left));
+    }
 }

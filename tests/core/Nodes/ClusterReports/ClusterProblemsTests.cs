@@ -111,4 +111,14 @@ public sealed class ClusterProblemsTests
 
         Assert.Equal((health, rule, 1.5), (json.Health, json.Rule, json.AgeSeconds));
     }
+
+    [Fact]
+    public void A_leader_that_is_cut_off_excuses_nothing_but_silence()
+    {
+        _small[1] = _small[1] with { Trouble = NodeReport.CutOff };
+
+        var nodes = ClusterSamples.Of(_small).Nodes!.Where(node => node.Datacenter == "dc-a");
+
+        Assert.Equal([NodeReport.CutOff, "up"], nodes.Select(node => node.State));
+    }
 }

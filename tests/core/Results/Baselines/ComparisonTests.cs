@@ -129,6 +129,36 @@ public sealed class ComparisonTests
         Assert.Empty(ComparisonJson.Of(more, more).Notes);
     }
 
+    [Fact]
+    public void Each_of_several_workflows_with_requests_has_rows_of_its_own()
+    {
+        var (run, idle) = (Run(20), Run(20, change: _ => AttemptStats.None).Workflows[0]);
+        run = run with { Workflows = [run.Workflows[0], idle with { Name = "idle" }] };
+
+        Assert.Equal(["w"], ComparisonJson.Of(run, run).Parts.Select(row => row.Workflow).Distinct());
+    }
+
+    [Fact]
+    public void Requests_that_failed_without_a_response_have_an_error_rate_and_no_latency()
+    {
+        var refused =
+            Run(20, change: stats => stats with { Errors = 200, Succeeded = LatencyHistogram.Empty });
+
+        Assert.Equal(
+            [ChangeVerdict.Worse, ChangeVerdict.Unknown],
+            ComparisonJson.Of(Run(20), refused).Differences.Skip(1).Take(2).Select(row => row.Change));
+    }
+
+    [Fact]
+    public void Latencies_of_failed_requests_count_too()
+    {
+        var slow = LatencyHistogram.From([(90_000, 100)]);
+
+        var half = Run(90, change: stats => stats with { Errors = 100, Succeeded = slow, Failed = slow });
+
+        Assert.Equal(ChangeVerdict.Worse, ComparisonJson.Of(Run(20), half).Differences[2].Change);
+    }
+
     private static (string, decimal?, decimal?, ChangeVerdict) RowOf(DifferenceJson row) =>
         (row.Metric, row.A, row.B, row.Change);
 

@@ -184,6 +184,32 @@ public sealed class TrialJobsTests
         Assert.Equal(notes, NextIterations.RepeatedValues(report, spec).Count());
     }
 
+    [Theory]
+    [InlineData(3000, "4s")]
+    [InlineData(3001, "5s")]
+    public void The_advised_warm_up_is_the_iteration_in_whole_seconds(int ms, string warmUp)
+    {
+        var jobs = new TrialJobs(Read(Scenario("'rate': 5", "'think': 1", "'think': 1")), Length);
+
+        Assert.EndsWith($"a warmUp of {warmUp}", jobs.WhyCutShort((_, _) => Duration.FromMilliseconds(ms)));
+    }
+
+    [Fact]
+    public void A_plain_rate_is_counted_in_requests() =>
+        Assert.Equal("requests/s", new TrialJobs(Read(Job("'duration': 9, 'rate': 5")), Length).Unit);
+
+    [Fact]
+    public void The_last_step_of_a_choice_counts_in_the_length_of_an_iteration()
+    {
+        var file = Job("""
+            'duration': '1h', 'rate': 5, 'steps': [{ 'choose': [
+                { 'weight': 1, 'steps': [{ 'url': 'http://h/a', 'think': 1 }] },
+                { 'weight': 1, 'steps': [{ 'url': 'http://h/b', 'think': 20 }] }] }]
+            """);
+
+        Assert.Equal(Duration.FromSeconds(22), StepOf(file, 100).Workflows[0].WarmUp);
+    }
+
     private static JobSpec StepOf(byte[] file, decimal load)
     {
         var jobs = new TrialJobs(Read(file), Length);

@@ -103,6 +103,10 @@ public sealed class TrialResultTests
     public void Exactly_one_dropped_request_in_a_hundred_still_holds() =>
         Assert.Equal(LoadVerdict.Held, (Passed with { Requests = 990, Dropped = 10 }).Verdict);
 
+    [Fact]
+    public void A_threshold_on_drops_without_any_is_no_trouble_of_the_generators() =>
+        Assert.Null(Crossed(ThresholdMetric.Dropped, 0).Trouble);
+
     private static GeneratorLag Lag(long p50, long p95) => new(
         Duration.FromMilliseconds(p50), Duration.FromMilliseconds(p95), Duration.FromSeconds(1),
         Duration.FromSeconds(1));

@@ -95,6 +95,12 @@ public sealed class BaselineChangeTests
         Assert.False(BaselineChange.Fails(BaselineChange.Worst([unknown, ChangeVerdict.Tolerated])));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    public void A_run_in_which_nothing_or_everything_fails_has_no_bursts(int errors) =>
+        Assert.Equal(1, NoiseOf(_ => new(100, errors, 50)).ErrorsInBurst);
+
     private static BaselineChange Change(BaselineNoise noise) => new(noise, 0.1, seconds: 10, comparisons: 5);
 
     private static BaselineNoise NoiseOf(Func<int, RunInterval> interval) =>

@@ -98,6 +98,18 @@ public sealed class ReportJsonTests
         Assert.Equal(users, Assert.Single(series).Users);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Steps_that_ran_again_are_noted(int attempts, bool isNoted)
+    {
+        var report =
+            ReportJson.Of(Job with { Before = new(BeforeAfterState.Completed, "") { Attempts = attempts } });
+
+        Assert.Equal(
+            isNoted, report.Notes.Any(note => note.Contains("needed 2 attempts", StringComparison.Ordinal)));
+    }
+
     private static JobStatus Ended(AttemptStats stats, string fields = "") =>
         EndedJob.Of(ScriptedHost.Read($"{Load}{fields} }}]"), stats);
 }

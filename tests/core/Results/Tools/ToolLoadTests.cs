@@ -175,6 +175,40 @@ public sealed class ToolLoadTests
         Assert.Equal(isNoted, HasNote(new ToolReview(facts, Some, Second * 10).AtEnd(isWhole), "not proven"));
     }
 
+    // Two users were alive for 40 s, and one iteration ended. The load lasts 10 s.
+    [Theory]
+    [InlineData(1, 12, 2)]
+    [InlineData(9, 0, 0)]
+    public void Interrupted_users_share_the_time_that_no_iteration_had(
+        int longest, long stalled, long unfinished)
+    {
+        var facts = new ToolFacts(Users);
+        facts.Users.SeeIteration("task", At(longest), Second * longest);
+        facts.Users.SeeAlive(At(40), 2);
+        facts.Script.AddCut(2);
+
+        facts.Users.SeeInterrupted(2);
+
+        var stats = End(facts);
+        Assert.Equal(
+            (stalled, unfinished),
+            (stats.Waits.Where(one => one.Phase is null).Sum(SecondsOf), stats.Iterations!.Unfinished));
+    }
+
+    [Fact]
+    public void A_request_of_a_rate_that_outlasts_half_of_the_load_is_stuck()
+    {
+        var facts = new ToolFacts(Rate);
+        facts.Users.SeeConstantRate(Second * 10);
+        facts.Users.SeeLoad(At(0));
+        facts.Script.AddRuns(1);
+
+        facts.Users.SeeRequest("a", At(11), Second * 9, isError: true);
+        facts.Users.SeeAlive(At(11), 1);
+
+        Assert.Equal(1, Assert.Single(End(facts).Iterations!.Backlogs).AtEnd);
+    }
+
     private static ToolFacts Sampled(
         ToolPlan plan, int seconds, long alive, long? announced = null, bool hasOwnShape = false)
     {
