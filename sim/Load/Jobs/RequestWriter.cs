@@ -72,6 +72,9 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
             9 => ("text/html", $"<p title=\"{scope.Any()}\">{scope.Any()}</p>"),
             _ => ("text/plain", $"note: {scope.Any()} is \"{scope.Any()}\""),
         };
+        // The type of a body with only constants is found before the run.
+        if (scope.Values.Exists(value => value.Name == "line") && dice.Has("constant body", 6))
+            (type, text) = ("application/json", "{\"any\": ${line}}");
         request["body"] = text;
         var tellsItself = type == "text/plain" || (text[0] is '{' or '<' && type != "text/html");
         if (!tellsItself || dice.OneIn(2)) HeadersOf(request)["Content-Type"] = type;
