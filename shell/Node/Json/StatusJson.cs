@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 
 namespace Hyperscale.Det.Shell.Node.Json;

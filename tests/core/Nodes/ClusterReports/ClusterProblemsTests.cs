@@ -1,6 +1,5 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
 

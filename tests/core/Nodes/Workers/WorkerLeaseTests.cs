@@ -207,9 +207,8 @@ public sealed class WorkerLeaseTests
         bench.Pass(Seconds(1));
         Assert.Empty(bench.Workloads);
 
-        bench.Receive(
-            new Message.HeartbeatAnswered(
-                bench.Sequence, Seconds(10), 1) { Terms = [new(Slot(), Seconds(seconds))] });
+        var answer = new Message.HeartbeatAnswered(bench.Sequence, Seconds(10), 1);
+        bench.Receive(answer with { Terms = [new(Slot(), Seconds(seconds))] });
 
         Assert.Equal(started, bench.Workloads.OfType<NodeEffect.StartWorkload>().Count());
     }

@@ -168,9 +168,9 @@ public sealed class ComparisonTests
         {
             Iterations = all,
             Checks = [new("s", "c", 100 - failedChecks, failedChecks)],
-            Traffic = lengthMs is { } ms
-                ? new(
-                    200, 1, 0, [], []) { Spans = [new(Phase.Run, LatencyHistogram.From([(ms * 1000, 100)]))] }
-                : null,
+            Traffic = new(200, 1, 0, [], [])
+            {
+                Spans = lengthMs is { } ms ? [new(Phase.Run, LatencyHistogram.From([(ms * 1000, 100)]))] : [],
+            },
         });
 }

@@ -137,8 +137,11 @@ public sealed class LostThresholdTests
     public void A_rate_of_checks_is_lost_only_if_the_best_rest_cannot_save_it(
         string condition, long failed, bool isLost)
     {
-        var stats = Stats(
-            50, 0, 0) with { Ran = Duration.FromSeconds(5), Checks = [new("", "c", 50 - failed, failed)] };
+        var stats = Stats(50, 0, 0) with
+        {
+            Ran = Duration.FromSeconds(5),
+            Checks = [new("", "c", 50 - failed, failed)],
+        };
         var status = Running(Open, "maxMs < 100", stats);
         var spec = TestJob.ReadValid($$"""
             { "name": "j", "thresholds": [{ "condition": "{{condition}}", "abort": true }],

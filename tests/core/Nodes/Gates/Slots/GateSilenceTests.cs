@@ -127,8 +127,11 @@ public sealed class GateSilenceTests
     {
         var key =
             _bench.Run(Load with { Workflows = [Load.Workflows[0], Load.Workflows[0] with { Name = "b" }] });
-        var first = new WorkflowProgress(
-            0, WorkflowPhase.Running, "w", AttemptStats.None) { Attempt = 1, Started = _bench.Wall };
+        var first = new WorkflowProgress(0, WorkflowPhase.Running, "w", AttemptStats.None)
+        {
+            Attempt = 1,
+            Started = _bench.Wall,
+        };
         _bench.Pass(Seconds(100));
         _bench.Receive(GateBench.East, new Message.SlotProgressed(
             key, new BootId(1), 1, [first, first with { Workflow = 1 }]));
