@@ -233,9 +233,12 @@ public sealed class ResourceViewTests
     }
 
     [Fact]
-    public void Only_the_workers_that_say_so_count_as_over_budget() => Assert.Equal(
-        1, Merged([ViewOf("a", 1, Worker("v", 1), Worker("w", 1) with { IsOverBudget = true })]).Resources(
-            Noon).OverBudget);
+    public void Only_the_workers_that_say_so_count_as_over_budget()
+    {
+        var view = ViewOf("a", 1, Worker("v", 1), Worker("w", 1) with { IsOverBudget = true });
+
+        Assert.Equal(1, Merged([view]).Resources(Noon).OverBudget);
+    }
 
     private static ManagerLocalView ViewOf(string manager, long version, params WorkerAggregate[] workers) =>
         new(NodeId.Of(manager), new StateVersion(1, version), workers, Duration.Zero);

@@ -75,9 +75,10 @@ public sealed class BacklogTests
         Backlog[] one = [new(default, Second * 8, 1, 2, 3, 4, Second), new(Second, Second, 1, 1, 1, 1, null)];
         Backlog[] late = [new(default, Second * 5, 10, 20, 30, 40, Second * 2)];
 
-        var sum = AttemptStats.Sum(
-            [.. ((Backlog[][])[late, one]).Select(
-                all => AttemptStats.None with { Iterations = new() { Backlogs = all } })]);
+        static AttemptStats With(Backlog[] all) =>
+            AttemptStats.None with { Iterations = new() { Backlogs = all } };
+
+        var sum = AttemptStats.Sum([With(late), With(one)]);
 
         Assert.Equal([new(default, Second * 8, 11, 22, 33, 44, Second), one[1]], sum.Iterations!.Backlogs);
     }
