@@ -103,7 +103,7 @@ public sealed class JournalCodecTests
                 Assert.Equal(read is null, fault.Length > 0);
                 if (read is not null) Assert.NotNull(JournalCodec.Decode(Encode(read), out _));
             },
-            iter: 10_000);
+            iter: 50_000);
     }
 
     // JSON shows the elements of lists, and the text of a record shows the fields of derived types.
