@@ -54,7 +54,7 @@ use_release() {
         mv "$scratch/$1/.artifacts/bin/Hyperscale.Det.Shell/release" "$kept_build"
 }
 
-# Profiling costs the runtime 20 seconds, and then makes a long search a quarter faster.
+# Profiling costs the runtime 20 seconds, and then makes a long search about 15% faster.
 simulate() {
     DOTNET_TieredPGO=1 hyperscale-sim "$@" | tee "$scratch/simulated" && return
     local code=$?
