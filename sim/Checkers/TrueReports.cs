@@ -20,7 +20,6 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak, int Processes)> _used = [];
     private readonly SortedKeys<AttemptKey> _exited = [];
     private readonly SortedMap<NodeId, Queue<(Instant At, ResourceUsage Used)>> _reports = [];
-    private readonly SortedMap<NodeId, (long Sequence, Instant At)> _newest = [];
 
     public override void OnEnded(SimHost host, CrashExtent extent) => _reports.Remove(host.Id);
 
@@ -52,23 +51,11 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
         if (message is Message.AttemptProgressed progressed && !IsDisturbed(progressed.Attempt)
             && !IsStopped(progressed.Attempt))
             JudgeProgress(progressed.Attempt, progressed.Stats);
-        if (message is Message.WorkerHeartbeat { Resources: { } report } heartbeat
-            && IsNewest(host, heartbeat.Sequence) && !IsDisturbed(host, World.Now))
+        if (message is Message.WorkerHeartbeat { Resources: { } report } && !IsDisturbed(host, World.Now))
             Note(host, report);
         if (message is Message.ManagerHeartbeat { IsPrimary: true } beat && to == World.Topology.Gates[0]
             && !IsDisturbed(host, World.Now + (Duration.Zero - Spreading)))
             Judge(host, beat.Resources);
-    }
-
-    /// <summary>A worker that restarts with its clock set back counts its heartbeats from a lower number. Its
-    /// managers take its reports again when the last one has expired.</summary>
-    private bool IsNewest(SimHost worker, long sequence)
-    {
-        if (_newest.TryGetValue(worker.Id, out var last) && sequence < last.Sequence
-            && World.Now - last.At <= ManagerClusterResourceView.Staleness)
-            return false;
-        _newest[worker.Id] = (sequence, World.Now);
-        return true;
     }
 
     private bool IsDisturbed(SimHost host, Instant from) => ExcusesNodes(

@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Decisions.ResourceGuards;
 public sealed partial class ManagerResourceGossip(NodeId self, IReadOnlyList<NodeId> managers, int workersMax)
     : IMachine<GossipInput, GossipEffect, GossipVerdict>
 {
-    private readonly NodeHealthTracker<WorkerResourceReport> _workers =
+    private readonly NodeHealthTracker<GossipInput.WorkerReported> _workers =
         new(ManagerClusterResourceView.Staleness, workersMax);
 
     private readonly ManagerClusterResourceView _view = new();
@@ -53,8 +53,10 @@ public sealed partial class ManagerResourceGossip(NodeId self, IReadOnlyList<Nod
 
     private GossipVerdict OnWorkerReported(GossipInput.WorkerReported reported, Instant now)
     {
-        var (worker, sequence, report) = reported;
-        return _workers.Observe(worker, new StateVersion(0, sequence), report, now) switch
+        var (worker, boot, sequence, _) = reported;
+        // A worker that restarts with its clock set back counts from a lower number.
+        if (_workers.TryGet(worker, now, out var last) && last.Boot != boot) _workers.Forget(worker);
+        return _workers.Observe(worker, new StateVersion(0, sequence), reported, now) switch
         {
             TrackerVerdict.Accepted => GossipVerdict.Accepted,
             TrackerVerdict.Stale or TrackerVerdict.Expired => GossipVerdict.Stale,
@@ -97,7 +99,7 @@ public sealed partial class ManagerResourceGossip(NodeId self, IReadOnlyList<Nod
         _view.Expire(now);
         _version = _version with { Number = _version.Number + 1 };
         var workers = _workers.Fresh(now).Take(ManagerLocalView.WorkersMax)
-            .Select(worker => WorkerAggregate.Of(worker.Node, worker.Version.Number, worker.State));
+            .Select(worker => WorkerAggregate.Of(worker.Node, worker.Version.Number, worker.State.Report));
         _view.Merge(new ManagerLocalView(self, _version, [.. workers], Duration.Zero), now);
     }
 }

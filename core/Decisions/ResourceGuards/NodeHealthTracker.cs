@@ -65,6 +65,8 @@ public sealed partial class NodeHealthTracker<T>(Duration staleness, int nodesMa
             if (IsFresh(known, now)) yield return (node, known.Version, known.State, now - known.At);
     }
 
+    public void Forget(NodeId node) => _known.Remove(node);
+
     /// <summary>Removes expired states and returns their number.</summary>
     public int Expire(Instant now)
     {

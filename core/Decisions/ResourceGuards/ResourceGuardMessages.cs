@@ -78,8 +78,8 @@ public abstract record GossipInput
     public sealed record Started(BootId Boot, ulong Seed) : GossipInput;
 
     /// <param name="Sequence">The number of the worker's heartbeat.</param>
-    public sealed record WorkerReported(NodeId Worker, long Sequence, WorkerResourceReport Report)
-        : GossipInput;
+    public sealed record WorkerReported(
+        NodeId Worker, BootId Boot, long Sequence, WorkerResourceReport Report) : GossipInput;
 
     public sealed record Gossiped(NodeId From, IReadOnlyList<ManagerLocalView> Views) : GossipInput;
 

@@ -22,7 +22,7 @@ internal sealed partial class DatacenterResources(NodeId self, IReadOnlyList<Nod
     public void OnHeartbeat(NodeId worker, Message.WorkerHeartbeat heartbeat, Instant now)
     {
         if (heartbeat.Resources is { } report)
-            Step(new GossipInput.WorkerReported(worker, heartbeat.Sequence, report), now);
+            Step(new GossipInput.WorkerReported(worker, heartbeat.Boot, heartbeat.Sequence, report), now);
     }
 
     public NodeVerdict OnGossiped(NodeId from, Message.ResourcesGossiped gossiped, Instant now) =>

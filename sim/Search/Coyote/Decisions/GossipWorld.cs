@@ -108,7 +108,7 @@ internal sealed class GossipWorld : LedgerWorld
     private void Report()
     {
         var report = new WorkerResourceReport(1, new ResourceUsage(CpuPercent, 0, 0, 0), 0, null);
-        Step(0, new GossipInput.WorkerReported(Worker, ++_heartbeats, report));
+        Step(0, new GossipInput.WorkerReported(Worker, new BootId(1), ++_heartbeats, report));
     }
 
     private void Step(int manager, GossipInput input)

@@ -24,8 +24,17 @@ public sealed class GossipVerdictTests
         Assert.Equal(GossipVerdict.Overloaded, Report("worker-2", sequence: 1));
     }
 
-    private GossipVerdict Report(string worker, long sequence) => _gossip.Step(
-        new GossipInput.WorkerReported(NodeId.Of(worker), sequence, new(1, default, 0, null)),
+    [Fact]
+    public void A_worker_that_restarts_with_its_clock_set_back_is_heard_at_once()
+    {
+        Report("worker-1", sequence: 9);
+
+        Assert.Equal(GossipVerdict.Accepted, Report("worker-1", sequence: 2, boot: 2));
+        Assert.Equal(GossipVerdict.Stale, Report("worker-1", sequence: 1, boot: 2));
+    }
+
+    private GossipVerdict Report(string worker, long sequence, ulong boot = 1) => _gossip.Step(
+        new GossipInput.WorkerReported(NodeId.Of(worker), new BootId(boot), sequence, new(1, default, 0, null)),
         Instant.Zero,
         new Outbox<GossipEffect>());
 }

@@ -5,6 +5,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Tests.Core.Results.Reports;
 
 namespace Hyperscale.Det.Tests.Core.Results.Baselines;
 
@@ -47,11 +48,7 @@ internal static class SteadyRun
                     20, 0, 0, 1000, LatencyHistogram.From([(milliseconds * 1000, 20)]))))
                 .Aggregate((all, next) => all.Merge(next)),
         };
-        var attempt =
-            new AttemptOutcome(AttemptState.Completed, "", 0, change?.Invoke(stats) ?? stats, default);
-        var outcome = new SlotOutcome(SlotState.Completed, "", [new WorkflowResult(0, 1, "worker", attempt)]);
-        var slot = new SlotStatus(0, datacenter, SlotPhase.Reported, "", outcome, []);
-        return ReportJson.Of(
-            new JobStatus(default, Job(Steady), JobState.Completed, "", 1, default, null, [slot]));
+        var job = EndedJob.Of(Job(Steady), change?.Invoke(stats) ?? stats);
+        return ReportJson.Of(job with { Slots = [job.Slots[0] with { Datacenter = datacenter }] });
     }
 }
