@@ -31,12 +31,14 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
             _ => null,
         };
         if (job is not { IsTerminal: true } || !_judged.Add(job.Id)) return;
+        // An older client reports as its release did: without the datacenters that best effort left out.
+        var countsLeftOut = job.State == JobState.Completed && (job.JudgesByCounts || !host.IsOtherBuild);
         var truth = default(Sum);
         foreach (var slot in job.Slots)
         {
             if (slot.Outcome is { } outcome)
                 truth = truth.With(Judge(job, slot.Slot, slot.Datacenter, outcome));
-            else if (job.State == JobState.Completed) truth = truth.With(JudgeLeftOut(job, slot));
+            else if (countsLeftOut) truth = truth.With(JudgeLeftOut(job, slot));
         }
 
         IsWhole(job);
