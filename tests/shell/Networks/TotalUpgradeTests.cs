@@ -10,7 +10,7 @@ public sealed class TotalUpgradeTests(ITestOutputHelper output)
 {
     private const string Each = """
         { "name": "each", "datacenters": { "count": 3 },
-          "workflows": [ { "name": "get", "kind": "http", "rate": 10, "duration": "85s",
+          "workflows": [ { "name": "get", "kind": "http", "rate": 10, "duration": "130s",
             "http": { "url": "${TARGET}/each" } } ] }
         """;
 
@@ -41,6 +41,8 @@ public sealed class TotalUpgradeTests(ITestOutputHelper output)
 
         var total = await cluster.SubmitAsync(Total);
         await WatchAsync(cluster, total);
+        // A command may take only a minute.
+        await WaitFor.TrueAsync(() => log.Count > 1000 + (100 * 30));
         var result = await WatchAsync(cluster, each);
         // The oldest workers hand nothing over, so their last second can be unknown.
         var unknownMax = result.Contains("at least", StringComparison.Ordinal) ? 30 : 0;
