@@ -117,7 +117,7 @@ public sealed class TrialJobs
     /// <param name="latencyOf">The usual latency by workflow and step, as the trial has measured it.</param>
     public string? WhyCutShort(Func<string, string, Duration> latencyOf)
     {
-        foreach (var workflow in _workflows.Where(one => IsScaled(one) && one.Scenario?.Steps.Count > 1))
+        foreach (var workflow in _workflows.Where(one => one.Scenario?.Steps.Count > 1))
         {
             var run = IterationLength.Of(workflow, step => latencyOf(workflow.Name, step.Name));
             var late = run - WarmUpOf(workflow)!.Value;

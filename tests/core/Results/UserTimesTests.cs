@@ -65,5 +65,10 @@ public sealed class UserTimesTests
             Assert.Equal(new UnsentLoad(all, WithoutRows: lost), times.At(At(now)));
         });
 
+    [Fact]
+    public void Each_cause_of_unsent_load_is_added_to_the_same_cause() => Assert.Equal(
+        new UnsentLoad(11, 22, 33, 44, 55, 66, 77, 88, 99),
+        UnsentLoad.Merge(new(1, 2, 3, 4, 5, 6, 7, 8, 9), new(10, 20, 30, 40, 50, 60, 70, 80, 90)));
+
     private static Instant At(int milliseconds) => Instant.Zero + Duration.FromMilliseconds(milliseconds);
 }

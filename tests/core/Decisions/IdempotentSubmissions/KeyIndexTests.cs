@@ -58,6 +58,18 @@ public sealed class KeyIndexTests
         Assert.Contains("a is there twice", reader.Fault, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_expiry_is_due_exactly_when_it_would_remove_something(bool isRejected)
+    {
+        End(KeyGens.Opaque("order-1"), isRejected, entriesMax: 9);
+        var retention = new KeyRetention(Hour * 2, Hour, 9);
+
+        for (var stamp = new WallTime(1000); _index.EndedCount + _index.TombstoneCount > 0; stamp += Hour / 2)
+            Assert.Equal(_index.IsExpiryDue(retention, stamp), _index.Expire(retention, stamp));
+    }
+
     private void End(IdempotencyKey key, bool isRejected, int entriesMax)
     {
         var (job, stamp) = (new JobId(0, ++_second), new WallTime(_second * 1000));

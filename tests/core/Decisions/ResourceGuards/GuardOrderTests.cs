@@ -47,5 +47,37 @@ public sealed class GuardOrderTests
         Assert.Equal(GuardLevel.Kill, _bench.Guard.LevelOf(GuardDimension.Cpu));
     }
 
+    [Fact]
+    public void The_first_sample_tells_the_peak_of_memory()
+    {
+        Assert.Null(_bench.Guard.PeakMemoryBytes);
+
+        _bench.Look(memory: 0.5);
+
+        Assert.Equal(GuardBench.Limits.MemoryBytes / 2, _bench.Guard.PeakMemoryBytes);
+    }
+
+    [Fact]
+    public void A_workload_a_little_above_its_budget_keeps_most_of_its_time()
+    {
+        while (Orders() == 0) _bench.Look(cpu: 1.25);
+
+        Assert.InRange(LastOrder.RunPermille, 750, 770);
+    }
+
+    [Fact]
+    public void The_quota_still_rises_when_a_workload_may_run_all_the_time()
+    {
+        while (Orders() == 0) _bench.Look(cpu: 0.92);
+        var first = LastOrder;
+
+        _bench.Look(cpu: 0.9);
+
+        Assert.Equal((1000, 1000), (first.RunPermille, LastOrder.RunPermille));
+        Assert.True(LastOrder.CpuPercent > first.CpuPercent);
+    }
+
+    private ThrottleOrder LastOrder => _bench.History.OfType<GuardEffect.Throttle>().Last().Order;
+
     private int Orders() => _bench.History.Count(effect => effect is GuardEffect.Throttle);
 }

@@ -74,4 +74,45 @@ public sealed class BestEffortManagerTests
 
         Assert.Equal(now + (Second * 10), _machine.EndOf(Job, now));
     }
+
+    [Theory]
+    [InlineData(20, 30)]
+    [InlineData(31, 31)]
+    [InlineData(300, 300)]
+    [InlineData(301, 30)]
+    public void A_cancelled_job_with_after_steps_waits_up_to_five_minutes_for_its_load(int load, int waits)
+    {
+        var job = Waiting with { IsCancelling = true, LoadLeft = Second * load };
+
+        _machine.Step(new DeadlineInput.Changed(job), Instant.Zero, new());
+
+        Assert.Equal(Instant.Zero + (Second * waits), _machine.EndOf(Job, Instant.Zero));
+    }
+
+    [Fact]
+    public void A_jump_of_the_wall_clock_does_not_shorten_the_wait_for_cores()
+    {
+        _machine.Step(new DeadlineInput.Changed(Waiting), Instant.Zero, new());
+
+        _machine.Step(new DeadlineInput.Changed(Waiting with { Waited = Second * 500 }), Instant.Zero, new());
+
+        Assert.Equal(Instant.Zero + Waiting.MaxWait, _machine.EndOf(Job, Instant.Zero));
+    }
+
+    [Fact]
+    public void No_clock_runs_while_a_restored_job_is_held()
+    {
+        var job = Waiting with { IsRestored = true, Slots = [new(1, Age: Second, Ran: null)] };
+        var resumed = Instant.Zero + (Second * 900);
+        _machine.Step(new DeadlineInput.Changed(job with { Activity = JobActivity.Paused }), default, new());
+        _machine.Step(new DeadlineInput.SlotHeard(new(Job, 0, 1), new(false, true)), default, new());
+
+        _machine.Step(new DeadlineInput.Changed(job), resumed, new());
+
+        Assert.Equal(resumed + job.Term, _machine.EndOf(Job, resumed));
+    }
+
+    private static JobTimes Waiting => new(
+        Job, JobActivity.Load, MaxWait: Second * 600, default, Waited: default, Term: Second * 60, null,
+        [new(1, Age: null, Ran: null)]);
 }

@@ -43,7 +43,7 @@ internal sealed class MemoryFiles
         bytes.AddRange(write.Piece.Span);
         if (bytes.Count < write.File.Bytes) return null;
         _partial.Remove(write.File);
-        if (IdOf([.. bytes]) != write.File) return new FileInput.Lost(write.File, "its content is wrong");
+        if (!write.File.Matches([.. bytes])) return new FileInput.Lost(write.File, "its content is wrong");
         Kept[write.File] = [.. bytes];
         return new FileInput.Stored(write.File);
     }

@@ -178,6 +178,33 @@ public sealed class GateArchiveTests
         Assert.NotEqual(0, _bench.Snapshots);
     }
 
+    [Fact]
+    public void A_job_leaves_the_memory_of_all_gates_soon_after_its_end()
+    {
+        var trio = new GateTrio(GateConfig.Default with { Archive = Each });
+        var leader = trio.PrimaryOf(0);
+        trio.Ask(leader, new ClientRequest.SubmitJob(Specs.Job()));
+        trio.Pass(Duration.FromSeconds(5));
+        var slot = trio.Told.Select(told => told.Message).OfType<Message.StartSlot>().First().Slot;
+
+        trio.Tell(leader, new Message.SlotFinished(slot, Specs.Outcome()));
+        trio.Pass(Duration.FromSeconds(2));
+
+        Assert.All(GateTrio.Gates, gate => Assert.NotNull(trio.LedgerOf(gate).FileOf(slot.Job)));
+        Assert.DoesNotContain(trio.Events, told => told.Event is TelemetryEvent.ArchiveIncomplete);
+    }
+
+    [Fact]
+    public void A_copy_with_an_entry_that_this_release_cannot_read_names_no_files()
+    {
+        var copies = new LedgerCopies();
+        Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(one => one.Payload)));
+
+        copies.Append(0, new byte[] { 255 });
+
+        Assert.Null(CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+    }
+
     private static GateBench BenchWith(ArchiveConfig archive) => new(
         GateBench.OneGate,
         GateBench.WithoutRetries with { Archive = archive, EndedJobsMax = 1, LiveJobsMax = 2 });

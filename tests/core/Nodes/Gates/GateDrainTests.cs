@@ -103,6 +103,21 @@ public sealed class GateDrainTests
         Assert.Single(bench.History, effect => effect is NodeEffect.AllowStop);
     }
 
+    [Fact]
+    public void A_watch_is_answered_when_its_gate_gives_up_the_lead()
+    {
+        var submitted = _trio.Ask(GateTrio.Gates[0], new ClientRequest.SubmitJob(Specs.Job()));
+        var job = Assert.IsType<ClientResponse.Accepted>(_trio.ReplyTo(submitted)).Job;
+        var gate = _trio.PrimaryOf(job.Group);
+        var seen = (ClientResponse.Status)_trio.ReplyTo(_trio.Ask(gate, new ClientRequest.GetJob(job)));
+        var watch = _trio.Ask(gate, new ClientRequest.WatchJob(job, seen.Job.Revision));
+
+        Order(gate, gate, isDraining: true);
+        _trio.Pass(Soon);
+
+        Assert.IsType<ClientResponse.Status>(_trio.ReplyTo(watch));
+    }
+
     private void Order(NodeId asked, NodeId node, bool isDraining) => _trio.Ask(
         asked, new ClientRequest.GetCluster(LocalOnly: false) { Drain = new DrainOrder(node, isDraining) });
 

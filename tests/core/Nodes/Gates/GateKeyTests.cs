@@ -308,6 +308,16 @@ public sealed class GateKeyTests
         Assert.All(replies, reply => Assert.IsType<ClientResponse.OutcomeUnknown>(reply.Response));
     }
 
+    [Fact]
+    public void A_job_is_withdrawn_at_once_when_its_only_datacenter_refuses_it()
+    {
+        Submit(1, Specs.Job(only: ["east"]));
+
+        var answer = Only<ClientResponse.Unavailable>(Refuse(GateBench.East));
+
+        Assert.Contains("every datacenter refused the job", answer.Reason, StringComparison.Ordinal);
+    }
+
     private SlotKey Slot => new(Job, 0, _bench.Job(Job).Slots[0].Epoch);
 
     private static ClientResponse.Accepted Accepted(bool wasDuplicate) =>

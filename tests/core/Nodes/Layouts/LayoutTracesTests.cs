@@ -1,6 +1,7 @@
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Layouts;
 
@@ -82,6 +83,23 @@ public sealed class LayoutTracesTests
         disks.Run(Of(1), [First]);
 
         Assert.True(disks.TracesOf(First)!.HasEntries);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(5, 3)]
+    public void A_group_has_no_more_copies_than_gates_or_replicas(int gates, int copies) =>
+        Assert.Equal(copies, Of(gates).CopiesOf(First));
+
+    [Fact]
+    public void A_copy_that_has_lost_its_highest_group_is_not_enough()
+    {
+        var (copies, ledgers) = CopyOfFirst(Of(1, groups: 3));
+        var writer = new FieldWriter();
+        GroupRecord.Write(writer, new GroupRecord(3, new VsrRecord.DiskLost(1, 1)));
+        Assert.True(ledgers.TryAdd(default, [writer.ToArray()]));
+
+        Assert.Matches("^no copy has ledger group 3", copies.Refusal(Of(1, groups: 4), ledgers));
     }
 
     private static (LayoutCopies, LedgerCopies) CopyOfFirst(Topology topology)

@@ -168,6 +168,17 @@ public sealed class ManagerResumeTests
         Assert.Equal(Seconds(29), lost.Unknown);
     }
 
+    [Fact]
+    public void The_gap_of_a_lost_attempt_is_its_time_less_the_load_that_it_has_made()
+    {
+        Run(Rate, Counter);
+
+        // It has reported 20 seconds of load, and is given up sooner than that.
+        Lose();
+
+        Assert.Equal(Duration.Zero, _bench.Node.Ledger.Find(First.Slot)!.Workflows[0].Earlier.Single().Gap);
+    }
+
     private string StopLoad() => LoadStop.RestIn(_bench
         .When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(_bench.Node.Id)))
         .OfType<NodeEffect.Reply>().Single().Response);

@@ -248,6 +248,19 @@ public sealed class ManagerWorkerTests
         Assert.True(_bench.SentTo<Message.SlotProgressed>(Gate)[1].Revision > progress.Revision);
     }
 
+    [Fact]
+    public void A_smaller_worker_is_registered_although_its_last_life_was_about_to_get_work()
+    {
+        _bench.Run(Job(cores: 4));
+        _bench.SetDisk(isFast: false);
+        _bench.Join(Worker1, cores: 4);
+        _bench.Pass(Seconds(3), Worker1);
+
+        _bench.Join(Worker1, cores: 3, boot: 2);
+
+        Assert.Equal(NodeVerdict.Accepted, _bench.Verdict);
+    }
+
     private NodeVerdict Beat(NodeId worker, ulong boot, long sequence) =>
         _bench.Receive(worker, new Message.WorkerHeartbeat(new BootId(boot), sequence, 1, []));
 }

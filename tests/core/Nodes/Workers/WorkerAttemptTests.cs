@@ -356,6 +356,16 @@ public sealed class WorkerAttemptTests
         Assert.Empty(_bench.Workloads);
     }
 
+    [Fact]
+    public void A_workflow_that_had_completed_before_its_move_ends_without_a_process()
+    {
+        _bench.Start(Attempt(), Workflow() with { IsDone = true });
+
+        Assert.Empty(_bench.Workloads);
+        Assert.Equal(
+            AttemptState.Completed, _bench.Sent.OfType<Message.AttemptFinished>().Single().Outcome.State);
+    }
+
     private void Refused(string reason, Func<NodeVerdict> start)
     {
         var workloads = _bench.Workloads.Count();

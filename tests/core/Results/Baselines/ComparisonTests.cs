@@ -159,6 +159,15 @@ public sealed class ComparisonTests
         Assert.Equal(ChangeVerdict.Worse, ComparisonJson.Of(Run(20), half).Differences[2].Change);
     }
 
+    [Fact]
+    public void The_note_on_other_datacenters_names_the_baseline_first() => Assert.Matches(
+        "ran in dc-a and job .* in dc-b", ComparisonJson.Of(Run(20), Run(90, datacenter: "dc-b")).Notes[0]);
+
+    [Fact]
+    public void Requests_stay_the_work_if_an_iteration_needs_exactly_a_twentieth_more() => Assert.Equal(
+        "requests/s",
+        ComparisonJson.Of(WithIterations(new(105)), WithIterations(new(100))).Differences[0].Metric);
+
     private static (string, decimal?, decimal?, ChangeVerdict) RowOf(DifferenceJson row) =>
         (row.Metric, row.A, row.B, row.Change);
 

@@ -210,6 +210,17 @@ public sealed class TrialJobsTests
         Assert.Equal(Duration.FromSeconds(22), StepOf(file, 100).Workflows[0].WarmUp);
     }
 
+    [Fact]
+    public void A_note_says_that_an_older_worker_repeats_the_rows_of_a_file()
+    {
+        var job = ScriptedHost.Read(
+            """ "vus": 1, "duration": 1, "steps": [{ "url": "http://h/${rows.a}" }] """,
+            """ "data": { "rows": { "file": "a.csv" } }, """);
+        var report = ReportJson.Of(EndedJob.Of(job, AttemptStats.None with { Requests = 1 }));
+
+        Assert.Contains("sends the same values", Assert.Single(NextIterations.RepeatedValues(report, job)));
+    }
+
     private static JobSpec StepOf(byte[] file, decimal load)
     {
         var jobs = new TrialJobs(Read(file), Length);

@@ -159,6 +159,48 @@ public sealed class LoadBalanceTests
         Assert.Contains("in the completed datacenters", missing[0].Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("0.9", JobConclusion.Inconclusive)]
+    [InlineData("0.6", JobConclusion.Passed)]
+    public void Polls_do_not_dilute_failed_checks(string rate, JobConclusion conclusion)
+    {
+        var load = Polling.Replace("'until'", "'check': { 'x': { 'status': 200 } }, 'until'");
+        var stats = GaveUp() with { Checks = [new("a", "x", 4020, 40)] };
+
+        Assert.Equal(conclusion, JobReport.Of(Job(load, $"'checkRate > {rate}'", Result(stats))).Conclusion);
+    }
+
+    [Fact]
+    public void A_stored_job_lacks_the_requests_that_its_errors_have_skipped()
+    {
+        var stats = GaveUp() with { Requests = 160 };
+        stats = stats with { Steps = [stats.Steps[0] with { Requests = 100, Held = null }, stats.Steps[1]] };
+        var job = Job(TwoSteps, "'p95Ms < 9'", Result(stats));
+
+        var report = JobReport.Of(job with { NeedsProof = false, JudgesByCounts = false });
+
+        Assert.StartsWith("20% ", Assert.Single(report.Missing).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(74, true)]
+    [InlineData(75, false)]
+    public void Iterations_that_the_end_cuts_off_get_a_note_if_a_quarter_lack_a_step(long last, bool hasNote)
+    {
+        var (none, note) = (LatencyHistogram.Empty, new NoteCount(NoteCount.CutRun, 100));
+        var stats = Sent(100 + last) with
+        {
+            Steps = [new("a", 100, 0, 0, none, none), new("b", last, 0, 0, none, none)],
+            Notes = [note],
+        };
+
+        var notes = JobReport.Of(Job(TwoSteps, "", Result(stats))).Notes;
+
+        Assert.Equal(hasNote, notes.Contains($"workflow 'w': {note.Sentence}"));
+    }
+
+    private static string TwoSteps => Polling.Replace(", 'until': '${vu} == 7'", "");
+
     private static AttemptStats GaveUp() => Sent(4120) with
     {
         Errors = 40,

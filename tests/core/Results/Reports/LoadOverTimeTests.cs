@@ -113,6 +113,22 @@ public sealed class LoadOverTimeTests
         Assert.Equal([10, 20, 10], report.Workflows[0].SentLoad!.Planned);
     }
 
+    [Fact]
+    public void A_stage_has_only_the_seconds_that_are_surely_within_it()
+    {
+        var job = ScriptedHost.Read($$"""
+            "stages": [{ "duration": 4, "rate": 9 }, { "duration": 3, "rate": 9 },
+                       { "duration": 2, "rate": 0 }], {{Request}}
+            """);
+        var timeline = Enumerable.Range(0, 9)
+            .Select(second => Timeline.Of(second, TimelineInterval.None with { Runs = 1 << second }))
+            .Aggregate((all, next) => all.Merge(next));
+
+        Assert.Equal(
+            [(1, 3, 0b1110), (2, 2, 0b110_0000)],
+            StageStats.Of(job.Workflows[0], timeline).Select(one => (one.Number, one.Seconds, one.Sum.Runs)));
+    }
+
     private static JobStatus Ended(string workflow, AttemptStats stats, string job = "") =>
         EndedJob.Of(ScriptedHost.Read(workflow, job), stats);
 }

@@ -28,4 +28,15 @@ public sealed class SharesTests
         Assert.Equal([isUnreported, false], ShareJson.In(status)!.Select(share => share.IsUnreported));
         Assert.Equal(isUnreported, JobReport.Of(status).Notes.Contains(note));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_datacenter_is_unreported_only_if_the_job_may_have_started(bool isUnheard)
+    {
+        var slot = new SlotStatus(0, "east", SlotPhase.Reported, "", null, []) { IsUnheard = isUnheard };
+        var status = new JobStatus(default, Specs.Job(), JobState.Failed, "", 0, default, null, [slot]);
+
+        Assert.Equal(isUnheard, status.IsUnreported(slot));
+    }
 }

@@ -209,6 +209,18 @@ public sealed class ToolLoadTests
         Assert.Equal(1, Assert.Single(End(facts).Iterations!.Backlogs).AtEnd);
     }
 
+    [Fact]
+    public void A_negative_count_of_a_tool_takes_no_failure_away()
+    {
+        var facts = new ToolFacts(Users);
+        facts.Script.AddRuns(9, "buy");
+        facts.Script.Add("an error", 3, "buy");
+
+        facts.Script.Add("an error", -2, "buy");
+
+        Assert.Equal(3, End(facts).Iterations!.Scenarios.Single().Failed);
+    }
+
     private static ToolFacts Sampled(
         ToolPlan plan, int seconds, long alive, long? announced = null, bool hasOwnShape = false)
     {

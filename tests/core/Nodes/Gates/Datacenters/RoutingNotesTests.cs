@@ -107,6 +107,18 @@ public sealed class RoutingNotesTests
                 NotesOf(learned).All(withUnused: false).Any(note => note.Ad == DecisionNote.Learning));
         });
 
+    [Theory]
+    [InlineData(DetourReason.Uncompared, "to compare latencies")]
+    [InlineData(DetourReason.Predicted, "whose workers are busier")]
+    public void A_detour_says_why(DetourReason why, string text)
+    {
+        var decision = Route(_latencies, Request(), [Dc("b", 10)]) with { Detours = [new("a", "b", why)] };
+
+        Assert.Equal(
+            $"slo: the job goes to b in place of a, {text} (AD-42)",
+            Assert.Single(NotesOf(decision).All(withUnused: true)).ToLine());
+    }
+
     private static RoutingNotes NotesOf(RoutingDecision decision) => new(decision, [.. decision.Primaries]);
 
     private static RoutingDecision Route(

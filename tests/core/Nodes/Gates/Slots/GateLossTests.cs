@@ -6,6 +6,8 @@ using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Slots;
@@ -109,6 +111,30 @@ public sealed class GateLossTests
         ReceiveAsBytes(stopped with { Cause = CancelCause.NoGate });
 
         Assert.Equal(moves, Status.Slots[^1].Moved is not null);
+    }
+
+    [Fact]
+    public void The_report_names_a_move_and_keeps_the_share_of_the_lost_datacenter()
+    {
+        _bench.Pass(Duration.FromSeconds(40));
+
+        Assert.Contains("east was lost, and west took its part over", JobReport.Of(Status).Notes);
+        Assert.False(ShareJson.Of(Status, Status.Slots[0])!.IsUnreported);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("exit code 3", false)]
+    public void An_older_manager_tells_by_an_empty_reason_that_a_workflow_has_completed(
+        string reason, bool isDone)
+    {
+        var ended = new WorkflowProgress(0, WorkflowPhase.Ended, "w", Reported) { Attempt = 1 };
+        var told = new Message.SlotProgressed(_key, new BootId(1), 2, [ended with { Reason = reason }]);
+        _bench.Receive(GateBench.East, told);
+
+        _bench.Pass(Duration.FromSeconds(40));
+
+        Assert.Equal(isDone, Status.Slots[^1].Moved?.Workflows[0].IsDone == true);
     }
 
     private void ReceiveAsBytes(SlotOutcome outcome)

@@ -76,6 +76,8 @@ public sealed class JobCommandCodecTests
         var created = Assert.IsType<JobCommand.JobCreated>(JobCommandCodec.Decode(writer.ToArray(), out _));
 
         Assert.Equal((terms, share), (created.Terms, created.EvenShare));
+        var again = JobCommandCodec.Decode(JobCommandCodec.Encode(created), out _);
+        Assert.Equal(share, Assert.IsType<JobCommand.JobCreated>(again).EvenShare);
     }
 
     [Fact]
