@@ -1,5 +1,6 @@
 name: named
 thresholds:
+  - errorRate < 0.2 # The server refuses some requests on purpose.
   - { condition: errorRate <= 0, step: "checkout::pay" }
   - { condition: checkRate >= 0.75, check: found }
   - { condition: sum >= 40, metric: orders }

@@ -1,5 +1,6 @@
 name: websocket
 thresholds:
+  - errorRate < 0.2 # The server refuses some requests on purpose.
   - { condition: errorRate <= 0, step: "WS /rooms/:id" }
   - { condition: sum >= 40, metric: ws_msgs_received }
 workflows:
