@@ -37,6 +37,9 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
 
     public bool IsHeld { get; private set; }
 
+    /// <summary>Whether a manager has answered this boot.</summary>
+    public bool WasAnswered => Until.Nanoseconds != long.MinValue;
+
     public bool MissesAnswers => !IsHeld && _heartbeats.Count > UnansweredMax;
 
     public Instant NextDeadline => Instant.Sooner(HeartbeatAt, IsHeld ? Until : Instant.Never);

@@ -247,6 +247,8 @@ public sealed partial class WorkerNode : INode, IServingNode
                 : NodeVerdict.Duplicate;
         }
 
+        // An earlier boot may have run it. The manager ends it as lost when it hears of this boot.
+        if (!_lease.WasAnswered) return NodeVerdict.Unknown;
         if (_running.Count + _finished.Count >= KnownMax) return NodeVerdict.Overloaded;
         // If the start arrives later, this outcome keeps the attempt from running.
         var outcome = new AttemptOutcome(

@@ -366,6 +366,16 @@ public sealed class WorkerAttemptTests
             AttemptState.Completed, _bench.Sent.OfType<Message.AttemptFinished>().Single().Outcome.State);
     }
 
+    [Fact]
+    public void A_restarted_worker_does_not_claim_that_a_cancelled_attempt_made_no_load()
+    {
+        var bench = new WorkerBench(hasLease: false);
+
+        bench.When(new NodeInput.Received(Dispatch.Manager, new Message.StopAttempt(Attempt(), 1, "cancel")));
+
+        Assert.Empty(bench.Sent);
+    }
+
     private void Refused(string reason, Func<NodeVerdict> start)
     {
         var workloads = _bench.Workloads.Count();
