@@ -85,7 +85,10 @@ internal static class LastNumbers
 
             var time = Duration.Longer(
                 Duration.Shorter(all.Ran - (before?.Ran ?? default), last.Ran), default);
-            last = last with { Dropped = last.Dropped - drops, Ran = last.Ran - time };
+            // A datacenter that was only cut off has sent most of its load, and keeps the time of that.
+            var sent = Math.Clamp(all.Requests - (before?.Requests ?? 0), 0, last.Requests);
+            var idle = new Duration((long)((Int128)time.Nanoseconds * drops / (drops + sent)));
+            last = last with { Dropped = last.Dropped - drops, Ran = last.Ran - idle };
             return result with { Outcome = result.Outcome with { Stats = last } };
         }
     }

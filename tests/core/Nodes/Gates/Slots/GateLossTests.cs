@@ -63,18 +63,21 @@ public sealed class GateLossTests
         Assert.Equal(slow.Ran, Status.Slots[^1].Moved!.Workflows[0].Start.Place);
     }
 
-    [Fact]
-    public void What_a_frozen_datacenter_drops_after_its_last_report_does_not_count()
+    [Theory]
+    [InlineData(48, 5_000)]
+    [InlineData(50, 5_200)]
+    [InlineData(397, 39_900)]
+    public void Late_numbers_lose_their_drops_and_the_time_of_those(long requests, long ranMs)
     {
         _bench.Pass(Duration.FromSeconds(40));
-        var woken = Reported with { Requests = 50, Dropped = 350, Ran = Duration.FromSeconds(40) };
+        var woken = Reported with { Requests = requests, Dropped = 400 - requests, Ran = Reported.Ran * 8 };
         var outcome = new AttemptOutcome(AttemptState.Lost, "lease expired", null, woken, default);
         var late = new SlotOutcome(SlotState.Failed, "lost", [new WorkflowResult(0, 1, "w", outcome)]);
 
         _bench.Receive(GateBench.East, new Message.SlotFinished(_key, late));
 
         var kept = Status.Slots[0].Outcome!.Workflows[0].Stats;
-        Assert.Equal((50, 2, Reported.Ran), (kept.Requests, kept.Dropped, kept.Ran));
+        Assert.Equal((requests, 2, ranMs), (kept.Requests, kept.Dropped, kept.Ran.Milliseconds));
     }
 
     [Theory]
