@@ -1,6 +1,8 @@
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -58,13 +60,23 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         if (!_states.TryGetValue(key, out var states)) _states.Add(key, states = []);
         var hash = default(Fingerprint);
         var state = node.StateOf(replica.Group);
-        hash.Add(state.Span);
+        if (node is GateNode && World.Plan.Build is not null) AddLedger(replica.Group, state.Span, ref hash);
+        else hash.Add(state.Span);
         if (World.Faults.Hits.All.Count == 0)
             _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
         if (states.TryAdd(op, new Seen(hash.Value, host.Id))) return;
         Require(states[op].Hash == hash.Value,
             $"{host.Id} and {states[op].By} have applied op {op} of group {replica.Group} "
             + $"and have different states");
+    }
+
+    /// <summary>Leaves out the rows for lists of archived jobs. Those that an older release has stored lack
+    /// newer fields, and no entry reads them.</summary>
+    private void AddLedger(int group, ReadOnlySpan<byte> state, ref Fingerprint hash)
+    {
+        var ledger = new JobLedger(int.MaxValue, long.MaxValue);
+        Require(ledger.TryRestore(group, state, out var fault), $"group {group} cannot be read: {fault}");
+        ledger.AddTo(ref hash);
     }
 
     /// <summary>Two replicas of a group with different applied ops; null if there are none.</summary>
