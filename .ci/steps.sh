@@ -69,8 +69,10 @@ keep_replays() {
     while IFS= read -r line; do
         read -ra words <<<"$line"
         if [ "${words[1]}" = replay ]; then
-            hyperscale-sim shrink "${words[@]:2}" --within 20 --out "$kept/${words[5]}-${words[3]}.json" \
-                </dev/null >/dev/null || echo "seed ${words[3]} has left no plan" >&2
+            file=$kept/${words[5]}-${words[3]}.json
+            # Its exit code is that of the failure.
+            hyperscale-sim shrink "${words[@]:2}" --within 20 --out "$file" </dev/null >/dev/null
+            [ -s "$file" ] || echo "seed ${words[3]} has left no plan" >&2
         else
             file=$(sed "s/.* --replay ['\"]\?//; s/\.schedule.*/.schedule/" <<<"$line")
             cp "$file" $kept

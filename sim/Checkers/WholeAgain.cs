@@ -55,6 +55,8 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
             // With more faults, load-goes-on judges the time.
             if (Excuses(job.Id, !TotalPlans.HasOneLoss(World.Plan) && Excuse(Probe.ExcusedByFault))) continue;
 
+            // A shrunk plan can lack the loss.
+            if (World.Plan.Faults.Count == 0) continue;
             var loss = Instant.Zero + World.Plan.Faults[0].At;
             if (job.Ended is not { State: not JobState.Cancelled } ended) continue;
             // A short outage costs the retries of workers, and they can use up a budget.

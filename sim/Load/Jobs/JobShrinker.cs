@@ -45,7 +45,7 @@ internal static class JobShrinker
     private static bool LacksPlaceholders(JsonNode job) =>
         job["variables"] is not JsonObject { Count: > 0 } && job["data"] is not JsonObject { Count: > 0 }
         && (job["workflows"]?.AsArray() ?? []).Any(workflow =>
-            workflow!["steps"] is null && workflow["http"]!["headers"]![JobHeaders.User] is not null);
+            workflow!["steps"] is null && workflow["http"]?["headers"]?[JobHeaders.User] is not null);
 
     /// <summary>Outer parts first. Rules, bodies and variables stay whole.</summary>
     private static List<JsonNode> Parts(JsonNode root)

@@ -3,6 +3,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Versions;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
@@ -27,10 +28,11 @@ public static class PlanRunner
             if (plan.Rebuild is { } rebuild) RebuiltRun.Run(world, rebuild);
             else world.Run();
         }
-        catch (CheckFailedException e)
+        catch (Exception e) when (e is not (MissingBuildException or IOException))
         {
-            failure = new RunFailure(e.Checker, e.Message, $"{e}");
-            trace?.OnFailed(world.Now, e.Message);
+            // A checker that throws at the end fails this seed too, and the search goes on.
+            failure = RunFailure.Of(e) with { Detail = $"{e}" };
+            trace?.OnFailed(world.Now, failure.Message);
         }
 
         world.Checks.CountUses();

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
@@ -116,6 +117,28 @@ public sealed class PlanShrinkerTests
     [Fact]
     public void A_plan_that_breaks_no_rule_is_left_alone() =>
         Assert.Null(new PlanShrinker(TimeSpan.Zero, plan => Judged(plan, false)).Shrink(Large));
+
+    [Theory]
+    [InlineData("totals", 10_300_000_098)]
+    [InlineData("lasting", 1)]
+    [InlineData("half-broken", 1)]
+    public void Job_files_that_a_profile_writes_by_itself_get_simpler_too(string profile, ulong seed)
+    {
+        var plan = PlanGenerator.Generate(seed, Profile.All.Single(one => one.Name == profile));
+
+        var simpler = plan.Operations.OfType<PlannedOperation.Submit>().SelectMany(PlanParts.SimplerThan);
+
+        Assert.Contains(simpler.ToList(), submit => submit.Job.Written is not null);
+    }
+
+    [Fact]
+    public void A_checker_that_throws_at_the_end_fails_only_its_seed() => Assert.Equal(
+        "no-exception", PlanRunner.Run(CalmPlan.Smallest, checkers: [new Throwing()]).Failure?.Checker);
+
+    private sealed class Throwing() : Checker("throwing", CheckerViews.None)
+    {
+        public override void OnEnd() => throw new InvalidOperationException();
+    }
 
     private static RunResult Judged(Plan plan, bool fails, string rule = "rule") => new(
         plan, fails ? new RunFailure(rule, "broken", "") : null, Hash: 0, Events: 0, Large.FaultsEnd,
