@@ -29,6 +29,8 @@ internal sealed partial class AttemptDispatch(
     AttemptLatencies latencies,
     AttemptTracks tracks)
 {
+    private const string Restarted = "worker restarted";
+
     [NotInFingerprint("the primary covers it")]
     private readonly SortedMap<AttemptKey, AttemptTrack> _tracks = tracks.All;
 
@@ -129,6 +131,11 @@ internal sealed partial class AttemptDispatch(
             return NodeVerdict.Duplicate;
         }
 
+        // A worker answers so to the stop of an attempt that it does not know.
+        var isForgotten =
+            finished.Outcome is { State: AttemptState.Cancelled, ExitCode: null, Stats.Requests: 0 };
+        if (isForgotten && _tracks[attempt].Stats.Requests > 0)
+            return End(attempt, AttemptState.Lost, Restarted) ? NodeVerdict.Stale : NodeVerdict.Overloaded;
         if (!ProposeEnd(attempt, finished.Outcome, isAwaited: true)) return NodeVerdict.Overloaded;
         latencies.Take(attempt, _tracks[attempt].Stats, finished.Outcome.Stats, finished.Origins);
         return NodeVerdict.Accepted;
@@ -143,7 +150,7 @@ internal sealed partial class AttemptDispatch(
             if (_ending.ContainsKey(attempt)) continue;
             if (context.Ledger[attempt].Boot != heartbeat.Boot)
             {
-                End(attempt, AttemptState.Lost, "worker restarted");
+                End(attempt, AttemptState.Lost, Restarted);
                 continue;
             }
 

@@ -379,6 +379,20 @@ public sealed class ManagerAttemptTests
         Assert.Null(bench.Node.Ledger.Find(Attempt() with { Attempt = 2 }));
     }
 
+    [Fact]
+    public void A_worker_that_has_forgotten_a_cancelled_attempt_takes_no_reported_request_away()
+    {
+        _bench.Join(Worker1);
+        _bench.Run(Job());
+        _bench.Receive(Worker1, new Message.AttemptProgressed(Attempt(), 1, Stats));
+        Cancel();
+
+        _bench.Finish(Worker1, Attempt(), new(AttemptState.Cancelled, "", null, AttemptStats.None, default));
+
+        var result = _bench.SentTo<Message.SlotFinished>(Gate)[0].Outcome.Workflows[0];
+        Assert.Equal(Stats.Requests, result.Stats.Requests);
+    }
+
     private NodeVerdict Cancel() =>
         _bench.Receive(Gate, new Message.CancelSlot(Slot(), 1, "taken back"));
 
