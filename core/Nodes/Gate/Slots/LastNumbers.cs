@@ -86,11 +86,14 @@ internal static class LastNumbers
             var time = Duration.Longer(
                 Duration.Shorter(all.Ran - (before?.Ran ?? default), last.Ran), default);
             // A datacenter that was only cut off has sent most of its load, and keeps the time of that.
-            var sent = Math.Clamp(all.Requests - (before?.Requests ?? 0), 0, last.Requests);
+            var sent = Math.Clamp(CountSent(all) - CountSent(before), 0, CountSent(last));
             var idle = new Duration((long)((Int128)time.Nanoseconds * drops / (drops + sent)));
             last = last with { Dropped = last.Dropped - drops, Ran = last.Ran - idle };
             return result with { Outcome = result.Outcome with { Stats = last } };
         }
+
+        // A drop is a whole iteration.
+        static long CountSent(AttemptStats? stats) => stats?.Iterations?.Begun ?? stats?.Requests ?? 0;
     }
 
     // The first worker of a workflow carries the steps of all, so they stay together.

@@ -64,20 +64,27 @@ public sealed class GateLossTests
     }
 
     [Theory]
-    [InlineData(48, 5_000)]
-    [InlineData(50, 5_200)]
-    [InlineData(397, 39_900)]
-    public void Late_numbers_lose_their_drops_and_the_time_of_those(long requests, long ranMs)
+    [InlineData(48, 1, 5_000)]
+    [InlineData(50, 1, 5_200)]
+    [InlineData(397, 1, 39_900)]
+    [InlineData(248, 5, 25_000)]
+    public void Late_numbers_lose_their_drops_and_the_time_of_those(long sent, int steps, long ranMs)
     {
         _bench.Pass(Duration.FromSeconds(40));
-        var woken = Reported with { Requests = requests, Dropped = 400 - requests, Ran = Reported.Ran * 8 };
+        var woken = Reported with
+        {
+            Requests = sent * steps,
+            Iterations = new(Completed: sent),
+            Dropped = 400 - sent,
+            Ran = Duration.FromSeconds(40),
+        };
         var outcome = new AttemptOutcome(AttemptState.Lost, "lease expired", null, woken, default);
         var late = new SlotOutcome(SlotState.Failed, "lost", [new WorkflowResult(0, 1, "w", outcome)]);
 
         _bench.Receive(GateBench.East, new Message.SlotFinished(_key, late));
 
         var kept = Status.Slots[0].Outcome!.Workflows[0].Stats;
-        Assert.Equal((requests, 2, ranMs), (kept.Requests, kept.Dropped, kept.Ran.Milliseconds));
+        Assert.Equal((sent * steps, 2, ranMs), (kept.Requests, kept.Dropped, kept.Ran.Milliseconds));
     }
 
     [Theory]
