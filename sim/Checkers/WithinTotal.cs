@@ -54,7 +54,11 @@ public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
         {
             var share = places.Shares.FirstOrDefault(one => one.Datacenter == there.Key)?.Millionths
                 ?? (rest / Math.Max(1, places.Count - places.Shares.Count));
-            Require(Math.Abs(there.Sum(count) - (total * share / 1_000_000)) < 2,
+            // Where a share is rounded to whole users, its iterations may follow them.
+            var followsUsers = workflow is { Rate: null, Vus: { } users }
+                && Math.Abs(there.Sum(UsersOf) - (users * share / 1_000_000)) < 1
+                && Math.Abs(there.Sum(count) - ((decimal)total * there.Sum(UsersOf) / users)) < 2;
+            Require(followsUsers || Math.Abs(there.Sum(count) - (total * share / 1_000_000)) < 2,
                 $"{there.Key} has {there.Sum(count)} of the {total} of {what}, not {share / 10_000}%");
         }
     }
