@@ -4,10 +4,14 @@ namespace Hyperscale.Det.Kernel;
 /// it.</summary>
 public readonly record struct WallTime(long UnixMilliseconds) : IComparable<WallTime>
 {
+    private const long MillisecondsApartMax = long.MaxValue / 1_000_000;
+
     public static WallTime operator +(WallTime a, Duration d) => new(a.UnixMilliseconds + d.Milliseconds);
 
-    public static Duration operator -(WallTime a, WallTime b) =>
-        Duration.FromMilliseconds(a.UnixMilliseconds - b.UnixMilliseconds);
+    /// <summary>At most the 292 years that a duration holds, because a clock can be set to any
+    /// date.</summary>
+    public static Duration operator -(WallTime a, WallTime b) => Duration.FromMilliseconds(
+        Math.Clamp(a.UnixMilliseconds - b.UnixMilliseconds, -MillisecondsApartMax, MillisecondsApartMax));
 
     public static bool operator <(WallTime a, WallTime b) => a.UnixMilliseconds < b.UnixMilliseconds;
 

@@ -37,4 +37,10 @@ public sealed class DurationTests
         Gen.Long[0, 3_155_760_000_000_000_000].Sample(nanoseconds =>
             Duration.TryParse(new Duration(nanoseconds).ToString(), out var back)
             && back.Nanoseconds == nanoseconds);
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public void Clocks_that_are_centuries_apart_differ_by_the_longest_duration(long sign) =>
+        Assert.Equal(sign * 9_223_372_036_854, (new WallTime(sign << 46) - new WallTime(0)).Milliseconds);
 }
