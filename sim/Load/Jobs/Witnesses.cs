@@ -16,7 +16,8 @@ internal static class Witnesses
             .Concat([job["before"], job["after"]]);
         List<(JsonObject Request, JsonObject User)> uses =
         [
-            .. workflows.Select(workflow => workflow["http"]).OfType<JsonObject>().Select(http => (http, http)),
+            .. workflows.Select(workflow => workflow["http"]).OfType<JsonObject>()
+                .Select(http => (http, http)),
             .. lists.SelectMany(Uses),
         ];
         var extracts = uses.SelectMany(use => use.User["extract"]?.AsObject() ?? [])

@@ -34,7 +34,8 @@ public sealed class GossipVerdictTests
     }
 
     private GossipVerdict Report(string worker, long sequence, ulong boot = 1) => _gossip.Step(
-        new GossipInput.WorkerReported(NodeId.Of(worker), new BootId(boot), sequence, new(1, default, 0, null)),
+        new GossipInput.WorkerReported(
+            NodeId.Of(worker), new BootId(boot), sequence, new(1, default, 0, null)),
         Instant.Zero,
         new Outbox<GossipEffect>());
 }
