@@ -94,6 +94,8 @@ add_results() {
         grep -zoP '(?s)<UnitTestResult [^>]*outcome="Failed".*?</Message>' "$1" | tr '\n\0' ' \n' |
             sed 's/.* testName="\([^"]*\)".*<Message>\(.\{0,400\}\).*/failed: \1: \2/; s/<\/Message>//')
     if [ "$ok" -lt "$executed" ]; then keep_replays < <(grep -zoP '(?s)<ErrorInfo>.*?</Message>' "$1"); fi
+    # The tests that a dead process did not run are in no counter.
+    if grep -q 'FATAL ERROR' "$1"; then broken "the process of ${1##*/} has died; its other tests did not run"; fi
     passed=$((passed + ok))
     failed=$((failed + executed - ok))
     # Tests that the command did not choose are not runnable.

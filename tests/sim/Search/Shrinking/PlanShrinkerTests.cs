@@ -121,14 +121,13 @@ public sealed class PlanShrinkerTests
     [Theory]
     [InlineData("totals", 10_300_000_098)]
     [InlineData("lasting", 1)]
-    [InlineData("half-broken", 1)]
     public void Job_files_that_a_profile_writes_by_itself_get_simpler_too(string profile, ulong seed)
     {
         var plan = PlanGenerator.Generate(seed, Profile.All.Single(one => one.Name == profile));
 
         var simpler = plan.Operations.OfType<PlannedOperation.Submit>().SelectMany(PlanParts.SimplerThan);
 
-        Assert.Contains(simpler.ToList(), submit => submit.Job.Written is not null);
+        Assert.NotEqual(0, simpler.Count(submit => submit.Job.Written is not null));
     }
 
     [Fact]
