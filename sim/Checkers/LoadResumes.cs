@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
@@ -28,11 +29,12 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
                 if (result.Attempts > 1) Judge(job, slot, result);
     }
 
-    private void JudgeGaps(SimProcess last, WorkflowResult result)
+    private void JudgeGaps(SimProcess last, WorkflowResult result, IReadOnlyList<Duration> gaps)
     {
         var job = last.Attempt.Slot.Job;
-        foreach (var earlier in result.Earlier.Where(one => one.IsResumed && last.Workflow.WarmUp is null))
+        foreach (var (earlier, told) in result.Earlier.Zip(gaps))
         {
+            if (!earlier.IsResumed || last.Workflow.WarmUp is not null) continue;
             // The first entry stands for all attempts up to its number.
             var from = earlier.Attempt == result.Earlier[0].Attempt ? 1 : earlier.Attempt;
             if (FindProcess(from) is not { } cut || FindProcess(earlier.Attempt + 1) is not { } next)
@@ -42,15 +44,15 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
             // The numbers begin after the warm-up. A workload that hangs after its duration makes no load.
             var ran = earlier.Stats.Ran + (cut.Workflow.WarmUp ?? Duration.Zero);
             var gap = next.StartedAt - cut.StartedAt - Duration.Shorter(ran, cut.Workflow.Duration);
-            Require(earlier.Gap > gap - StartsWithin && earlier.Gap < gap + StartsWithin,
-                $"{last.Attempt} tells a gap of {earlier.Gap} after attempt {earlier.Attempt}; it was {gap}");
+            Require(told > gap - StartsWithin && told < gap + StartsWithin,
+                $"{last.Attempt} tells a gap of {told} after attempt {earlier.Attempt}; it was {gap}");
         }
 
         SimProcess? FindProcess(int attempt) =>
             World.Processes.Of(last.Attempt with { Attempt = attempt }) is [var first, ..] ? first : null;
     }
 
-    // The gap is measured between the managers' stamps of the two starts.
+    // Without numbers of the workers, the gap is measured between the managers' stamps of the two starts.
     private bool MayStartLate(SimProcess process) =>
         IsHitBesidesStop(Harm.Outages | Harm.WallClocks, process.StartedAt, process.Host, process.StartedAt);
 
@@ -60,7 +62,7 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
             process.Attempt is var key
             && (key.Slot.Slot, key.Workflow, key.Attempt) == (slot.Slot, result.Workflow, result.Attempts));
         if (last is null) return;
-        JudgeGaps(last, result);
+        JudgeGaps(last, result, RetryGaps.Measure(job, result));
         var spec = job.WorkflowsOf(slot)[result.Workflow];
         var made = spec.Kind == WorkflowKind.Http && !spec.RestartsOnRetry
             ? result.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Stats.Ran)

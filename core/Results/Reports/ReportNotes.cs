@@ -177,12 +177,12 @@ internal static class ReportNotes
 
     private static string Resumption(SlotWorkflow run)
     {
-        var gaps = run.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Gap);
+        var gaps = run.Gaps.Aggregate(Duration.Zero, (sum, gap) => sum + gap);
         var ends = run.Earlier.Select((earlier, i) =>
             (i == 0 && earlier.Attempt > 1 ? "Attempts 1 to" : "Attempt")
             + $" {earlier.Attempt} on {earlier.Worker}"
             + (earlier.IsStartedAgain ? " left no numbers"
-                : earlier.IsResumed ? $", gap of {Seconds(earlier.Gap)}" : "")
+                : earlier.IsResumed ? $", gap of {Seconds(run.Gaps[i])}" : "")
             + $": {earlier.Reason}");
         var how = run.Earlier.Any(earlier => earlier.IsStartedAgain)
             || run.Earlier.All(earlier => earlier.Stats.Ran == Duration.Zero)

@@ -60,6 +60,9 @@ public sealed record SlotWorkflow(
     /// <summary>Attempts before the last one.</summary>
     public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
 
+    /// <summary>How long the load paused after each of them.</summary>
+    internal IReadOnlyList<Duration> Gaps { get; init; } = [];
+
     /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
     public AttemptStats Repeated => EarlierAttempt.Repeated(Earlier);
 

@@ -11,7 +11,10 @@ internal static class SlotWorkflows
         var workflows = status.WorkflowsOf(slot);
         var runs = slot.Outcome is { } outcome
             ? outcome.Workflows.Select(result =>
-                SlotWorkflow.Of(slot.Datacenter, outcome.State, workflows[result.Workflow], result))
+                SlotWorkflow.Of(slot.Datacenter, outcome.State, workflows[result.Workflow], result) with
+                {
+                    Gaps = RetryGaps.Measure(status, result),
+                })
             : slot.Workflows.Select(progress => SlotWorkflow.Of(
                 slot, workflows[progress.Workflow], progress,
                 counts: !status.IsTerminal || status.JudgesByCounts));

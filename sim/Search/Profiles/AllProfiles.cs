@@ -37,7 +37,7 @@ public static class AllProfiles
     [
         700_921, // A late question must not delay a part that has stopped.
         34, // A long job must not pass without a part of its spike.
-        109, // A job with much load must not pass with half of its peak.
+        130, // The gap of a retry includes the wait for a gate.
         173, // Best effort must not end a part that has moved.
         700_752, // A moved part keeps its steps if its first worker had completed.
         700_830, // A cluster without retries accepts no job that must move.

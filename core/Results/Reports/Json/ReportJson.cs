@@ -384,7 +384,7 @@ public sealed record RepeatJson(
         run.Workflow, run.Datacenter, run.Attempts, run.Repeated.Ran.Milliseconds / 1000m,
         run.Repeated.Requests)
     {
-        GapSeconds = run.Earlier.Sum(earlier => earlier.Gap.Milliseconds) / 1000m,
+        GapSeconds = run.Gaps.Sum(gap => gap.Milliseconds) / 1000m,
         SkippedRuns = run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0),
     };
 }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Results.Reports;
@@ -65,13 +66,38 @@ public sealed class LateLoadTests
     [Fact]
     public void The_pause_before_a_retry_is_missing_although_the_load_is_made_later()
     {
+        var report = ReportRetry(secondOfRetry: 0);
+
+        // Half of the load lacks for 18 s, because 2 s can be chance.
+        Assert.Equal(90_000, report.Missing.Single(one => one.Cause == MissingCause.Late).Millionths);
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+    }
+
+    [Theory]
+    [InlineData(9, 20)]
+    [InlineData(10, 0)]
+    [InlineData(36, 26)]
+    [InlineData(40, 30)]
+    [InlineData(41, 20)]
+    public void The_workers_clocks_tell_the_gap_if_it_fits_into_the_job(int secondOfRetry, int gap)
+    {
+        var report = ReportRetry(secondOfRetry);
+
+        Assert.Equal(gap, RepeatJson.Of(report.Runs[1]).GapSeconds);
+        Assert.Contains($"gap of {gap}", string.Concat(report.Notes), StringComparison.Ordinal);
+    }
+
+    /// <summary>The manager starts a retry 20 s after the load has stopped. The job takes 130 s.</summary>
+    private static JobReport ReportRetry(int secondOfRetry)
+    {
         var job = TestJob.ReadValid("""
             { "name": "j", "datacenters": { "count": 2 }, "thresholds": ["requests > 0"],
               "workflows": [
                 { "name": "w", "kind": "http", "rate": 10, "duration": 100, "http": { "url": "http://h" } }] }
             """);
         var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
-        var (rest, first) = (Slot(1, 0, whole - place), Slot(1, 0, place).Outcome!.Workflows[0].Outcome);
+        var rest = Slot(1, secondOfRetry, whole - place);
+        var first = Slot(1, 0, place).Outcome!.Workflows[0].Outcome;
         var earlier = EarlierAttempt.Of(1, "worker", first with { State = AttemptState.Failed }) with
         {
             Next = ResumePoint.Start with { Place = place },
@@ -81,15 +107,12 @@ public sealed class LateLoadTests
         SlotStatus[] slots =
             [Slot(0, 0, whole), rest with { Outcome = rest.Outcome with { Workflows = [retried] } }];
 
-        var report = JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
+        var ended = new WallTime(130_000);
+        return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, ended, slots)
         {
             MaxMissingLoad = 50_000,
             NeedsProof = true,
         });
-
-        // Half of the load lacks for 18 s, because 2 s can be chance.
-        Assert.Equal(90_000, report.Missing.Single(one => one.Cause == MissingCause.Late).Millionths);
-        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
     }
 
     private static JobReport ReportOf(string load, Duration silence)
