@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Kernel;
 /// it.</summary>
 public readonly record struct WallTime(long UnixMilliseconds) : IComparable<WallTime>
 {
-    private const long MillisecondsApartMax = long.MaxValue / 1_000_000;
+    // A century, so that sums with a difference do not overflow.
+    private const long MillisecondsApartMax = 36_500L * 86_400_000;
 
     public static WallTime operator +(WallTime a, Duration d) => new(a.UnixMilliseconds + d.Milliseconds);
 

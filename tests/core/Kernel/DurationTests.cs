@@ -41,6 +41,6 @@ public sealed class DurationTests
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public void Clocks_that_are_centuries_apart_differ_by_the_longest_duration(long sign) =>
-        Assert.Equal(sign * 9_223_372_036_854, (new WallTime(sign << 46) - new WallTime(0)).Milliseconds);
+    public void Clocks_that_are_centuries_apart_differ_by_one_century(long sign) =>
+        Assert.Equal(sign * 3_153_600_000_000, (new WallTime(sign << 46) - new WallTime(0)).Milliseconds);
 }
