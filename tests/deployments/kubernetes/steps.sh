@@ -24,7 +24,11 @@ same() {
 
 await() {
     local deadline=$((SECONDS + 300))
-    until "$@" >/dev/null 2>&1 || [ $SECONDS -gt $deadline ]; do sleep 1; done
+    while [ $SECONDS -le $deadline ]; do
+        if "$@" >/dev/null 2>&1; then return; fi
+        sleep 1
+    done
+    # The last try shows its error.
     "$@" >/dev/null
 }
 
