@@ -52,8 +52,8 @@ is_refused() {
 # The others take too long, or need git under Wine.
 has_equal_hashes() {
     local arguments=(hashes --seeds 200 --without large performance upgrade rollback)
-    hyperscale-sim "${arguments[@]}" >"$scratch/linux.hashes" &&
-        windows hyperscale-sim "${arguments[@]}" | diff "$scratch/linux.hashes" -
+    hyperscale-sim "${arguments[@]}" >"$scratch/linux.hashes" || { grep breaks "$scratch/linux.hashes"; return 1; }
+    windows hyperscale-sim "${arguments[@]}" | diff "$scratch/linux.hashes" -
 }
 
 publish() { dotnet publish "$1" -r "$2" --self-contained -v quiet -o "$scratch/$3"; }
