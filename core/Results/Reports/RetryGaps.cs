@@ -8,17 +8,19 @@ namespace Hyperscale.Det.Results.Reports;
 public static class RetryGaps
 {
     /// <summary>One gap for each earlier attempt.</summary>
-    public static IReadOnlyList<Duration> Measure(JobStatus job, WorkflowResult result)
-    {
-        if (result.Earlier.Count == 0) return [];
-        var idleMax = job.Ended - job.Submitted - result.Stats.Ran;
-        var later = result.Earlier.Skip(1).Select(one => one.Stats).Append(result.Outcome.Stats);
-        return [.. result.Earlier.Zip(later, Between)];
+    public static IReadOnlyList<Duration> Measure(JobStatus job, WorkflowResult result) =>
+        [.. result.Earlier.Select((earlier, index) => MeasureAtWorkers(job, result, index) ?? earlier.Gap)];
 
-        Duration Between(EarlierAttempt earlier, AttemptStats next)
-        {
-            var gap = next.Began - earlier.Stats.Began - earlier.Stats.Ran;
-            return earlier.IsResumed && gap >= Duration.Zero && gap <= idleMax ? gap.Value : earlier.Gap;
-        }
+    private static Duration? MeasureAtWorkers(JobStatus job, WorkflowResult result, int index)
+    {
+        var earlier = result.Earlier[index];
+        if (earlier.Next?.Place is not { } place) return null;
+        var from = result.Earlier.ElementAtOrDefault(index - 1)?.Next?.Place ?? Duration.Zero;
+        var next = result.Earlier.ElementAtOrDefault(index + 1)?.Stats ?? result.Outcome.Stats;
+        var pause = next.Began - earlier.Stats.Began - earlier.Stats.Ran;
+        var isPossible = pause >= Duration.Zero && pause <= job.Ended - job.Submitted - result.Stats.Ran;
+        // A workload that hangs after its duration makes no load.
+        var hung = Duration.Longer(earlier.Stats.Ran - (place - from), Duration.Zero);
+        return isPossible ? pause + hung : null;
     }
 }

@@ -87,8 +87,12 @@ public sealed class LateLoadTests
         Assert.Contains($"gap of {gap}", string.Concat(report.Notes), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_time_in_which_an_attempt_hung_belongs_to_the_gap() =>
+        Assert.Equal(26, RepeatJson.Of(ReportRetry(36, hung: Duration.FromSeconds(3)).Runs[1]).GapSeconds);
+
     /// <summary>The manager starts a retry 20 s after the load has stopped. The job takes 130 s.</summary>
-    private static JobReport ReportRetry(int secondOfRetry)
+    private static JobReport ReportRetry(int secondOfRetry, Duration hung = default)
     {
         var job = TestJob.ReadValid("""
             { "name": "j", "datacenters": { "count": 2 }, "thresholds": ["requests > 0"],
@@ -97,7 +101,7 @@ public sealed class LateLoadTests
             """);
         var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
         var rest = Slot(1, secondOfRetry, whole - place);
-        var first = Slot(1, 0, place).Outcome!.Workflows[0].Outcome;
+        var first = Slot(1, 0, place + hung).Outcome!.Workflows[0].Outcome;
         var earlier = EarlierAttempt.Of(1, "worker", first with { State = AttemptState.Failed }) with
         {
             Next = ResumePoint.Start with { Place = place },
