@@ -68,7 +68,7 @@ public static class LatencyHistogramFields
                 return [];
             }
 
-            if (step == 0 || step >= (ulong)(HistogramBuckets.Count - last) || count > long.MaxValue)
+            if (step >= (ulong)(HistogramBuckets.Count - last) || count > long.MaxValue)
             {
                 reader.Fail($"buckets hold a step of {step} and a count of {count}");
                 return [];

@@ -118,7 +118,8 @@ public sealed class EmergencyTests
     {
         _bench.Crashes = [.. Enumerable.Repeat(new NodeCrash(job, "an error", Duration.Zero), crashes)];
         _bench.Forget();
-        _bench.Restart();
+        // A machine's clock does not begin with the process.
+        _bench.Restart(at: Instant.Zero + NodeCrash.Term);
         _bench.Pass(Second);
     }
 }

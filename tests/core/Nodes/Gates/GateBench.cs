@@ -241,13 +241,13 @@ internal sealed class GateBench
     }
 
     /// <summary>Ends the process and starts it again with what is on disk.</summary>
-    public void Restart(Duration outage = default)
+    public void Restart(Duration outage = default, Instant at = default)
     {
         var kept = (int)(_durable - _snapshot.SnapshotLsn);
         _records.RemoveRange(kept, _records.Count - kept);
         _storing = null;
         Wall += outage;
-        Now = Instant.Zero;
+        Now = at;
         Gate = new GateNode(Id, Topology, Config);
         var recovered = _snapshot with { Records = [.. _records] };
         When(new NodeInput.Started(recovered, 7, new BootId((ulong)++_lives), Wall) { Crashes = Crashes });

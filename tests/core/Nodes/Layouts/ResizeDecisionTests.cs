@@ -82,6 +82,21 @@ public sealed class ResizeDecisionTests
         Assert.Equal([0], decision.Moves[0].GroupsOf(NodeId.Of("manager-2")));
     }
 
+    [Fact]
+    public void A_damaged_directory_remembers_nothing()
+    {
+        var disk = new CrashableDisk();
+        var start = new DiskStart(new("test", NodeId.Of("gate-1")), 1, new WallTime(0), 1, EmptyDisk.Unknown);
+        foreach (var command in DiskIdentity.Init(start, []).Commands) disk.Execute(command);
+        foreach (var command in WriteAheadLog.Open(WalOptions.Default, start, disk.Read()).Plan)
+            disk.Execute(command);
+
+        var withoutLog = disk.Read().Where(file => file.Name == WalFiles.Identity);
+
+        Assert.True(StoppedNode.Of("data", disk.Read())!.Remembers(0));
+        Assert.False(StoppedNode.Of("data", [.. withoutLog])!.Remembers(0));
+    }
+
     private static ResizeDecision Decide(Topology after, StoppedNode[] found) =>
         ResizeDecision.Of(after, [.. NodesOf(after)], found);
 

@@ -251,14 +251,27 @@ public sealed class ManagerWorkerTests
     [Fact]
     public void A_smaller_worker_is_registered_although_its_last_life_was_about_to_get_work()
     {
-        _bench.Run(Job(cores: 4));
-        _bench.SetDisk(isFast: false);
         _bench.Join(Worker1, cores: 4);
-        _bench.Pass(Seconds(3), Worker1);
+        _bench.Reserve(Job(cores: 4));
+        _bench.SetDisk(isFast: false);
+        _bench.Start();
+        _bench.PersistOne();
 
         _bench.Join(Worker1, cores: 3, boot: 2);
 
         Assert.Equal(NodeVerdict.Accepted, _bench.Verdict);
+    }
+
+    [Fact]
+    public void Only_after_steps_run_beside_the_cores_of_a_full_worker()
+    {
+        var bench = new ManagerBench { WorkersMinor = ProtocolVersion.Current.Minor };
+        bench.Join(Worker1);
+
+        bench.Run(Job(), job: 1);
+        bench.Run(Job(), job: 2);
+
+        Assert.Equal(Attempt(), Assert.Single(bench.SentTo<Message.StartAttempt>(Worker1)).Attempt);
     }
 
     private NodeVerdict Beat(NodeId worker, ulong boot, long sequence) =>

@@ -115,5 +115,16 @@ public sealed class TimelineTests
     public void A_timeline_has_a_limit_of_intervals(int count, bool isValid) => Assert.Equal(
         isValid, Timeline.TryCreate(1, 0, [.. Enumerable.Repeat(TimelineInterval.None, count)], out _));
 
+    [Fact]
+    public void Users_that_are_told_late_count_from_the_current_second()
+    {
+        var recorder = new TimelineRecorder(new WallTime(0));
+        recorder.Run(Second);
+
+        recorder.Users(Second / 2, 4);
+
+        Assert.Equal(4000, recorder.ToTimeline(2 * Second).Intervals.Sum(one => one.UserMilliseconds));
+    }
+
     private static TimelineInterval Requests(long count) => TimelineInterval.None with { Requests = count };
 }

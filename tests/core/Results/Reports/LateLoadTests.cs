@@ -64,6 +64,14 @@ public sealed class LateLoadTests
         Assert.Equal(missing, ReportOf(load, Duration.FromSeconds(seconds)).Missing.Single().Millionths);
 
     [Fact]
+    public void A_share_with_requests_is_reported_although_some_of_its_load_is_unknown()
+    {
+        var job = EndJob("'rate': 10, 'duration': '100s'", Duration.FromSeconds(20));
+
+        Assert.False(ShareJson.Of(job, job.Slots[1])!.IsUnreported);
+    }
+
+    [Fact]
     public void The_pause_before_a_retry_is_missing_although_the_load_is_made_later()
     {
         var report = ReportRetry(secondOfRetry: 0);
@@ -119,7 +127,9 @@ public sealed class LateLoadTests
         });
     }
 
-    private static JobReport ReportOf(string load, Duration silence)
+    private static JobReport ReportOf(string load, Duration silence) => JobReport.Of(EndJob(load, silence));
+
+    private static JobStatus EndJob(string load, Duration silence)
     {
         var job = TestJob.ReadValid($$"""
             { 'name': 'j', 'datacenters': { 'count': 2, 'load': 'total', 'onLoss': 'move' },
@@ -133,10 +143,10 @@ public sealed class LateLoadTests
             Slot(0, 0, whole), Slot(1, 1, place, silence), Slot(2, 31, whole - place) with { Moved = moved },
         ];
 
-        return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
+        return new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
         {
             MaxMissingLoad = 50_000,
-        });
+        };
     }
 
     private static SlotStatus Slot(int slot, int second, Duration ran, Duration silence = default)
