@@ -14,14 +14,19 @@ public sealed class ErrorContained() : Checker("error-contained", CheckerViews.N
     // For a restart, a heartbeat and a change of leaders.
     private static readonly Duration Within = Duration.FromSeconds(15);
 
+    // For a boot and its first heartbeat.
+    private static readonly Duration TellsWithin = Duration.FromSeconds(1);
+
     private PlannedFault.PlantedError? Error =>
         World.Plan.Faults.OfType<PlannedFault.PlantedError>().FirstOrDefault();
 
     private bool IsOnlyFault =>
         World.Plan is { Faults: [PlannedFault.PlantedError], Options.Families.Count: 0 };
 
-    private Instant? LastCrash =>
-        World.Hosts.SelectMany(host => host.Errors.Crashes).Max(crash => (Instant?)crash.At);
+    private IEnumerable<Instant> CrashTimes =>
+        World.Hosts.SelectMany(host => host.Errors.Crashes).Select(crash => crash.At);
+
+    private Instant? LastCrash => CrashTimes.Max(at => (Instant?)at);
 
     public override void OnEnded(SimHost host, CrashExtent extent)
     {
@@ -47,7 +52,9 @@ public sealed class ErrorContained() : Checker("error-contained", CheckerViews.N
         var isBlamed = job.Reason.Contains("internal error", StringComparison.Ordinal);
         Require(!isBlamed || IsBroken(job.Id), $"{job.Id} has stopped no node, and ends with: {job.Reason}");
         if (!IsOnlyFault) return;
-        if (IsBroken(job.Id))
+        // A short job can complete while the only node that knows of the error is down.
+        var wasTold = CrashTimes.Any(at => job.Ended > host.Clock.WallAt(at + Error!.Restart + TellsWithin));
+        if (isBlamed || (IsBroken(job.Id) && wasTold))
             Require(isBlamed && job.State == JobState.Failed, $"{job.Id} is {job.State}: {job.Reason}");
         else Require(job.State == JobState.Completed, $"{job.Id} is {job.State}: {job.Reason}");
     }
