@@ -160,8 +160,13 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
             || (HasGateClockJumped && Excuse(Probe.ExcusedKeyClockJumped));
     }
 
-    private Duration TtlOf(KeyHistory history) => ByFastestGate(
-        history is { Job: null } or { Answer.Job: null } ? Config.RejectedTtl : Config.CommittedTtl);
+    // An older build does not show its ledger, so only an answer tells whether the key has a job.
+    private Duration TtlOf(KeyHistory history) => history switch
+    {
+        { Answer.Job: not null } or { Answer: null, Job: not null } => ByFastestGate(Config.CommittedTtl),
+        { Answer: null } when HasOlderBuild(Instant.Zero) => TtlMin,
+        _ => ByFastestGate(Config.RejectedTtl),
+    };
 
     /// <summary>Whether a ledger may have forgotten an expired key. It remembers the expiry for the time to
     /// live once more, and for good if the key has a sequence.</summary>

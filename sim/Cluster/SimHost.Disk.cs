@@ -29,6 +29,8 @@ public sealed partial class SimHost
     /// <summary>Whether this node has all its data on disk. Only then may another node that shares its
     /// ledgers lose its disk.</summary>
     public bool IsWhole => State == HostState.Running && !IsDiskLost
+        // An older build does not show whether its replicas have recovered.
+        && (DiskLosses == 0 || _node is IReplicaNode)
         && _log is not null && Gate!.DurableLsn == Gate.AppendedLsn;
 
     /// <summary>Whether lost data was not restored yet.</summary>
