@@ -51,7 +51,7 @@ public abstract record SpillInput
     /// <summary>A datacenter has reported its cores.</summary>
     public sealed record Reported : SpillInput;
 
-    /// <summary>A datacenter has reported that it has no workers.</summary>
+    /// <summary>A datacenter has reported that it has no workers, or that all of them drain.</summary>
     public sealed record Emptied(string Datacenter) : SpillInput;
 
     /// <summary>Another gate wants these cores, in place of those that it wanted before.</summary>

@@ -133,6 +133,14 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
             }
             : new(name, false, false, 0, 0);
 
+    /// <summary>Whether its leader tells that it has no workers, or that all of them drain.</summary>
+    internal bool IsEmptied(string name, Instant now)
+    {
+        if (View(name, now) is not { IsFresh: true, IsGathering: false } view) return false;
+        var managers = topology.Datacenter(name)!.Managers;
+        return view.Workers <= _heard[name].Heartbeat!.Draining.Count(one => !managers.Contains(one.Node));
+    }
+
     /// <summary>The datacenters that have told of idle cores.</summary>
     internal IEnumerable<DatacenterRoom> Rooms(Instant now)
     {

@@ -187,7 +187,7 @@ internal sealed class GateBench
         string datacenter, NodeId manager, int workers = 1, int coresFree = 4, int largest = 4,
         HeartbeatCapacity? capacity = null, CoresHeld? held = null, int? largestFree = null,
         int[]? free = null, CoreBid[]? offered = null, bool missesEcho = false,
-        RunningLoad[]? loads = null) =>
+        RunningLoad[]? loads = null, NodeId? draining = null) =>
         Receive(manager, new Message.ManagerHeartbeat(
             datacenter, new BootId(1), ++_heartbeats, true, 1, workers, 4, coresFree, largest, 0)
         {
@@ -195,6 +195,7 @@ internal sealed class GateBench
             Held = held,
             MissesEcho = missesEcho,
             Loads = loads ?? [],
+            Draining = draining is { } node ? [new DrainingNode(node, "")] : [],
             Offered = offered ?? [],
             LargestFree = largestFree,
             Free = free is null ? null : CoresByWorker.Of(free),

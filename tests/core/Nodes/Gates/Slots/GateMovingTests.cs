@@ -206,6 +206,31 @@ public sealed class GateMovingTests
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
+    [Theory]
+    [InlineData(1, 2, "west")]
+    [InlineData(2, 2, "east")]
+    [InlineData(1, 1, "east")]
+    public void A_slot_leaves_drained_workers_for_some_that_work(int inEast, int inWest, string expected)
+    {
+        var key = Waiting(Specs.Job());
+        _bench.Heartbeat("west", West, inWest, coresFree: 0, draining: NodeId.Of("west/worker-1"));
+
+        _bench.Heartbeat("east", East, inEast, coresFree: 0, draining: NodeId.Of("east/worker-1"));
+
+        Assert.Equal(expected, _bench.Job(key.Job).Slots[0].Datacenter);
+    }
+
+    [Fact]
+    public void A_slot_stays_when_only_its_manager_drains()
+    {
+        var key = Waiting(Specs.Job());
+        Report("west", West, free: 0);
+
+        _bench.Heartbeat("east", East, coresFree: 0, draining: East);
+
+        Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
+    }
+
     [Fact]
     public void A_job_stays_in_a_datacenter_that_it_prefers_until_leaving_is_worth_it()
     {
