@@ -62,8 +62,8 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
             process.Attempt is var key
             && (key.Slot.Slot, key.Workflow, key.Attempt) == (slot.Slot, result.Workflow, result.Attempts));
         if (last is null) return;
-        JudgeGaps(last, result, RetryGaps.Measure(job, result));
         var spec = job.WorkflowsOf(slot)[result.Workflow];
+        JudgeGaps(last, result, RetryGaps.Measure(job, spec, result));
         var made = spec.Kind == WorkflowKind.Http && !spec.RestartsOnRetry
             ? result.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Stats.Ran)
             : Duration.Zero;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Reports;
@@ -8,19 +9,27 @@ namespace Hyperscale.Det.Results.Reports;
 public static class RetryGaps
 {
     /// <summary>One gap for each earlier attempt.</summary>
-    public static IReadOnlyList<Duration> Measure(JobStatus job, WorkflowResult result) =>
-        [.. result.Earlier.Select((earlier, index) => MeasureAtWorkers(job, result, index) ?? earlier.Gap)];
-
-    private static Duration? MeasureAtWorkers(JobStatus job, WorkflowResult result, int index)
+    public static IReadOnlyList<Duration> Measure(JobStatus job, WorkflowSpec workflow, WorkflowResult result)
     {
-        var earlier = result.Earlier[index];
-        if (earlier.Next?.Place is not { } place) return null;
-        var from = result.Earlier.ElementAtOrDefault(index - 1)?.Next?.Place ?? Duration.Zero;
-        var next = result.Earlier.ElementAtOrDefault(index + 1)?.Stats ?? result.Outcome.Stats;
-        var pause = next.Began - earlier.Stats.Began - earlier.Stats.Ran;
-        var isPossible = pause >= Duration.Zero && pause <= job.Ended - job.Submitted - result.Stats.Ran;
-        // A workload that hangs after its duration makes no load.
-        var hung = Duration.Longer(earlier.Stats.Ran - (place - from), Duration.Zero);
-        return isPossible ? pause + hung : null;
+        // A mix of both measures would count a wait twice.
+        var measured = MeasureAtWorkers(job, workflow, result).ToList();
+        return measured.Count == result.Attempts - 1 ? measured : [.. result.Earlier.Select(one => one.Gap)];
+    }
+
+    private static IEnumerable<Duration> MeasureAtWorkers(
+        JobStatus job, WorkflowSpec workflow, WorkflowResult result)
+    {
+        // The numbers begin after the warm-up.
+        var from = workflow.WarmUp ?? Duration.Zero;
+        foreach (var (index, earlier) in result.Earlier.Index())
+        {
+            var next = result.Earlier.ElementAtOrDefault(index + 1)?.Stats ?? result.Outcome.Stats;
+            var pause = next.Began - earlier.Stats.Began - earlier.Stats.Ran;
+            var isPossible = pause >= Duration.Zero && pause <= job.Ended - job.Submitted - result.Stats.Ran;
+            if (!isPossible || earlier.Next?.Place is not { } place || place < from) yield break;
+            // A workload that hangs after its duration makes no load.
+            yield return pause!.Value + Duration.Longer(earlier.Stats.Ran - (place - from), Duration.Zero);
+            from = place;
+        }
     }
 }

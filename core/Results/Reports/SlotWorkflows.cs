@@ -13,7 +13,7 @@ internal static class SlotWorkflows
             ? outcome.Workflows.Select(result =>
                 SlotWorkflow.Of(slot.Datacenter, outcome.State, workflows[result.Workflow], result) with
                 {
-                    Gaps = RetryGaps.Measure(status, result),
+                    Gaps = RetryGaps.Measure(status, workflows[result.Workflow], result),
                 })
             : slot.Workflows.Select(progress => SlotWorkflow.Of(
                 slot, workflows[progress.Workflow], progress,
