@@ -51,7 +51,7 @@ public abstract record SpillInput
     /// <summary>A datacenter has reported its cores.</summary>
     public sealed record Reported : SpillInput;
 
-    /// <summary>A datacenter has reported that it has no workers, or that all of them drain.</summary>
+    /// <summary>A datacenter has reported that it has no workers.</summary>
     public sealed record Emptied(string Datacenter) : SpillInput;
 
     /// <summary>Another gate wants these cores, in place of those that it wanted before.</summary>
@@ -88,7 +88,7 @@ public interface ISpilloverView
     /// <summary>Whether no other gate leads jobs.</summary>
     bool LeadsAll { get; }
 
-    /// <summary>Whether the operator lets jobs leave full datacenters.</summary>
+    /// <summary>Whether waiting jobs may leave any datacenter.</summary>
     bool IsEnabled { get; }
 
     bool HasIdleCores(Instant now);

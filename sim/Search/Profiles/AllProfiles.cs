@@ -31,6 +31,7 @@ public static class AllProfiles
         53, // A datacenter that has refused a slot for its limit of slots is no place for it.
         8030, // A gate must get a lease although the only other one has restarted and drains.
         9_200_112, // A primary that returns on an old disk must learn that, also if the first answer is lost.
+        10_400_000_064, // A job must leave drained workers, also without spillover.
     ];
 
     private static ulong[] RareTotals =>

@@ -133,13 +133,11 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
             }
             : new(name, false, false, 0, 0);
 
-    /// <summary>Whether its leader tells that it has no workers, or that all of them drain.</summary>
-    internal bool IsEmptied(string name, Instant now)
-    {
-        if (View(name, now) is not { IsFresh: true, IsGathering: false } view) return false;
-        var managers = topology.Datacenter(name)!.Managers;
-        return view.Workers <= _heard[name].Heartbeat!.Draining.Count(one => !managers.Contains(one.Node));
-    }
+    /// <summary>Whether its leader has last told that all its workers drain.</summary>
+    internal bool IsDrained(string name) =>
+        _heard.GetValueOrDefault(name)?.Heartbeat is { Capacity: not null, Workers: > 0 } told
+        && told.Draining.Count(one => !topology.Datacenter(name)!.Managers.Contains(one.Node))
+            == told.Workers;
 
     /// <summary>The datacenters that have told of idle cores.</summary>
     internal IEnumerable<DatacenterRoom> Rooms(Instant now)

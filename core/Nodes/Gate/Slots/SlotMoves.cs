@@ -26,7 +26,8 @@ internal sealed partial class SlotMoves(
 
     public void OnCoresReported(string datacenter, Turn turn)
     {
-        if (board.IsEmptied(datacenter, turn.Now)) Step(new SpillInput.Emptied(datacenter), turn);
+        if (board.View(datacenter, turn.Now) is { IsGathering: false, Workers: 0 })
+            Step(new SpillInput.Emptied(datacenter), turn);
         Step(new SpillInput.Reported(), turn);
     }
 
@@ -46,8 +47,7 @@ internal sealed partial class SlotMoves(
     public bool TryFallBack(LedSlot slot, Turn turn, bool forgetsRefusals = false)
     {
         var eligible = eligibility.ListForFallback(slot, forgetsRefusals, turn.Now);
-        var there =
-            eligible.ForMoves.FirstOrDefault(one => !one.HasRefused && !board.IsEmptied(one.Name, turn.Now));
+        var there = eligible.ForMoves.FirstOrDefault(one => !one.HasRefused);
         return there is not null
             && TryMove(slot, there.Name, RoutingNotes.OfFallback(slot.Datacenter, there.Name), turn);
     }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
@@ -207,28 +208,21 @@ public sealed class GateMovingTests
     }
 
     [Theory]
-    [InlineData(1, 2, "west")]
-    [InlineData(2, 2, "east")]
-    [InlineData(1, 1, "east")]
-    public void A_slot_leaves_drained_workers_for_some_that_work(int inEast, int inWest, string expected)
+    [InlineData(1, false, 4, "west")]
+    [InlineData(1, false, 0, "east")]
+    [InlineData(2, false, 4, "east")]
+    [InlineData(1, true, 4, "east")]
+    public void Without_spillover_a_slot_leaves_drained_workers_for_free_cores(
+        int workers, bool isManager, int free, string expected)
     {
-        var key = Waiting(Specs.Job());
-        _bench.Heartbeat("west", West, inWest, coresFree: 0, draining: NodeId.Of("west/worker-1"));
+        var bench = new GateBench(config: WithoutSpillover);
+        var key = bench.Reserve(bench.Submit(Specs.Job(preferred: ["east"])), 0, East);
+        bench.Receive(East, new Message.SlotReserved(key, Minute));
+        bench.Heartbeat("west", West, coresFree: free, capacity: Free(free));
 
-        _bench.Heartbeat("east", East, inEast, coresFree: 0, draining: NodeId.Of("east/worker-1"));
+        bench.Heartbeat("east", East, workers, coresFree: 0, draining: isManager ? East : NodeId.Of("w"));
 
-        Assert.Equal(expected, _bench.Job(key.Job).Slots[0].Datacenter);
-    }
-
-    [Fact]
-    public void A_slot_stays_when_only_its_manager_drains()
-    {
-        var key = Waiting(Specs.Job());
-        Report("west", West, free: 0);
-
-        _bench.Heartbeat("east", East, coresFree: 0, draining: East);
-
-        Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
+        Assert.Equal(expected, bench.Job(key.Job).Slots[0].Datacenter);
     }
 
     [Fact]
@@ -267,11 +261,7 @@ public sealed class GateMovingTests
     [Fact]
     public void Without_spillover_a_slot_leaves_only_a_datacenter_without_workers()
     {
-        var config = GateBench.WithoutRetries with
-        {
-            Capacity = CapacityConfig.Default with { IsSpilloverEnabled = false },
-        };
-        var bench = new GateBench(config: config);
+        var bench = new GateBench(config: WithoutSpillover);
         var key = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
         bench.Receive(East, new Message.SlotReserved(key, Minute));
         bench.Heartbeat("west", West);
@@ -315,6 +305,11 @@ public sealed class GateMovingTests
 
         Assert.Single(bench.Sent, sent => sent.Message is Message.ReserveSlot);
     }
+
+    private static GateConfig WithoutSpillover => GateBench.WithoutRetries with
+    {
+        Capacity = CapacityConfig.Default with { IsSpilloverEnabled = false },
+    };
 
     /// <summary>What a datacenter tells of which so many cores are free and nobody's.</summary>
     private HeartbeatCapacity Free(int cores) => HeartbeatCapacity.Of(cores, [], [], _bench.Now);
