@@ -24,11 +24,11 @@ public static class RetryGaps
         foreach (var (index, earlier) in result.Earlier.Index())
         {
             var next = result.Earlier.ElementAtOrDefault(index + 1)?.Stats ?? result.Outcome.Stats;
-            var pause = next.Began - earlier.Stats.Began - earlier.Stats.Ran;
+            if (next.Began - earlier.Stats.Began - earlier.Stats.Ran is not { } pause) yield break;
             var isPossible = pause >= Duration.Zero && pause <= job.Ended - job.Submitted - result.Stats.Ran;
             if (!isPossible || earlier.Next?.Place is not { } place || place < from) yield break;
             // A workload that hangs after its duration makes no load.
-            yield return pause!.Value + Duration.Longer(earlier.Stats.Ran - (place - from), Duration.Zero);
+            yield return pause + Duration.Longer(earlier.Stats.Ran - (place - from), Duration.Zero);
             from = place;
         }
     }

@@ -136,8 +136,8 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     /// <summary>Whether its leader has last told that all its workers drain.</summary>
     internal bool IsDrained(string name) =>
         _heard.GetValueOrDefault(name)?.Heartbeat is { Capacity: not null, Workers: > 0 } told
-        && told.Draining.Count(one => !topology.Datacenter(name)!.Managers.Contains(one.Node))
-            == told.Workers;
+        && topology.Datacenter(name) is { } datacenter
+        && told.Draining.Count(one => !datacenter.Managers.Contains(one.Node)) == told.Workers;
 
     /// <summary>The datacenters that have told of idle cores.</summary>
     internal IEnumerable<DatacenterRoom> Rooms(Instant now)
