@@ -11,9 +11,11 @@ public static class RetryGaps
     /// <summary>One gap for each earlier attempt.</summary>
     public static IReadOnlyList<Duration> Measure(JobStatus job, WorkflowSpec workflow, WorkflowResult result)
     {
-        // A mix of both measures would count a wait twice.
+        if (result.Earlier.Count == 0) return [];
+        // Merged attempts have lost their times, and a mix of both measures would count a wait twice.
         var measured = MeasureAtWorkers(job, workflow, result).ToList();
-        return measured.Count == result.Attempts - 1 ? measured : [.. result.Earlier.Select(one => one.Gap)];
+        var isWhole = measured.Count == result.Earlier.Count && measured.Count == result.Attempts - 1;
+        return isWhole ? measured : [.. result.Earlier.Select(one => one.Gap)];
     }
 
     private static IEnumerable<Duration> MeasureAtWorkers(

@@ -99,23 +99,39 @@ public sealed class LateLoadTests
     public void The_time_in_which_an_attempt_hung_belongs_to_the_gap() =>
         Assert.Equal(26, RepeatJson.Of(ReportRetry(36, hung: Duration.FromSeconds(3)).Runs[1]).GapSeconds);
 
+    [Fact]
+    public void A_warm_up_does_not_hide_that_an_attempt_hung()
+    {
+        var report = ReportRetry(32, hung: Duration.FromSeconds(3), warmUp: Duration.FromSeconds(4));
+
+        Assert.Equal(26, RepeatJson.Of(report.Runs[1]).GapSeconds);
+    }
+
+    [Theory]
+    [InlineData(36, 3)]
+    [InlineData(9, 1)]
+    public void The_managers_gap_counts_unless_each_attempt_has_its_entry(int secondOfRetry, int attempts) =>
+        Assert.Equal(20, RepeatJson.Of(ReportRetry(secondOfRetry, attempts: attempts).Runs[1]).GapSeconds);
+
     /// <summary>The manager starts a retry 20 s after the load has stopped. The job takes 130 s.</summary>
-    private static JobReport ReportRetry(int secondOfRetry, Duration hung = default)
+    private static JobReport ReportRetry(
+        int secondOfRetry, Duration hung = default, Duration? warmUp = null, int attempts = 2)
     {
         var job = TestJob.ReadValid("""
             { "name": "j", "datacenters": { "count": 2 }, "thresholds": ["requests > 0"],
               "workflows": [
                 { "name": "w", "kind": "http", "rate": 10, "duration": 100, "http": { "url": "http://h" } }] }
             """);
+        job = job with { Workflows = [job.Workflows[0] with { WarmUp = warmUp }] };
         var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
         var rest = Slot(1, secondOfRetry, whole - place);
-        var first = Slot(1, 0, place + hung).Outcome!.Workflows[0].Outcome;
+        var first = Slot(1, 0, place + hung - (warmUp ?? Duration.Zero)).Outcome!.Workflows[0].Outcome;
         var earlier = EarlierAttempt.Of(1, "worker", first with { State = AttemptState.Failed }) with
         {
             Next = ResumePoint.Start with { Place = place },
             Gap = Duration.FromSeconds(20),
         };
-        var retried = rest.Outcome!.Workflows[0] with { Attempts = 2, Earlier = [earlier] };
+        var retried = rest.Outcome!.Workflows[0] with { Attempts = attempts, Earlier = [earlier] };
         SlotStatus[] slots =
             [Slot(0, 0, whole), rest with { Outcome = rest.Outcome with { Workflows = [retried] } }];
 
