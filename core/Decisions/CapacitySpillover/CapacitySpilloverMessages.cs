@@ -88,8 +88,10 @@ public interface ISpilloverView
     /// <summary>Whether no other gate leads jobs.</summary>
     bool LeadsAll { get; }
 
-    /// <summary>Whether waiting jobs may leave any datacenter.</summary>
     bool IsEnabled { get; }
+
+    /// <summary>The datacenters whose workers all drain.</summary>
+    IEnumerable<string> Drained { get; }
 
     bool HasIdleCores(Instant now);
 

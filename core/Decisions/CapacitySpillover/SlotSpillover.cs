@@ -97,7 +97,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
     /// nothing.</summary>
     private List<Move> Choose(SortedKeys<(WallTime Submitted, JobId Id)> queue, Instant now)
     {
-        if (queue.Count == 0 || !gate.IsEnabled) return [];
+        if (queue.Count == 0 || !(gate.IsEnabled || gate.Drained.Any())) return [];
         List<Move> moves = [];
         var rooms = gate.DraftRooms(now);
         var bids = _bids.Values.Where(other => now < other.Until).SelectMany(other => other.Bids)
@@ -136,17 +136,18 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     private IDraftRoom? ChooseRoom(QueuedSlot slot, List<IDraftRoom> rooms, Instant now)
     {
+        // Waiting for drained workers may never end, so no setting keeps a job there.
+        var isDrained = gate.Drained.Contains(slot.Datacenter);
         var open = rooms.FindAll(room => IsWorthATry(slot, room));
-        if (open.Count == 0) return null;
+        if (open.Count == 0 || !(gate.IsEnabled || isDrained)) return null;
         var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
         // A new job would go to those that rank above the slot's own datacenter.
         var ranksHigher = true;
         foreach (var name in gate.ListEligible(slot, now))
         {
             if (name == slot.Datacenter) ranksHigher = false;
-            var to = open.Find(room => room.Name == name);
-            if (to is not null && (ranksHigher || gate.MayLeave(slot, to, slot.Waited + left, now)))
-                return to;
+            if (open.Find(room => room.Name == name) is not { } to) continue;
+            if (ranksHigher || isDrained || gate.MayLeave(slot, to, slot.Waited + left, now)) return to;
         }
 
         return null;

@@ -14,7 +14,9 @@ internal sealed class SpilloverView(
 {
     public bool LeadsAll => replicas.Led.Count == topology.LedgerGroups;
 
-    public bool IsEnabled => topology.Datacenters.Any(one => LetsJobsGo(one.Name));
+    public bool IsEnabled => routing.IsSpilloverEnabled;
+
+    public IEnumerable<string> Drained => topology.Datacenters.Select(one => one.Name).Where(board.IsDrained);
 
     public bool HasIdleCores(Instant now) => board.Rooms(now).Any();
 
@@ -32,21 +34,16 @@ internal sealed class SpilloverView(
                     job, slot.Stored.Slot, slot.Datacenter, waited, queued.CoresAt, slot.Life.MovedAt, spare);
     }
 
-    public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now) => LetsJobsGo(slot.Datacenter)
-        ? eligibility.ListForSlot(works.GetSlot(jobs[slot.Job], slot.Slot), now)
-            .ForMoves.Select(one => one.Name)
-        : [];
+    public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now) =>
+        eligibility.ListForSlot(works.GetSlot(jobs[slot.Job], slot.Slot), now)
+            .ForMoves.Select(one => one.Name);
 
     public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now)
     {
-        if (board.IsDrained(slot.Datacenter)) return true;
         var demand = GetDemand(jobs[slot.Job]);
         var cores = ((Draft)to).CountCores(demand);
         return routing.MayLeave(demand.Datacenters, slot.Datacenter, to.Name, cores, wait, now);
     }
-
-    // Waiting for drained workers may never end, so no setting keeps a job there.
-    private bool LetsJobsGo(string datacenter) => routing.IsSpilloverEnabled || board.IsDrained(datacenter);
 
     private JobDemand GetDemand(LedgerJob job) => works.GetOrAdd(job).GetDemand(job);
 
