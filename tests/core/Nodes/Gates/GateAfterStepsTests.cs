@@ -47,6 +47,10 @@ public sealed class GateAfterStepsTests
         Assert.True(_bench.Job(job).IsEnded);
     }
 
+    [Fact]
+    public void A_datacenter_that_reported_before_the_after_steps_is_not_late() =>
+        Assert.False(_bench.Status(EndLoad().Id).Slots[0].IsLate);
+
     private LedgerJob EndLoad()
     {
         var slot = _bench.Run(WithSteps("after"));

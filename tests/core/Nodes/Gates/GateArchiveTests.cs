@@ -2,6 +2,7 @@ using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -182,15 +183,10 @@ public sealed class GateArchiveTests
     public void A_job_leaves_the_memory_of_all_gates_soon_after_its_end()
     {
         var trio = new GateTrio(GateConfig.Default with { Archive = Each });
-        var leader = trio.PrimaryOf(0);
-        trio.Ask(leader, new ClientRequest.SubmitJob(Specs.Job()));
-        trio.Pass(Duration.FromSeconds(5));
-        var slot = trio.Told.Select(told => told.Message).OfType<Message.StartSlot>().First().Slot;
 
-        trio.Tell(leader, new Message.SlotFinished(slot, Specs.Outcome()));
-        trio.Pass(Duration.FromSeconds(2));
+        var job = EndIn(trio);
 
-        Assert.All(GateTrio.Gates, gate => Assert.NotNull(trio.LedgerOf(gate).FileOf(slot.Job)));
+        Assert.All(GateTrio.Gates, gate => Assert.NotNull(trio.LedgerOf(gate).FileOf(job)));
         Assert.DoesNotContain(trio.Events, told => told.Event is TelemetryEvent.ArchiveIncomplete);
     }
 
@@ -203,6 +199,72 @@ public sealed class GateArchiveTests
         copies.Append(0, new byte[] { 255 });
 
         Assert.Null(CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+    }
+
+    [Fact]
+    public void A_copy_whose_state_cannot_be_read_is_not_taken_for_an_empty_one()
+    {
+        var (writer, copies) = (new FieldWriter(), new LedgerCopies());
+        var installed = new VsrRecord.LogInstalled(1, new(1, 7), default, new byte[] { 255 }, [], 1);
+        GroupRecord.Write(writer, new GroupRecord(0, installed));
+        Assert.True(copies.TryAdd(default, [writer.ToArray()]));
+
+        Assert.Null(CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+    }
+
+    [Fact]
+    public void A_gate_whose_archive_was_turned_off_still_knows_its_files()
+    {
+        // It already leads the first group while it replays the second.
+        _bench = new GateBench(GateBench.OneGate with { LedgerGroups = 2 }, _bench.Config);
+        var job = Enumerable.Range(0, 10).Select(_ => End()).First(one => one.Group == 1);
+        Disk(new FileInput.Stored(Written.File));
+        var later = new GateBench(_bench.Topology, _bench.Config with { Archive = null });
+
+        later.Restore(_bench.Log.Records.Select(one => one.Payload), Duration.Zero);
+
+        Assert.Equal(Written.File, later.Gate.Ledger.FileOf(job));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Jobs_are_archived_once_all_gates_know_the_archive(int minor, bool isArchived)
+    {
+        var trio = new GateTrio(GateConfig.Default with { Archive = Each }, areOlder: true)
+        {
+            OlderMinor = minor,
+        };
+
+        var job = EndIn(trio);
+
+        Assert.Equal(isArchived, trio.LedgerOf(trio.PrimaryOf(0)).FileOf(job) is not null);
+    }
+
+    [Fact]
+    public void A_slow_disk_is_not_blamed_for_the_files_that_other_gates_lack()
+    {
+        var trio = new GateTrio(GateConfig.Default with { Archive = Each });
+        var (job, leader) = (EndIn(trio), trio.PrimaryOf(0));
+        foreach (var other in GateTrio.Gates.Except([leader])) trio.FilesOf(other).Kept.Clear();
+        trio.WithHungFiles = leader;
+
+        var call = trio.Ask(leader, new ClientRequest.GetJob(job));
+        trio.Pass(Duration.FromSeconds(3));
+
+        Assert.IsType<ClientResponse.Unavailable>(trio.ReplyTo(call));
+        Assert.DoesNotContain(trio.Events, told => told.Event is TelemetryEvent.ArchiveFileFailed);
+    }
+
+    private static JobId EndIn(GateTrio trio)
+    {
+        var leader = trio.PrimaryOf(0);
+        trio.Ask(leader, new ClientRequest.SubmitJob(Specs.Job()));
+        trio.Pass(Duration.FromSeconds(5));
+        var slot = trio.Told.Select(told => told.Message).OfType<Message.StartSlot>().First().Slot;
+        trio.Tell(leader, new Message.SlotFinished(slot, Specs.Outcome()));
+        trio.Pass(Duration.FromSeconds(2));
+        return slot.Job;
     }
 
     private static GateBench BenchWith(ArchiveConfig archive) => new(

@@ -55,6 +55,12 @@ internal sealed class GateTrio
     /// <summary>Whether the gates tell each other the lowest minor version.</summary>
     public bool AreOlder { get; set; }
 
+    /// <summary>The minor version of the protocol that older nodes tell.</summary>
+    public int OlderMinor { get; init; }
+
+    /// <summary>A gate whose reads and writes of files never end.</summary>
+    public NodeId? WithHungFiles { get; set; }
+
     /// <summary>A gate that nothing reaches and that reaches nobody.</summary>
     public NodeId? CutOff { get; set; }
 
@@ -159,7 +165,7 @@ internal sealed class GateTrio
                     "east", new BootId(1), ++_heartbeats, true, 1, 1, 4, 4, 4, 0)
                 {
                     Capacity = HeartbeatCapacity.None,
-                    Minor = AreOlder ? 0 : ProtocolVersion.Current.Minor,
+                    Minor = AreOlder ? OlderMinor : ProtocolVersion.Current.Minor,
                 }));
             }
 
@@ -168,7 +174,7 @@ internal sealed class GateTrio
     }
 
     private Message AsTold(Message message) =>
-        AreOlder && message is Message.ReplicaHeartbeat heartbeat ? heartbeat with { Minor = 0 } : message;
+        AreOlder && message is Message.ReplicaHeartbeat beat ? beat with { Minor = OlderMinor } : message;
 
     private void Settle()
     {
@@ -224,7 +230,8 @@ internal sealed class GateTrio
 
         protected override void CarryOut(NodeEffect effect)
         {
-            if (effect is NodeEffect.UseFile use && Files.Execute(use.Order) is { } told)
+            if (effect is NodeEffect.UseFile use && id != trio.WithHungFiles
+                && Files.Execute(use.Order) is { } told)
                 trio._used.Enqueue((id, told));
             if (effect is NodeEffect.Emit emit) trio.Events.Add((id, emit.Event));
             if (effect is NodeEffect.Reply reply) trio._replies.Add((id, reply.RequestId, reply.Response));

@@ -4,6 +4,8 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Layouts;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Foundations.Durability;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Layouts;
 
@@ -100,6 +102,49 @@ public sealed class LayoutTracesTests
         Assert.True(ledgers.TryAdd(default, [writer.ToArray()]));
 
         Assert.Matches("^no copy has ledger group 3", copies.Refusal(Of(1, groups: 4), ledgers));
+    }
+
+    [Fact]
+    public void Views_that_began_in_another_order_do_not_show_a_gate_alone()
+    {
+        var disks = new Disks();
+        disks.Run(Of(1), [First]);
+
+        disks.LogOf(First).AddRange(disks.LogOf(First)[..3]);
+        disks.LogOf(First).RemoveRange(0, 3);
+
+        Assert.NotNull(disks.TracesOf(First));
+        Assert.Null(disks.Contradiction(First, Of(3)));
+    }
+
+    [Fact]
+    public void The_log_of_another_group_does_not_show_that_a_view_began_at_once()
+    {
+        var disks = new Disks();
+        disks.Run(Of(1, groups: 2), [First]);
+        var log = disks.LogOf(First);
+
+        // Group 0 installs its log once more, right after group 1 has joined its view.
+        log.Insert(4, log[1]);
+
+        Assert.Matches("^gate-1 shared its ledger", disks.Contradiction(First, Of(1, groups: 2)));
+    }
+
+    [Fact]
+    public void A_newer_directory_that_lost_its_record_inherits_nothing_and_remembers_its_groups()
+    {
+        var (disks, disk, writes) = (new Disks(), new CrashableDisk(), new Outbox<DiskCommand>());
+        disks.Run(Of(1), [First]);
+        var start = new DiskStart(new("test", First), 1, new WallTime(0), 1, EmptyDisk.Unknown);
+        foreach (var command in DiskIdentity.Init(start, []).Commands) disk.Execute(command);
+        var opening = WriteAheadLog.Open(WalOptions.Default, start, disk.Read());
+        opening.Log!.Append(
+            disks.LogOf(First).ConvertAll(record => new WalRecord(WalRecordKind.LogEntry, record)), writes);
+        foreach (var command in opening.Plan.Concat(writes.Effects)) disk.Execute(command);
+
+        Assert.True(LayoutTraces.In(disk.Read())!.HasEntries);
+        Assert.Equal(LayoutOrigin.Unknown, LayoutDecision.OriginOf(disk.Read()));
+        Assert.True(StoppedNode.Of("data", disk.Read())!.Remembers(0));
     }
 
     private static (LayoutCopies, LedgerCopies) CopyOfFirst(Topology topology)

@@ -270,6 +270,22 @@ public sealed class ManagerHoldTests
         Assert.Equal(CoreWait.Unknown, bench.SentTo<Message.SlotReserved>(Gate)[^1].Wait);
     }
 
+    [Fact]
+    public void Kept_cores_are_lent_as_soon_as_a_gate_tells_that_the_job_must_wait_elsewhere()
+    {
+        _bench.Join(Worker1, cores: 2);
+        _bench.Run(Job(), job: 9);
+        _bench.Accept(Worker1, Attempt(9));
+        _bench.Reserve(Spread(cores: 2), job: 1);
+        _bench.Reserve(Job(Workflow("long") with { Duration = Seconds(100) }), job: 2);
+        Assert.NotEqual(Duration.Zero, LastWait(2));
+
+        _bench.OthersIn = Seconds(600);
+        _bench.Pass(Duration.FromMilliseconds(500), Worker1);
+
+        Assert.Equal(Duration.Zero, LastWait(2));
+    }
+
     private static JobSpec Spread(int cores) =>
         Job(Workflow("a") with { Cores = cores }) with { Datacenters = new DatacenterChoice(2, [], []) };
 

@@ -397,4 +397,23 @@ public sealed class ManagerSlotTests
         Assert.Equal(3, reply.RequestId);
         Assert.IsType<ClientResponse.Unavailable>(reply.Response);
     }
+
+    [Fact]
+    public void A_slow_log_before_the_first_attempt_is_not_told_as_time_of_the_job()
+    {
+        var bench = new ManagerBench();
+        bench.Join(Worker1);
+        bench.Reserve(Job(Workflow("first"), Workflow("second", 1, 0)));
+        bench.SetDisk(isFast: false);
+        bench.Start();
+        bench.PersistOne();
+        bench.Pass(Seconds(1), Worker1);
+        bench.SetDisk(isFast: true);
+
+        bench.Finish(Worker1, Attempt(1));
+        bench.Pass(Seconds(2), Worker1);
+        bench.Finish(Worker1, Attempt(1, 1));
+
+        Assert.Equal(Seconds(2), bench.SentTo<Message.SlotFinished>(Gate)[^1].Held);
+    }
 }

@@ -168,6 +168,26 @@ public sealed class ComparisonTests
         "requests/s",
         ComparisonJson.Of(WithIterations(new(105)), WithIterations(new(100))).Differences[0].Metric);
 
+    // Nine metrics need 3.4 standard errors, so 100 errors of 200 can become 133 by chance.
+    [Theory]
+    [InlineData(133, ChangeVerdict.WithinNoise)]
+    [InlineData(134, ChangeVerdict.Worse)]
+    public void The_noise_allows_for_all_metrics_of_requests_and_iterations(int errors, ChangeVerdict verdict)
+    {
+        static ReportJson Failing(int count) => Run(20, change: stats => stats with { Errors = count });
+
+        Assert.Equal(verdict, ComparisonJson.Of(Failing(100), Failing(errors)).Verdict);
+    }
+
+    [Fact]
+    public void Iterations_are_also_the_work_of_a_run_of_one_second()
+    {
+        static ReportJson Short(int completed) =>
+            Run(20, seconds: 1, change: stats => stats with { Iterations = new(completed) });
+
+        Assert.Equal("iterations/s", ComparisonJson.Of(Short(10), Short(5)).Differences[0].Metric);
+    }
+
     private static (string, decimal?, decimal?, ChangeVerdict) RowOf(DifferenceJson row) =>
         (row.Metric, row.A, row.B, row.Change);
 

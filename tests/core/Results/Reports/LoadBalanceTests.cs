@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Results.Reports;
@@ -197,6 +198,50 @@ public sealed class LoadBalanceTests
         var notes = JobReport.Of(Job(TwoSteps, "", Result(stats))).Notes;
 
         Assert.Equal(hasNote, notes.Contains($"workflow 'w': {note.Sentence}"));
+    }
+
+    [Fact]
+    public void A_step_that_polls_several_times_in_an_iteration_counts_each_time()
+    {
+        var stats = GaveUp();
+        stats = stats with { Steps = [stats.Steps[0] with { Held = 360 }, stats.Steps[1]] };
+
+        var report = JobReport.Of(Job(Polling, "'errorRate < 0.1'", Result(stats)));
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+    }
+
+    [Fact]
+    public void The_proven_load_lacks_the_share_of_failed_iterations()
+    {
+        var second = new TimelineInterval(10, 0, 0, 0, LatencyHistogram.From([(5000, 10)])) { Runs = 10 };
+        var stats = GaveUp() with
+        {
+            Began = new WallTime(Noon),
+            Timeline = Enumerable.Range((int)(Noon / 1000), 10).Select(at => Timeline.Of(at, second))
+                .Aggregate((all, next) => all.Merge(next)),
+        };
+        var load = Polling.Replace("'100s', 'rate': 1", "'10s', 'rate': 10");
+
+        var shown = ReportJson.Of(Job(load, "'p95Ms < 9'", Result(stats))).Workflows[0].SentLoad!;
+
+        Assert.Equal((10, 6), (shown.Sent[5], shown.Proven![5]));
+    }
+
+    [Theory]
+    [InlineData(true, 400_000)]
+    [InlineData(false, 0)]
+    public void Failed_requests_of_a_tool_are_missing_only_in_newer_jobs(bool isNew, int millionths)
+    {
+        var spec = TestJob.ReadValid("""
+            { "name": "j", "workflows": [
+              { "name": "w", "kind": "k6", "duration": "100s", "vus": 1, "tool": { "script": "a.js" } }] }
+            """);
+        var job = Job(Plain, "", Result(Sent(100) with { Errors = 40 }));
+
+        var report = JobReport.Of(job with { Spec = spec, JudgesByCounts = isNew });
+
+        Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths));
     }
 
     private static string TwoSteps => Polling.Replace(", 'until': '${vu} == 7'", "");
