@@ -6,15 +6,23 @@ night=.artifacts/night
 results=$night/results.tsv
 mkdir -p $night && touch $results
 
-# Changes that are not committed make a result say nothing about the commit.
-commit=$(git describe --always --dirty --exclude '*' --abbrev=8)
+# What a result is about: the commit, and the settings of a shorter night. Changes that are not committed make it
+# say nothing.
+describe() {
+    local words name
+    words=$(git rev-parse --short=8 HEAD)
+    for name in "${!NIGHTLY_@}" "${!PROPERTY_@}"; do words+=" $name=${!name}"; done
+    if [ -n "$(git status --porcelain)" ]; then echo "$words dirty"; else echo "$words"; fi
+}
 
 find_last() { awk -F '\t' -v part="$1" '$1 == part { last = $0 } END { print last }' $results; }
 
 record() {
-    local began=$SECONDS before=("$passed" "$failed" "$skipped") words
+    local began=$SECONDS before=("$passed" "$failed" "$skipped") words commit
+    commit=$(describe)
     read -ra words <<<"$1"
     "${words[@]}"
+    if [ "$(describe)" != "$commit" ]; then commit="${commit% dirty} dirty"; fi
     if [ $((passed + failed)) -eq $((before[0] + before[1])) ]; then broken "the part '$1' has checked nothing"; fi
     printf '%s\t%s\t%d\t%d\t%d\t%d\n' "$1" "$commit" $((SECONDS - began)) $((passed - before[0])) \
         $((failed - before[1])) $((skipped - before[2])) >>$results
@@ -24,7 +32,7 @@ record() {
 resume() {
     local at ok bad left
     IFS=$'\t' read -r _ at _ ok bad left < <(find_last "$1")
-    if [ "$at" = "$commit" ] && [ "$bad" -eq 0 ] && [[ $commit != *-dirty ]]; then
+    if [ "$at" = "$(describe)" ] && [ "$bad" -eq 0 ] && [[ $at != *dirty ]]; then
         passed=$((passed + ok)) skipped=$((skipped + left))
     else
         record "$1"
