@@ -3,6 +3,8 @@ export COYOTE_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
+# A test runner catches Ctrl+C, so the script would go on and count it as done. Background jobs ignore it.
+trap 'kill $(jobs -p) 2>/dev/null; exit 130' INT
 PATH="$PWD/.artifacts/bin/Hyperscale.Det.Sim/release:$PATH"
 
 passed=0 failed=0 skipped=0 failures=
@@ -31,16 +33,21 @@ build() {
 
 # run_tests FOLDER [ARGUMENTS]
 run_tests() {
-    local folder=tests/$1 before=$failed name outcome
+    local folder=tests/$1 name
     shift
     build "$folder" || return
     name=$(basename "$folder"/*.csproj .csproj)
     rm -f "$scratch/chosen.trx"
     ".artifacts/bin/$name/release/$name" -result-trx "$scratch/chosen.trx" "$@"
-    outcome=$?
-    add_results "$scratch/chosen.trx" || broken "$name ran no test"
-    if [ "$outcome" -ne 0 ] && [ "$failed" -eq "$before" ]; then broken "$name ended with $outcome"; fi
-    slowest_classes "$scratch/chosen.trx"
+    add_run "$name" $? "$scratch/chosen.trx"
+}
+
+# add_run NAME EXIT_CODE RESULTS
+add_run() {
+    local before=$failed
+    add_results "$3" || broken "$1 ran no test"
+    if [ "$2" -ne 0 ] && [ "$failed" -eq "$before" ]; then broken "$1 ended with $2"; fi
+    slowest_classes "$3"
 }
 
 # Builds an earlier commit once, and names its program for the tests of upgrades.
@@ -113,6 +120,7 @@ slowest_classes() {
 
 # The failures come again here, because a long log is often cut to its end.
 finish() {
+    rm -f $kept/failures.txt
     if [ -n "$failures" ]; then
         mkdir -p $kept
         tee $kept/failures.txt <<<"$failures"
