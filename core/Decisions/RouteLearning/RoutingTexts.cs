@@ -23,7 +23,7 @@ public static class RoutingTexts
         RoutingReason.SloForced =>
             "another datacenter this time; the target is slow or fails in the first choice",
         RoutingReason.SloPredicted => "another datacenter this time; its workers are under less pressure",
-        RoutingReason.Preferred => "the job prefers this datacenter, and it has free cores",
+        RoutingReason.Preferred => "the job prefers this datacenter",
         _ => throw new UnreachableException($"unhandled {reason}"),
     };
 
