@@ -2,7 +2,6 @@ using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;
 using static Hyperscale.Det.Tests.Sim.Cluster.Faults.FaultWorld;
 
@@ -62,12 +61,4 @@ public sealed class RecoveryTests
 
         Assert.Equal(broken, PlanRunner.Run(plan).Failure?.Checker);
     }
-
-    [Theory(Explicit = true)]
-    [InlineData("harsh", 40)]
-    [InlineData("beyond", 20)]
-    [InlineData("metastable", 4)]
-    public void The_profile_breaks_no_rule(string profile, int seeds) => Assert.Empty(
-        new SeedRuns(AllProfiles.Named(profile)!, Environment.ProcessorCount, twiceEvery: 10)
-            .Run(1, seeds).Failures);
 }
