@@ -11,15 +11,15 @@ internal enum TrialKind : byte { Seeds, Coyote, Tests }
 
 /// <summary>One check that can catch a mutant: a seed, some schedules of a Coyote suite, or a test.</summary>
 /// <param name="Name">The profile, program or test.</param>
-internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
+internal sealed record Trial(TrialKind Kind, string Name, ulong Seed = 0)
 {
     /// <summary>The seeds that CI runs.</summary>
     public static IEnumerable<Trial> OfCi => AllProfiles.InCi.SelectMany(set =>
-        set.Seeds.Select(seed => new Trial(TrialKind.Seeds, set.Profile, (int)seed)));
+        set.Seeds.Select(seed => new Trial(TrialKind.Seeds, set.Profile, seed)));
 
     /// <summary>The batches of schedules that CI runs, each by its program and seed.</summary>
     public static IEnumerable<Trial> OfCoyote =>
-        Batches.Select(batch => new Trial(TrialKind.Coyote, batch.Program.Name, (int)batch.Seed));
+        Batches.Select(batch => new Trial(TrialKind.Coyote, batch.Program.Name, batch.Seed));
 
     private static IEnumerable<Batch> Batches => Suite.All.SelectMany(suite =>
         suite.Decisions.Select(program => Batch.Complete(program, faults: 1))
@@ -27,14 +27,14 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 
     /// <summary>The broken rule and the run's hash. It has only common types, because the caller is another
     /// copy of the simulator.</summary>
-    public static (string? Broken, ulong Hash) RunSeed(string profile, int seed)
+    public static (string? Broken, ulong Hash) RunSeed(string profile, ulong seed)
     {
-        var result = AllProfiles.Named(profile)!.Draw((ulong)seed).Run();
+        var result = AllProfiles.Named(profile)!.Draw(seed).Run();
         return (result.Failure?.Checker, result.Hash);
     }
 
     /// <summary>The broken rule; null if there is none.</summary>
-    public static string? RunSchedules(string program, int seed) =>
+    public static string? RunSchedules(string program, ulong seed) =>
         Batches.Single(batch => batch.Program.Name == program && batch.Seed == seed).Run().Failure?.Checker;
 
     public override string ToString() =>
