@@ -4,13 +4,12 @@ namespace Hyperscale.Det.Decisions.CapacitySpillover;
 /// <remarks>A binary heap. The order of equal times is undefined and does not matter for sums.</remarks>
 internal sealed class CoreEnds(int capacity)
 {
-    private (long At, int Cores)[] _ends = new (long, int)[Math.Max(4, capacity)];
+    private readonly (long At, int Cores)[] _ends = new (long, int)[capacity];
 
     public int Count { get; private set; }
 
     public void Add(long at, int cores)
     {
-        if (Count == _ends.Length) Array.Resize(ref _ends, Count * 2);
         var place = Count++;
         while (place > 0 && _ends[(place - 1) / 2].At > at)
         {

@@ -213,6 +213,11 @@ public sealed class AttemptStatsTests
         Assert.True(ScriptMetric.Merge(less, full)[0].IsSumClamped);
     }
 
+    [Fact]
+    public void A_sum_works_without_requests_if_any_part_does() => Assert.True(
+        AttemptStats.Sum([AttemptStats.None with { WorksWithoutRequests = true }, AttemptStats.None])
+            .WorksWithoutRequests);
+
     private static AttemptStats WithSteps(params (string Name, long Requests, long Ms)[] steps) =>
         AttemptStats.None with
         {

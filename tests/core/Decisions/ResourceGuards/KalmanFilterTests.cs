@@ -175,6 +175,18 @@ public sealed class KalmanFilterTests
         Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 
+    [Theory]
+    [InlineData(false, 100)]
+    [InlineData(true, 1e9)]
+    public void Samples_that_scatter_raise_the_noise_before_the_window_is_full(bool isRelative, double low)
+    {
+        var filter = new AdaptiveKalmanFilter(Q, R, isRelative);
+
+        for (var i = 0; i <= AdaptiveKalmanFilter.WindowMin; i++) filter.Update(low * (1 + (i % 2)));
+
+        Assert.Equal(R * 1.1, filter.MeasurementNoise);
+    }
+
     /// <summary>The most likely end of a random walk given all its measurements: Thomas' algorithm on the
     /// normal equations of sum (z - x)^2 / R + sum (x' - x)^2 / Q.</summary>
     private static double LeastSquares(double[] z)

@@ -77,6 +77,17 @@ public sealed class WorkerFilesTests
         AssertEnded(AttemptState.Lost, "lease expired");
     }
 
+    [Fact]
+    public void An_attempt_fails_if_its_file_is_not_stored_within_five_minutes()
+    {
+        _bench.Start(Attempt(), Reader);
+        Tell(new FileMessage(FileWord.Sent, Users.Id, 0, new byte[3]));
+
+        _bench.Pass(Seconds(301), isAnswered: true);
+
+        AssertEnded(AttemptState.Failed, "the file users.csv did not arrive within 5m");
+    }
+
     private void Tell(FileMessage message) => _bench.Receive(new Message.OfFile(message));
 
     private void AssertEnded(AttemptState state, string reason)

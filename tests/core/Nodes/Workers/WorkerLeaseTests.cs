@@ -213,6 +213,22 @@ public sealed class WorkerLeaseTests
         Assert.Equal(started, bench.Workloads.OfType<NodeEffect.StartWorkload>().Count());
     }
 
+    [Fact]
+    public void A_load_that_stays_in_its_datacenter_stops_a_second_after_its_term()
+    {
+        var bench = new WorkerBench();
+        bench.Start(Attempt());
+        bench.Pass(Seconds(1));
+        var answer = new Message.HeartbeatAnswered(bench.Sequence, Seconds(10), 1);
+        bench.Receive(answer with { Terms = [new(Slot(), Seconds(3))] });
+
+        bench.Pass(Seconds(3));
+        Assert.Empty(bench.Workloads.OfType<NodeEffect.StopWorkload>());
+
+        bench.Pass(Seconds(1));
+        Assert.Single(bench.Workloads.OfType<NodeEffect.StopWorkload>());
+    }
+
     private static NodeVerdict AnswerAgain(WorkerBench bench, Duration term)
     {
         bench.Pass(Seconds(1));

@@ -126,5 +126,17 @@ public sealed class TimelineTests
         Assert.Equal(4000, recorder.ToTimeline(2 * Second).Intervals.Sum(one => one.UserMilliseconds));
     }
 
+    [Fact]
+    public void The_kept_latencies_do_not_depend_on_when_a_worker_began()
+    {
+        var one = new TimelineInterval(1, 0, 0, 0, LatencyHistogram.From([(5000, 1)]));
+        var timeline = Enumerable.Range(401, 4).Select(second => Timeline.Of(second, one))
+            .Aggregate((all, next) => all.Merge(next));
+
+        var kept = timeline.WithLatenciesEvery(4).Intervals.Select(interval => interval.Latency.Count);
+
+        Assert.Equal([0, 0, 0, 1], kept);
+    }
+
     private static TimelineInterval Requests(long count) => TimelineInterval.None with { Requests = count };
 }
