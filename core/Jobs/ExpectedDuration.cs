@@ -22,12 +22,16 @@ public static class ExpectedDuration
 
     /// <summary>While it runs, the other iterations will take as long as those that have ended.</summary>
     /// <param name="ended">Iterations of its worker.</param>
-    public static Duration Of(WorkflowSpec workflow, Duration ran, long ended)
+    public static Duration Of(WorkflowSpec workflow, Duration ran, long ended, long running = 0)
     {
-        if (workflow.Iterations is not { } all || ended == 0) return Of(workflow);
-        var byProgress = Limit(workflow, (Int128)ran.Nanoseconds * workflow.OwnOf(all) / ended);
-        // Iterations of a rate begin on time, however slowly the first ones end.
-        return workflow is { Rate: not null, Stages: [] } ? Of(workflow) : byProgress;
+        var planned = Of(workflow);
+        if (workflow.Iterations is not { } all || ended == 0) return planned;
+        var (own, begun) = (workflow.OwnOf(all), ended + running);
+        if (workflow is not { Rate: not null, Stages: [] }) return Extrapolate(ended);
+        // Iterations of a rate begin on time, however slowly the first ones end, unless it lacks users.
+        return ran > planned && begun < own ? Extrapolate(begun) : planned;
+
+        Duration Extrapolate(long done) => Limit(workflow, (Int128)ran.Nanoseconds * own / done);
     }
 
     private static Duration Limit(WorkflowSpec workflow, Int128 nanoseconds) =>

@@ -136,10 +136,11 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     private IDraftRoom? ChooseRoom(QueuedSlot slot, List<IDraftRoom> rooms, Instant now)
     {
+        var open = rooms.FindAll(room => IsWorthATry(slot, room));
+        if (open.Count == 0) return null;
         // Waiting for drained workers may never end, so no setting keeps a job there.
         var isDrained = gate.Drained.Contains(slot.Datacenter);
-        var open = rooms.FindAll(room => IsWorthATry(slot, room));
-        if (open.Count == 0 || !(gate.IsEnabled || isDrained)) return null;
+        if (!(gate.IsEnabled || isDrained)) return null;
         var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
         // A new job would go to those that rank above the slot's own datacenter.
         var ranksHigher = true;

@@ -9,8 +9,8 @@ namespace Hyperscale.Det.Foundations.Replication;
 /// <param name="Self">Index of this replica.</param>
 /// <param name="Resend">How long to wait for an answer before sending again. A random part of up to a quarter
 /// is added.</param>
-/// <param name="Escalation">How long a view change or catching up may take before this replica asks for the
-/// next view. It doubles with every failed view, up to 8 times.</param>
+/// <param name="Escalation">How long a view change, or one part of a transfer, may take before this replica
+/// asks for the next view. It doubles with every failed view, up to 8 times.</param>
 /// <param name="CommitDelay">The longest time that a commit waits for a message with entries before it is
 /// sent alone.</param>
 /// <param name="KeptEntries">How many applied entries are kept for slow replicas.</param>

@@ -180,7 +180,8 @@ public sealed partial class VsrReplica
             return VsrVerdict.Unexpected;
         }
 
-        _resendAt = ResendAfter(now, config.Resend);
+        // A large state takes long, and the next view would only begin it again.
+        ArmChange(now);
         if (!state.IsLast)
         {
             AskForState(outbox);

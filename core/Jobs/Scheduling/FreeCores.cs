@@ -10,6 +10,9 @@ public readonly record struct WorkerCores(NodeId Id, int Cores, int Free, bool I
     /// <summary>How many cores work may take that lasts until the kept ones are needed.</summary>
     public int Spare { get; init; } = int.MaxValue;
 
+    /// <summary>Cores in use beyond its own, such as those of <c>after</c> steps.</summary>
+    public int Excess { get; init; }
+
     /// <summary>Free cores that are kept for nobody.</summary>
     public int Unkept => Math.Clamp(Spare, 0, Free);
 }
@@ -87,8 +90,10 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
     {
         _lacking.Clear();
         if (IndexOf(worker) is not (>= 0 and var at)) return 0;
-        // A worker that restarted with fewer cores may briefly have more work than cores.
-        Change(at, Math.Min(cores, _workers[at].Cores - _workers[at].Free), mayUseKept: true);
+        var before = _workers[at];
+        var excess = Math.Min(cores, before.Excess);
+        _workers[at] = before with { Excess = before.Excess - excess };
+        Change(at, Math.Min(cores - excess, before.Cores - before.Free), mayUseKept: true);
         return _workers[at].Free;
     }
 

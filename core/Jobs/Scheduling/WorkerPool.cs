@@ -125,7 +125,10 @@ internal sealed partial class WorkerPool
 
     /// <summary>The cores that nothing runs on, of the workers that take work.</summary>
     public FreeCores Free() => new(_members.Where(m => m.Value.TakesWork).Select(m =>
-        new WorkerCores(m.Key, m.Value.Cores, m.Value.Free, m.Value.Standing == WorkerStanding.Pressed)));
+        new WorkerCores(m.Key, m.Value.Cores, m.Value.Free, m.Value.Standing == WorkerStanding.Pressed)
+        {
+            Excess = Math.Max(0, m.Value.Used - m.Value.Cores),
+        }));
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
     public bool IsLargeEnoughFor(CoreNeed need) => Meets(_bySize, need);

@@ -106,7 +106,9 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
 
         switch (answer.Response)
         {
-            case ClientResponse.Unavailable unavailable:
+            // No other gate has the beginning of a file, so its sender must start again.
+            case ClientResponse.Unavailable unavailable
+                when request.Request is not ClientRequest.KeepFile { Offset: > 0 }:
                 request.LastFault = unavailable;
                 Miss(request, TryFault.Busy, unavailable.RetryAfter, turn);
                 break;

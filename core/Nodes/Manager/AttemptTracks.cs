@@ -36,8 +36,9 @@ internal sealed partial class AttemptTracks(DispatchContext context)
     public Duration GetExpectedDuration(AttemptKey attempt)
     {
         var (spec, stats) = (context.Ledger.SpecOf(attempt), All[attempt].Stats);
-        var ended = stats.Iterations is { } told ? told.Begun - told.Running : 0;
-        return ExpectedDuration.Of(context.Ledger[attempt].StartOf(spec).RestOf(spec), stats.Ran, ended);
+        var (begun, running) = stats.Iterations is { } told ? (told.Begun, told.Running) : default;
+        var rest = context.Ledger[attempt].StartOf(spec).RestOf(spec);
+        return ExpectedDuration.Of(rest, stats.Ran, begun - running, running);
     }
 
     /// <summary>What the running attempts can use if a question that is sent now gets an answer.</summary>

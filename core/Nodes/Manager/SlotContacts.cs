@@ -43,6 +43,9 @@ internal sealed partial class SlotContacts(
     // When the next questions may be sent.
     private Instant _asksFrom = Instant.Zero;
 
+    // When the age of an attempt last became known.
+    private Instant? _coveredAt;
+
     public Instant NextDeadline => Instant.Sooner(AsksAt, _stopAt.NextDeadline);
 
     private Instant AsksAt => Instant.Later(_askAt.NextDeadline, _asksFrom);
@@ -95,7 +98,7 @@ internal sealed partial class SlotContacts(
     public void Cover(AttemptKey attempt)
     {
         if (tracks.All[attempt].KnownAt is not null || !context.Ledger[attempt.Slot].MayMove) return;
-        tracks.All[attempt].KnownAt = context.Now;
+        tracks.All[attempt].KnownAt = _coveredAt = context.Now;
         AskSoon(attempt.Slot);
     }
 
@@ -208,6 +211,8 @@ internal sealed partial class SlotContacts(
         foreach (var gate in gates) context.Send(gate, question);
         if (wasAnswered || LimitOf(slot) is null) AskLater(slot);
         else _askAt.Set(slot, context.Now + AskAgainAfter);
+        // This question does not cover an attempt of the same instant.
+        if (_coveredAt == context.Now && held.MayMove) AskSoon(slot);
         // What a waiting workflow lacks changes with the workers, and a report may have been lost.
         var isWaiting = held.Workflows.Any(one => one.State is WorkflowState.Ready or WorkflowState.Retrying);
         if (isWaiting || !contact.IsWanted(context.Now)) progress.Mark(slot);

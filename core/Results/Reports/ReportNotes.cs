@@ -27,9 +27,8 @@ internal static class ReportNotes
             if (makesLoad && run.Attempts > 1) notes.AddRange(Retries(run));
             if (makesLoad && run.State == AttemptState.Lost) notes.Add(Loss(run));
             else if (makesLoad && run.Attempts == 1) notes.AddRange(Unknown(run));
-            if (makesLoad && run is { State: AttemptState.Failed, Unknown.Nanoseconds: 0 }
-                && status.State == JobState.Completed)
-                notes.Add($"{Place(run)} failed: requests after its last report may be missing");
+            if (makesLoad && status.State == JobState.Completed && DescribeAbruptEnd(status, run) is { } end)
+                notes.Add($"{Place(run)} {end}: requests after its last report may be missing");
         }
 
         notes.AddRange(runs.Where(run => run.Counts).SelectMany(UsedUp).Distinct());
@@ -174,6 +173,18 @@ internal static class ReportNotes
             yield return $"{Place(run)}: up to {Seconds(run.Unknown)} of load are unknown. The target may "
                 + "have got and failed requests that are missing in the result";
     }
+
+    // Iterations go on after the duration, so requests can be missing although no load is unknown.
+    private static string? DescribeAbruptEnd(JobStatus status, SlotWorkflow run) => run switch
+    {
+        { Unknown.Nanoseconds: > 0 } => null,
+        { State: AttemptState.Failed } => "failed",
+        // A tool does not tell whether its numbers are its last.
+        { State: AttemptState.Cancelled } when status.Spec.Workflows[run.Index].Tool is not null => null,
+        { State: AttemptState.Cancelled or AttemptState.KilledByGuard }
+            when run.Parts[^1].Stats is { IsLast: false, Ran.Nanoseconds: > 0 } => "was stopped",
+        _ => null,
+    };
 
     private static string Resumption(SlotWorkflow run)
     {

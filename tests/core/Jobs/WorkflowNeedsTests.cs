@@ -35,11 +35,13 @@ public sealed class WorkflowNeedsTests
     [InlineData("'vus': 2, 'iterations': 21, 'pace': '2s'", 0, 0, 22)]
     [InlineData("'rate': 10, 'iterations': 200", 0, 0, 20)]
     [InlineData("'rate': 10, 'iterations': 200", 4, 1, 20)]
+    [InlineData("'rate': 10, 'iterations': 200, 'maxVus': 2", 30, 58, 100, 2)]
+    [InlineData("'rate': 10, 'iterations': 200", 30, 1, 20, 199)]
     public void Iterations_end_when_their_progress_or_their_rate_says(
-        string load, int ran, int ended, int seconds) =>
+        string load, int ran, int ended, int seconds, int running = 0) =>
         Assert.Equal(
             Duration.FromSeconds(seconds),
-            ExpectedDuration.Of(Read(load, OneHost), Duration.FromSeconds(ran), ended));
+            ExpectedDuration.Of(Read(load, OneHost), Duration.FromSeconds(ran), ended, running));
 
     private static WorkflowSpec Read(string load, string steps)
     {

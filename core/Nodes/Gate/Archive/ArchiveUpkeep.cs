@@ -87,8 +87,7 @@ internal sealed partial class ArchiveUpkeep(Topology topology, JobLedger jobs, A
             .Where(group => group.Count > 0).ToList();
         _checkAt = groups.Count == 0 ? Instant.Never : turn.Now + CheckEvery;
         if (groups.Count == 0) return;
-        var (round, place) = Math.DivRem(_checks++, groups.Count);
-        var next = groups[(int)place];
-        files.TryLoad(next.ElementAt((int)(round % next.Count)), turn);
+        var place = (int)(_checks++ % groups.Sum(group => group.Count));
+        files.TryLoad(groups.SelectMany(group => group).ElementAt(place), turn);
     }
 }

@@ -31,9 +31,12 @@ internal abstract partial class Gather(Asked request, IEnumerable<NodeId> asked)
         if (_open.Remove(gate) && !TryAdd(response)) _missing.Add(gate);
     }
 
-    public void Miss(NodeId gate)
+    /// <summary>Stops waiting for a gate. True if it was the last one that the answer waited for.</summary>
+    public bool Miss(NodeId gate)
     {
+        if (IsComplete) return false;
         if (_open.Remove(gate)) _missing.Add(gate);
+        return IsComplete;
     }
 
     /// <summary>Adds another gate's part; false if the answer has the wrong type or may be

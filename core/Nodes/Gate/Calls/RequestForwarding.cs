@@ -132,7 +132,13 @@ internal sealed partial class RequestForwarding(
     /// <summary>This gate stops: answers everybody who waits for another gate.</summary>
     public void Stop(Turn turn)
     {
-        while (_calls.TryPop(Instant.Never, out var call)) Abandon(call, Refusals.Stopping, turn);
+        while (_calls.TryPop(Instant.Never, out var call))
+        {
+            if (call.Gather is null) Abandon(call, Refusals.Stopping, turn);
+            // A partial answer would blame the gates that had no time to answer.
+            else if (call.Gather.Miss(call.To)) turn.TurnAway(call.Gather.Request, Refusals.Stopping);
+        }
+
         while (_postponed.TryPop(Instant.Never, out var request)) turn.TurnAway(request, Refusals.Stopping);
     }
 
@@ -160,9 +166,7 @@ internal sealed partial class RequestForwarding(
     {
         if (call.Gather is { } gather)
         {
-            if (gather.IsComplete) return;
-            gather.Miss(call.To);
-            if (gather.IsComplete) Conclude(gather, turn);
+            if (gather.Miss(call.To)) Conclude(gather, turn);
             return;
         }
 

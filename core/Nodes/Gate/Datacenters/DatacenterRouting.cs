@@ -66,6 +66,8 @@ public sealed partial class DatacenterRouting
 
     public NodeVerdict OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
+        // A new process cannot have an echo yet.
+        if (heartbeat.Version == 1) _links.Forget(from);
         if (IsOneWay(from, heartbeat, turn.Now))
         {
             // The echo finds out when the link works again.

@@ -62,5 +62,26 @@ public sealed class VsrTransferTests
         Assert.Equal(VsrVerdict.StaleIncarnation, verdict);
     }
 
+    [Fact]
+    public void A_replica_asks_for_the_next_view_only_when_its_transfer_stalls()
+    {
+        var (view, primary, late) = (View + 3, Member(View), Member(View + 1));
+        _cluster.Receive(late, primary, new VsrMessage.NewerView(view, 0));
+
+        for (var part = 0; part < 20; part++)
+        {
+            _cluster.Tick(late);
+            _cluster.Receive(late, primary, new VsrMessage.NewState(
+                view, 0, part, view, Far.Op, Far, new WallTime(0), new byte[8], [], IsLast: false,
+                HasMorePieces: true));
+        }
+
+        _cluster.Sync(late, int.MaxValue);
+        Assert.Empty(_cluster.Sent(late, primary).OfType<VsrMessage.ExitView>());
+        for (var tick = 0; tick < 20; tick++) _cluster.Tick(late);
+        _cluster.Sync(late, int.MaxValue);
+        Assert.NotEmpty(_cluster.Sent(late, primary).OfType<VsrMessage.ExitView>());
+    }
+
     private static int Member(long view) => (int)(view % 3);
 }

@@ -32,6 +32,17 @@ public sealed class CorePlanTests
     }
 
     [Fact]
+    public void Work_beside_the_cores_of_a_worker_frees_none_of_them()
+    {
+        var free = new FreeCores([new(Worker1, 1, Free: 0) { Excess = 1 }]);
+        var busy = new BusyCores([new(At(1), Worker1, 1), new(At(25), Worker1, 1)]);
+
+        var plan = CorePlan.Schedule(free, busy, [Ask(1, cores: 1, seconds: 10)], null, At(0));
+
+        Assert.Equal(At(25), plan.Kept!.At);
+    }
+
+    [Fact]
     public void Long_work_gets_the_cores_that_the_first_does_not_need()
     {
         var plan = BesideAMinute(5, Ask(1, cores: 4, 10), Ask(2, cores: 1, 600), Ask(3, cores: 1, 600));

@@ -267,11 +267,22 @@ public sealed class GateForwardingTests
         Assert.Empty(jobs.Missing);
     }
 
+    [Fact]
+    public void A_gate_that_stops_blames_no_gate_that_it_has_just_asked()
+    {
+        var bench = new GateBench(GateBench.TwoGates);
+        bench.Ask(new ClientRequest.ListJobs(10, LocalOnly: false), requestId: 5);
+        bench.Forget();
+
+        bench.When(new NodeInput.Shutdown());
+
+        Assert.IsType<ClientResponse.Unavailable>(Assert.Single(bench.Replies));
+    }
+
     [Theory]
     [InlineData("silence")]
     [InlineData("send failed")]
     [InlineData("unavailable")]
-    [InlineData("shutdown")]
     public void Gates_that_do_not_answer_are_named_in_the_list(string why)
     {
         var bench = new GateBench(GateBench.TwoGates);
@@ -280,7 +291,6 @@ public sealed class GateForwardingTests
             bench.Ask(new ClientRequest.ListJobs(10, LocalOnly: false), requestId: 5), GateBench.GateB);
         bench.Forget();
         if (why == "silence") bench.Pass(bench.Config.ForwardDeadline);
-        if (why == "shutdown") bench.When(new NodeInput.Shutdown());
         if (why == "send failed") bench.When(new NodeInput.SendFailed(GateBench.GateB, call));
         if (why == "unavailable")
             bench.Receive(GateBench.GateB, new Message.ClientAnswer(

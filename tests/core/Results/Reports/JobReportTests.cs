@@ -92,6 +92,23 @@ public sealed class JobReportTests
             Assert.Single(report.Notes));
     }
 
+    [Theory]
+    [InlineData(AttemptState.Cancelled, false)]
+    [InlineData(AttemptState.KilledByGuard, false)]
+    [InlineData(AttemptState.Cancelled, true)]
+    public void A_load_that_was_stopped_is_named_unless_its_last_numbers_came(AttemptState state, bool isLast)
+    {
+        var stats = Stats(300) with { Ran = Duration.FromSeconds(4), IsLast = isLast };
+        var result = Result(1, "a1", state, stats);
+
+        var report = JobReport.Of(Job(JobState.Completed, Reported(0, "dc-a", result)));
+
+        Assert.Equal(
+            !isLast,
+            report.Notes.Contains(
+                "workflow 'pay' in dc-a was stopped: requests after its last report may be missing"));
+    }
+
     [Fact]
     public void Workers_that_share_a_workflow_are_one_row_and_are_told_apart_in_notes()
     {
