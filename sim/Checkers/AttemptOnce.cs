@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
@@ -7,6 +8,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// and failed is not started again.</summary>
 public sealed class AttemptOnce() : Checker("attempt-once", CheckerViews.None)
 {
+    private static readonly Duration KnownWithin = Duration.FromSeconds(2);
+
     public override void OnProcessStarted(SimProcess process)
     {
         var all = World.Processes.Of(process.Attempt);
@@ -15,7 +18,11 @@ public sealed class AttemptOnce() : Checker("attempt-once", CheckerViews.None)
         if (process.Workflow.Tool is null) return;
 
         var earlier = World.Processes.Of(process.Attempt with { Attempt = process.Attempt.Attempt - 1 });
-        Require(earlier is not [{ IsStopped: false, ExitCode: SimProcess.Failed, Load.Requests: > 0 }],
+        if (earlier is not [{ IsStopped: false, ExitCode: SimProcess.Failed, Load.Requests: > 0 } failed])
+            return;
+
+        // An outage can keep the managers from learning how it ended.
+        Require(IsHit(Harm.Outages, failed.EndedAt, Scope.Around(failed.Host), failed.EndedAt + KnownWithin),
             $"{process.Attempt} repeats the load of a tool that has failed by itself");
     }
 }

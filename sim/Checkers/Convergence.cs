@@ -26,6 +26,8 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
     /// <inheritdoc/>
     public override bool IsAtRest => World.Scheduler.Events % LookEvery == 0 && Apart() is null;
 
+    private static ReadOnlySpan<byte> StandIn => "\"file\":\"this job needs a newer release"u8;
+
     public override void OnSample()
     {
         if (World.Now < _nextAt) return;
@@ -60,6 +62,8 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         if (!_states.TryGetValue(key, out var states)) _states.Add(key, states = []);
         var hash = default(Fingerprint);
         var state = node.StateOf(replica.Group);
+        // An older manager keeps only the stand-in of a job that is too new for it. See UnderstoodWork.
+        if (World.Plan.Build is not null && node is not GateNode && state.Span.IndexOf(StandIn) >= 0) return;
         if (node is GateNode && World.Plan.Build is not null) AddLedger(replica.Group, state.Span, ref hash);
         else hash.Add(state.Span);
         if (World.Faults.Hits.All.Count == 0)

@@ -39,10 +39,14 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
             var from = earlier.Attempt == result.Earlier[0].Attempt ? 1 : earlier.Attempt;
             if (FindProcess(from) is not { } cut || FindProcess(earlier.Attempt + 1) is not { } next)
                 continue;
-            if (Excuses(job, MayStartLate(cut) || MayStartLate(next))) continue;
+            // The workers' times count only if they fit into the job's, which the gates stamp.
+            var mayHideWait = (earlier.Stats.Began is null || HasGateClockJumped)
+                && IsHit(Harm.Outages, cut.StartedAt, Scope.WayTo(cut.Host), next.StartedAt);
+            if (Excuses(job, mayHideWait || MayStartLate(cut) || MayStartLate(next))) continue;
 
             // The numbers begin after the warm-up. A workload that hangs after its duration makes no load.
-            var ran = earlier.Stats.Ran + (cut.Workflow.WarmUp ?? Duration.Zero);
+            var ran = earlier.Stats.Ran;
+            if (ran > Duration.Zero) ran += cut.Workflow.WarmUp ?? Duration.Zero;
             var gap = next.StartedAt - cut.StartedAt - Duration.Shorter(ran, cut.Workflow.Duration);
             Require(told > gap - StartsWithin && told < gap + StartsWithin,
                 $"{last.Attempt} tells a gap of {told} after attempt {earlier.Attempt}; it was {gap}");

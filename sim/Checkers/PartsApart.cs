@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
@@ -8,13 +9,22 @@ namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>The parts of a workflow run on different workers. Unless a fault hits them, they start
 /// together.</summary>
-public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
+public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples | CheckerViews.Sent)
 {
     // Two messages, and the difference between two of them.
     private static readonly Duration Within = Duration.FromMilliseconds(200);
 
     private readonly SortedMap<(SlotKey Slot, int First), Beginning> _beginnings = [];
     private readonly SortedKeys<AttemptKey> _begun = [];
+
+    // Parts that had completed before their load moved here. They get no process.
+    private readonly SortedMap<AttemptKey, (SlotKey Slot, int First)> _done = [];
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is Message.StartAttempt { Attempt: { Attempt: 1 } key, Workflow: { IsDone: true } done })
+            _done[key] = (key.Slot, key.Workflow - done.Part.Index);
+    }
 
     public override void OnProcessStarted(SimProcess process)
     {
@@ -47,7 +57,8 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
             _beginnings.Remove((slot, first));
             if (Excuses(slot.Job, IsHit(Harm.Nodes, beginning.At, Scope.WayTo(beginning.Datacenter))))
                 continue;
-            Require(beginning.Started == beginning.Parts || IsOver(slot.Job),
+            var done = _done.Values.Count(one => one == (slot, first));
+            Require(beginning.Started + done == beginning.Parts || IsOver(slot.Job),
                 $"{beginning.Started} of {beginning.Parts} parts of w{first} of {slot} began at "
                 + $"{beginning.At}; the others are late by more than {Within}");
         }

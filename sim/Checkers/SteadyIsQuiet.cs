@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
@@ -20,6 +21,19 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
 
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _sent = [];
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _told = [];
+    private readonly Dictionary<NodeId, Instant> _startedAt = [];
+    private Instant _gatesDifferUntil = Instant.Zero;
+
+    public override void OnStarted(SimHost host, RecoveredLog recovered) => _startedAt[host.Id] = World.Now;
+
+    // A manager that lives very briefly may reach only some gates. The others then hand their jobs over.
+    public override void OnEnded(SimHost host, CrashExtent extent)
+    {
+        var interval = World.Plan.Options.Gate.Capacity.HeartbeatInterval;
+        var life = World.Now - _startedAt.GetValueOrDefault(host.Id);
+        if (host.Place.Role == NodeRole.Manager && life < interval)
+            _gatesDifferUntil = World.Now + FaultHits.AftermathMax;
+    }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
@@ -62,7 +76,8 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
         World.Plan.Options.Families.Contains(FaultFamily.Duplication) && Excuse(Probe.ExcusedByFault);
 
     private bool IsJudged(SimHost host) => World.Now >= Formed && !ExcusesNodes(
-        IsHit(Harm.Nodes, World.Now, Scope.Around(host).WithOuterPaths()) || HasOlderBuild(World.Now));
+        IsHit(Harm.Nodes, World.Now, Scope.Around(host).WithOuterPaths()) || HasOlderBuild(World.Now)
+        || (host.Place.Role == NodeRole.Gate && World.Now < _gatesDifferUntil));
 
     private static bool Rises(
         Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,

@@ -40,7 +40,9 @@ public sealed partial class TrueDecisions()
         foreach (var (attempt, _) in sampled.Workloads)
         {
             var (before, time) = _held.GetValueOrDefault(attempt, (World.Now, Duration.Zero));
-            if (World.Processes.Of(attempt).Any(one => one.HeldSince != Instant.Never || one.IsRampHeld))
+            // A late sample can outlive its workload.
+            if (World.Processes.Of(attempt)
+                .Any(one => one.IsRunning && (one.HeldSince != Instant.Never || one.IsRampHeld)))
                 time += World.Now - before;
             _held[attempt] = (World.Now, time);
         }

@@ -102,7 +102,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
         foreach (var cut in World.Faults.Lasting.Active.OfType<PlannedFault.Partition>())
         {
             var isWhole = new[] { (cut.From, cut.To), (cut.To, cut.From) }.Any(sides =>
-                World.Topology.Gates.Any(gate => sides.Item1.Contains(gate.Name))
+                sides.Item1.Select(World.HostOf).Any(MayLeadJobs)
                 && World.Topology.Datacenters.Any(
                     one => one.Managers.All(id => sides.Item2.Contains(id.Name))));
             Require(!isWhole || cluster.Problems!.Count > 0
@@ -110,6 +110,9 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
                 $"{cluster.Gate} names no problem: {PlanFile.Line(cut)}");
         }
     }
+
+    private bool MayLeadJobs(SimHost host) => Enumerable.Range(0, World.Topology.LedgerGroups)
+        .Any(group => World.Topology.ReplicasOfGroup(group).Contains(host.Id));
 
     private void JudgeCertificates(ClusterJson cluster, Instant askedAt)
     {
@@ -144,7 +147,12 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
         var isKnown = askedAt >= Instant.Zero + fault.At + NamedWithin;
         // Workers fall silent for a manager before it can know that it is the cause.
         var innocent = blamed.Find(node => node.Id != culprit && (isKnown || node.Role != "worker"));
-        Require(innocent is null, $"{cluster.Gate} says that {innocent?.Id} is {innocent?.State}");
+        // No heartbeat renews the connections to a gate without a group, so a first answer to it is lost.
+        var mayLoseAnswer = innocent is { Role: "gate", State: NodeJson.Silent }
+            && fault is PlannedFault.Crash { Extent: CrashExtent.Machine }
+            && World.HostOf(culprit) is { Place.Role: NodeRole.Gate } crashed && !MayLeadJobs(crashed);
+        Require(innocent is null || mayLoseAnswer,
+            $"{cluster.Gate} says that {innocent?.Id} is {innocent?.State}");
         Require(!isKnown || World.Now >= Instant.Zero + until || blamed.Count > 0,
             $"{cluster.Gate} names no problem of {culprit}: {fault}");
     }

@@ -22,12 +22,18 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
 
     private readonly SortedMap<NodeId, Scraped> _gates = [];
     private Instant _scrapedAt = Instant.Zero;
+    private Instant _managerStartedAt = Instant.Zero;
 
     // Managers that get their quorum back need time to find that a worker is gone.
     private bool IsHealing => World.Now < Instant.Zero + World.Plan.FaultsEnd + UsersEndWithin
+        || World.Now < _managerStartedAt + UsersEndWithin
         || (World.Now >= World.Faults.AllUpAt && World.Now - World.Faults.AllUpAt < UsersEndWithin);
 
-    public override void OnStarted(SimHost host, RecoveredLog recovered) => _gates.Remove(host.Id);
+    public override void OnStarted(SimHost host, RecoveredLog recovered)
+    {
+        _gates.Remove(host.Id);
+        if (host.Place.Role == NodeRole.Manager) _managerStartedAt = World.Now;
+    }
 
     public override void OnSample()
     {

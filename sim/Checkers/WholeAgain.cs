@@ -109,9 +109,16 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     {
         if (IsHit(Harm.Outages, process.StartedAt, Scope.Gates)) return Duration.Zero;
 
-        var hit = World.Faults.Hits
+        var hits = World.Faults.Hits
             .Between(Harm.Any, process.StartedAt, World.Now, Scope.WayTo(process.Host.Place.Datacenter))
-            .Select(one => one.At).Append(process.EndedAt).Min();
+            .ToList();
+        // A gate keeps one report for all workers of a workflow. A new manager's lacks a worker lost before.
+        var outages = hits.FindAll(one => one.Harm.HasFlag(Harm.Outages));
+        var ofWorker = outages.Find(Scope.Node(process.Host).WithOuterPaths().IsHitBy);
+        var ofManager = outages.FindLast(one => one.From.Exists(place => place.Role == NodeRole.Manager));
+        if (process.Workflow.Part.Count > 1 && ofWorker?.At < ofManager?.At) return Duration.Zero;
+
+        var hit = hits.Select(one => one.At).Append(process.EndedAt).Min();
         return Duration.Longer(hit - process.StartedAt - ReportsWithin, Duration.Zero);
     }
 

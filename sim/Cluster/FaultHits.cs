@@ -234,14 +234,16 @@ internal sealed class FaultHits(World world)
     }
 
     /// <summary>Whether only some gates lose a datacenter, and so hand their jobs over. If a fault stops only
-    /// what the gates send, their connections break one by one.</summary>
+    /// what the gates send, their connections break one by one. A late copy of a message keeps one gate
+    /// in touch for longer.</summary>
     private bool SplitsGates(Hit hit)
     {
         var ends = hit.From.Union(hit.To).ToList();
         var gates = ends.Count(place => place.Role == NodeRole.Gate);
         return gates > 0 && ends.Exists(place => place.Role == NodeRole.Manager)
             && (gates < world.Topology.Gates.Count
-                || hit.Fault is not PlannedFault.Partition { OneWay: false });
+                || hit.Fault is not PlannedFault.Partition { OneWay: false }
+                || world.Plan.Options.Families.Contains(FaultFamily.Duplication));
     }
 
     private static Harm HarmOf(PlannedFault fault) => fault switch

@@ -47,6 +47,9 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
         if (job.Before is { State: not BeforeAfterState.Completed }) return;
         if (job.Slots.Any(slot => slot.IsUnheard || slot.Outcome is not null)) return;
         if (job.Slots.Any(slot => slot.Phase == SlotPhase.Starting)) return;
+        // An older gate does not mark such a slot as unheard.
+        if (job.Slots.Any(slot => slot.Phase == SlotPhase.Running) && HasOlderBuild(FirstAsked(job.Id)))
+            return;
 
         var note = JobReport.Of(job).Notes
             .FirstOrDefault(one => one.Contains("did not report", StringComparison.Ordinal));

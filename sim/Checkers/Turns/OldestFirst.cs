@@ -45,6 +45,9 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
             // A job with several datacenters moves only if all its slots can start.
             if (stay.Job.HasSeveralSlots || moved.ArrivedAt - stay.ArrivedAt < Known) continue;
             if (!stay.Job.MustMove(stay.Datacenter, moved.Datacenter)) continue;
+            // Small workflows fit beside the bids of other gates, even if they then share a worker.
+            var isWider = stay.Job.Needs.Max(need => need.Cores) > moved.Job.Needs.Max(need => need.Cores);
+            if (isWider && moved.Job.Needs.Count > 1 && World.Topology.Gates.Count > 1) continue;
             if (IsDisturbed(stay.Job.Id, Harm.Any, stay.Job.SeenAt, Scope.Cluster)) continue;
             Require(!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id),
                 $"{moved.Job}, submitted at {moved.Job.SeenAt}, moved to free cores in {moved.Datacenter} at "

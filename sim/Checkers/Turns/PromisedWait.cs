@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
@@ -27,6 +28,14 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     private readonly SortedMap<SlotKey, List<Promise>> _promises = [];
     private readonly SortedMap<string, List<SlotStay>> _stays = [];
     private readonly SortedMap<string, List<SimProcess>> _processes = [];
+    private readonly SortedMap<SlotKey, Instant> _cancelledAt = [];
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        base.OnEffect(host, effect);
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.SlotEnded { State: SlotState.Cancelled } end })
+            _cancelledAt.TryAdd(end.Slot, World.Now);
+    }
 
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
@@ -84,7 +93,8 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         // Younger jobs never delay the first in the queue.
         if ((older.Count == 0 ? [] : others).Exists(one => IsSurprise(one, slot, from))) return;
         if (processes.Exists(one => IsSurprise(one, from))) return;
-        if (!isLate && processes.Exists(one => one.EndedAt <= start && LeftGap(one))) return;
+        if (!isLate && processes.Exists(one => one.EndedAt <= start && LeftGap(one, start))) return;
+        if (!isLate && _stays[slot.Datacenter].Exists(one => WasCutShort(one, from, start))) return;
         var hasPassed = !isLate && older.Exists(one => one.LeftAt > start);
         if (hasPassed && processes.Exists(one => HasSuccessorAfter(one, start))) return;
         if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
@@ -104,16 +114,22 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
             || other.Job.HasSeveralSlots;
     }
 
+    /// <summary>Whether a started slot was cancelled in this time. Its other workflows never run.</summary>
+    private bool WasCutShort(SlotStay stay, Instant from, Instant until) =>
+        stay.IsStarted && _cancelledAt.TryGetValue(stay.Key, out var at) && at >= from && at <= until;
+
     /// <summary>Whether a process was stopped early, or took cores as a later workflow of its slot.</summary>
     private bool IsSurprise(SimProcess process, Instant from) =>
         process.IsStopped || (process.StartedAt + UnderWay >= from && !BeginsSlot(process));
 
     /// <summary>Whether the plan gave the cores of a process to a later workflow of its slot, which then
     /// waited for another workflow or for more cores.</summary>
-    private bool LeftGap(SimProcess process) => StayOf(process) is { } stay
-        && _processes[stay.Datacenter].Exists(next => next.Attempt.Slot == process.Attempt.Slot
-            && next.Workflow.Pause is null && next.Workflow.DependsOn.Contains(process.Attempt.Workflow)
-            && next.StartedAt > process.EndedAt + UnderWay);
+    private bool LeftGap(SimProcess process, Instant start) => StayOf(process) is { } stay
+        && stay.Job.Spec.Workflows.Index().Any(next =>
+            next.Item.Pause is null && next.Item.DependsOn.Contains(process.Attempt.Workflow)
+            && !_processes[stay.Datacenter].Exists(one =>
+                (one.Attempt.Slot, one.Attempt.Workflow) == (process.Attempt.Slot, next.Index)
+                && one.StartedAt <= Instant.Sooner(start, process.EndedAt + UnderWay)));
 
     /// <summary>Whether a later workflow of its slot was still to come. The plan can only guess whose cores
     /// it takes.</summary>

@@ -25,6 +25,8 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         base.OnEffect(host, effect);
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.SlotEnded ended })
+            _changedAt[ended.Datacenter] = World.Now;
         if (effect is not NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted }) return;
         if (World.Now < Formed || (host.Node as GateNode)?.RoutingOf(accepted.Job) is not { } decision)
             return;
@@ -61,7 +63,9 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
         var wait = told.EstimatedWait?.ToString() ?? "no known time";
         var what = $"{gate.Id} expects {cores} cores of {name} in {wait}";
         Require(!(told.EstimatedWait + Slack < least), $"{what}; its work takes {least} at least");
-        if (IsAllThereIs(name, running))
+        var mayRefuse = workers.Exists(
+            worker => World.Processes.GetStrain(World.Hosts[worker.Index]).WasNearLimit(World.Now));
+        if (!mayRefuse && IsAllThereIs(name, running))
             Require(
                 told.EstimatedWait <= freed + Slack, $"{what}; nothing waits, and they are free in {freed}");
     }

@@ -17,6 +17,8 @@ internal sealed class MachineStrain
     /// <summary>Whether it was so near a limit lately that its worker may refuse work.</summary>
     public bool WasNearLimit(Instant now) => now < _nearLimitUntil;
 
+    public bool IsBeyondLimit => _beyondLimitSince != Instant.Never;
+
     /// <summary>Whether it has been far beyond a limit for so long that its worker must refuse
     /// work.</summary>
     public bool StaysBeyondLimit => _beyondLimitSince <= _notedAt - KnownWithin;

@@ -17,12 +17,42 @@ public static class AllProfiles
     [
         ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
         ("harsh", [.. RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(105)),
-        ("one-fault", First(60)), ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
-        ("metastable", First(2)), ("jobs", First(50)), ("files", First(30)), ("load", First(1200)),
+        ("one-fault", [.. RareOneFault, .. First(60)]),
+        ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
+        ("metastable", First(2)), ("jobs", [.. RareJobs, .. First(50)]),
+        ("files", [.. RareFiles, .. First(30)]), ("load", First(1200)),
         ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
         ("guard", First(1000)), ("router", First(100)), ("keys", First(1000)), ("retries", First(1000)),
-        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]), ("lasting", First(90)),
-        ("half-broken", First(40)), ("operators", First(40)), ("emergencies", First(60)),
+        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]),
+        ("lasting", [.. RareLasting, .. First(90)]), ("half-broken", First(40)), ("operators", First(40)),
+        ("emergencies", [.. RareEmergencies, .. First(60)]),
+    ];
+
+    private static ulong[] RareJobs =>
+    [
+        10_400_000_205, // A load that is killed in its last iterations must say that requests are missing.
+        10_400_000_392, // A rate that lacks users must not keep cores idle in other datacenters.
+    ];
+
+    private static ulong[] RareFiles =>
+    [
+        10_400_000_430, // An upload must start again if its gate has lost the beginning.
+    ];
+
+    private static ulong[] RareLasting =>
+    [
+        10_400_000_500, // A part must not start late because a question to its gate left at the same instant.
+        10_400_000_563, // A gate is not cut off because a manager keeps restarting.
+    ];
+
+    private static ulong[] RareOneFault =>
+    [
+        10_400_000_362, // A gate that stops must not call the other gates silent.
+    ];
+
+    private static ulong[] RareEmergencies =>
+    [
+        10_400_000_396, // A promised wait must not count on the core of 'after' steps.
     ];
 
     private static ulong[] RareHarsh =>
