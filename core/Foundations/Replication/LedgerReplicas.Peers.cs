@@ -39,7 +39,8 @@ public sealed partial class LedgerReplicas
         if (verdict != ReplicaVerdict.Accepted) return verdict;
         foreach (var followed in answered.Following)
         {
-            if (_replicas.TryGetValue(followed.Group, out var replica) && replica.IsNews(followed))
+            if (_replicas.TryGetValue(followed.Group, out var replica)
+                && replica.IsNews(answered.From, followed))
                 StepGroup(followed.Group, new VsrInput.Followed(answered.From, followed), now, outbox);
         }
 

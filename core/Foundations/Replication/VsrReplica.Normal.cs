@@ -198,15 +198,27 @@ public sealed partial class VsrReplica
 
     /// <summary>Whether this replica must know what its follower reported. After a restart, a backup can lack
     /// commits that its primary assumes.</summary>
-    internal bool IsNews(FollowedView followed) => IsPrimary
-        ? followed.View == View && (followed.WantsExit || followed.Committed < Commit)
-        : followed.View > View && Status == VsrStatus.Normal;
+    internal bool IsNews(NodeId follower, FollowedView followed)
+    {
+        if (Status != VsrStatus.Normal) return false;
+        // A follower may be back on the disk of an earlier life, while its primary thinks that it has all.
+        if (followed.View < View) return LifeOf(IndexOf(follower)) > 0;
+        return IsPrimary
+            ? followed.View == View && (followed.WantsExit || followed.Committed < Commit)
+            : followed.View > View;
+    }
 
     private VsrVerdict OnFollowed(VsrInput.Followed followed, Instant now, Outbox<VsrEffect> outbox)
     {
         var node = IndexOf(followed.Node);
         if (node < 0 || node == config.Self) return VsrVerdict.NotMember;
-        if (!IsNews(followed.Told)) return VsrVerdict.Duplicate;
+        if (!IsNews(followed.Node, followed.Told)) return VsrVerdict.Duplicate;
+        if (followed.Told.View < View)
+        {
+            Send(node, new VsrMessage.NewerView(View, _incarnation), afterPersist: true, outbox);
+            return VsrVerdict.StaleView;
+        }
+
         // It led a view that it does not know, so its disk is an old copy. The answer will tell it so.
         if (!IsPrimary) AnswerPrepareOk(outbox);
         if (IsPrimary && followed.Told.WantsExit) CountExit(node, now, outbox);

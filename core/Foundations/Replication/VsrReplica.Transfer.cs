@@ -218,12 +218,12 @@ public sealed partial class VsrReplica
     /// <summary>A peer knows a later incarnation of this replica. Either this disk is an old copy, or its
     /// number came from a clock that was set back. The promises of the later incarnation are not
     /// here.</summary>
-    private VsrVerdict OnLaterLife(VsrMessage.LaterLife later, Instant now, Outbox<VsrEffect> outbox)
+    private VsrVerdict OnLaterLife(long known, Instant now, Outbox<VsrEffect> outbox)
     {
-        if (later.Known <= _incarnation) return VsrVerdict.Duplicate;
+        if (known <= _incarnation) return VsrVerdict.Duplicate;
         GiveViewUp(outbox);
         _escalateAt = Instant.Never;
-        BeginLife(later.Known + 1, _diskLife, outbox);
+        BeginLife(known + 1, _diskLife, outbox);
         BeginRecovery(now, outbox);
         return VsrVerdict.Accepted;
     }

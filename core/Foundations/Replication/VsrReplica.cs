@@ -216,7 +216,7 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         var from = IndexOf(received.From);
         if (from < 0 || from == config.Self) return VsrVerdict.NotMember;
         var message = received.Message;
-        if (message is VsrMessage.LaterLife later) return OnLaterLife(later, now, outbox);
+        if (message is VsrMessage.LaterLife later) return OnLaterLife(later.Known, now, outbox);
         var known = _peerIncarnations.GetValueOrDefault(from);
         // A later life has forgotten what an earlier one promised, so no message of the earlier one counts.
         if (message.Incarnation < known)
@@ -229,6 +229,8 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
             BeginPeerLife(from, message.Incarnation, outbox);
         foreach (var (peer, life) in message.Lives)
         {
+            // Otherwise an old disk could start a view that the later life has led.
+            if (peer == config.Self && life > _incarnation) return OnLaterLife(life, now, outbox);
             var isThird = peer < config.Replicas.Count && peer != config.Self && peer != from;
             if (isThird && life > LifeOf(peer)) BeginPeerLife(peer, life, outbox);
         }

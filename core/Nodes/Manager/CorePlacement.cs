@@ -25,6 +25,9 @@ internal sealed partial class CorePlacement(
 
     // When the other datacenters of a reserved slot's job expect cores, if a gate has told.
     private readonly SortedMap<SlotKey, Instant> _othersAt = [];
+
+    // The last plan gave these cores away, but the log had no room for their start.
+    private readonly List<(SlotKey Slot, Seat Seat)> _unstarted = [];
     private bool _isDue = true;
 
     /// <summary>What the last plan left.</summary>
@@ -73,6 +76,7 @@ internal sealed partial class CorePlacement(
         if (!_isDue) return false;
         _isDue = false;
         _placeable.LetGo(context.Now);
+        _unstarted.Clear();
         Left = workers.Free();
         RenewHolds();
         var plan = CorePlan.Schedule(Left, Busy(), Queue(), Kept, context.Now);
@@ -127,6 +131,8 @@ internal sealed partial class CorePlacement(
                 yield return Of(attempt.Slot, attempt.Workflow, placing.Worker, now);
         foreach (var (slot, seats) in _held.Where(hold => ledger.Find(hold.Key) is not null))
             foreach (var seat in seats) yield return Of(slot, seat.Need.Workflow, seat.Worker, now);
+        foreach (var (slot, seat) in _unstarted.Where(one => ledger.Find(one.Slot) is not null))
+            yield return Of(slot, seat.Need.Workflow, seat.Worker, now);
         foreach (var worker in ledger.LoadedWorkers.Where(workers.Contains))
             foreach (var attempt in ledger.LiveOn(worker))
                 yield return Of(
@@ -220,9 +226,10 @@ internal sealed partial class CorePlacement(
     {
         foreach (var parts in seats.GroupBy(seat => seat.Need.Workflow))
         {
-            if (_isDue) return;
             var key = new AttemptKey(slot, parts.Key, attempt);
-            _isDue = !JobScope.Run(slot.Job, () => starts.Place(key, parts.Select(part => part.Worker)));
+            if (!_isDue)
+                _isDue = !JobScope.Run(slot.Job, () => starts.Place(key, parts.Select(part => part.Worker)));
+            if (_isDue) _unstarted.AddRange(parts.Select(part => (slot, part)));
         }
     }
 }

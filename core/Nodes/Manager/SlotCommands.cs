@@ -212,17 +212,14 @@ internal sealed partial class SlotCommands(
     {
         var verdict = contacts.OnWanted(wanted);
         if (verdict != NodeVerdict.Accepted) return verdict;
-        if (context.Ledger.Find(wanted.Slot) is { IsReserved: true })
-        {
-            // If another gate leads the group, it renews the reservation itself.
-            Renew(wanted.Slot);
-            return NodeVerdict.Accepted;
-        }
+        var slot = context.Ledger.Find(wanted.Slot);
+        if (slot is { IsReserved: true }) Renew(wanted.Slot);
+        if (wanted.Fence <= context.Ledger.FenceOf(wanted.Slot.Job)) return NodeVerdict.Accepted;
 
-        // Another gate now leads the job's group; send reports there.
-        return wanted.Fence > context.Ledger.FenceOf(wanted.Slot.Job)
-            ? OnStartSlot(from, new Message.StartSlot(wanted.Slot, wanted.Fence))
-            : NodeVerdict.Accepted;
+        // Another gate now leads the job's group. Its command may be lost, and the slot's news must reach it.
+        return slot is { IsReserved: true }
+            ? OnReserveSlot(from, new Message.ReserveSlot(wanted.Slot, wanted.Fence, slot.Spec))
+            : OnStartSlot(from, new Message.StartSlot(wanted.Slot, wanted.Fence));
     }
 
     /// <summary>Proposes the expiry of reservations that no gate confirmed.</summary>

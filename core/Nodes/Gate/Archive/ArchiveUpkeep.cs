@@ -88,6 +88,8 @@ internal sealed partial class ArchiveUpkeep(Topology topology, JobLedger jobs, A
         _checkAt = groups.Count == 0 ? Instant.Never : turn.Now + CheckEvery;
         if (groups.Count == 0) return;
         var place = (int)(_checks++ % groups.Sum(group => group.Count));
-        files.TryLoad(groups.SelectMany(group => group).ElementAt(place), turn);
+        var index = 0;
+        while (place >= groups[index].Count) place -= groups[index++].Count;
+        files.TryLoad(groups[index].ElementAt(place), turn);
     }
 }

@@ -190,6 +190,38 @@ public sealed class VsrOldMessagesTests
         Assert.Equal((op, op), (backup.Commit, backup.Op));
     }
 
+    [Fact]
+    public void A_vote_that_tells_of_a_later_life_starts_no_view()
+    {
+        CommitAtOneAndTwo();
+        var next = _cluster.Nodes[2].Replica!;
+        var vote = new VsrMessage.DoViewChange(next.View + 1, 0, next.View, next.Log.End, [])
+        {
+            Lives = [(2, 41)],
+        };
+
+        _cluster.Receive(2, 0, vote);
+
+        Assert.Equal((VsrStatus.LostDisk, 42), (next.Status, next.Incarnation));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_replica_that_has_had_two_disks_and_follows_an_old_view_is_told_the_new_one(int node)
+    {
+        CommitAtOneAndTwo();
+        _cluster.LoseDisk(0);
+        Assert.True(_cluster.Heal());
+        var (replica, outbox) = (_cluster.Nodes[node].Replica!, new Outbox<VsrEffect>());
+        var old = new FollowedView(replica.Group, replica.View - 1, Committed: 0, WantsExit: true);
+
+        replica.Step(new VsrInput.Followed(_cluster.Names[0], old), _cluster.Now, outbox);
+
+        var sent = Assert.IsType<VsrEffect.Send>(Assert.Single(outbox.Effects));
+        Assert.Equal(replica.View, Assert.IsType<VsrMessage.NewerView>(sent.Message).View);
+    }
+
     /// <summary>View 1 begins with an empty log; its first two entries are committed by replicas 1 and
     /// 2.</summary>
     private void CommitAtOneAndTwo()

@@ -290,6 +290,20 @@ public sealed class ManagerContactTests
         Assert.Equal(4, bench.SentTo<Message.SlotHeld>(Gate).Count);
     }
 
+    [Fact]
+    public void A_new_leader_whose_reservation_was_lost_hears_when_the_slot_gets_its_cores()
+    {
+        _bench.Receive(Gate, new Message.ReserveSlot(Slot(), 1, Job()));
+        _bench.Pass(SlotContact.AskInterval * 2, Worker1);
+        var held = Asked(OtherGate)[^1];
+        _bench.Receive(OtherGate, new Message.SlotWanted(Slot(), 2, held.Boot, held.Question));
+        _bench.Forget();
+
+        _bench.Join(Worker2);
+
+        Assert.Equal(Duration.Zero, Assert.Single(_bench.SentTo<Message.SlotReserved>(OtherGate)).Wait);
+    }
+
     private IReadOnlyList<AttemptKey> Started(NodeId worker) =>
         [.. _bench.SentTo<Message.StartAttempt>(worker).Select(start => start.Attempt).Distinct()];
 
