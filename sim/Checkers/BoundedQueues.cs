@@ -28,7 +28,7 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
         {
             if (!host.IsRunning) continue;
             var bound = World.Plan.Options.Host.MailboxMax;
-            if (host.MailboxCount > bound && IsAfterRelease(host)) bound *= BurstTimes;
+            if (host.MailboxCount > bound && (IsAfterRelease(host) || IsAfterThaw())) bound *= BurstTimes;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
             var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil + CatchUp;
             Require(!isFull, $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
@@ -45,6 +45,11 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
             : fault is PlannedFault.DiskStall stall && World.HostOf(stall.Node).Place.Role == host.Place.Role)
         .Select(one => Instant.Zero + Duration.Shorter(FaultDriver.EndOf(one)!.Value, World.Plan.FaultsEnd))
         .Any(end => end <= World.Now && World.Now <= end + BurstLength);
+
+    /// <summary>A process that was frozen for minutes answers all messages of that time at once.</summary>
+    private bool IsAfterThaw() =>
+        World.Faults.AllUpAt <= World.Now && World.Now <= World.Faults.AllUpAt + CatchUp
+        && World.Plan.Faults.Any(fault => fault is PlannedFault.StaysDown { How: Outage.Frozen });
 
     private void Bounded(SimHost host, int count, int bound, string what) =>
         Require(count <= bound, $"{host.Id} has {count} {what}; {bound} are allowed");

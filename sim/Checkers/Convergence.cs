@@ -1,3 +1,4 @@
+using System.Text;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -19,14 +20,15 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
     // Without faults no restart hides a difference, so only this much is compared in a simulated second.
     private const int BytesPerSecond = 32 * 1024;
 
+    private static readonly byte[] StandIn =
+        Encoding.UTF8.GetBytes($"\"file\":\"{UnderstoodWork.MadeUpFile}");
+
     private readonly SortedMap<(string Home, int Group), SortedMap<long, Seen>> _states = [];
     private readonly SortedMap<(int Place, int Life, int Group), long> _sampled = [];
     private Instant _nextAt = Instant.Zero;
 
     /// <inheritdoc/>
     public override bool IsAtRest => World.Scheduler.Events % LookEvery == 0 && Apart() is null;
-
-    private static ReadOnlySpan<byte> StandIn => "\"file\":\"this job needs a newer release"u8;
 
     public override void OnSample()
     {

@@ -25,10 +25,12 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
 
     private readonly Dictionary<(string Home, int Group), (Instant LedAt, long FirstView)> _led = [];
     private readonly SortedMap<(int Place, int Group), (Instant At, long Op)> _owed = [];
+    private readonly Dictionary<(int Place, int Group), (long Op, int Part)> _fetched = [];
     private Instant _lookedAt = Instant.Zero;
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
+        if (message is Message.Replication batch && HasSmallBatches) AllowForFetching(host, batch);
         if (World.Now < _lookedAt + LookEvery) return;
 
         _lookedAt = World.Now;
@@ -38,6 +40,19 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
                 Forget(home);
             else
                 Judge(home, fault);
+        }
+    }
+
+    /// <summary>A replica's time begins again whenever its transfer gets further than before.</summary>
+    private void AllowForFetching(SimHost host, Message.Replication batch)
+    {
+        foreach (var (group, told) in batch.Messages)
+        {
+            if (told is not VsrMessage.GetState { Part: > 0 } get) continue;
+            var key = (host.Place.Index, group);
+            if ((get.From.Op, get.Part).CompareTo(_fetched.GetValueOrDefault(key)) <= 0) continue;
+            _fetched[key] = (get.From.Op, get.Part);
+            _owed.Remove(key);
         }
     }
 
@@ -102,5 +117,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
     {
         foreach (var key in _owed.Keys.Where(key => key.Place == host.Place.Index).ToList())
             _owed.Remove(key);
+        foreach (var key in _fetched.Keys.Where(key => key.Place == host.Place.Index).ToList())
+            _fetched.Remove(key);
     }
 }

@@ -29,9 +29,8 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     // A manager that lives very briefly may reach only some gates. The others then hand their jobs over.
     public override void OnEnded(SimHost host, CrashExtent extent)
     {
-        var interval = World.Plan.Options.Gate.Capacity.HeartbeatInterval;
         var life = World.Now - _startedAt.GetValueOrDefault(host.Id);
-        if (host.Place.Role == NodeRole.Manager && life < interval)
+        if (host.Place.Role == NodeRole.Manager && life < AnsweredWithin)
             _gatesDifferUntil = World.Now + FaultHits.AftermathMax;
     }
 

@@ -15,12 +15,14 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
     // A node waits for a silent peer, and then for a new leader.
     private static readonly Duration AnsweredWithin = Duration.FromSeconds(8);
 
+    private static readonly Duration NextHeartbeatWithin = Duration.FromSeconds(1);
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(10);
     private static readonly Duration LookEvery = Duration.FromMilliseconds(200);
 
     // By the clock of the node that got the answer.
     private readonly SortedMap<NodeId, SortedMap<NodeId, Instant>> _answers = [];
     private readonly SortedKeys<NodeId> _wereReady = [];
+    private readonly SortedMap<NodeId, Instant> _fetchesUntil = [];
     private readonly Dictionary<(string Home, Duration FaultAt), NodeId> _dropped = [];
     private Instant _lookedAt = Instant.Zero;
 
@@ -40,13 +42,21 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
             if (!one.IsRunning || one.Node is not IServingNode node) continue;
             var whyNot = node.WhyNotReady(one.LocalNow);
             if (whyNot is null) JudgeReady(one);
-            if (HasShortLogs && one.Replicas.Any(replica => replica.Status == VsrStatus.CatchingUp)) continue;
+            if (MayStillFetch(one)) continue;
             if (IsStormy(Harm.Failures, Scope.Around(one), out var fault)) continue;
 
             Require(
                 whyNot is null || fault is not null || World.Now < Formed, $"nothing is wrong, and {whyNot}");
             if (whyNot is not null && fault is not null) JudgeUnready(one, whyNot, fault);
         }
+    }
+
+    private bool MayStillFetch(SimHost host)
+    {
+        if (!HasShortLogs && !HasSmallBatches) return false;
+        if (host.Replicas.Any(replica => replica.Status == VsrStatus.CatchingUp))
+            _fetchesUntil[host.Id] = World.Now + NextHeartbeatWithin;
+        return World.Now < _fetchesUntil.GetValueOrDefault(host.Id);
     }
 
     private void JudgeReady(SimHost host)

@@ -12,15 +12,16 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class UnderstoodWork()
     : Checker("understood-work", CheckerViews.Received | CheckerViews.Effects)
 {
-    // What such a worker reads in place of the steps.
-    private const string MadeUpFile = "this job needs a newer release on every node.csv";
+    /// <summary>What such a worker reads in place of the steps.</summary>
+    internal const string MadeUpFile = "this job needs a newer release on every node.csv";
 
     private readonly HashSet<(NodeId Gate, int Life, NodeId Manager)> _heard = [];
     private readonly HashSet<(JobId Job, string Datacenter)> _takenUnaware = [];
 
     public override void OnReceived(SimHost host, NodeId from, Message message)
     {
-        if (message is Message.ManagerHeartbeat) _heard.Add((host.Id, host.Life, from));
+        if (message is Message.ManagerHeartbeat && World.Plan.Build is not null)
+            _heard.Add((host.Id, host.Life, from));
     }
 
     public override void OnEffect(SimHost host, NodeEffect effect)

@@ -60,6 +60,11 @@ public abstract class Checker(string name, CheckerViews views)
         && (limits.KeptEntries < ReplicaLimits.Default.KeptEntries
             || limits.KeptBytes < ReplicaLimits.Default.KeptBytes);
 
+    /// <summary>Whether messages are so small that a short log takes many seconds to fetch.</summary>
+    protected bool HasSmallBatches => World.Plan.Options.Gate.ReplicaLimits is var limits
+        && (limits.BatchEntriesMax < ReplicaLimits.Default.BatchEntriesMax
+            || limits.BatchBytesMax < ReplicaLimits.Default.BatchBytesMax);
+
     /// <inheritdoc cref="SingleFault.Of"/>
     protected PlannedFault? OnlyFault => SingleFault.Of(World.Plan);
 

@@ -63,8 +63,8 @@ internal sealed class LastingFaults(World world)
             if (down.How == Outage.Drained) Drain(host, isDraining: false);
         }
 
-        // A cut may have swallowed the order that was to end a drain, so the operator repeats it.
-        if (ended.Exists(fault => fault is PlannedFault.Partition))
+        // A fault may have swallowed the order that was to end a drain, so the operator repeats it.
+        if (ended.Exists(fault => fault is not PlannedFault.HalfBroken))
             foreach (var host in world.Hosts.Where(one => one.Node is WorkerNode { IsDraining: true }))
                 Drain(host, isDraining: false);
         return ended;

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -15,7 +16,7 @@ namespace Hyperscale.Det.Sim.Checkers.Lasting;
 /// whose load is done ends, and one that has a place and retries does not fail.</summary>
 /// <remarks>A place has idle cores for all work that waits, so the order of the queue does not matter.
 /// </remarks>
-public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.Sent)
+public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.Sent | CheckerViews.Effects)
 {
     // Stands for the result of a slot.
     private const int Result = -1;
@@ -24,9 +25,16 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
 
     private SortedMap<(JobId Job, int Part, int Workflow), Instant> _hasPlaceSince = [];
     private readonly SortedKeys<AttemptKey> _tried = [];
+    private readonly CrowdedSlots _crowded = new();
     private Instant _lookedAt = Instant.Zero;
 
     private IEnumerable<string> Datacenters => World.Topology.Datacenters.Select(one => one.Name);
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.SlotRefused refused })
+            _crowded.OnRefused(refused, World);
+    }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
@@ -114,6 +122,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
     private string? PlaceToStart(DueLoad load, List<Need> all, WorkingPart working)
     {
         var (job, slot) = (load.Job, load.Slot);
+        if (_crowded.IsPausing(job.Id, World.Now)) return null;
         var places = Datacenters.Where(name => Fits(job.Spec, name, working)).ToList();
         var rivals = job.RivalsOf(slot).Where(one => one.Stage < SlotStage.Starting).ToList();
         places.RemoveAll(name => job.RivalsOf(slot).Except(rivals).Any(one => one.Datacenter == name));

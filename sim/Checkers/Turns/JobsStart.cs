@@ -19,19 +19,13 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     private static readonly Duration LookEvery = Duration.FromMilliseconds(500);
 
-    // Gates pause between their tries of a slot that all datacenters refuse.
-    private static readonly Duration AskedAgainWithin = Duration.FromSeconds(40);
-
     // By worker: the cores that were in use just before each recent end of a process.
     private readonly SortedMap<int, List<(Instant At, int Cores)>> _peaks = [];
     private readonly List<SlotStay> _started = [];
 
     // Retries that their managers have granted, and that have not started.
     private readonly SortedKeys<AttemptKey> _granted = [];
-
-    // When a datacenter last had too many slots to take one of a job. Its free cores are of no use then.
-    private readonly SortedMap<(JobId Job, string Datacenter), Instant> _crowdedAt = [];
-    private readonly SortedKeys<SlotKey> _crowdedOut = [];
+    private readonly CrowdedSlots _crowded = new();
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
 
@@ -41,14 +35,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         if (effect is not NodeEffect.Emit { Event: var told }) return;
         if (told is TelemetryEvent.RetryGranted granted) _granted.Add(granted.Attempt);
         if (told is TelemetryEvent.AttemptStarted started) _granted.Remove(started.Attempt);
-        if (told is TelemetryEvent.SlotRefused refused
-            && World.Plan.Options.Manager.LiveSlotsMax < ManagerConfig.Default.LiveSlotsMax
-            && refused.Reason.Contains("slots; at most", StringComparison.Ordinal))
-        {
-            _crowdedAt[(refused.Slot.Job, refused.Datacenter)] = World.Now;
-            _crowdedOut.Add(refused.Slot);
-        }
-
+        if (told is TelemetryEvent.SlotRefused refused) _crowded.OnRefused(refused, World);
         if (told is not TelemetryEvent.SlotEnded ended) return;
         foreach (var retry in _granted.Where(one => one.Slot == ended.Slot).ToList()) _granted.Remove(retry);
     }
@@ -133,9 +120,9 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     {
         var job = waiter.Job;
         var homes = job.Slots
-            .Select(stay => stay is null || _crowdedOut.Contains(stay.Key) ? null : stay.Datacenter).ToList();
+            .Select(stay => stay is null || _crowded.Contains(stay.Key) ? null : stay.Datacenter).ToList();
         var room = job.Places.Where(name => coresOf(name).HasRoomFor(waiter, homes.Contains(name))
-            && (homes.Contains(name) || !WasCrowded(job.Id, name))).ToList();
+            && (homes.Contains(name) || !_crowded.KeepsOut(job.Id, name, World.Now))).ToList();
         if (room.Count < homes.Count) return null;
         var others = room.Where(name => !homes.Contains(name)).ToList();
         foreach (var home in homes.Where(home => home is null || !room.Contains(home)))
@@ -163,9 +150,6 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
             SizesOf(workers), [.. workers.Select(host => host.Place.Cores - used(host))], firsts, shared,
             World.Now);
     }
-
-    private bool WasCrowded(JobId job, string datacenter) =>
-        _crowdedAt.TryGetValue((job, datacenter), out var at) && World.Now - at < AskedAgainWithin;
 
     private List<SimHost> WorkersOf(string datacenter) =>
     [

@@ -15,64 +15,59 @@ public static class AllProfiles
     /// <summary>The seeds that CI runs: the first ones, and rare ones that have shown a bug.</summary>
     public static IReadOnlyList<(string Profile, IReadOnlyList<ulong> Seeds)> InCi =>
     [
-        ("smoke", First(100)), ("swarm", First(30)), ("liveness", First(4)), ("users", First(40)),
-        ("harsh", [.. RareHarsh, .. First(40)]), ("archive", First(10)), ("ledgers", First(105)),
-        ("one-fault", [.. RareOneFault, .. First(60)]),
-        ("guards", First(60)), ("once", First(20)), ("beyond", First(10)),
-        ("metastable", First(2)), ("jobs", [.. RareJobs, .. First(50)]),
-        ("files", [.. RareFiles, .. First(30)]), ("load", First(1200)),
-        ("vsr", First(3000)), ("swim", First(300)), ("cores", First(500)), ("dispatch", First(200)),
-        ("guard", First(1000)), ("router", First(100)), ("keys", First(1000)), ("retries", First(1000)),
-        ("completion", First(2000)), ("totals", [.. RareTotals, .. First(10)]),
-        ("lasting", [.. RareLasting, .. First(90)]), ("half-broken", First(40)), ("operators", First(40)),
-        ("emergencies", [.. RareEmergencies, .. First(60)]),
+        Seeds("smoke", 100), Seeds("swarm", 30), Seeds("liveness", 4), Seeds("users", 40), Seeds("harsh", 40),
+        Seeds("archive", 10), Seeds("ledgers", 105), Seeds("one-fault", 60), Seeds("guards", 60),
+        Seeds("once", 20), Seeds("beyond", 10), Seeds("metastable", 2), Seeds("jobs", 50), Seeds("files", 30),
+        Seeds("load", 1200), Seeds("vsr", 3000), Seeds("swim", 300), Seeds("cores", 500),
+        Seeds("dispatch", 200), Seeds("guard", 1000), Seeds("router", 100), Seeds("keys", 1000),
+        Seeds("retries", 1000), Seeds("completion", 2000), Seeds("totals", 10), Seeds("lasting", 90),
+        Seeds("half-broken", 40), Seeds("operators", 40), Seeds("emergencies", 60),
     ];
 
-    private static ulong[] RareJobs =>
+    private static (string Profile, ulong Seed)[] RareSeeds =>
     [
-        10_400_000_205, // A load that is killed in its last iterations must say that requests are missing.
-        10_400_000_392, // A rate that lacks users must not keep cores idle in other datacenters.
-    ];
-
-    private static ulong[] RareFiles =>
-    [
-        10_400_000_430, // An upload must start again if its gate has lost the beginning.
-    ];
-
-    private static ulong[] RareLasting =>
-    [
-        10_400_000_500, // A part must not start late because a question to its gate left at the same instant.
-        10_400_000_563, // A gate is not cut off because a manager keeps restarting.
-    ];
-
-    private static ulong[] RareOneFault =>
-    [
-        10_400_000_362, // A gate that stops must not call the other gates silent.
-    ];
-
-    private static ulong[] RareEmergencies =>
-    [
-        10_400_000_396, // A promised wait must not count on the core of 'after' steps.
-    ];
-
-    private static ulong[] RareHarsh =>
-    [
-        7_000_525, // A job that fits only one datacenter must start there after the faults.
-        53, // A datacenter that has refused a slot for its limit of slots is no place for it.
-        8030, // A gate must get a lease although the only other one has restarted and drains.
-        9_200_112, // A primary that returns on an old disk must learn that, also if the first answer is lost.
-        10_400_000_064, // A job must leave drained workers, also without spillover.
-    ];
-
-    private static ulong[] RareTotals =>
-    [
-        700_921, // A late question must not delay a part that has stopped.
-        34, // A long job must not pass without a part of its spike.
-        130, // The gap of a retry includes the wait for a gate.
-        173, // Best effort must not end a part that has moved.
-        700_752, // A moved part keeps its steps if its first worker had completed.
-        700_830, // A cluster without retries accepts no job that must move.
-        810_479, // A load that is killed before its first report is unknown.
+        // A promised wait must not count on the core of 'after' steps.
+        ("emergencies", 10_400_000_396),
+        // An upload must start again if its gate has lost the beginning.
+        ("files", 10_400_000_430),
+        // A job that fits only one datacenter must start there after the faults.
+        ("harsh", 7_000_525),
+        // A datacenter that has refused a slot for its limit of slots is no place for it.
+        ("harsh", 53),
+        // A gate must get a lease although the only other one has restarted and drains.
+        ("harsh", 8030),
+        // A primary that returns on an old disk must learn that, also if the first answer is lost.
+        ("harsh", 9_200_112),
+        // A job must leave drained workers, also without spillover.
+        ("harsh", 10_400_000_064),
+        // An old disk must not start a view that its later life has led.
+        ("harsh", 10_400_000_240),
+        // A load that is killed in its last iterations must say that requests are missing.
+        ("jobs", 10_400_000_205),
+        // A rate that lacks users must not keep cores idle in other datacenters.
+        ("jobs", 10_400_000_392),
+        // A part must not start late because a question to its gate left at the same instant.
+        ("lasting", 10_400_000_500),
+        // A gate is not cut off because a manager keeps restarting.
+        ("lasting", 10_400_000_563),
+        // A gate that stops must not call the other gates silent.
+        ("one-fault", 10_400_000_362),
+        // Cores whose start finds the log full are not free.
+        ("swarm", 10_400_000_761),
+        // A late question must not delay a part that has stopped.
+        ("totals", 700_921),
+        // A long job must not pass without a part of its spike.
+        ("totals", 34),
+        // The gap of a retry includes the wait for a gate.
+        ("totals", 130),
+        // Best effort must not end a part that has moved.
+        ("totals", 173),
+        // A moved part keeps its steps if its first worker had completed.
+        ("totals", 700_752),
+        // A cluster without retries accepts no job that must move.
+        ("totals", 700_830),
+        // A load that is killed before its first report is unknown.
+        ("totals", 810_479),
     ];
 
     /// <summary>Null if there is no such profile.</summary>
@@ -97,7 +92,11 @@ public static class AllProfiles
         return PlanFile.Read(text, out fault) is { } plan ? new ClusterPlan(plan) : null;
     }
 
-    private static ulong[] First(int count) => [.. Enumerable.Range(1, count).Select(seed => (ulong)seed)];
+    private static (string, IReadOnlyList<ulong>) Seeds(string profile, int first)
+    {
+        var rare = RareSeeds.Where(one => one.Profile == profile).Select(one => one.Seed);
+        return (profile, [.. rare, .. Enumerable.Range(1, first).Select(seed => (ulong)seed)]);
+    }
 
     /// <summary>What tells the kind of a plan; null, with a fault, if the text is no plan at all.</summary>
     private static (string Profile, bool HasMoves)? HeadOf(string text, out string fault)
