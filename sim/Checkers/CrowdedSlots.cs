@@ -9,12 +9,10 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// have any.</summary>
 internal sealed class CrowdedSlots
 {
-    // A gate pauses after each refusal, and may ask other datacenters first.
-    private static readonly Duration AskedAgainWithin = Duration.FromSeconds(40);
-    private const int DoublingsMax = 4;
+    // A gate asks the datacenters that have refused in turn, with a pause before each.
+    private static readonly Duration TurnMax = Duration.FromSeconds(20);
 
-    private readonly SortedMap<(JobId Job, string Datacenter), Instant> _refusedAt = [];
-    private readonly SortedMap<JobId, Instant> _pausesUntil = [];
+    private readonly SortedMap<(JobId Job, string Datacenter), Instant> _askedAgainBy = [];
     private readonly SortedKeys<SlotKey> _slots = [];
 
     public void OnRefused(TelemetryEvent.SlotRefused refused, World world)
@@ -22,19 +20,14 @@ internal sealed class CrowdedSlots
         if (world.Plan.Options.Manager.LiveSlotsMax >= ManagerConfig.Default.LiveSlotsMax) return;
         if (!refused.Reason.Contains("slots; at most", StringComparison.Ordinal)) return;
 
-        var slot = refused.Slot;
-        _slots.Add(slot);
-        _refusedAt[(slot.Job, refused.Datacenter)] = world.Now;
-        var pause = Duration.FromSeconds(1 << Math.Min(slot.Epoch - 1, DoublingsMax));
-        _pausesUntil[slot.Job] = world.Now + pause;
+        _slots.Add(refused.Slot);
+        _askedAgainBy[(refused.Slot.Job, refused.Datacenter)] =
+            world.Now + (TurnMax * world.Topology.Datacenters.Count);
     }
 
     public bool Contains(SlotKey slot) => _slots.Contains(slot);
 
-    /// <summary>Whether the job's gate waits before it asks any datacenter again.</summary>
-    public bool IsPausing(JobId job, Instant now) => now < _pausesUntil.GetValueOrDefault(job);
-
     /// <summary>Whether the datacenter's free cores are of no use to the job.</summary>
-    public bool KeepsOut(JobId job, string datacenter, Instant now) => IsPausing(job, now)
-        || (_refusedAt.TryGetValue((job, datacenter), out var at) && now - at < AskedAgainWithin);
+    public bool KeepsOut(JobId job, string datacenter, Instant now) =>
+        now < _askedAgainBy.GetValueOrDefault((job, datacenter));
 }

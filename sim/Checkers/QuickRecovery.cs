@@ -25,7 +25,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
 
     private readonly Dictionary<(string Home, int Group), (Instant LedAt, long FirstView)> _led = [];
     private readonly SortedMap<(int Place, int Group), (Instant At, long Op)> _owed = [];
-    private readonly Dictionary<(int Place, int Group), (long Op, int Part)> _fetched = [];
+    private readonly Dictionary<(int Place, int Group), int> _fetched = [];
     private Instant _lookedAt = Instant.Zero;
 
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -43,15 +43,15 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
         }
     }
 
-    /// <summary>A replica's time begins again whenever its transfer gets further than before.</summary>
+    /// <summary>A replica's time begins again whenever its transfer has more parts than any before.</summary>
     private void AllowForFetching(SimHost host, Message.Replication batch)
     {
         foreach (var (group, told) in batch.Messages)
         {
-            if (told is not VsrMessage.GetState { Part: > 0 } get) continue;
+            if (told is not VsrMessage.GetState get) continue;
             var key = (host.Place.Index, group);
-            if ((get.From.Op, get.Part).CompareTo(_fetched.GetValueOrDefault(key)) <= 0) continue;
-            _fetched[key] = (get.From.Op, get.Part);
+            if (get.Part <= _fetched.GetValueOrDefault(key)) continue;
+            _fetched[key] = get.Part;
             _owed.Remove(key);
         }
     }
@@ -104,6 +104,7 @@ public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sen
         var key = (host.Place.Index, replica.Group);
         var isHampered =
             fault is not null && World.Now < Instant.Zero + (FaultDriver.EndOf(fault) ?? Duration.Zero);
+        if (replica.Status == VsrStatus.Normal) _fetched.Remove(key);
         var isLevel = !_owed.TryGetValue(key, out var owed)
             || (replica.Status == VsrStatus.Normal && replica.Commit >= owed.Op);
         if (isLevel || isHampered) _owed[key] = (World.Now, commit);

@@ -27,7 +27,7 @@ internal sealed partial class CorePlacement(
     private readonly SortedMap<SlotKey, Instant> _othersAt = [];
 
     // The last plan gave these cores away, but the log had no room for their start.
-    private readonly List<(SlotKey Slot, Seat Seat)> _unstarted = [];
+    private readonly SortedMap<AttemptKey, IReadOnlyList<Seat>> _unstarted = [];
     private bool _isDue = true;
 
     /// <summary>What the last plan left.</summary>
@@ -99,7 +99,7 @@ internal sealed partial class CorePlacement(
     {
         foreach (var ready in _placeable.InOrder)
         {
-            if (starts.Placings.ContainsKey(ready.Key)) continue;
+            if (starts.Placings.ContainsKey(ready.Key) || _unstarted.ContainsKey(ready.Key)) continue;
             var part = context.Ledger.SpecOf(ready.Key).Part;
             // The first part of a workflow starts the others with it.
             if (ready.Attempt == 1 && part.Index > 0) continue;
@@ -131,8 +131,8 @@ internal sealed partial class CorePlacement(
                 yield return Of(attempt.Slot, attempt.Workflow, placing.Worker, now);
         foreach (var (slot, seats) in _held.Where(hold => ledger.Find(hold.Key) is not null))
             foreach (var seat in seats) yield return Of(slot, seat.Need.Workflow, seat.Worker, now);
-        foreach (var (slot, seat) in _unstarted.Where(one => ledger.Find(one.Slot) is not null))
-            yield return Of(slot, seat.Need.Workflow, seat.Worker, now);
+        foreach (var (attempt, seats) in _unstarted.Where(one => ledger.Find(one.Key.Slot) is not null))
+            foreach (var seat in seats) yield return Of(attempt.Slot, attempt.Workflow, seat.Worker, now);
         foreach (var worker in ledger.LoadedWorkers.Where(workers.Contains))
             foreach (var attempt in ledger.LiveOn(worker))
                 yield return Of(
@@ -195,6 +195,7 @@ internal sealed partial class CorePlacement(
                 _offered.Add(slot.Key, ([], false));
         foreach (var ready in _placeable.InOrder.Where(one => !starts.Placings.ContainsKey(one.Key)))
         {
+            if (_isDue) return;
             if (starts.SpareWorkerFor(context.Ledger[ready.Slot]) is not { } worker) continue;
             Start(ready.Slot, ready.Attempt, [new Seat(worker, starts.NeedOf(ready.Key))]);
             // It may have taken a core that is held or kept for others.
@@ -221,7 +222,7 @@ internal sealed partial class CorePlacement(
         }
     }
 
-    /// <summary>If the log has no room, the workflows stay in the queue for the next plan.</summary>
+    /// <summary>If the log has no room, the workflows wait for the next plan.</summary>
     private void Start(SlotKey slot, int attempt, IReadOnlyList<Seat> seats)
     {
         foreach (var parts in seats.GroupBy(seat => seat.Need.Workflow))
@@ -229,7 +230,7 @@ internal sealed partial class CorePlacement(
             var key = new AttemptKey(slot, parts.Key, attempt);
             if (!_isDue)
                 _isDue = !JobScope.Run(slot.Job, () => starts.Place(key, parts.Select(part => part.Worker)));
-            if (_isDue) _unstarted.AddRange(parts.Select(part => (slot, part)));
+            if (_isDue) _unstarted[key] = [.. parts];
         }
     }
 }

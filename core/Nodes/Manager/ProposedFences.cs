@@ -12,6 +12,8 @@ internal sealed partial class ProposedFences
 
     public int Count => _fences.Count;
 
+    public IEnumerable<SlotKey> Slots => _fences.Keys;
+
     public bool Contains(SlotKey slot) => _fences.ContainsKey(slot);
 
     /// <summary>Whether this command, or a newer one, is proposed.</summary>

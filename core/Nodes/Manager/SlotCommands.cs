@@ -309,6 +309,9 @@ internal sealed partial class SlotCommands(
         var (ledger, config, datacenter) = (context.Ledger, context.Config, context.Datacenter);
         if (bytes > SpecBytesMax) return $"the job takes {bytes} bytes; at most {SpecBytesMax} are allowed";
         var slots = ledger.SlotCount + _reserving.Count;
+        // A new leader of the gates reserves slots again. Looking for those pays only at the limit.
+        if (slots >= config.LiveSlotsMax)
+            slots -= _reserving.Slots.Count(key => ledger.Find(key) is not null);
         if (slots >= config.LiveSlotsMax)
             return $"{datacenter} has {slots} slots; at most {config.LiveSlotsMax} are allowed";
         if (ledger.Bytes >= config.LedgerBytesMax)

@@ -122,13 +122,13 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
     private string? PlaceToStart(DueLoad load, List<Need> all, WorkingPart working)
     {
         var (job, slot) = (load.Job, load.Slot);
-        if (_crowded.IsPausing(job.Id, World.Now)) return null;
         var places = Datacenters.Where(name => Fits(job.Spec, name, working)).ToList();
         var rivals = job.RivalsOf(slot).Where(one => one.Stage < SlotStage.Starting).ToList();
         places.RemoveAll(name => job.RivalsOf(slot).Except(rivals).Any(one => one.Datacenter == name));
 
         // A slot may wait its turn in a datacenter that works.
         if (!places.TrueForAll(name => Need.Fit(all, working.IdleIn(name)))) return null;
+        places.RemoveAll(name => _crowded.KeepsOut(job.Id, name, World.Now));
         if (slot.Moved is not null) return places.FirstOrDefault();
 
         var homes = rivals.Select(

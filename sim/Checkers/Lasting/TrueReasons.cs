@@ -76,17 +76,12 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
         if (slot is { Phase: SlotPhase.Queued, Workflows: [] })
             waiting = job.Spec.Workflows.Where(one => one.IsFirst);
         // Nobody knows that a worker is half broken before work has failed there.
-        var sizes = working.SizesIn(slot.Datacenter)
-            .Concat(slot.Workflows is [] ? HalfBrokenSizesIn(slot.Datacenter) : []).ToList();
-        if (waiting.All(one => sizes.Exists(size => size >= one.Cores))) return;
+        var seeming = slot.Workflows is [] ? new WorkingPart(World, hasHalfBroken: true) : working;
+        if (waiting.All(one => seeming.SizesIn(slot.Datacenter).Any(size => size >= one.Cores))) return;
 
         World.Coverage.Sometimes(Probe.LoadHadNoPlace);
         Require(said.Contains("no worker", StringComparison.Ordinal), $"{what}; no worker can take its load");
     }
-
-    private IEnumerable<int> HalfBrokenSizesIn(string datacenter) => World.Hosts
-        .Where(one => one.Place.Datacenter == datacenter && World.Faults.Lasting.FindDefect(one) is not null)
-        .Select(one => one.Place.Cores);
 
     // Such a datacenter works at some moments.
     private bool IsRestarting(string datacenter) => World.Faults.Lasting.Active.Any(fault =>

@@ -9,11 +9,13 @@ namespace Hyperscale.Det.Sim.Checkers.Lasting;
 internal sealed class WorkingPart
 {
     private readonly World _world;
+    private readonly bool _hasHalfBroken;
     private readonly SortedDictionary<string, List<SimHost>> _workers = new(StringComparer.Ordinal);
 
-    public WorkingPart(World world)
+    public WorkingPart(World world, bool hasHalfBroken = false)
     {
         _world = world;
+        _hasHalfBroken = hasHalfBroken;
         var gates = world.Hosts.Where(host => host.Place.Role == NodeRole.Gate).ToList();
         foreach (var quorum in QuorumsOf(gates))
         {
@@ -68,7 +70,7 @@ internal sealed class WorkingPart
 
     private bool Works(SimHost host) =>
         host.IsRunning && !_world.Faults.Lasting.Has(host) && !host.IsDiskLost
-        && _world.Faults.Lasting.FindDefect(host) is null or Defect.Unreadable;
+        && (_hasHalfBroken || _world.Faults.Lasting.FindDefect(host) is null or Defect.Unreadable);
 
     private bool Links(SimHost host, List<SimHost> others) => others.TrueForAll(other =>
         !_world.Network.IsBlocked(host.Place.Index, other.Place.Index)

@@ -47,4 +47,20 @@ public sealed class ManagerSlotBoundTests
                 Slot(), "the log is full, and no snapshot could shorten it"),
             bench.SentTo(Gate)[^1]);
     }
+
+    [Fact]
+    public void A_slot_that_a_new_leader_reserves_again_counts_once_against_the_limit()
+    {
+        var bench = new ManagerBench(ManagerConfig.Default with { LiveSlotsMax = 2 });
+        bench.Join(Worker1);
+        bench.Receive(Gate, new Message.ReserveSlot(Slot(), 1, Job()));
+        bench.IsDiskFast = false;
+
+        bench.Receive(OtherGate, new Message.ReserveSlot(Slot(), 2, Job()));
+        bench.Receive(OtherGate, new Message.ReserveSlot(Slot(2), 2, Job()));
+        bench.Receive(OtherGate, new Message.ReserveSlot(Slot(3), 2, Job()));
+        bench.SetDisk(isFast: true);
+
+        Assert.Equal(Slot(3), Assert.Single(bench.SentTo<Message.SlotRefused>(OtherGate)).Slot);
+    }
 }
