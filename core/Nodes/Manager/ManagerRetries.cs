@@ -94,13 +94,13 @@ internal sealed partial class ManagerRetries(
     private void Ask(AttemptKey counted)
     {
         var slot = context.Ledger[counted.Slot];
-        // A new leader cannot yet say what the part lacks, and a move may be better. It asks again.
-        if (slot.MayMove && context.IsGathering) return;
+        // A new leader may not yet know what the part lacks, and a move may be better. It asks again.
+        if (lacks.Of(slot) is not { } lack) return;
 
         context.Send(context.Ledger.GateOf(slot.Key.Job), new Message.RetryAsked(counted)
         {
             HasNoWorker = !lacks.HasWorkerFor(slot, counted.Workflow),
-            Lack = lacks.Of(slot),
+            Lack = lack,
         });
     }
 

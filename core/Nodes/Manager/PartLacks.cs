@@ -16,10 +16,17 @@ internal sealed class PartLacks(
     public bool HasWorkerFor(SlotRecord slot, int workflow) =>
         placement.Left.Idle().Fits(NeedOf(slot, workflow));
 
-    /// <summary>Only a part that may move lacks anything. A new leader must find its workers first.</summary>
-    public PartLack Of(SlotRecord slot) => slot is { MayMove: true, IsStarted: true } && !context.IsGathering
-        ? RetryOrMove.FindLack([.. slot.Workflows.Select((_, i) => Describe(slot, i))], context.IsLeaving)
-        : PartLack.None;
+    /// <summary>Only a part that may move lacks anything. Null while a new leader may still find workers for
+    /// it.</summary>
+    /// <remarks>A part that has cores need not wait for that: a manager that keeps restarting would hold it
+    /// forever.</remarks>
+    public PartLack? Of(SlotRecord slot)
+    {
+        if (slot is not { MayMove: true, IsStarted: true }) return PartLack.None;
+        var lack = RetryOrMove.FindLack(
+            [.. slot.Workflows.Select((_, i) => Describe(slot, i))], context.IsLeaving);
+        return context.IsGathering && lack > PartLack.Retry ? null : lack;
+    }
 
     private LocalWorkflow Describe(SlotRecord slot, int index)
     {

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
@@ -206,7 +207,7 @@ internal sealed partial class SlotContacts(
         {
             Cores = held.IsReserved ? waits.WaitOf(held) : null,
             Bounds = tracks.BoundsOf(held),
-            Lack = lacks.Of(held),
+            Lack = lacks.Of(held) ?? PartLack.None,
         };
         foreach (var gate in gates) context.Send(gate, question);
         if (wasAnswered || LimitOf(slot) is null) AskLater(slot);

@@ -50,6 +50,8 @@ public static class AllProfiles
         ("lasting", 10_400_000_500),
         // A gate is not cut off because a manager keeps restarting.
         ("lasting", 10_400_000_563),
+        // A manager that keeps restarting must not hold a part without load.
+        ("lasting", 337),
         // A gate that stops must not call the other gates silent.
         ("one-fault", 10_400_000_362),
         // Cores whose start finds the log full are not free.

@@ -179,6 +179,23 @@ public sealed class ManagerResumeTests
         Assert.Equal(Duration.Zero, _bench.Node.Ledger.Find(First.Slot)!.Workflows[0].Earlier.Single().Gap);
     }
 
+    [Fact]
+    public void A_second_gap_leaves_out_only_the_load_of_its_own_attempt()
+    {
+        Run(Rate, Counter);
+        Lose();
+        var workflow = _bench.Node.Ledger.Find(First.Slot)!.Workflows[0];
+        var startedAt = workflow.StartedAt;
+        var stats = Reported with { Ran = Seconds(1), Runs = 10 };
+        _bench.Receive(Worker2, new Message.AttemptProgressed(First with { Attempt = 2 }, 1, stats));
+
+        _bench.Receive(Worker2, Heartbeat(_bench.Fence) with { Boot = new BootId(2) });
+        _bench.Pass(Seconds(5));
+
+        Assert.Equal(3, workflow.Attempts);
+        Assert.Equal(workflow.StartedAt - startedAt - Seconds(1), workflow.Earlier[^1].Gap);
+    }
+
     private string StopLoad() => LoadStop.RestIn(_bench
         .When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(_bench.Node.Id)))
         .OfType<NodeEffect.Reply>().Single().Response);
