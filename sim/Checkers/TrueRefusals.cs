@@ -60,9 +60,11 @@ public sealed class TrueRefusals()
 
         var one = new Try(IsAtGate: true, submit, World.Now);
         // Nobody answers for a copy that the network has made.
-        if (!_calls.TryAdd((from, call.CallId), one))
+        if (_calls.ContainsKey((from, call.CallId)))
             foreach (var isAtGate in new[] { true, false }) Add(submit, new Try(isAtGate, submit, World.Now));
         else if (call.Hops == 0) Add(submit, one);
+        // The refusal of a copy says nothing about the original.
+        _calls[(from, call.CallId)] = one;
     }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
