@@ -7,7 +7,7 @@ public sealed class TidyTests
     private static readonly Dictionary<string, int> Ceilings = new()
     {
         ["Hyperscale.Det.Foundations.Replication.LedgerReplicas"] = 445,
-        ["Hyperscale.Det.Foundations.Replication.VsrReplica"] = 1098,
+        ["Hyperscale.Det.Foundations.Replication.VsrReplica"] = 1065,
         ["Hyperscale.Det.Jobs.JobFile.StepReader"] = 477,
         ["Hyperscale.Det.Nodes.Ledgers.Manager.DispatchLedger"] = 711,
         ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 478,

@@ -39,8 +39,7 @@ public sealed partial class LedgerReplicas
         if (verdict != ReplicaVerdict.Accepted) return verdict;
         foreach (var followed in answered.Following)
         {
-            if (_replicas.TryGetValue(followed.Group, out var replica)
-                && replica.IsNews(answered.From, followed))
+            if (_replicas.GetValueOrDefault(followed.Group)?.IsNews(answered.From, followed) == true)
                 StepGroup(followed.Group, new VsrInput.Followed(answered.From, followed), now, outbox);
         }
 
