@@ -129,6 +129,7 @@ public sealed partial class VsrReplica
         if (to < 0) return VsrVerdict.NotMember;
         var capture = new StateAt(captured.Asked.Position, captured.Asked.Stamp, captured.State);
         _captures[to] = capture;
+        _retention.Pin(to, capture.Position.Op, capture.Bytes.Length);
         SendPiece(to, capture, 0, outbox);
         return VsrVerdict.Accepted;
     }

@@ -15,6 +15,7 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
 {
     private readonly SortedKeys<int> _suspects = [];
     private readonly Queue<(long Record, long Op)> _appends = new();
+    private readonly LogRetention _retention = new(config);
     private SortedMap<int, long> _peerIncarnations = [];
     private VsrLog _log = new(LogPosition.Start, new WallTime(0));
     private Rng _rng = new(0);
@@ -23,10 +24,6 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
     private long _ownDurable;
     private long _hinted;
     private long _unhintedBytes;
-
-    // The log keeps the entries after this op. So many bytes were applied since.
-    private long _keptAfter;
-    private long _keptBytes;
     private long _incarnation;
     private long _diskLife;
     private bool _isDiskLost;
@@ -131,8 +128,7 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         fingerprint.Add(CommittedBeforeView);
         fingerprint.Add(_hinted);
         fingerprint.Add(_unhintedBytes);
-        fingerprint.Add(_keptAfter);
-        fingerprint.Add(_keptBytes);
+        _retention.AddTo(ref fingerprint);
         fingerprint.Add(_viewOp);
         fingerprint.Add(_persisted < _viewRecord);
         fingerprint.Add(_transfer?.End.Hash ?? 0);
@@ -311,24 +307,14 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         {
             Commit++;
             _unhintedBytes += _log[Commit].Command.Length;
-            _keptBytes += _log[Commit].Command.Length;
+            _retention.OnApplied(_log[Commit]);
             outbox.Emit(new VsrEffect.Apply(_log[Commit]));
         }
 
-        var kept = config.KeptEntries * KeptTimes(Commit - config.KeptEntries);
-        if (Commit - _log.Base.Op > 2L * kept) _log.TrimTo(Commit - kept);
-        if (_keptBytes <= config.KeptBytes * KeptTimes(_keptAfter)) return;
-        _log.TrimTo(Math.Max(_log.Base.Op, _keptAfter));
-        (_keptAfter, _keptBytes) = (Commit, 0);
-    }
-
-    /// <param name="op">The last entry that the log would drop.</param>
-    private int KeptTimes(long op)
-    {
-        if (!IsPrimary) return 1;
-        for (var i = 0; i < _backups.Length; i++)
-            if (i != config.Self && _backups[i].Match < op) return config.KeptTimesForSlow;
-        return 1;
+        var slowest = Commit;
+        for (var i = 0; IsPrimary && i < _backups.Length; i++)
+            if (i != config.Self) slowest = Math.Min(slowest, _backups[i].Match);
+        _retention.Trim(_log, Commit, slowest);
     }
 
     private void Send(int to, VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox) =>
