@@ -256,6 +256,21 @@ public sealed class GateArchiveTests
         Assert.DoesNotContain(trio.Events, told => told.Event is TelemetryEvent.ArchiveFileFailed);
     }
 
+    [Fact]
+    public void Each_file_is_checked_once_before_any_is_checked_again()
+    {
+        for (var i = 0; i < 5; i++)
+        {
+            End();
+            Disk(new FileInput.Stored(Written.File));
+        }
+
+        var reads = Orders.OfType<FileEffect.ReadPiece>().Select(read => read.File);
+        for (var second = 0; second < 28; second++) _bench.Pass(Duration.FromSeconds(1));
+
+        Assert.Equal(5, reads.Take(5).Distinct().Count());
+    }
+
     private static JobId EndIn(GateTrio trio)
     {
         var leader = trio.PrimaryOf(0);
