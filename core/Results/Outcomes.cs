@@ -68,6 +68,10 @@ public sealed partial record AttemptOutcome(
     [Field(11, Max = JobLimits.NanosecondsMax, IsClipped = true)]
     public Duration Unknown { get; init; }
 
+    /// <summary>Whether its process died before its last report. A signal gives the exit code 128 plus its
+    /// number, and Windows gives a negative one.</summary>
+    internal bool HasCrashed => State == AttemptState.Failed && !Stats.IsLast && ExitCode is > 128 or < 0;
+
     /// <summary>Whether its workflow has ended for lack of a retry.</summary>
     [Field(12)]
     public bool IsExhausted { get; init; }

@@ -341,8 +341,12 @@ internal sealed class WorkloadProcess
     private void Judge(int exitCode)
     {
         if (_exitCode is not null || _fault is not null) return;
-        if (_isTerminated || _end is { KilledAtLimit: > 0 } or { Eviction: not null }) _exitCode = exitCode;
-        else _fault = $"the workload's process ended without a result (exit code {exitCode}){LastWords()}";
+        var isStopped = _isTerminated || _end is { KilledAtLimit: > 0 } or { Eviction: not null };
+        // A generator is the workload itself. A supervisor's code says nothing about its command.
+        if (isStopped || _workflow.Kind == WorkflowKind.Http) _exitCode = exitCode;
+        if (isStopped) return;
+
+        _fault = $"the workload's process ended without a result (exit code {exitCode}){LastWords()}";
     }
 
     private void ReadReports(Stream reports)

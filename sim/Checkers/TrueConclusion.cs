@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
@@ -181,7 +182,10 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         ];
         var made = processes.Aggregate(Duration.Zero, (sum, process) => sum + LoadTimeOf(process));
         // Clocks differ in speed, and a simulated workload reports less often than a real one.
-        var slack = (made / 10) + (World.Plan.Options.Workload.ReportInterval * run.Earlier.Count);
+        var interval = World.Plan.Options.Workload.ReportInterval;
+        var slack = (made / 10) + (interval * run.Earlier.Count);
+        if (processes is [.., { IsCutShort: true }] && run.Unknown > Duration.Zero)
+            slack += Duration.Longer(interval - ProgressPace.IntervalOf(parts: 1), Duration.Zero);
         var lost = Duration.Longer(made - run.Stats.Ran - slack, Duration.Zero);
         Require(run.Unknown >= lost,
             $"{what} has {run.Stats.Ran} of the {made} of its load, and tells only {run.Unknown} as unknown");

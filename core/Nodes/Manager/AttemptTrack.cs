@@ -11,9 +11,6 @@ internal sealed partial class AttemptTrack
     [NotInFingerprint("follows from the workflow")]
     private List<string?>? _hosts;
 
-    // A process that a signal ends has this exit code plus the signal's number.
-    private const int SignalExitCode = 128;
-
     /// <summary>Whether the worker is known to have it.</summary>
     public bool IsAccepted { get; set; }
 
@@ -77,8 +74,7 @@ internal sealed partial class AttemptTrack
                 ? Duration.Shorter(now - StartedAt, order.Duration)
                 : Duration.Zero;
         // A load without numbers has not begun, unless it was killed before its first report.
-        var isKilled = outcome is { State: AttemptState.KilledByGuard }
-            or { State: AttemptState.Failed, ExitCode: > SignalExitCode };
+        var isKilled = outcome.State == AttemptState.KilledByGuard || outcome.HasCrashed;
         if (isTold && (!isHttp || (stats.Ran == Duration.Zero && !isKilled))) return Duration.Zero;
         // Numbers are up to one interval old when they are sent.
         var silence = ProgressPace.IntervalOf(order.Part.Count) + (isTold ? Duration.Zero : now - ReportedAt);

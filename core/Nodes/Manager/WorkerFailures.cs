@@ -36,7 +36,8 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
             && ListWorkers(workflow, AttemptState.Failed).Count(worker => worker == ended.Worker) == 2)
             _waitUntil.Set(key with { Attempt = key.Attempt + 1 }, context.Now + WaitMax);
 
-        if (Classify(ended.Outcome) is not { } end || (end == WorkEnd.Succeeded && _failing.IsEmpty)) return;
+        if (Classify(ended.Outcome, slot.Spec.Workflows[key.Workflow].Kind) is not { } end) return;
+        if (end == WorkEnd.Succeeded && _failing.IsEmpty) return;
         var id = Identify(slot.Spec, ended.Attempt.Workflow);
         _failing.OnEnded(new EndedWork(id, slot.Key, ended.Worker, end), context.Now);
     }
@@ -88,14 +89,15 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
     }
 
     /// <summary>Null if the outcome says nothing about the worker's machine.</summary>
-    private static WorkEnd? Classify(AttemptOutcome outcome)
+    private static WorkEnd? Classify(AttemptOutcome outcome, WorkflowKind kind)
     {
         if (outcome.State is not (AttemptState.Completed or AttemptState.Failed)) return null;
         var stats = outcome.Stats;
         if (stats.Requests > 0 && stats.Errors >= stats.Requests) return WorkEnd.AllRequestsFailed;
         if (outcome.State == AttemptState.Completed || outcome.IsJudged) return WorkEnd.Succeeded;
+        if (stats.Requests > 0) return WorkEnd.Failed;
         // A shell ends with these codes if it cannot run a program.
-        return stats.Requests == 0 && outcome.ExitCode is null or 126 or 127
+        return outcome.ExitCode is null or 126 or 127 || (kind == WorkflowKind.Http && outcome.HasCrashed)
             ? WorkEnd.DidNotStart
             : WorkEnd.Failed;
     }

@@ -258,7 +258,7 @@ public sealed class ProcessTable(World world)
             { KilledAtLimit: > 0 } or { Eviction: not null } => (137, null),
             { IsDone: false } or { IsOutOfLease: true } => (143, null),
             { IsCutShort: true } =>
-                (null,
+                (134,
                     $"the workload's process ended without a result (exit code 134): {SimProcess.LastWords}"),
             { Machine: null, Behaviour.Fate: WorkloadFate.Fails } => (SimProcess.Failed, null),
             { Machine: not null, Workflow.IsOnce: true } when stats.Errors > 0 => (1, "a step has failed"),

@@ -24,7 +24,7 @@ public static class AllProfiles
         Seeds("half-broken", 40), Seeds("operators", 40), Seeds("emergencies", 60),
     ];
 
-    private static (string Profile, ulong Seed)[] RareSeeds =>
+    public static IReadOnlyList<(string Profile, ulong Seed)> RareSeeds =>
     [
         // A promised wait must not count on the core of 'after' steps.
         ("emergencies", 10_400_000_396),
@@ -52,6 +52,8 @@ public static class AllProfiles
         ("lasting", 10_400_000_563),
         // A manager that keeps restarting must not hold a part without load.
         ("lasting", 337),
+        // A slow state transfer must end although the group goes on writing.
+        ("lasting", 453),
         // A gate that stops must not call the other gates silent.
         ("one-fault", 10_400_000_362),
         // Cores whose start finds the log full are not free.
@@ -70,6 +72,8 @@ public static class AllProfiles
         ("totals", 700_830),
         // A load that is killed before its first report is unknown.
         ("totals", 810_479),
+        // So is a load that crashes before its first report.
+        ("totals", 10_600_000_031),
     ];
 
     /// <summary>Null if there is no such profile.</summary>

@@ -23,15 +23,15 @@ public sealed class WorkloadFaultTests : IDisposable
     [InlineData("echo null >&3; sleep 60", "malformed report")]
     [InlineData("head -c 17000000 /dev/zero >&3; sleep 60", "a line of over")]
     [InlineData("printf '{\"Numb' >&3", "malformed report")]
-    [InlineData("echo out of memory; exit 9", "without a result (exit code 9): out of memory")]
-    [InlineData("kill -SEGV $$", "without a result (exit code 139)")]
-    [InlineData("exec 3>&-; exec sleep 0.1", "without a result (exit code 0)")]
-    public async Task A_garbled_process_is_a_fault(string script, string fault)
+    [InlineData("echo out of memory; exit 9", "without a result (exit code 9): out of memory", 9)]
+    [InlineData("kill -SEGV $$", "without a result (exit code 139)", 139)]
+    [InlineData("exec 3>&-; exec sleep 0.1", "without a result (exit code 0)", 0)]
+    public async Task A_garbled_process_is_a_fault(string script, string fault, int? exitCode = null)
     {
         await using var attempts = new Attempts(Program(script));
         var exited = await attempts.RunAsync(Attempts.Http("http://127.0.0.1:1/", 100, vus: 1));
         Assert.Contains(fault, exited.Fault, StringComparison.Ordinal);
-        Assert.Null(exited.ExitCode);
+        Assert.Equal(exitCode, exited.ExitCode);
         Assert.Equal(AttemptStats.None, exited.Stats);
     }
 

@@ -9,4 +9,9 @@ public sealed class TrialTests
     [Fact]
     public void Scores_and_coverage_take_every_seed_of_CI() =>
         Assert.Equal(AllProfiles.InCi.SelectMany(set => set.Seeds), Trial.OfCi.Select(trial => trial.Seed));
+
+    [Fact]
+    public void Every_rare_seed_has_a_profile_that_CI_runs() =>
+        Assert.Empty(
+            AllProfiles.RareSeeds.ExceptBy(AllProfiles.InCi.Select(set => set.Profile), one => one.Profile));
 }

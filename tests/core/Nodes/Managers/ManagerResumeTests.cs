@@ -196,6 +196,23 @@ public sealed class ManagerResumeTests
         Assert.Equal(workflow.StartedAt - startedAt - Seconds(1), workflow.Earlier[^1].Gap);
     }
 
+    [Theory]
+    [InlineData(134, 500)]
+    [InlineData(-1, 500)]
+    [InlineData(1, 0)]
+    [InlineData(null, 0)]
+    public void Load_before_the_first_report_is_unknown_only_after_a_crash(int? exitCode, int milliseconds)
+    {
+        Run(Rate, Counter);
+        Lose();
+
+        var failed = Failed with { ExitCode = exitCode, Stats = AttemptStats.None };
+        _bench.Finish(Worker2, First with { Attempt = 2 }, failed);
+
+        var workflow = _bench.Node.Ledger.Find(First.Slot)!.Workflows[0];
+        Assert.Equal(milliseconds, (workflow.Failure ?? workflow.Outcome)!.Unknown.Milliseconds);
+    }
+
     private string StopLoad() => LoadStop.RestIn(_bench
         .When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(_bench.Node.Id)))
         .OfType<NodeEffect.Reply>().Single().Response);

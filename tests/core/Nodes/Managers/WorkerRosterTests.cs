@@ -89,14 +89,18 @@ public sealed class WorkerRosterTests
         Assert.Equal(NodeState.Draining, Assert.Single(Listed).State);
     }
 
-    [Fact]
-    public void A_worker_is_doubted_once_work_that_failed_there_has_completed_on_another()
+    [Theory]
+    [InlineData(127, false)]
+    [InlineData(134, true)]
+    public void A_worker_is_doubted_once_work_that_failed_there_has_completed_on_another(
+        int exitCode, bool isHttp)
     {
+        var job = isHttp ? Job(Request()) : Job();
         _bench.Join(Worker1);
-        _bench.Run(Job());
+        _bench.Run(job);
         _bench.Join(Worker2);
-        _bench.Finish(Worker1, Attempt(), Failed with { ExitCode = 127, Stats = AttemptStats.None });
-        _bench.Run(Job(), job: 2);
+        _bench.Finish(Worker1, Attempt(), Failed with { ExitCode = exitCode, Stats = AttemptStats.None });
+        _bench.Run(job, job: 2);
 
         _bench.Finish(Worker2, Attempt(job: 2));
         _bench.Pass(Seconds(8), Worker1, Worker2);
