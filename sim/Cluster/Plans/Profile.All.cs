@@ -178,7 +178,8 @@ public sealed partial record Profile
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
         Subject = [Probe.NodeRolledBack, Probe.WorkloadStartedInMixedCluster],
-        Build = Release.All[^1].Commit,
+        // The newest release may be this build itself.
+        Build = Release.All.First(one => one.DataFormat == Release.All[^1].DataFormat).Commit,
         HasArchive = true,
     };
 
