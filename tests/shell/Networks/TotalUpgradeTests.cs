@@ -4,8 +4,9 @@ namespace Hyperscale.Det.Tests.Shell.Networks;
 
 /// <summary>A cluster of a build without total loads is upgraded under load. An old node would take its part
 /// of a total for the whole load, so the target's log must show that none gets one.</summary>
-/// <remarks><c>HYPERSCALE_BEFORE</c> names the older program.</remarks>
-[Collection(NetworkCluster.Collection)]
+/// <remarks><c>HYPERSCALE_BEFORE</c> names the older program. Each datacenter's only manager must be back
+/// within its worker's lease, and beside other tests a restart can take longer.</remarks>
+[Collection(nameof(RunsAlone))]
 public sealed class TotalUpgradeTests(ITestOutputHelper output)
 {
     private const string Each = """

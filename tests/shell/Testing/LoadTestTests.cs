@@ -5,12 +5,11 @@ using Hyperscale.Det.Testing;
 using Hyperscale.Det.Tests.Shell.Cli;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
 using Hyperscale.Det.Tests.Shell.Node.Http;
-using Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Testing;
 
 // An embedded cluster has its own session. A worker of another test would kill it as an orphan.
-[Collection(nameof(CgroupV2HostTests))]
+[Collection(nameof(RunsAlone))]
 public sealed class LoadTestTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;

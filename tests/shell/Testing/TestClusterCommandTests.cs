@@ -4,12 +4,11 @@ using Hyperscale.Det.Shell.Cli.Library;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Cli;
 using Hyperscale.Det.Tests.Shell.Node.Http;
-using Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Testing;
 
 // An embedded cluster has its own session. A worker of another test would kill it as an orphan.
-[Collection(nameof(CgroupV2HostTests))]
+[Collection(nameof(RunsAlone))]
 [NeedsLinux]
 public sealed class TestClusterCommandTests : IDisposable
 {

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
 /// <summary>Groups of workers that have ended, on the hierarchy of version 1; skipped where that is not
 /// ours.</summary>
-[Collection(nameof(CgroupV2HostTests))]
+[Collection(nameof(RunsAlone))]
 [NeedsNative]
 public sealed class CgroupLeftoverTests : IDisposable
 {

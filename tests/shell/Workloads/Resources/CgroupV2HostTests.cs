@@ -5,13 +5,10 @@ using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
-/// <summary>What moves the process of the tests itself runs while nothing else does.</summary>
-[CollectionDefinition(nameof(CgroupV2HostTests), DisableParallelization = true)]
-public sealed class Alone;
-
 /// <summary>A delegated group of a real hierarchy of version 2, with the one controller that also hosts with
 /// version 1 leave there; skipped where there is none.</summary>
-[Collection(nameof(CgroupV2HostTests))]
+/// <remarks>They move the process of all tests into another group.</remarks>
+[Collection(nameof(RunsAlone))]
 [NeedsNative]
 public sealed class CgroupV2HostTests
 {

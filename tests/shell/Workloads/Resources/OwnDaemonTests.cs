@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
 /// <summary>Processes of a program that has a worker in it; trees of other tests would take those that start
 /// after them for theirs.</summary>
-[Collection(nameof(CgroupV2HostTests))]
+[Collection(nameof(RunsAlone))]
 [NeedsNative]
 public sealed class OwnDaemonTests
 {
