@@ -21,6 +21,9 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
     // A manager's connection to a deaf worker breaks only once it leads and sends. Then the next one tries.
     private static readonly Duration AfterDeafWorker = Duration.FromSeconds(20);
 
+    // A gate that restarts behind a cut must notice it again. It then gives up its jobs to another gate.
+    private static readonly Duration ToNoticeCut = Duration.FromSeconds(8);
+
     // Failed views, dials and placements have their longest pauses after many faults.
     private static readonly Duration AfterStorm = Duration.FromSeconds(60);
 
@@ -89,9 +92,15 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
         PlannedFault.Partition { OneWay: true } cut when cut.From.All(IsManager) && cut.To.All(IsWorker) =>
             AfterLostDatacenter + (AfterDeafWorker * (cut.From.Count - 1)),
         PlannedFault.Crash crash when IsWorker(crash.Node) => crash.Restart,
+        PlannedFault.Crash crash when IsGateBehindCut(crash.Node) =>
+            crash.Restart + ToNoticeCut + AfterLostDatacenter,
         PlannedFault.Crash crash => crash.Restart + AfterLostDatacenter,
         _ => AfterLostDatacenter,
     };
+
+    private bool IsGateBehindCut(string node) => World.HostOf(node).Place.Role == NodeRole.Gate
+        && Strikes.SelectMany(strike => strike).OfType<PlannedFault.Partition>()
+            .Any(cut => cut.Stays && PlanCheck.NodesOf(cut).Contains(node));
 
     private bool IsManager(string node) => World.HostOf(node).Place.Role == NodeRole.Manager;
 
