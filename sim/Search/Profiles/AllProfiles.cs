@@ -56,6 +56,8 @@ public static class AllProfiles
         ("lasting", 453),
         // A gate that stops must not call the other gates silent.
         ("one-fault", 10_400_000_362),
+        // Gates that lead nothing must not pass a submission back and forth.
+        ("operators", 10_700_000_133),
         // Cores whose start finds the log full are not free.
         ("swarm", 10_400_000_761),
         // A late question must not delay a part that has stopped.

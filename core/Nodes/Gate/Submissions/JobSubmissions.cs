@@ -51,8 +51,7 @@ internal sealed partial class JobSubmissions(
     public NodeVerdict Place(Asked asked, ClientRequest.SubmitJob submit, Turn turn)
     {
         var spec = submit.Spec;
-        if (replicas.Led.Count == 0)
-            return forwarding.Pass(asked, (int)_rng.Below(topology.LedgerGroups), turn);
+        if (replicas.Led.Count == 0) return forwarding.Pass(asked, PickGroupToAsk(), turn);
         if (files.Check(asked, spec, turn) is { } waits) return waits;
         var group = PickGroup();
         if (load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
@@ -99,6 +98,15 @@ internal sealed partial class JobSubmissions(
 
     private void Accept(Caller caller, JobId job, Turn turn) =>
         turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.NotesOn(job, turn.Now) });
+
+    /// <summary>A gate knows only the leaders of the groups that it keeps. With guesses, two gates that lead
+    /// nothing could pass a request back and forth.</summary>
+    private int PickGroupToAsk()
+    {
+        int[] all = [.. Enumerable.Range(0, topology.LedgerGroups)];
+        var kept = Array.FindAll(all, group => replicas.LeaderOf(group) is not null);
+        return _rng.Pick(kept.Length > 0 ? kept : all);
+    }
 
     private int PickGroup()
     {

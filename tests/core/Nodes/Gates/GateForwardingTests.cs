@@ -33,6 +33,27 @@ public sealed class GateForwardingTests
     }
 
     [Fact]
+    public void A_gate_that_leads_nothing_passes_submissions_only_to_leaders_that_it_knows()
+    {
+        var topology = OneGroup with
+        {
+            Gates = [.. Enumerable.Range(1, 9).Select(number => NodeId.Of($"gate-{number}"))],
+            LedgerGroups = 4,
+            ReplicasPerGroup = 3,
+        };
+        var groups = Enumerable.Range(0, topology.LedgerGroups).Select(topology.ReplicasOfGroup).ToList();
+        var follower = groups.SelectMany(all => all).Except(groups.Select(members => members[0])).First();
+        var bench = new GateBench(topology, id: follower);
+
+        var asked = Enumerable.Range(1, 40)
+            .SelectMany(id => GateBench.SentIn(bench.Ask(new ClientRequest.SubmitJob(Specs.Job()), id)))
+            .Select(sent => sent.To);
+
+        var known = groups.Where(members => members.Contains(follower)).Select(members => members[0]);
+        Assert.Equal(known.Distinct().Order(), asked.Distinct().Order());
+    }
+
+    [Fact]
     public void A_request_for_a_job_goes_to_the_owner_of_its_group_and_back_to_the_node_that_asked()
     {
         var request = new ClientRequest.GetJob(new JobId(0, 7));
