@@ -204,7 +204,7 @@ public sealed partial class GateNode : IReplicaNode
         Message.DebitsTold told => OnDebitsTold(from, told, turn),
         Message.SlotReserved or Message.SlotDeferred or Message.NotPrimary or Message.SlotStarted
             or Message.SlotRefused or Message.SlotFinished => OnCommandAnswered(from, message, turn),
-        Message.SlotProgressed progressed => _slots.Progress.OnSlotProgressed(from, progressed, turn),
+        Message.SlotProgressed progressed => OnSlotProgressed(from, progressed, turn),
         Message.RetryAsked asked => _slots.Progress.OnRetryAsked(from, asked, turn),
         Message.SlotHeld held => _slots.Questions.OnSlotHeld(from, held, turn),
         Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
@@ -267,6 +267,13 @@ public sealed partial class GateNode : IReplicaNode
         if (verdict != NodeVerdict.Accepted) return verdict;
         _slots.OnManagerHeard(heartbeat, turn);
         _releases.Hear(from, heartbeat.Minor);
+        return verdict;
+    }
+
+    private NodeVerdict OnSlotProgressed(NodeId from, Message.SlotProgressed progressed, Turn turn)
+    {
+        var verdict = _slots.Progress.OnSlotProgressed(from, progressed, turn);
+        if (verdict == NodeVerdict.Accepted) _reach.OnProgress(from, turn.Now);
         return verdict;
     }
 

@@ -76,6 +76,8 @@ public static class AllProfiles
         ("totals", 810_479),
         // So is a load that crashes before its first report.
         ("totals", 10_600_000_031),
+        // A gate must keep its jobs if only the last heartbeat of a lost datacenter has missed it.
+        ("totals", 10_700_000_133),
     ];
 
     /// <summary>Null if there is no such profile.</summary>

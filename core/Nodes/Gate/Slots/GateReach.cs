@@ -29,6 +29,9 @@ internal sealed partial class GateReach(
     // When each datacenter was last missed by all gates.
     private readonly SortedMap<string, Instant> _goneAt = [];
 
+    // When each manager last reported the progress of a slot.
+    private readonly SortedMap<NodeId, Instant> _reportedAt = [];
+
     private Instant _lookAt;
 
     /// <summary>The datacenters that only this gate's own links hide from it.</summary>
@@ -43,6 +46,11 @@ internal sealed partial class GateReach(
     public void OnHeartbeat(NodeId gate, Message.ReplicaHeartbeat heartbeat, Instant now)
     {
         if (releases.KnowLastingFaults([gate], ifUnheard: false)) _told[gate] = (heartbeat.Misses, now);
+    }
+
+    public void OnProgress(NodeId manager, Instant now)
+    {
+        if (!replicas.HasNoPeers) _reportedAt[manager] = now;
     }
 
     public void Tick(Turn turn)
@@ -72,9 +80,16 @@ internal sealed partial class GateReach(
             if (hearing is not [var gate, ..]) _goneAt[name] = now;
             // A datacenter that comes back dials each gate after a pause of its own.
             else if (!_goneAt.TryGetValue(name, out var gone) || now - gone > within)
-                _lacks.Add(name, (gate, before.TryGetValue(name, out var known) ? known.Since : now));
+            {
+                var since = before.TryGetValue(name, out var known) ? known.Since : now;
+                // The last heartbeat of a lost datacenter may have reached only the other gates.
+                _lacks.Add(name, (gate, Instant.Later(since, FindLastReport(name) + within)));
+            }
         }
     }
+
+    private Instant FindLastReport(string name) =>
+        topology.Datacenter(name)!.Managers.Max(manager => _reportedAt.GetValueOrDefault(manager));
 
     private bool HasBetterMember(int group, Instant now)
     {
