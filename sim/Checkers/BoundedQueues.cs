@@ -18,8 +18,11 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
     // Time to work off the messages that a stalled disk or a clogged path held back.
     private static readonly Duration BurstLength = Duration.FromSeconds(20);
 
-    // Time to read what came during a long pause.
+    // Time for the last messages of a long pause to arrive.
     private static readonly Duration CatchUp = Duration.FromSeconds(1);
+
+    // What each process had left unread at the end of its pause, until it has caught up.
+    private readonly SortedMap<NodeId, int> _backlogs = [];
 
     public override void OnSample()
     {
@@ -30,8 +33,10 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
             var bound = World.Plan.Options.Host.MailboxMax;
             if (host.MailboxCount > bound && (IsAfterRelease(host) || IsAfterThaw())) bound *= BurstTimes;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
-            var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil + CatchUp;
-            Require(!isFull, $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
+            if (host.MailboxCount <= bound) _backlogs.Remove(host.Id);
+            else if (World.Now <= host.HamperedUntil + CatchUp) _backlogs[host.Id] = host.MailboxCount;
+            bound += _backlogs.GetValueOrDefault(host.Id);
+            Bounded(host, host.MailboxCount, bound, "inputs waiting");
             Bounded(host, host.Gate!.HeldCount, RecordsMax, "effects held back");
             Bounded(host, host.Log?.Pending ?? 0, RecordsMax, "records waiting for the disk");
         }

@@ -30,6 +30,9 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
 
     private readonly SortedMap<JobId, SloSpec> _slos = [];
 
+    // One simulated target answers for all hosts of a workflow. To the nodes, each host is a target.
+    private readonly SortedKeys<(string Target, string Host)> _hosts = [];
+
     private Duration Window => World.Plan.Options.Gate.Slo.EvaluationWindow;
 
     private Instant WindowStart => World.Now + (Duration.Zero - Window - Hearing);
@@ -56,6 +59,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         if (spec.Slo is not { } slo) return;
 
         _slos[job] = slo;
+        foreach (var workflow in spec.Workflows) NoteHosts(workflow);
         if (MayBeMisled(job)) return;
 
         foreach (var target in spec.Workflows.Select(World.Targets.Of).OfType<SystemUnderTest>().Distinct())
@@ -82,8 +86,16 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
 
     private bool MayNotHaveHeard(JobId job) => Excuses(job, IsHit(Harm.Any, WindowStart, Scope.Cluster));
 
-    private int SlowTargetsOf(string datacenter) =>
-        World.Targets.All.Count(target => !IsInnocent(target, datacenter));
+    private void NoteHosts(WorkflowSpec workflow)
+    {
+        if (World.Targets.Of(workflow) is not { } target) return;
+        foreach (var name in WorkflowRequests.ListNames([workflow]))
+            if (name == RequestName.TargetOf(name)) _hosts.Add((target.Plan.Host, name));
+    }
+
+    private int SlowTargetsOf(string datacenter) => World.Targets.All
+        .Where(target => !IsInnocent(target, datacenter))
+        .Sum(target => Math.Max(1, _hosts.Count(one => one.Target == target.Plan.Host)));
 
     private bool IsInnocent(SystemUnderTest target, string datacenter)
     {

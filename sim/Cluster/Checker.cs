@@ -254,10 +254,10 @@ public abstract class Checker(string name, CheckerViews views)
     protected bool IsBroken(JobId job) =>
         World.Hosts.Any(host => host.Errors.Crashes.Any(crash => crash.Job == job || crash.Root == job));
 
+    protected bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;
+
     private bool HasOnly(FaultFamily[] families) => World.Plan.Options.Families
         .Concat(World.Plan.Faults.Select(fault => fault.Family)).All(families.Contains);
-
-    private bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;
 }
 
 /// <summary>The events that a checker watches, besides starts, ends, requests and the end of the

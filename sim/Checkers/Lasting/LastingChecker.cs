@@ -98,7 +98,7 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
         _ => AfterLostDatacenter,
     };
 
-    private bool IsGateBehindCut(string node) => World.HostOf(node).Place.Role == NodeRole.Gate
+    private bool IsGateBehindCut(string node) => IsGate(node)
         && Strikes.SelectMany(strike => strike).OfType<PlannedFault.Partition>()
             .Any(cut => cut.Stays && PlanCheck.NodesOf(cut).Contains(node));
 

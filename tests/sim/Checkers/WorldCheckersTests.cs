@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 
@@ -10,6 +11,13 @@ namespace Hyperscale.Det.Tests.Sim.Checkers;
 /// <summary>The checkers of the run as a whole notice what they are there for.</summary>
 public sealed class WorldCheckersTests
 {
+    private static Plan SlowMailboxes => CheckerPlans.OneSubmission.With(CalmPlan.Host with
+    {
+        MailboxMax = 3,
+        BatchMax = 1,
+        BatchCost = Duration.FromSeconds(1),
+    });
+
     [Fact]
     public void A_calm_world_of_real_nodes_breaks_nothing()
     {
@@ -48,16 +56,28 @@ public sealed class WorldCheckersTests
     [Fact]
     public void A_mailbox_beyond_its_bound_is_noticed()
     {
-        var bench = new CheckerBench(new BoundedQueues(), CheckerPlans.OneSubmission.With(CalmPlan.Host with
-        {
-            MailboxMax = 3,
-            BatchMax = 1,
-            BatchCost = Duration.FromSeconds(1),
-        }));
+        var bench = new CheckerBench(new BoundedQueues(), SlowMailboxes);
         bench.Run();
-        for (var i = 0; i < 1000; i++) bench.Host(CheckerBench.Worker).Post(new NodeInput.PeerLost(default));
+        Fill(bench.Host(CheckerBench.Worker), 1000);
 
         Assert.Contains("inputs waiting", bench.BreaksWhenRun(seconds: 400), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_mailbox_may_keep_the_backlog_of_a_pause_but_must_not_grow_further()
+    {
+        var checker = new BoundedQueues();
+        var bench = new CheckerBench(checker, SlowMailboxes).Run();
+        var worker = bench.Host(CheckerBench.Worker);
+        worker.Pause(Duration.FromSeconds(5));
+        Fill(worker, 100);
+        checker.OnSample();
+        bench.Run(seconds: 20);
+        checker.OnSample();
+
+        Fill(worker, 100);
+
+        Assert.Contains("inputs waiting", bench.Breaks(checker.OnSample), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -73,6 +93,11 @@ public sealed class WorldCheckersTests
             CheckerPlans.OneSubmission, place => new ScriptedNode(place.Id, script));
 
         Assert.Equal("determinism", result.Failure?.Checker);
+    }
+
+    private static void Fill(SimHost host, int inputs)
+    {
+        for (var i = 0; i < inputs; i++) host.Post(new NodeInput.PeerLost(default));
     }
 
     private static RunFailure? Failure(Script script, params Checker[] checkers) => PlanRunner.Run(
