@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
@@ -9,17 +10,25 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// is undone.</summary>
 public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
 {
+    // For so long after a restart, the gates may still tell of the process before.
+    private static readonly Duration HeardWithin = Duration.FromSeconds(1);
+
+    private readonly Dictionary<NodeId, Instant> _startedAt = [];
+
     // The process that the first order was for. An answer about a later one may be old.
     private readonly Dictionary<NodeId, int> _lives = [];
     private readonly HashSet<NodeId> _undone = [];
     private readonly HashSet<NodeId> _ready = [];
+
+    public override void OnStarted(SimHost host, RecoveredLog recovered) => _startedAt[host.Id] = World.Now;
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
         if (request is not ClientRequest.GetCluster { Drain: { } order }) return;
         // A worker that is still starting has not got the order.
         var worker = World.HostOf(order.Node.Name);
-        if (order.IsDraining) _lives.TryAdd(order.Node, worker.IsRunning ? worker.Life : -1);
+        var isKnown = worker.IsRunning && _startedAt[worker.Id] + HeardWithin <= World.Now;
+        if (order.IsDraining) _lives.TryAdd(order.Node, isKnown ? worker.Life : -1);
         else _undone.Add(order.Node);
     }
 
