@@ -89,6 +89,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>Who leads the group, as far as this node knows; null if it does not keep the group.</summary>
     public NodeId? LeaderOf(int group) => _replicas.IsMember(group) ? _replicas.PrimaryOf(group) : null;
 
+    /// <inheritdoc cref="LedgerReplicas.Follows"/>
+    public bool Follows(int group) => _replicas.Follows(group);
+
     /// <summary>Whether this node keeps all its groups alone.</summary>
     public bool HasNoPeers => _replicas.Peers.Count == 0;
 

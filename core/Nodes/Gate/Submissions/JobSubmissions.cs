@@ -99,13 +99,13 @@ internal sealed partial class JobSubmissions(
     private void Accept(Caller caller, JobId job, Turn turn) =>
         turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.NotesOn(job, turn.Now) });
 
-    /// <summary>A gate knows only the leaders of the groups that it keeps. With guesses, two gates that lead
-    /// nothing could pass a request back and forth.</summary>
+    /// <summary>Prefers a leader that this gate knows. With guesses, two gates that lead nothing could pass a
+    /// request back and forth.</summary>
     private int PickGroupToAsk()
     {
         int[] all = [.. Enumerable.Range(0, topology.LedgerGroups)];
-        var kept = Array.FindAll(all, group => replicas.LeaderOf(group) is not null);
-        return _rng.Pick(kept.Length > 0 ? kept : all);
+        var followed = Array.FindAll(all, replicas.Follows);
+        return _rng.Pick(followed.Length > 0 ? followed : all);
     }
 
     private int PickGroup()

@@ -35,22 +35,18 @@ public sealed class GateForwardingTests
     [Fact]
     public void A_gate_that_leads_nothing_passes_submissions_only_to_leaders_that_it_knows()
     {
-        var topology = OneGroup with
-        {
-            Gates = [.. Enumerable.Range(1, 9).Select(number => NodeId.Of($"gate-{number}"))],
-            LedgerGroups = 4,
-            ReplicasPerGroup = 3,
-        };
-        var groups = Enumerable.Range(0, topology.LedgerGroups).Select(topology.ReplicasOfGroup).ToList();
-        var follower = groups.SelectMany(all => all).Except(groups.Select(members => members[0])).First();
-        var bench = new GateBench(topology, id: follower);
+        var (bench, known) = StartFollower();
 
-        var asked = Enumerable.Range(1, 40)
-            .SelectMany(id => GateBench.SentIn(bench.Ask(new ClientRequest.SubmitJob(Specs.Job()), id)))
-            .Select(sent => sent.To);
+        Assert.Equal(known.Order(), ListAsked(bench));
+    }
 
-        var known = groups.Where(members => members.Contains(follower)).Select(members => members[0]);
-        Assert.Equal(known.Distinct().Order(), asked.Distinct().Order());
+    [Fact]
+    public void A_gate_whose_known_leaders_are_silent_passes_submissions_to_the_other_groups()
+    {
+        var (bench, known) = StartFollower();
+        bench.Pass(Duration.FromSeconds(10));
+
+        Assert.NotEmpty(ListAsked(bench).Except(known));
     }
 
     [Fact]
@@ -357,6 +353,25 @@ public sealed class GateForwardingTests
                 .Where(group => GateBench.TwoGates.ReplicasOfGroup(group)[0] == GateBench.GateA),
             groups);
     }
+
+    /// <summary>A gate that keeps only some groups and leads none, and the leaders of those groups.</summary>
+    private static (GateBench Bench, List<NodeId> Leaders) StartFollower()
+    {
+        var topology = OneGroup with
+        {
+            Gates = [.. Enumerable.Range(1, 9).Select(number => NodeId.Of($"gate-{number}"))],
+            LedgerGroups = 4,
+            ReplicasPerGroup = 3,
+        };
+        var groups = Enumerable.Range(0, topology.LedgerGroups).Select(topology.ReplicasOfGroup).ToList();
+        var follower = groups.SelectMany(all => all).Except(groups.Select(members => members[0])).First();
+        var leaders = groups.Where(members => members.Contains(follower)).Select(members => members[0]);
+        return (new GateBench(topology, id: follower), [.. leaders.Distinct()]);
+    }
+
+    private static IEnumerable<NodeId> ListAsked(GateBench bench) => Enumerable.Range(1, 40)
+        .SelectMany(id => GateBench.SentIn(bench.Ask(new ClientRequest.SubmitJob(Specs.Job()), id)))
+        .Where(sent => sent.Message is Message.ClientCall).Select(sent => sent.To).Distinct().Order();
 
     private Message.ClientCall Call(IReadOnlyList<NodeEffect> effects) => Call(effects, _owner);
 

@@ -52,6 +52,9 @@ internal sealed class GateTrio
     /// <summary>Whether the datacenter answers reservations alone.</summary>
     public bool StartsNothing { get; set; }
 
+    /// <summary>The gates that get no heartbeats of the datacenter.</summary>
+    public IReadOnlyList<NodeId> WithoutHeartbeats { get; set; } = [];
+
     /// <summary>Whether the gates tell each other the lowest minor version.</summary>
     public bool AreOlder { get; set; }
 
@@ -161,6 +164,7 @@ internal sealed class GateTrio
                 if (_lives[gate].Gate is null) continue;
                 for (var i = 0; i < 100; i++)
                     if (!_lives[gate].TickIfDue()) break;
+                if (WithoutHeartbeats.Contains(gate)) continue;
                 Step(gate, new NodeInput.Received(East, new Message.ManagerHeartbeat(
                     "east", new BootId(1), ++_heartbeats, true, 1, 1, 4, 4, 4, 0)
                 {
