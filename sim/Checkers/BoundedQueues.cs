@@ -15,13 +15,13 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
 
     private const int BurstTimes = 8;
 
-    // Time to work off the messages that a stalled disk or a clogged path held back.
+    // Time to work off the messages that a pause, a stalled disk or a clogged path held back.
     private static readonly Duration BurstLength = Duration.FromSeconds(20);
 
     // Time for the last messages of a long pause to arrive.
     private static readonly Duration CatchUp = Duration.FromSeconds(1);
 
-    // What each process had left unread at the end of its pause, until it has caught up.
+    // The inputs that waited at the end of each process's last pause.
     private readonly SortedMap<NodeId, int> _backlogs = [];
 
     public override void OnSample()
@@ -32,14 +32,18 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
             if (!host.IsRunning) continue;
             var bound = World.Plan.Options.Host.MailboxMax;
             if (host.MailboxCount > bound && (IsAfterRelease(host) || IsAfterThaw())) bound *= BurstTimes;
-            // A paused process cannot read. A real host would slow its peers down meanwhile.
-            if (host.MailboxCount <= bound) _backlogs.Remove(host.Id);
-            else if (World.Now <= host.HamperedUntil + CatchUp) _backlogs[host.Id] = host.MailboxCount;
-            bound += _backlogs.GetValueOrDefault(host.Id);
-            Bounded(host, host.MailboxCount, bound, "inputs waiting");
+            Bounded(host, host.MailboxCount, bound + UpdateBacklog(host), "inputs waiting");
             Bounded(host, host.Gate!.HeldCount, RecordsMax, "effects held back");
             Bounded(host, host.Log?.Pending ?? 0, RecordsMax, "records waiting for the disk");
         }
+    }
+
+    /// <summary>A paused process cannot read. A real host would slow its peers down meanwhile. Afterwards,
+    /// the backlog must be gone soon.</summary>
+    private int UpdateBacklog(SimHost host)
+    {
+        if (World.Now <= host.HamperedUntil + CatchUp) _backlogs[host.Id] = host.MailboxCount;
+        return World.Now <= host.HamperedUntil + BurstLength ? _backlogs.GetValueOrDefault(host.Id) : 0;
     }
 
     /// <summary>Whether held messages have just left all at once. A real host would take them

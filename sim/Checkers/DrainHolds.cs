@@ -27,8 +27,7 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
         if (request is not ClientRequest.GetCluster { Drain: { } order }) return;
         // A worker that is still starting has not got the order.
         var worker = World.HostOf(order.Node.Name);
-        var isKnown = worker.IsRunning && _startedAt[worker.Id] + HeardWithin <= World.Now;
-        if (order.IsDraining) _lives.TryAdd(order.Node, isKnown ? worker.Life : -1);
+        if (order.IsDraining) _lives.TryAdd(order.Node, worker.IsRunning ? worker.Life : -1);
         else _undone.Add(order.Node);
     }
 
@@ -38,6 +37,7 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
         if (request is not ClientRequest.GetCluster { Drain: { IsDraining: true, Node: var node } }) return;
         if (response is not ClientResponse.Cluster cluster) return;
         if (!cluster.Draining.Contains(new DrainingNode(node, Rest: ""))) return;
+        if (askedAt < _startedAt.GetValueOrDefault(node) + HeardWithin) return;
         _ready.Add(node);
         RunsNothing(World.HostOf(node.Name));
     }

@@ -31,7 +31,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
     private readonly SortedMap<JobId, SloSpec> _slos = [];
 
     // One simulated target answers for all hosts of a workflow. To the nodes, each host is a target.
-    private readonly SortedKeys<(string Target, string Host)> _hosts = [];
+    private readonly List<(JobId Job, SystemUnderTest Target, string Host)> _hosts = [];
 
     private Duration Window => World.Plan.Options.Gate.Slo.EvaluationWindow;
 
@@ -59,7 +59,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         if (spec.Slo is not { } slo) return;
 
         _slos[job] = slo;
-        foreach (var workflow in spec.Workflows) NoteHosts(workflow);
+        foreach (var workflow in spec.Workflows) NoteHosts(job, workflow);
         if (MayBeMisled(job)) return;
 
         foreach (var target in spec.Workflows.Select(World.Targets.Of).OfType<SystemUnderTest>().Distinct())
@@ -86,16 +86,20 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
 
     private bool MayNotHaveHeard(JobId job) => Excuses(job, IsHit(Harm.Any, WindowStart, Scope.Cluster));
 
-    private void NoteHosts(WorkflowSpec workflow)
+    private void NoteHosts(JobId job, WorkflowSpec workflow)
     {
         if (World.Targets.Of(workflow) is not { } target) return;
         foreach (var name in WorkflowRequests.ListNames([workflow]))
-            if (name == RequestName.TargetOf(name)) _hosts.Add((target.Plan.Host, name));
+            if (name == RequestName.TargetOf(name)) _hosts.Add((job, target, name));
     }
 
     private int SlowTargetsOf(string datacenter) => World.Targets.All
         .Where(target => !IsInnocent(target, datacenter))
-        .Sum(target => Math.Max(1, _hosts.Count(one => one.Target == target.Plan.Host)));
+        .Sum(target => Math.Max(1, CountHosts(target, datacenter)));
+
+    private int CountHosts(SystemUnderTest target, string datacenter) => _hosts
+        .Where(one => one.Target == target && target.SeenFrom(datacenter).Any(seen => seen.Job == one.Job))
+        .DistinctBy(one => one.Host).Count();
 
     private bool IsInnocent(SystemUnderTest target, string datacenter)
     {

@@ -63,8 +63,10 @@ public sealed class WorldCheckersTests
         Assert.Contains("inputs waiting", bench.BreaksWhenRun(seconds: 400), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_mailbox_may_keep_the_backlog_of_a_pause_but_must_not_grow_further()
+    [Theory]
+    [InlineData(100, 0)]
+    [InlineData(0, 20)]
+    public void The_backlog_of_a_pause_must_neither_grow_nor_stay(int moreInputs, int moreSeconds)
     {
         var checker = new BoundedQueues();
         var bench = new CheckerBench(checker, SlowMailboxes).Run();
@@ -72,12 +74,13 @@ public sealed class WorldCheckersTests
         worker.Pause(Duration.FromSeconds(5));
         Fill(worker, 100);
         checker.OnSample();
-        bench.Run(seconds: 20);
+        bench.Run(seconds: 15);
         checker.OnSample();
 
-        Fill(worker, 100);
+        Fill(worker, moreInputs);
 
-        Assert.Contains("inputs waiting", bench.Breaks(checker.OnSample), StringComparison.Ordinal);
+        var message = bench.Breaks(() => bench.Run(moreSeconds).Checker.OnSample());
+        Assert.Contains("inputs waiting", message, StringComparison.Ordinal);
     }
 
     [Fact]
