@@ -13,7 +13,10 @@ internal static class MergeCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var from = new Option<ulong?>("--from") { Description = "The first seed that must be there." };
-        var seeds = new Option<long?>("--seeds") { Description = "How many seeds each profile must have." };
+        var seeds = new Option<long?>("--seeds")
+        {
+            Description = "How many seeds each profile must have, beginning at --from or at 1.",
+        };
         var command = new Command("merge", "Reports the results of many runs as one.") { files, from, seeds };
         command.SetAction(parsed =>
         {
@@ -41,7 +44,8 @@ internal static class MergeCommand
 
         if (files.Count == 0) return RunCommand.Refuse(string.Join('\n', problems));
         var merged = new MergedResults(files, expected);
-        problems.AddRange(merged.Problems());
+        // A bad file is the cause of many missing seeds, so it stands last, where it is seen.
+        problems.InsertRange(0, merged.Problems());
         MergeText.Print(merged, problems);
         if (merged.HasFailed) return SimCommands.Failed;
         return problems.Count > 0 ? SimCommands.Usage : SimCommands.Ok;

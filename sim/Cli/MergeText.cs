@@ -25,7 +25,8 @@ internal static class MergeText
         else if (failures.Count == 0 && problems.Count > 0)
             Console.WriteLine("no seed failed, but the results are not one whole run");
         else
-            Console.WriteLine(ReportText.Verdict([.. failures.Select(failure => failure.Checker)]));
+            Console.WriteLine(ReportText.Verdict([.. failures.Select(failure => failure.Checker)])
+                + (problems.Count > 0 ? "; the results are not one whole run" : ""));
     }
 
     private static void PrintCoverage(string what, string verb, SortedDictionary<string, Int128> counts)

@@ -35,10 +35,10 @@ public sealed record ResultFile(int Format, string Build, IReadOnlyList<BatchRes
         }
         catch (JsonException e)
         {
-            var what = e.Path is null or "$"
-                ? "it is not a JSON object with format, build and batches"
-                : $"{e.Path} in line {e.LineNumber + 1} is invalid";
-            fault = $"{what}; name a file that run or nightly wrote with --results";
+            fault = e.Path is null or "$"
+                ? "it is not a JSON object with format, build and batches; "
+                    + "name a file that run or nightly wrote with --results"
+                : $"{e.Path} in line {e.LineNumber + 1} is invalid or cut off; run its seeds again";
             return null;
         }
     }
