@@ -119,6 +119,24 @@ public sealed class UserCheckersTests
         checker.Judge(new JobId(0, 9), WithTargets, []);
     }
 
+    [Fact]
+    public void A_busy_worker_that_may_stop_is_noticed_unless_the_order_came_just_after_its_start()
+    {
+        var checker = new DrainHolds();
+        var bench = new CheckerBench(checker);
+        bench.Nodes.Answer<NodeInput.Started>(CheckerBench.Worker, Work(CheckerBench.Attempt, cores: 1));
+        bench.Run(seconds: 5);
+        var (client, worker) = (bench.Host(CheckerBench.Client), bench.Host(CheckerBench.Worker).Id);
+        var order = new ClientRequest.GetCluster(false) { Drain = new DrainOrder(worker, IsDraining: true) };
+        var ready = new ClientResponse.Cluster([], []) { Draining = [new DrainingNode(worker, Rest: "")] };
+        checker.OnAsked(client, 1, order);
+
+        checker.OnAnswer(client, order, ready, askedAt: Instant.Zero + Duration.FromSeconds(1));
+
+        var message = bench.Breaks(() => checker.OnAnswer(client, order, ready, bench.World.Now));
+        Assert.Contains("may stop, and it runs", message, StringComparison.Ordinal);
+    }
+
     /// <summary>Both datacenters have loaded the target for longer than latencies are judged over.</summary>
     private static (CheckerBench Bench, LatencyBlame Checker) Loaded(Plan plan)
     {
