@@ -147,14 +147,17 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         return (Beside(UsedOn), Beside(PeakOn));
 
         IdleCores Beside(Func<SimHost, int> used) => new(
-            SizesOf(workers), [.. workers.Select(host => host.Place.Cores - used(host))], firsts, shared,
-            World.Now);
+            SizesOf(workers), [.. workers.Select(one => MayRefuse(one) ? 0 : one.Place.Cores - used(one))],
+            firsts, shared, World.Now);
+
+        // The manager may as well count on it, and keep cores for a waiter that needs it.
+        bool MayRefuse(SimHost worker) => World.Processes.GetStrain(worker).WasNearLimit(World.Now);
     }
 
     private List<SimHost> WorkersOf(string datacenter) =>
     [
         .. World.Hosts.Where(host => host.Place.Role == NodeRole.Worker && host.Place.Datacenter == datacenter
-            && host.IsRunning && !World.Processes.GetStrain(host).WasNearLimit(World.Now)),
+            && host.IsRunning && !World.Processes.GetStrain(host).StaysBeyondLimit),
     ];
 
     private static int[] SizesOf(List<SimHost> workers) => [.. workers.Select(host => host.Place.Cores)];
