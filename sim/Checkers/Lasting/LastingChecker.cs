@@ -91,6 +91,9 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
             => AfterLostQuorum,
         PlannedFault.Partition { OneWay: true } cut when cut.From.All(IsManager) && cut.To.All(IsWorker) =>
             AfterLostDatacenter + (AfterDeafWorker * (cut.From.Count - 1)),
+        // Gates cannot know that their answers are lost, so their wait begins when the connection breaks.
+        PlannedFault.Partition { OneWay: true } cut when cut.From.All(IsGate) && cut.To.Any(IsManager) =>
+            World.Plan.Options.Network.StallLimit + AfterLostDatacenter,
         PlannedFault.Crash crash when IsWorker(crash.Node) => crash.Restart,
         PlannedFault.Crash crash when IsGateBehindCut(crash.Node) =>
             crash.Restart + ToNoticeCut + AfterLostDatacenter,
