@@ -89,9 +89,6 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>Who leads the group, as far as this node knows; null if it does not keep the group.</summary>
     public NodeId? LeaderOf(int group) => _replicas.IsMember(group) ? _replicas.PrimaryOf(group) : null;
 
-    /// <inheritdoc cref="LedgerReplicas.Follows"/>
-    public bool Follows(int group) => _replicas.Follows(group);
-
     /// <summary>Whether this node keeps all its groups alone.</summary>
     public bool HasNoPeers => _replicas.Peers.Count == 0;
 
@@ -184,6 +181,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
             ? $"no answer from {silent}"
             : "its ledger has no leader, or it still fetches its data";
     }
+
+    /// <inheritdoc cref="LedgerReplicas.Answers"/>
+    public bool Answers(NodeId node, Instant now) => _replicas.Answers(node, now);
 
     /// <inheritdoc cref="LedgerReplicas.AnsweredAt"/>
     public Instant? AnsweredAt(NodeId peer) => _replicas.AnsweredAt(peer);

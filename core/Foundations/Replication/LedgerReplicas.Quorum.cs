@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Foundations.Replication;
 
-// Whether this node is part of a quorum. No commit depends on it.
+// Whether this node is part of a quorum. Only operators and load balancers ask; no commit depends on it.
 public sealed partial class LedgerReplicas
 {
     /// <summary>Whether some group has a leader, and a quorum that answers this node.</summary>
@@ -10,10 +10,6 @@ public sealed partial class LedgerReplicas
         ? HasLease(replica.Group, now)
         : replica.Status == VsrStatus.Normal && Answers(replica.Primary, now)
             && _members[replica.Group].Count(member => Answers(member, now)) >= replica.Quorum);
-
-    /// <summary>Whether this node keeps the group, and another node that is not silent leads it.</summary>
-    public bool Follows(int group) =>
-        IsMember(group) && PrimaryOf(group) is var primary && primary != _self && !_peers.IsSilent(primary);
 
     /// <summary>Whether the node answered a heartbeat lately. So messages get through both ways.</summary>
     public bool Answers(NodeId node, Instant now) => node == _self || _peers.Answers(node, now);

@@ -88,8 +88,8 @@ internal sealed partial class GateReach(
         }
     }
 
-    private Instant FindLastReport(string name) =>
-        topology.Datacenter(name)!.Managers.Max(manager => _reportedAt.GetValueOrDefault(manager));
+    private Instant FindLastReport(string name) => topology.Datacenters.First(one => one.Name == name)
+        .Managers.Max(manager => _reportedAt.GetValueOrDefault(manager));
 
     private bool HasBetterMember(int group, Instant now)
     {

@@ -51,7 +51,7 @@ internal sealed partial class JobSubmissions(
     public NodeVerdict Place(Asked asked, ClientRequest.SubmitJob submit, Turn turn)
     {
         var spec = submit.Spec;
-        if (replicas.Led.Count == 0) return forwarding.Pass(asked, PickGroupToAsk(), turn);
+        if (replicas.Led.Count == 0) return forwarding.Pass(asked, PickGroupToAsk(turn.Now), turn);
         if (files.Check(asked, spec, turn) is { } waits) return waits;
         var group = PickGroup();
         if (load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
@@ -99,12 +99,13 @@ internal sealed partial class JobSubmissions(
     private void Accept(Caller caller, JobId job, Turn turn) =>
         turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.NotesOn(job, turn.Now) });
 
-    /// <summary>Prefers a leader that this gate knows. With guesses, two gates that lead nothing could pass a
+    /// <summary>Prefers a known leader that answers. With guesses, two gates that lead nothing could pass a
     /// request back and forth.</summary>
-    private int PickGroupToAsk()
+    private int PickGroupToAsk(Instant now)
     {
         int[] all = [.. Enumerable.Range(0, topology.LedgerGroups)];
-        var followed = Array.FindAll(all, replicas.Follows);
+        var followed = Array.FindAll(all, group =>
+            replicas.LeaderOf(group) is { } leader && leader != self && replicas.Answers(leader, now));
         return _rng.Pick(followed.Length > 0 ? followed : all);
     }
 

@@ -366,7 +366,15 @@ public sealed class GateForwardingTests
         var groups = Enumerable.Range(0, topology.LedgerGroups).Select(topology.ReplicasOfGroup).ToList();
         var follower = groups.SelectMany(all => all).Except(groups.Select(members => members[0])).First();
         var leaders = groups.Where(members => members.Contains(follower)).Select(members => members[0]);
-        return (new GateBench(topology, id: follower), [.. leaders.Distinct()]);
+        var bench = new GateBench(topology, id: follower);
+        bench.Pass(Duration.FromSeconds(1));
+        foreach (var (peer, message) in bench.Sent.ToList())
+        {
+            if (message is Message.ReplicaHeartbeat beat)
+                bench.Receive(peer, new Message.ReplicaHeartbeatAnswered(beat.Sequence, []));
+        }
+
+        return (bench, [.. leaders.Distinct()]);
     }
 
     private static IEnumerable<NodeId> ListAsked(GateBench bench) => Enumerable.Range(1, 40)
