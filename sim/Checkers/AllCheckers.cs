@@ -69,7 +69,7 @@ public static class AllCheckers
     ];
 
     private static Checker[] OfSubmissions() =>
-        [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals()];
+        [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals(), new WorkersFound()];
 
     private static Checker[] OfEmergencies() =>
         [new TimelyStops(), new StopHolds(), new ErrorContained(), new TrueSharing()];

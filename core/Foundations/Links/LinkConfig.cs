@@ -21,4 +21,10 @@ public sealed record LinkConfig(
         BackoffMax: workerLease / 3,
         KeepMax: Duration.FromSeconds(2),
         SilenceMax: workerLease / 3);
+
+    /// <summary>The times of a worker's own links: it dials as often as it sends heartbeats.</summary>
+    /// <remarks>A manager that comes back dials its other peers, which ends their pauses. It cannot dial a
+    /// worker.</remarks>
+    public LinkConfig AtWorker(Duration lease) =>
+        this with { BackoffMax = Duration.Shorter(BackoffMax, lease / 10) };
 }

@@ -37,6 +37,9 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     [field: NotInFingerprint("the node adds it")]
     public required NodeDrain Drain { get; init; }
 
+    [field: NotInFingerprint("the node adds it")]
+    public required WorkerRoster Roster { get; init; }
+
     /// <summary>Whether this manager is asked to stop, and no other can take its place.</summary>
     public bool IsLeaving => Drain.IsStopping && !replicas.HasSubstitutes;
 

@@ -385,6 +385,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             GatheredAt = turn.Now + _config.GatherTerm,
             Turn = turn,
             Drain = _drain,
+            Roster = _roster,
         };
         _primary = new DispatchPrimary(context, _heartbeat, _backoffRng, () => ++_progressRevision);
         _primary.Start();

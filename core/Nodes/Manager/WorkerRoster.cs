@@ -5,8 +5,9 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>The workers that a manager has heard lately, for operators.</summary>
-/// <remarks>Backups keep it too, so a new leader can still name the workers that were lost before.</remarks>
+/// <summary>The workers that a manager has heard lately.</summary>
+/// <remarks>Backups keep it too, so a new leader knows which workers to expect, and can name those that were
+/// lost before.</remarks>
 [Fingerprinted]
 internal sealed partial class WorkerRoster(ManagerConfig config)
 {
@@ -41,6 +42,10 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
     }
 
     public int CountHeard(Instant now) => _heard.Values.Count(one => !IsSilent(one.At, now));
+
+    /// <summary>The workers that were last heard before that time, and do not count as dead yet.</summary>
+    public IEnumerable<NodeId> ListSilentSince(Instant since, Instant now) => _heard
+        .Where(one => one.Value.At < since && now - one.Value.At < config.DeadAfter).Select(one => one.Key);
 
     /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
     /// workers only from time to time, and when one has changed its state.</summary>

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Shell.Io.Transport;
 
@@ -35,4 +36,8 @@ public sealed record TransportOptions(
     /// <summary>Whether all peers are at 127.0.0.1. Then no port is open to the network, so a laptop's
     /// firewall asks nothing.</summary>
     public bool IsLocal { get; init; }
+
+    /// <summary>The options of a node with this role.</summary>
+    public TransportOptions For(NodeRole role) =>
+        role == NodeRole.Worker ? this with { Link = Link.AtWorker(WorkerLease) } : this;
 }

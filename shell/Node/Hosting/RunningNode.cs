@@ -112,7 +112,7 @@ public sealed class RunningNode : IAsyncDisposable
         var mailbox = new ChannelMailbox<NodeInput>(services.Host.MailboxBound);
         var transport = new PeerTransport(new PeerTransportParts(
             plan.Node.Id, plan.Role, plan.Datacenter, plan.Topology, plan.Addresses, listener, mailbox,
-            services.Transport, services.Metrics.Meter, services.Time, services.Logger)
+            services.Transport.For(plan.Role), services.Metrics.Meter, services.Time, services.Logger)
         {
             Certificates = plan.Certificates,
         });

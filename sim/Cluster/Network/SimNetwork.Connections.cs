@@ -151,8 +151,9 @@ public sealed partial class SimNetwork
         }
     }
 
-    private SimLink LinkOf(int from, int to) => _links[(from * _nodes) + to] ??=
-        new SimLink(this, _scheduler, PathOf(from, to), _names[to], _linkConfig);
+    private SimLink LinkOf(int from, int to) => _links[(from * _nodes) + to] ??= new SimLink(
+        this, _scheduler, PathOf(from, to), _names[to],
+        WorldNames.IsWorker(_names[from].Name) ? _workerLinkConfig : _linkConfig);
 
     private void Establish(SimLink link, Connection connection)
     {

@@ -29,6 +29,7 @@ public sealed partial class SimNetwork
     private readonly NetworkPath[] _paths;
     private readonly SimLink?[] _links;
     private readonly LinkConfig _linkConfig;
+    private readonly LinkConfig _workerLinkConfig;
     private readonly SortedMap<(int From, int To, long Number), DeliveryOverride> _overrides = [];
     private readonly FieldWriter _writer = new();
     private readonly int _nodes;
@@ -51,6 +52,7 @@ public sealed partial class SimNetwork
         _paths = new NetworkPath[_nodes * _nodes];
         _links = new SimLink?[_nodes * _nodes];
         _linkConfig = LinkConfig.For(plan.Options.Manager.LeaseTerm);
+        _workerLinkConfig = _linkConfig.AtWorker(plan.Options.Manager.LeaseTerm);
         for (var from = 0; from < _nodes; from++)
         {
             for (var to = 0; to < _nodes; to++)

@@ -49,6 +49,8 @@ public sealed class RollingUpgradeTests
             await Task.Delay(3000, Cancellation);
         }
 
+        var upgradedAt = new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+
         // All nodes know the command by now.
         foreach (var (node, id) in new[] { ("gate-1", "gate-1"), ("worker-1", "dc-a/worker-1") })
         {
@@ -67,9 +69,15 @@ public sealed class RollingUpgradeTests
             list = JsonSerializer.Deserialize(text, ApiJson.Compact.JobListJson)!.Jobs;
             return list.All(job => job.State is not (JobState.Accepted or JobState.Running));
         });
-        Assert.Equal(jobs.Order(), list.Select(job => job.Id).Order());
-        Assert.All(list, job => Assert.Equal(JobState.Completed, job.State));
+        var taken = list.Where(job => !(job.Submitted < upgradedAt && LackedWorkers(job))).ToList();
+        Assert.All(taken, job => Assert.True(job.State == JobState.Completed, $"{job.Id}: {job.Reason}"));
+        Assert.Equal(jobs.Order(), taken.Select(job => job.Id).Order());
     }
+
+    /// <summary>Up to 0.8.1, a new primary on a busy machine gave its workers up too soon. Such a job never
+    /// starts, and its client submits it again.</summary>
+    private static bool LackedWorkers(SummaryJson job) =>
+        job.Reason == "every datacenter refused the job: dc-a: dc-a has no workers";
 
     /// <summary>Submits until a gate accepts the job. Each refusal has to be one that a repeat may
     /// change.</summary>

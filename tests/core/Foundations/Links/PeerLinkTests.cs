@@ -1,5 +1,6 @@
 using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using static Hyperscale.Det.Foundations.Links.LinkEffect;
 
 namespace Hyperscale.Det.Tests.Core.Foundations.Links;
@@ -40,6 +41,15 @@ public sealed class PeerLinkTests : IInboundView
 
         Assert.All(shares, share => Assert.InRange(share, 0.5, 1));
         Assert.Distinct(shares);
+    }
+
+    [Fact]
+    public void A_worker_pauses_no_longer_than_between_its_heartbeats()
+    {
+        var lease = ManagerConfig.Default.LeaseTerm;
+
+        Assert.Equal(
+            WorkerConfig.Default(1).HeartbeatInterval, LinkConfig.For(lease).AtWorker(lease).BackoffMax);
     }
 
     [Fact]
