@@ -92,7 +92,7 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
         PlannedFault.Partition { OneWay: true } cut when cut.From.All(IsManager) && cut.To.All(IsWorker) =>
             AfterLostDatacenter + (AfterDeafWorker * (cut.From.Count - 1)),
         // Gates cannot know that their answers are lost, so their wait begins when the connection breaks.
-        PlannedFault.Partition { OneWay: true } cut when cut.From.All(IsGate) && cut.To.Any(IsManager) =>
+        PlannedFault.Partition { OneWay: true } cut when SilencesGates(cut) =>
             World.Plan.Options.Network.StallLimit + AfterLostDatacenter,
         PlannedFault.Crash crash when IsWorker(crash.Node) => crash.Restart,
         PlannedFault.Crash crash when IsGateBehindCut(crash.Node) =>
@@ -100,6 +100,11 @@ public abstract class LastingChecker(string name, CheckerViews views) : Checker(
         PlannedFault.Crash crash => crash.Restart + AfterLostDatacenter,
         _ => AfterLostDatacenter,
     };
+
+    /// <summary>Whether the managers of some datacenter hear no gate after this cut.</summary>
+    private bool SilencesGates(PlannedFault.Partition cut) =>
+        World.Topology.Gates.All(gate => cut.From.Contains(gate.Name))
+        && World.Topology.Datacenters.Any(one => one.Managers.All(manager => cut.To.Contains(manager.Name)));
 
     private bool IsGateBehindCut(string node) => IsGate(node)
         && Strikes.SelectMany(strike => strike).OfType<PlannedFault.Partition>()
