@@ -175,7 +175,7 @@ public sealed record ManagerConfig(
     /// <summary>After this time without a heartbeat, a worker gets no new work.</summary>
     public Duration SilentAfter => LeaseTerm / 2;
 
-    /// <summary>How long a new primary waits for its workers. They find it within two heartbeats.</summary>
+    /// <summary>How long a new primary waits for unknown workers. They come within two heartbeats.</summary>
     public Duration GatherTerm => LeaseTerm / 5;
 
     /// <summary>How long a new primary waits before it takes a silent worker for dead. The last primary may

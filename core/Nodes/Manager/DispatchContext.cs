@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>What all parts of a <see cref="DispatchPrimary"/> may read and do: look at the committed ledger,
 /// propose entries for it, and send messages.</summary>
-/// <remarks>Only the <see cref="Turn"/> changes, and with it the time.</remarks>
+/// <remarks>Only the <see cref="Turn"/> with its time, and the <see cref="ExpectedWorkers"/> change.
+/// </remarks>
 [Fingerprinted]
 internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas, PeerReleases releases)
 {
@@ -34,11 +35,12 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     /// <summary>Until then, some workers may not have found this primary.</summary>
     public required Instant GatheredAt { get; init; }
 
-    [field: NotInFingerprint("the node adds it")]
-    public required NodeDrain Drain { get; init; }
+    /// <summary>The workers that this manager has heard as a backup, until each registers or counts as dead.
+    /// A stall that has ended the last view can delay them too.</summary>
+    public required DeadlineQueue<NodeId> ExpectedWorkers { get; init; }
 
     [field: NotInFingerprint("the node adds it")]
-    public required WorkerRoster Roster { get; init; }
+    public required NodeDrain Drain { get; init; }
 
     /// <summary>Whether this manager is asked to stop, and no other can take its place.</summary>
     public bool IsLeaving => Drain.IsStopping && !replicas.HasSubstitutes;
@@ -49,7 +51,7 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
 
     public Instant Now => Turn.Now;
 
-    public bool IsGathering => Now < GatheredAt;
+    public bool IsGathering => Now < GatheredAt || ExpectedWorkers.Count > 0;
 
     /// <summary>Whether the datacenter has no other manager.</summary>
     public bool IsAlone => replicas.HasNoPeers;

@@ -117,6 +117,7 @@ internal sealed partial class DispatchPrimary
     {
         _keys.Tick();
         _watch.SetSilentAside();
+        _watch.GiveUpExpected();
         while (_watch.TryTakeLost(out var worker))
             if (!_attempts.EndAllOn(worker)) _watch.TakeAgain(worker);
         _attempts.SendDue();

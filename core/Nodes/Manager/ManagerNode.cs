@@ -337,7 +337,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Report = _roster.Take(report, AddWork, _turn.Now),
         };
         _heartbeat.Send(message, _turn);
-        if (_primary is { Context: { IsGathering: true } context }) _heartbeat.SendBy(context.GatheredAt);
+        if (_primary?.Context.GatheredAt is { } end && _turn.Now < end) _heartbeat.SendBy(end);
     }
 
     private NodeReport AddWork(NodeReport worker) =>
@@ -383,9 +383,9 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Config = _config,
             Ledger = Ledger,
             GatheredAt = turn.Now + _config.GatherTerm,
+            ExpectedWorkers = _roster.ListLiving(turn.Now),
             Turn = turn,
             Drain = _drain,
-            Roster = _roster,
         };
         _primary = new DispatchPrimary(context, _heartbeat, _backoffRng, () => ++_progressRevision);
         _primary.Start();

@@ -67,7 +67,7 @@ internal sealed partial class SlotCommands(
             });
         var isNew = held is null && closed is null;
         var lack = isNew ? LackFor(reserve.Spec) : null;
-        if (lack is not null && ExpectsWorkers())
+        if (lack is not null && context.IsGathering)
         {
             // A large enough worker may not have registered yet.
             context.Send(from, new Message.SlotDeferred(reserve.Slot));
@@ -278,11 +278,6 @@ internal sealed partial class SlotCommands(
         context.Send(gate, new Message.SlotRefused(slot, reason));
         return NodeVerdict.Refused;
     }
-
-    /// <summary>A stall that has ended the last primary's view can delay the workers too. So a worker that
-    /// this manager has heard as a backup gets as much time as a registered one.</summary>
-    private bool ExpectsWorkers() => context.IsGathering
-        || !context.Roster.ListSilentSince(context.GatheredAt, context.Now).All(workers.Contains);
 
     /// <summary>Why the workers cannot run the job; null if they can.</summary>
     private string? LackFor(JobSpec spec)

@@ -43,9 +43,14 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
 
     public int CountHeard(Instant now) => _heard.Values.Count(one => !IsSilent(one.At, now));
 
-    /// <summary>The workers that were last heard before that time, and do not count as dead yet.</summary>
-    public IEnumerable<NodeId> ListSilentSince(Instant since, Instant now) => _heard
-        .Where(one => one.Value.At < since && now - one.Value.At < config.DeadAfter).Select(one => one.Key);
+    /// <summary>The workers that may be alive, each with the time at which it counts as dead.</summary>
+    public DeadlineQueue<NodeId> ListLiving(Instant now)
+    {
+        var living = new DeadlineQueue<NodeId>();
+        foreach (var (worker, heard) in _heard)
+            if (now < heard.At + config.DeadAfter) living.Set(worker, heard.At + config.DeadAfter);
+        return living;
+    }
 
     /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
     /// workers only from time to time, and when one has changed its state.</summary>

@@ -30,7 +30,8 @@ internal sealed partial class WorkerWatch(
     private readonly SortedMap<NodeId, string> _draining = [];
     private readonly OneWayLinks _links = new(context.Config.SilentAfter);
 
-    public Instant NextDeadline => Instant.Sooner(_deadAt.NextDeadline, _silentAt.NextDeadline);
+    public Instant NextDeadline => Instant.Sooner(
+        Instant.Sooner(_deadAt.NextDeadline, _silentAt.NextDeadline), context.ExpectedWorkers.NextDeadline);
 
     public IEnumerable<DrainingNode> Draining =>
         _draining.Select(worker => new DrainingNode(worker.Key, worker.Value));
@@ -83,6 +84,12 @@ internal sealed partial class WorkerWatch(
             if (workers.Judge(worker, WorkerStanding.Silent)) placement.SetDue();
     }
 
+    /// <summary>Stops waiting for the expected workers that count as dead, and tells the gates.</summary>
+    public void GiveUpExpected()
+    {
+        while (context.ExpectedWorkers.TryPop(context.Now, out _)) heartbeats.SendSoon(context.Now);
+    }
+
     /// <summary>Takes a worker that was silent for too long. Its lease is over, so nothing runs there any
     /// more.</summary>
     public bool TryTakeLost(out NodeId worker)
@@ -121,6 +128,7 @@ internal sealed partial class WorkerWatch(
     {
         if (workers.Contains(worker)) context.Tell(new TelemetryEvent.WorkerLost(worker, "it restarted"));
         workers.Register(worker, heartbeat.Boot, heartbeat.Cores, starts.CoresGiven(worker));
+        context.ExpectedWorkers.Remove(worker);
         starts.Releases.Hear(worker, heartbeat);
         starts.Failures.Forget(worker);
         placement.SetDue();

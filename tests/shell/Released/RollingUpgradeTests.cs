@@ -43,13 +43,14 @@ public sealed class RollingUpgradeTests
         });
 
         cluster.Program = null;
+        var managersNewAt = default(WallTime);
         foreach (var node in Examples.Nodes.Reverse())
         {
             await cluster.ReplaceAsync(node);
+            if (node.StartsWith("manager", StringComparison.Ordinal))
+                managersNewAt = new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
             await Task.Delay(3000, Cancellation);
         }
-
-        var upgradedAt = new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
         // All nodes know the command by now.
         foreach (var (node, id) in new[] { ("gate-1", "gate-1"), ("worker-1", "dc-a/worker-1") })
@@ -69,7 +70,7 @@ public sealed class RollingUpgradeTests
             list = JsonSerializer.Deserialize(text, ApiJson.Compact.JobListJson)!.Jobs;
             return list.All(job => job.State is not (JobState.Accepted or JobState.Running));
         });
-        var taken = list.Where(job => !(job.Submitted < upgradedAt && LackedWorkers(job))).ToList();
+        var taken = list.Where(job => !(job.Submitted < managersNewAt && LackedWorkers(job))).ToList();
         Assert.All(taken, job => Assert.True(job.State == JobState.Completed, $"{job.Id}: {job.Reason}"));
         Assert.Equal(jobs.Order(), taken.Select(job => job.Id).Order());
     }

@@ -22,12 +22,12 @@ public sealed class NewPrimaryTests
         Assert.Equal(1, CountAttempts(new("dc-a", 1, [2, 2, 2]), Crash("dc-a/manager-1", secondsDown)));
 
     [Fact]
-    public void A_new_primary_waits_for_a_worker_that_stalls()
+    public void A_new_primary_waits_for_the_only_large_worker_while_it_stalls()
     {
         var stall = new PlannedFault.Pause(CrashAt, "dc-a/worker-1", Second * 7);
 
         // The second manager leads the first view.
-        Assert.Equal(1, CountAttempts(new("dc-a", 3, [2]), Crash("dc-a/manager-2", secondsDown: 15), stall));
+        Assert.Equal(1, CountAttempts(new("dc-a", 3, [2, 1]), Crash("dc-a/manager-2", 15), stall));
     }
 
     private static PlannedFault.Crash Crash(string manager, int secondsDown) =>
@@ -37,7 +37,7 @@ public sealed class NewPrimaryTests
     {
         var job = new PlannedJob(
             "short", 1, [], [], null, null, null,
-            [new PlannedWorkflow(WorkflowKind.Http, 1, Second, Second * 10, [])]);
+            [new PlannedWorkflow(WorkflowKind.Http, Cores: 2, Second, Second * 10, [])]);
         var plan = CalmPlan.Smallest with
         {
             Topology = CalmPlan.Smallest.Topology with { Datacenters = [datacenter] },
