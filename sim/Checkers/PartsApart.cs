@@ -14,8 +14,12 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples |
     // Two messages, and the difference between two of them.
     private static readonly Duration Within = Duration.FromMilliseconds(200);
 
+    // A manager without its own lease grants none, so a new cluster's worker may need a second heartbeat.
+    private static readonly Instant FirstLeasesBy = Instant.Zero + Duration.FromSeconds(2);
+
     private readonly SortedMap<(SlotKey Slot, int First), Beginning> _beginnings = [];
     private readonly SortedKeys<AttemptKey> _begun = [];
+    private readonly SortedKeys<SlotKey> _beforeFirstLease = [];
 
     // Parts that had completed before their load moved here. They get no process.
     private readonly SortedMap<AttemptKey, (SlotKey Slot, int First)> _done = [];
@@ -24,6 +28,8 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples |
     {
         if (message is Message.StartAttempt { Attempt: { Attempt: 1 } key, Workflow: { IsDone: true } done })
             _done[key] = (key.Slot, key.Workflow - done.Part.Index);
+        if (message is Message.AttemptRefused refused && World.Now < FirstLeasesBy)
+            _beforeFirstLease.Add(refused.Attempt.Slot);
     }
 
     public override void OnProcessStarted(SimProcess process)
@@ -55,8 +61,8 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples |
         {
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove((slot, first));
-            if (Excuses(slot.Job, IsHit(Harm.Nodes, beginning.At, Scope.WayTo(beginning.Datacenter))))
-                continue;
+            var isHit = IsHit(Harm.Nodes, beginning.At, Scope.WayTo(beginning.Datacenter));
+            if (Excuses(slot.Job, isHit || _beforeFirstLease.Contains(slot))) continue;
             var done = _done.Values.Count(one => one == (slot, first));
             Require(beginning.Started + done == beginning.Parts || IsOver(slot.Job),
                 $"{beginning.Started} of {beginning.Parts} parts of w{first} of {slot} began at "
