@@ -35,6 +35,9 @@ internal sealed partial class PeerReleases
     // The one that counts only proven load.
     private const int ProvenLoads = 13;
 
+    // The one that stores why a job went to a datacenter.
+    private const int StoredNotes = 13;
+
     // The one that judges by counts and thresholds alone.
     private const int CountedVerdicts = 15;
 
@@ -102,6 +105,10 @@ internal sealed partial class PeerReleases
     public JobSpec ForAll(JobSpec spec) => spec.Datacenters.RoundsUsers && OlderThan(14) is not null
         ? spec with { Datacenters = spec.Datacenters with { RoundsUsers = false } }
         : spec;
+
+    /// <summary>Whether entries may have notes on routing. An older gate would leave them out of its
+    /// snapshot, and so keep another report for good.</summary>
+    public bool AllKnowNotes => OlderThan(StoredNotes) is null;
 
     /// <summary>A node that told of a release that starts every retry again; null if none did.</summary>
     public NodeId? OneThatRestarts => OlderThan(Resuming);

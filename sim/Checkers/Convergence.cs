@@ -66,23 +66,25 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         var state = node.StateOf(replica.Group);
         // An older manager keeps only the stand-in of a job that is too new for it. See UnderstoodWork.
         if (World.Plan.Build is not null && node is not GateNode && state.Span.IndexOf(StandIn) >= 0) return;
-        if (node is GateNode && World.Plan.Build is not null) AddLedger(replica.Group, state.Span, ref hash);
+        var isMixed = node is GateNode && World.Plan.Build is not null;
+        var ledger = isMixed ? Restore(replica.Group, state.Span) : null;
+        if (ledger is not null) ledger.AddTo(ref hash);
         else hash.Add(state.Span);
         if (World.Faults.Hits.All.Count == 0)
             _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
-        if (states.TryAdd(op, new Seen(hash.Value, host.Id))) return;
+        if (states.TryAdd(op, new Seen(hash.Value, host.Id, ledger))) return;
         Require(states[op].Hash == hash.Value,
             $"{host.Id} and {states[op].By} have applied op {op} of group {replica.Group} "
-            + $"and have different states");
+            + $"and have different states{StateDifference.Of(ledger, states[op].Ledger)}");
     }
 
-    /// <summary>Leaves out the rows for lists of archived jobs. Those that an older release has stored lack
-    /// newer fields, and no entry reads them.</summary>
-    private void AddLedger(int group, ReadOnlySpan<byte> state, ref Fingerprint hash)
+    /// <summary>Its fingerprint leaves out the rows for lists of archived jobs. Those that an older release
+    /// has stored lack newer fields, and no entry reads them.</summary>
+    private JobLedger Restore(int group, ReadOnlySpan<byte> state)
     {
         var ledger = new JobLedger(int.MaxValue, long.MaxValue);
         Require(ledger.TryRestore(group, state, out var fault), $"group {group} cannot be read: {fault}");
-        ledger.AddTo(ref hash);
+        return ledger;
     }
 
     /// <summary>Two replicas of a group with different applied ops; null if there are none.</summary>
@@ -118,5 +120,5 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         return string.Join("; ", all);
     }
 
-    private readonly record struct Seen(ulong Hash, NodeId By);
+    private readonly record struct Seen(ulong Hash, NodeId By, JobLedger? Ledger);
 }

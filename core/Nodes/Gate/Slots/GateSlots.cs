@@ -44,12 +44,12 @@ internal sealed partial class GateSlots
         _retries = new JobRetries(topology, jobs, replicas, Works, board, Eligibility, releases);
         var view =
             new SpilloverView(topology, jobs, replicas, Works, _withdrawals, Eligibility, board, routing);
-        _moves = new SlotMoves(view, jobs, Works, Eligibility, board, routing);
+        _moves = new SlotMoves(view, jobs, Works, Eligibility, board, routing, releases);
         _led = new LedJobs(config, jobs, Works, Deadlines, _withdrawals, _retries, _moves, Broken);
 
         _losses = new SlotLosses(topology, config, jobs, replicas, Works, releases);
         _sender = new SlotSender(topology, config, jobs, replicas, Works, Deadlines, board, routing);
-        var placer = new SlotPlacer(config, jobs, replicas, Works, _withdrawals, Eligibility);
+        var placer = new SlotPlacer(config, jobs, replicas, Works, _withdrawals, Eligibility, releases);
         var reservations = new SlotReservations(jobs, Works, _withdrawals, _moves, _sender, routing);
         var starts = new SlotStarts(config, Works, routing);
         _driver = new SlotDriver(jobs, Works, _led, placer, reservations, starts, _sender, _losses);

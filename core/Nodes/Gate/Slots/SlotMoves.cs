@@ -13,7 +13,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 [Fingerprinted]
 internal sealed partial class SlotMoves(
     SpilloverView view, JobLedger jobs, JobWorks works, SlotEligibility eligibility, DatacenterBoard board,
-    DatacenterRouting routing)
+    DatacenterRouting routing, PeerReleases releases)
 {
     private readonly SlotSpillover _machine = new(view);
     private readonly Outbox<SpillEffect> _effects = new();
@@ -93,7 +93,9 @@ internal sealed partial class SlotMoves(
         room.Take(room.BeginningOf(demand.Needs), demand.Submitted, turn.Now);
     }
 
-    private bool TryMove(LedSlot slot, string to, DecisionNote note, Turn turn) =>
-        slot.Stored.Epoch < JobLimits.EpochMax
-        && works.Propose(slot, new JobCommand.SlotMoved(slot.Key, to) { Note = note }, turn);
+    private bool TryMove(LedSlot slot, string to, DecisionNote note, Turn turn)
+    {
+        var moved = new JobCommand.SlotMoved(slot.Key, to) { Note = releases.AllKnowNotes ? note : null };
+        return slot.Stored.Epoch < JobLimits.EpochMax && works.Propose(slot, moved, turn);
+    }
 }

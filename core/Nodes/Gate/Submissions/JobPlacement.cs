@@ -51,7 +51,7 @@ internal sealed class JobPlacement(
         {
             Datacenters = places,
             Owner = submit.Owner,
-            Notes = new RoutingNotes(decision, places).All(withUnused: false),
+            Notes = releases.AllKnowNotes ? new RoutingNotes(decision, places).All(withUnused: false) : [],
         };
         return new PlacedJob(SubmissionCheck.Encode(created, out var faults), faults, decision);
     }

@@ -11,6 +11,7 @@ public sealed class GateFallbackTests
 {
     private readonly GateBench _bench = new(GateBench.OneManagerEach);
     private long _beat;
+    private int _minor = ProtocolVersion.Current.Minor;
 
     [Theory]
     [InlineData(true)]
@@ -22,15 +23,26 @@ public sealed class GateFallbackTests
         var job = _bench.Submit(Specs.Job());
 
         if (refuses) _bench.Receive(GateBench.East, new Message.SlotRefused(new SlotKey(job, 0, 1), "no"));
-        for (var second = 0; second < 20 && _bench.Job(job).Slots[0].Datacenter != "west"; second++)
-        {
-            Heartbeat(GateBench.West, "west");
-            _bench.Pass(Duration.FromSeconds(1));
-        }
+        PassUntilInWest(job);
 
         Assert.Equal(
             "fallback: east could not run the job, so it goes to west",
             Assert.Single(_bench.Status(job).Decisions).Text);
+    }
+
+    [Theory]
+    [InlineData(12, 0)]
+    [InlineData(13, 1)]
+    public void A_note_is_stored_only_if_all_nodes_know_notes(int minor, int notes)
+    {
+        _minor = minor;
+        Heartbeat(GateBench.East, "east");
+        Heartbeat(GateBench.West, "west");
+        var job = _bench.Submit(Specs.Job());
+
+        PassUntilInWest(job);
+
+        Assert.Equal(("west", notes), (_bench.Job(job).Slots[0].Datacenter, _bench.Job(job).Notes.Count));
     }
 
     [Fact]
@@ -55,6 +67,15 @@ public sealed class GateFallbackTests
         Assert.Single(_bench.Told.OfType<TelemetryEvent.SlotSpilled>());
     }
 
+    private void PassUntilInWest(JobId job)
+    {
+        for (var second = 0; second < 20 && _bench.Job(job).Slots[0].Datacenter != "west"; second++)
+        {
+            Heartbeat(GateBench.West, "west");
+            _bench.Pass(Duration.FromSeconds(1));
+        }
+    }
+
     private void Heartbeat(NodeId manager, string datacenter, int coresFree = 4) => _bench.Receive(
         manager,
         new Message.ManagerHeartbeat(
@@ -62,6 +83,6 @@ public sealed class GateFallbackTests
             LargestWorkerCores: 4, QueuedWorkflows: 0)
         {
             Capacity = HeartbeatCapacity.Of(coresFree, [], [], _bench.Now),
-            Minor = ProtocolVersion.Current.Minor,
+            Minor = _minor,
         });
 }
