@@ -100,13 +100,13 @@ internal sealed partial class AttemptDispatch(
         if (!_tracks.TryGetValue(progressed.Attempt, out var track)) return NodeVerdict.Unknown;
         if (context.Ledger[progressed.Attempt].Worker != from) return NodeVerdict.Stale;
         if (progressed.Revision <= track.Revision) return NodeVerdict.Stale;
-        // The attempt's end may have brought these numbers already.
-        if (!_ending.ContainsKey(progressed.Attempt))
-            latencies.Take(progressed.Attempt, track.Stats, progressed.Stats, progressed.Origins);
+        tracks.Unheard.Remove(progressed.Attempt);
+        // The proposed end has its numbers. Clients would see newer ones, and then miss them in the result.
+        if (_ending.ContainsKey(progressed.Attempt)) return NodeVerdict.Stale;
+        latencies.Take(progressed.Attempt, track.Stats, progressed.Stats, progressed.Origins);
         (track.Revision, track.Stats) = (progressed.Revision, progressed.Stats);
         (track.ReportedAt, track.IsUnsaved) = (context.Now, true);
         if (progressed.Origins.Count > 0) track.Origins = progressed.Origins;
-        tracks.Unheard.Remove(progressed.Attempt);
         var parts = context.Ledger.SpecOf(progressed.Attempt).Part.Count;
         if (context.Now - track.SavedAt >= ProgressPace.SavingIntervalOf(parts))
             Save(progressed.Attempt, track);

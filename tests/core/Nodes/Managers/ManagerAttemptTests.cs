@@ -393,6 +393,21 @@ public sealed class ManagerAttemptTests
         Assert.Equal(Stats.Requests, result.Stats.Requests);
     }
 
+    [Fact]
+    public void Numbers_that_come_after_the_loss_is_proposed_are_not_shown()
+    {
+        _bench.Join(Worker1);
+        _bench.Run(Job());
+        _bench.IsDiskFast = false;
+        _bench.Pass(ManagerConfig.Default.DeadAfter);
+
+        var verdict = _bench.Receive(Worker1, new Message.AttemptProgressed(Attempt(), 1, Stats));
+        _bench.Pass(Seconds(1));
+
+        Assert.Equal(NodeVerdict.Stale, verdict);
+        Assert.Equal(0, _bench.SentTo<Message.SlotProgressed>(Gate)[^1].Workflows[0].Stats.Requests);
+    }
+
     private NodeVerdict Cancel() =>
         _bench.Receive(Gate, new Message.CancelSlot(Slot(), 1, "taken back"));
 
