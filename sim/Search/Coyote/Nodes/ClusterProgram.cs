@@ -45,6 +45,9 @@ internal sealed record ClusterProgram(
     /// <summary>Whether all keys are of one client, and expire a second after their job.</summary>
     public bool HasShortKeys { get; init; }
 
+    /// <summary>Whether a repeat is told at once that its key is pending, instead of waiting.</summary>
+    public bool AnswersPending { get; init; }
+
     public bool IsBestEffort { get; init; }
 
     public bool HasOnceSteps { get; init; }
@@ -109,6 +112,7 @@ internal sealed record ClusterProgram(
         ];
         var keys = drawn.Gate.Idempotency;
         if (HasShortKeys) keys = keys with { CommittedTtl = Second, CleanupInterval = Second / 2 };
+        if (AnswersPending) keys = keys with { WaitForPending = false };
         return drawn with
         {
             Gate = drawn.Gate with { Idempotency = keys },

@@ -38,6 +38,7 @@ internal static class DuplicateSubmissions
             Workers = [1],
             Jobs = 2,
             IsRouted = true,
+            AnswersPending = true,
             Requests = [Repeat, Repeat, Reuse, Cancel],
         };
 
