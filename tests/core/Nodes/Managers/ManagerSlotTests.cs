@@ -59,6 +59,24 @@ public sealed class ManagerSlotTests
     }
 
     [Fact]
+    public void A_new_primary_expects_a_worker_until_it_counts_as_dead()
+    {
+        // It leads only when its new view is on disk.
+        _bench.SetDisk(isFast: false);
+        _bench.Restart();
+        _bench.Join(Worker1);
+        _bench.SetDisk(isFast: true);
+
+        _bench.Pass(ManagerConfig.Default.DeadAfter - Duration.FromMilliseconds(1));
+        Assert.Equal(NodeVerdict.Unready, _bench.Reserve(Job()));
+        Assert.All(_bench.SentTo<Message.ManagerHeartbeat>(Gate), beat => Assert.Null(beat.Capacity));
+
+        _bench.Pass(Duration.FromMilliseconds(200));
+        Assert.NotNull(_bench.SentTo<Message.ManagerHeartbeat>(Gate)[^1].Capacity);
+        Assert.Equal(NodeVerdict.Refused, _bench.Reserve(Job()));
+    }
+
+    [Fact]
     public void A_datacenter_without_workers_refuses_and_keeps_to_it()
     {
         _bench.Pass(ManagerConfig.Default.GatherTerm);
