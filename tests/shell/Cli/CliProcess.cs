@@ -127,10 +127,11 @@ internal sealed record CliResult(int Code, string Out, string Error)
 {
     /// <summary>Standard error without the notices that a gate took 10 s or more, which a busy machine can
     /// cause. An earlier notice stays, and so does an all-clear that follows none. A job's page is no
-    /// complaint either.</summary>
+    /// complaint either. Nor is the wait of a first job whose workers have no lease yet.</summary>
     public string Complaints => Regex.Replace(
         Error,
         @"(?m)^(hyperscale: still waiting for a gate after \d\d+ s: .*\n)+"
-        + @"(hyperscale: \S+ answers now\r?\n)?|^hyperscale: page: \S+\r?\n",
+        + @"(hyperscale: \S+ answers now\r?\n)?|^hyperscale: page: \S+\r?\n"
+        + @"|^hyperscale: waiting for 1 free core in dc-a; no worker can take it\r?\n",
         "");
 }
