@@ -34,10 +34,11 @@ public sealed class ThrottledForkTests
     private static bool AnyStopped(int group) =>
         ProcessScan.All().Entries.Any(each => each.Group == group && each.IsStopped);
 
-    // The shell that was started first outlives its loops' children.
+    // Process ids wrap around, so the lowest one can be a child that has already ended.
     private static int GroupOf(List<int> processes)
     {
-        Assert.Equal(ProcessLook.Found, ProcessScan.Read(processes.Min(), out var shell));
-        return shell.Group;
+        foreach (var id in processes.Order())
+            if (ProcessScan.Read(id, out var found) == ProcessLook.Found) return found.Group;
+        throw new InvalidOperationException("no process of the workload is left");
     }
 }
