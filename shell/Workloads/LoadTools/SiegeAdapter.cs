@@ -27,6 +27,12 @@ internal sealed class SiegeReader : ResultReader
 {
     private long _badStatuses;
 
+    // The bad statuses that every version counts as failed. Newer versions add 403.
+    private long _failedStatuses;
+
+    // Status 418 is both failed and a hit.
+    private long _failedHits;
+
     // Of its summary.
     private long _hits;
     private long _failed;
@@ -43,6 +49,8 @@ internal sealed class SiegeReader : ResultReader
         if (HttpStatus.ErrorOf(parts[1]) is { } error)
         {
             _badStatuses++;
+            if (parts[1] is "408" or "418" or ['5', '0', _]) _failedStatuses++;
+            if (parts[1] is "418") _failedHits++;
             results.Fail(error, seconds * 1000);
         }
         else results.Succeed(seconds * 1000);
@@ -61,12 +69,15 @@ internal sealed class SiegeReader : ResultReader
         return true;
     }
 
-    // A request without an answer has no line. The failed ones of the summary include some bad statuses, and
-    // siege does not count those as hits.
+    // Only the summary has the requests without an answer, and those of the last moment: siege stops
+    // printing before it stops its users.
     public override void End(ToolResults results)
     {
-        var unanswered = _failed - Math.Clamp(results.Requests - _hits, 0, _badStatuses);
-        results.Count(unanswered);
+        var (lines, hits) = (results.Requests, _hits - _failedHits);
+        var failedLines = Math.Clamp(lines - hits, _failedStatuses, _badStatuses);
+        var unanswered = Math.Max(0, _failed - failedLines);
+        var unprintedHits = Math.Max(0, hits - (lines - failedLines));
+        results.Count(unanswered + unprintedHits);
         results.AddErrors("no answer", unanswered);
     }
 }

@@ -56,7 +56,9 @@ public sealed class InstalledToolTests
         // A tool leaves out what was on its way at the end, siege sometimes twice for a user.
         Assert.InRange(stats.Requests, Math.Max(1, target.Served - (2 * Users)), target.Served);
         Assert.InRange(stats.Errors, target.Errors - (2 * Users), target.Errors);
-        Assert.InRange(stats.Latency.Count, stats.Requests - Users, stats.Requests);
+        // siege does not print the latencies of its last moment.
+        var timedMin = tool == LoadTool.Siege ? stats.Requests * 9 / 10 : stats.Requests - Users;
+        Assert.InRange(stats.Latency.Count, timedMin, stats.Requests);
         Assert.True(stats.BytesReceived > 0);
     }
 

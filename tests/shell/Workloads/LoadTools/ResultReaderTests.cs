@@ -84,6 +84,32 @@ public sealed class ResultReaderTests
         Assert.Equal(10_000_000, stats.Succeeded.Max.Nanoseconds);
     }
 
+    [Theory]
+    // Three more requests succeeded after the last line.
+    [InlineData("200 503", 4, 1, 5, 1)]
+    // Two got no answer.
+    [InlineData("200 404 503", 2, 3, 5, 4)]
+    [InlineData("418 418", 2, 2, 2, 2)]
+    // Only newer versions count this status as failed.
+    [InlineData("200 403", 2, 0, 2, 1)]
+    [InlineData("200 403", 1, 1, 2, 1)]
+    // It ended between a line and its count.
+    [InlineData("200 503", 1, 0, 2, 1)]
+    public void The_summary_of_siege_adds_only_requests_without_a_line(
+        string statuses, int hits, int failed, int requests, int errors)
+    {
+        var (reader, results) = (new SiegeReader(), new ToolResults());
+        foreach (var status in statuses.Split(' '))
+            reader.Read(Encoding.UTF8.GetBytes($"HTTP/1.1,{status},  0.00,      3,/a,0,2026-12-23"), results);
+
+        reader.ReadMessage(Encoding.UTF8.GetBytes($"Transactions:\t\t  {hits} hits"), results);
+        reader.ReadMessage(Encoding.UTF8.GetBytes($"Failed transactions:\t  {failed}"), results);
+        reader.End(results);
+
+        var stats = results.ToStats(Duration.FromSeconds(1));
+        Assert.Equal((requests, errors), (stats.Requests, stats.Errors));
+    }
+
     [Fact]
     public void JMeter_tells_each_sample_but_a_transaction_is_no_request()
     {
