@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Tests.Shell.Docs;
 
 /// <summary>Does what a page tells its reader, in an empty folder.</summary>
 /// <remarks>An <c>sh</c> block must succeed, unless a comment names another exit code. A <c>text</c> block
-/// has lines of its output. Any other block is a file, and names it in its first line.</remarks>
+/// has lines of its output, where … stands for any words. Any other block is a file, and names it in its
+/// first line.</remarks>
 internal sealed class PageFollower : IAsyncDisposable
 {
     private const string Start = "hyperscale() { \"$0\" \"$@\"; }; cd \"$1\"; export HYPERSCALE_GATE=$2";
@@ -56,8 +57,11 @@ internal sealed class PageFollower : IAsyncDisposable
 
     private static string WithoutNumbers(string text) => Regex.Replace(text, @" *\d[\d.]*| +", " ");
 
-    private void Expect(string line) => Assert.True(
-        WithoutNumbers(_output).Split('\n').Contains(WithoutNumbers(line)), $"{line}\n\n{_output}");
+    private void Expect(string line)
+    {
+        var pattern = Regex.Escape(WithoutNumbers(line)).Replace("…", ".+", StringComparison.Ordinal);
+        Assert.True(Regex.IsMatch(WithoutNumbers(_output), $"(?m)^{pattern}$"), $"{line}\n\n{_output}");
+    }
 
     // The test has no hours, and a busy machine must not cross a threshold on latency.
     private void Save(string text)
