@@ -70,13 +70,21 @@ public sealed class RollingUpgradeTests
             list = JsonSerializer.Deserialize(text, ApiJson.Compact.JobListJson)!.Jobs;
             return list.All(job => job.State is not (JobState.Accepted or JobState.Running));
         });
-        var taken = list.Where(job => !(job.Submitted < managersNewAt && LackedWorkers(job))).ToList();
+        var excusedUntil = await GivesWorkersUpAsync(Before!) ? managersNewAt : default;
+        var taken = list.Where(job => !(job.Submitted < excusedUntil && LackedWorkers(job))).ToList();
         Assert.All(taken, job => Assert.True(job.State == JobState.Completed, $"{job.Id}: {job.Reason}"));
         Assert.Equal(jobs.Order(), taken.Select(job => job.Id).Order());
     }
 
     /// <summary>Up to 0.8.1, a new primary on a busy machine gave its workers up too soon. Such a job never
     /// starts, and its client submits it again.</summary>
+    private static async Task<bool> GivesWorkersUpAsync(string program)
+    {
+        await using var asked = CliProcess.StartBuild(program, "--version");
+        var version = (await asked.EndAsync()).Out.Split('+', '\n')[0];
+        return Version.Parse(version) <= new Version(0, 8, 1);
+    }
+
     private static bool LackedWorkers(SummaryJson job) =>
         job.Reason == "every datacenter refused the job: dc-a: dc-a has no workers";
 
