@@ -2,6 +2,6 @@
 # Without that, 'run' starts a target of its own.
 services:
   load:
-    image: hyperscale:0.8.2
+    image: hyperscale:0.8.3
     command: [run, /jobs/ramp.yaml]
     volumes: ["../../examples:/jobs:ro"]
