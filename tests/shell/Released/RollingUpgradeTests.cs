@@ -76,8 +76,7 @@ public sealed class RollingUpgradeTests
         Assert.Equal(jobs.Order(), taken.Select(job => job.Id).Order());
     }
 
-    /// <summary>Up to 0.8.1, a new primary on a busy machine gave its workers up too soon. Such a job never
-    /// starts, and its client submits it again.</summary>
+    /// <summary>Up to 0.8.1, a new primary on a busy machine gave its workers up too soon.</summary>
     private static async Task<bool> GivesWorkersUpAsync(string program)
     {
         await using var asked = CliProcess.StartBuild(program, "--version");
@@ -85,6 +84,7 @@ public sealed class RollingUpgradeTests
         return Version.Parse(version) <= new Version(0, 8, 1);
     }
 
+    /// <summary>Such a job never starts, and its client submits it again.</summary>
     private static bool LackedWorkers(SummaryJson job) =>
         job.Reason == "every datacenter refused the job: dc-a: dc-a has no workers";
 
