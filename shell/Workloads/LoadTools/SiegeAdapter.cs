@@ -23,19 +23,22 @@ internal sealed class SiegeAdapter : ToolAdapter
     public override ResultReader NewReader(ToolConfig config) => new SiegeReader();
 }
 
+/// <summary>A request without an answer has no line. It is among the failed ones of the summary, beside the
+/// answers that siege calls failed.</summary>
+/// <remarks>The summary's hits say nothing about the lines, because siege stops printing before it stops its
+/// users.</remarks>
 internal sealed class SiegeReader : ResultReader
 {
-    private long _badStatuses;
+    private const string Banner = "** SIEGE ";
 
-    // The bad statuses that every version counts as failed. Newer versions add 403.
-    private long _failedStatuses;
+    // Earlier versions call a denial failed only if they cannot answer its challenge.
+    private static readonly Version FailsDenialsSince = new(4, 1, 7);
 
-    // Status 418 is both failed and a hit.
-    private long _failedHits;
-
-    // Of its summary.
-    private long _hits;
     private long _failed;
+    private long _failedAnswers;
+    private long _denials;
+    private long _failedChallenges;
+    private bool _failsDenials;
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
     {
@@ -46,14 +49,10 @@ internal sealed class SiegeReader : ResultReader
             || !long.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes))
             return false;
         results.AddBytes(bytes);
-        if (HttpStatus.ErrorOf(parts[1]) is { } error)
-        {
-            _badStatuses++;
-            if (parts[1] is "408" or "418" or ['5', '0', _]) _failedStatuses++;
-            if (parts[1] is "418") _failedHits++;
-            results.Fail(error, seconds * 1000);
-        }
+        if (HttpStatus.ErrorOf(parts[1]) is { } error) results.Fail(error, seconds * 1000);
         else results.Succeed(seconds * 1000);
+        if (parts[1] is "408" or "418" or ['5', '0', _]) _failedAnswers++;
+        if (parts[1] is "401" or "403") _denials++;
         return true;
     }
 
@@ -61,23 +60,21 @@ internal sealed class SiegeReader : ResultReader
     {
         var text = Encoding.UTF8.GetString(line);
         if (text.Contains("timed out", StringComparison.Ordinal)) results.Note(ToolResults.UntimedTimeouts);
-        if (text.Split(':', StringSplitOptions.TrimEntries) is not [var name, var value]
-            || !Number(value.Split(' ')[0], out var count))
-            return true;
-        if (name == "Transactions") _hits = (long)count;
-        else if (name == "Failed transactions") _failed = (long)count;
+        if (text.StartsWith("ERROR: Unable to respond to", StringComparison.Ordinal)) _failedChallenges++;
+        if (text.StartsWith(Banner, StringComparison.Ordinal))
+            _failsDenials = Version.TryParse(text[Banner.Length..].Split('-')[0], out var version)
+                && version >= FailsDenialsSince;
+        if (text.Split(':', StringSplitOptions.TrimEntries) is ["Failed transactions", var value]
+            && Number(value, out var count))
+            _failed = (long)count;
         return true;
     }
 
-    // Only the summary has the requests without an answer, and those of the last moment: siege stops
-    // printing before it stops its users.
     public override void End(ToolResults results)
     {
-        var (lines, hits) = (results.Requests, _hits - _failedHits);
-        var failedLines = Math.Clamp(lines - hits, _failedStatuses, _badStatuses);
-        var unanswered = Math.Max(0, _failed - failedLines);
-        var unprintedHits = Math.Max(0, hits - (lines - failedLines));
-        results.Count(unanswered + unprintedHits);
+        var answered = _failedAnswers + (_failsDenials ? _denials : _failedChallenges);
+        var unanswered = Math.Max(0, _failed - answered);
+        results.Count(unanswered);
         results.AddErrors("no answer", unanswered);
     }
 }

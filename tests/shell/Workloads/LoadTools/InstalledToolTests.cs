@@ -53,12 +53,11 @@ public sealed class InstalledToolTests
             + $"{stats.BytesReceived} bytes, {stats.Succeeded.Count} + {stats.Failed.Count} latencies, "
             + $"p50 {stats.Latency.Quantile(500_000)}, p99 {stats.Latency.Quantile(990_000)}, "
             + $"{string.Join(", ", stats.ErrorKinds)}");
-        // A tool leaves out what was on its way at the end, siege sometimes twice for a user.
-        Assert.InRange(stats.Requests, Math.Max(1, target.Served - (2 * Users)), target.Served);
+        // A tool leaves out what was on its way at the end. siege also stops printing a little earlier.
+        var missingMax = (2 * Users) + (tool == LoadTool.Siege ? target.Served / 50 : 0);
+        Assert.InRange(stats.Requests, Math.Max(1, target.Served - missingMax), target.Served);
         Assert.InRange(stats.Errors, target.Errors - (2 * Users), target.Errors);
-        // siege does not print the latencies of its last moment.
-        var timedMin = tool == LoadTool.Siege ? stats.Requests * 9 / 10 : stats.Requests - Users;
-        Assert.InRange(stats.Latency.Count, timedMin, stats.Requests);
+        Assert.InRange(stats.Latency.Count, stats.Requests - Users, stats.Requests);
         Assert.True(stats.BytesReceived > 0);
     }
 

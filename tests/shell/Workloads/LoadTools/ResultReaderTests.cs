@@ -85,29 +85,28 @@ public sealed class ResultReaderTests
     }
 
     [Theory]
-    // Three more requests succeeded after the last line.
-    [InlineData("200 503", 4, 1, 5, 1)]
-    // Two got no answer.
-    [InlineData("200 404 503", 2, 3, 5, 4)]
-    [InlineData("418 418", 2, 2, 2, 2)]
-    // Only newer versions count this status as failed.
-    [InlineData("200 403", 2, 0, 2, 1)]
-    [InlineData("200 403", 1, 1, 2, 1)]
-    // It ended between a line and its count.
-    [InlineData("200 503", 1, 0, 2, 1)]
-    public void The_summary_of_siege_adds_only_requests_without_a_line(
-        string statuses, int hits, int failed, int requests, int errors)
+    [InlineData("200 503", 1, "Transactions:\t\t 4 hits", 0)]
+    [InlineData("200 404 408 418 509 510", 5, "", 2)]
+    [InlineData("302 404", 1, "Transactions:\t\t 1 hits", 1)]
+    [InlineData("401 403", 1, "** SIEGE 4.0.7", 1)]
+    [InlineData("401 403 407", 3, "** SIEGE 4.1.7-b6", 1)]
+    [InlineData("401", 1, "ERROR: Unable to respond to an authorization challenge", 0)]
+    [InlineData("503", 0, "", 0)]
+    public void A_failure_of_siege_is_unanswered_only_if_no_status_explains_it(
+        string statuses, int failed, string message, int unanswered)
     {
         var (reader, results) = (new SiegeReader(), new ToolResults());
-        foreach (var status in statuses.Split(' '))
+        var answers = statuses.Split(' ');
+        foreach (var status in answers)
             reader.Read(Encoding.UTF8.GetBytes($"HTTP/1.1,{status},  0.00,      3,/a,0,2026-12-23"), results);
 
-        reader.ReadMessage(Encoding.UTF8.GetBytes($"Transactions:\t\t  {hits} hits"), results);
+        reader.ReadMessage(Encoding.UTF8.GetBytes(message), results);
         reader.ReadMessage(Encoding.UTF8.GetBytes($"Failed transactions:\t  {failed}"), results);
         reader.End(results);
 
         var stats = results.ToStats(Duration.FromSeconds(1));
-        Assert.Equal((requests, errors), (stats.Requests, stats.Errors));
+        Assert.Equal(answers.Length + unanswered, stats.Requests);
+        Assert.Equal(unanswered, stats.ErrorKinds.Sum(one => one.Kind == "no answer" ? one.Count : 0));
     }
 
     [Fact]
