@@ -34,10 +34,10 @@ internal sealed class SiegeReader : ResultReader
     // Earlier versions call a denial failed only if they cannot answer its challenge.
     private static readonly Version FailsDenialsSince = new(4, 1, 7);
 
-    private long _failed;
-    private long _failedAnswers;
-    private long _denials;
-    private long _failedChallenges;
+    private long _failed; // the summary's figure
+    private long _failedAnswers; // statuses that every version calls failed
+    private long _denials; // 401 and 403
+    private long _failedChallenges; // denials that siege says it could not answer
     private bool _failsDenials;
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
