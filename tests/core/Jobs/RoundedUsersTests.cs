@@ -2,7 +2,10 @@ using System.Text;
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Nodes.Gates;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 
@@ -33,6 +36,17 @@ public sealed class RoundedUsersTests
 
         Assert.Equal(
             [8, 5, 2], UsersOf(job with { Datacenters = job.Datacenters with { RoundsUsers = false } }));
+    }
+
+    [Fact]
+    public void Gates_of_this_release_store_the_rounded_parts()
+    {
+        var datacenters = "abc".Select(name => new DatacenterTopology($"{name}", [NodeId.Of($"{name}/m")]));
+        var bench = new GateBench(GateBench.OneGate with { Datacenters = [.. datacenters] });
+
+        var job = bench.Submit(Read(15, 50, 30));
+
+        Assert.Equal([8, 4, 3], UsersOf(bench.Job(job).Spec));
     }
 
     private static IEnumerable<long> UsersOf(JobSpec job) => Enumerable.Range(0, 3)

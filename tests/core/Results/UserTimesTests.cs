@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Tests.Core.Results;
 
@@ -18,6 +19,17 @@ public sealed class UserTimesTests
         times.End(At(1000));
 
         Assert.Equal(new UnsentLoad(UserTime: 2000, WithoutSession: 300), times.At(At(5000)));
+    }
+
+    [Fact]
+    public void A_user_who_stays_idle_is_in_the_timeline_after_the_end()
+    {
+        var times = new UserTimes(At(0), new LossRecorder(new WallTime(0)));
+        times.Want(1, At(0));
+        times.Idle(0, IdleCause.NoRow, At(500));
+        times.End(At(2000));
+
+        Assert.Equal([500, 1000], times.Losses().Intervals.Select(second => second.Lost));
     }
 
     [Fact]

@@ -58,6 +58,20 @@ public sealed class KeyIndexTests
         Assert.Contains("a is there twice", reader.Fault, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Bytes_with_a_tombstone_twice_are_refused()
+    {
+        End(KeyGens.Opaque("a"), isRejected: true, entriesMax: 1);
+        End(KeyGens.Opaque("b"), isRejected: true, entriesMax: 1);
+        var writer = new FieldWriter();
+        _index.Freeze()(writer);
+        var reader = new FieldReader([.. writer.Written, .. RawFields.Without(writer.ToArray(), 3)]);
+
+        KeyIndex.Read(ref reader);
+
+        Assert.Contains("a is there twice", reader.Fault, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

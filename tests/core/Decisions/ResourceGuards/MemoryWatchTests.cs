@@ -41,6 +41,17 @@ public sealed class MemoryWatchTests
     }
 
     [Fact]
+    public void An_evicted_workload_keeps_its_size_while_it_dies()
+    {
+        var leak = Growing(3500);
+        Assert.Same(leak, Look(free: 500, leak));
+
+        leak.Observe(0, Now);
+
+        Assert.Equal(3500 * MiB, leak.Bytes);
+    }
+
+    [Fact]
     public void A_workload_above_its_own_limit_goes_first()
     {
         var over = Holder(500, Now, limit: 400);

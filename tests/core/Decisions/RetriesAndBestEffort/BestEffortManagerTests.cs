@@ -112,6 +112,21 @@ public sealed class BestEffortManagerTests
         Assert.Equal(resumed + job.Term, _machine.EndOf(Job, resumed));
     }
 
+    [Fact]
+    public void A_deadline_that_could_not_be_proposed_is_tried_again()
+    {
+        var job = Waiting with { Slots = [new(1, Age: Duration.Zero, Ran: null)] };
+        var due = Instant.Zero + job.Term;
+        _machine.Step(new DeadlineInput.Changed(job), Instant.Zero, new());
+        _machine.Step(new DeadlineInput.SlotHeard(new(Job, 0, 1), new(false, true)), Instant.Zero, new());
+        _machine.Step(new DeadlineInput.Tick(), due, new());
+        Assert.True(_machine.IsExpiring(Job));
+
+        _machine.Step(new DeadlineInput.NotProposed(Job), due, new());
+
+        Assert.Equal(due + Second, _machine.NextDeadline);
+    }
+
     private static JobTimes Waiting => new(
         Job, JobActivity.Load, MaxWait: Second * 600, default, Waited: default, Term: Second * 60, null,
         [new(1, Age: null, Ran: null)]);

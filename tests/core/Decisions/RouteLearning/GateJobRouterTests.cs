@@ -48,7 +48,7 @@ public sealed class GateJobRouterTests
         Assert.Equal(["a", "b"], Route(Request(count: 2), Dc("c"), Dc("b"), Dc("a")).Primaries);
 
     [Theory]
-    [InlineData(DatacenterHealth.Healthy, 5, RoutingOutcome.Routed)]
+    [InlineData(DatacenterHealth.Healthy, 4, RoutingOutcome.Routed)]
     [InlineData(DatacenterHealth.Healthy, 3, RoutingOutcome.Queued)]
     [InlineData(DatacenterHealth.Busy, 0, RoutingOutcome.Queued)]
     [InlineData(DatacenterHealth.Degraded, 50, RoutingOutcome.Degraded)]

@@ -16,6 +16,7 @@ public sealed class RoutingHysteresisTests
         Expect(29.9, "a", RoutingReason.HoldDownRetained, Dc("a", 50), Dc("b", 5));
         Expect(30, "b", RoutingReason.ImprovementThresholdMet, Dc("a", 50), Dc("b", 5));
         Expect(31, "b", RoutingReason.HoldDownRetained, Dc("a", 1), Dc("b", 5));
+        Expect(60, "b", RoutingReason.BelowThresholdRetained, Dc("a", 5), Dc("b", 5));
     }
 
     [Theory]

@@ -25,6 +25,16 @@ public sealed class ClusterProblemsTests
     }
 
     [Theory]
+    [InlineData(0, "gate-1 is cut off from datacenters")]
+    [InlineData(1, "dc-a/manager-1 is cut off from workers")]
+    public void A_node_that_is_cut_off_says_from_whom(int node, string problem)
+    {
+        _small[node] = _small[node] with { Trouble = NodeReport.CutOff };
+
+        Assert.Equal([problem], ClusterSamples.Of(_small).Problems!);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Only_a_leader_that_is_cut_off_excuses_silent_workers(bool leads)

@@ -130,6 +130,15 @@ public sealed class GateKeyTests
     }
 
     [Fact]
+    public void Another_payload_under_a_pending_key_is_refused_after_a_restart_too()
+    {
+        Submit(1);
+        _bench.Restart();
+
+        Only<ClientResponse.KeyReused>(Submit(2, Specs.Job(name: "other")));
+    }
+
+    [Fact]
     public void A_job_that_can_never_run_is_rejected_for_good_and_its_repeats_are_told_the_same()
     {
         var wrong = new ClientRequest.SubmitJob(Specs.Job(count: 9), Key);
@@ -185,6 +194,17 @@ public sealed class GateKeyTests
             _bench.Sent, sent => sent.Message is Message.CancelSlot { Slot: var slot } && slot == Slot);
         // The datacenter's late yes starts nothing.
         Assert.DoesNotContain(GateBench.SentIn(Start(Slot)), sent => sent.Message is Message.StartSlot);
+    }
+
+    [Fact]
+    public void A_job_that_may_wait_no_longer_frees_its_key_if_no_datacenter_has_taken_it()
+    {
+        Submit(1, Specs.Job() with { MaxWait = Duration.FromSeconds(5) });
+
+        _bench.Pass(Duration.FromSeconds(5));
+
+        Assert.True(_bench.Job(Job).IsEnded);
+        Assert.Equal(KeyStanding.Free, _bench.Gate.Ledger.Look(0, Key).Standing);
     }
 
     [Fact]

@@ -71,6 +71,10 @@ public sealed class LayoutDecisionTests
         });
 
     [Fact]
+    public void An_empty_directory_gets_its_record_without_a_note() =>
+        Assert.Null(LayoutDecision.Of(Gates[0], DataLayout.Of(Topology, Gates[0]), []).Note);
+
+    [Fact]
     public void Copies_of_gates_that_never_worked_together_are_not_restored()
     {
         var copies = new LayoutCopies();
@@ -79,6 +83,16 @@ public sealed class LayoutDecisionTests
 
         Assert.Contains(
             "never worked together", copies.Refusal(Topology, new LedgerCopies()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Copies_of_gates_that_all_inherited_their_layout_are_restored()
+    {
+        var copies = new LayoutCopies();
+        foreach (var gate in Gates)
+            copies.Add(new WalIdentity("old", gate), Recorded(gate, LayoutOrigin.Inherited).Read());
+
+        Assert.Null(copies.Refusal(Topology, new LedgerCopies()));
     }
 
     [Fact]

@@ -48,6 +48,18 @@ public sealed class ResizeDecisionTests
     }
 
     [Fact]
+    public void A_node_that_never_worked_with_the_others_is_named()
+    {
+        var before = Of(gates: 3, managers: 1);
+        var found = NodesOf(before).Select(
+            node => Stopped(before, node, node.Name == "gate-2" ? LayoutOrigin.New : LayoutOrigin.Inherited));
+
+        var decision = Decide(Of(1, 1), [.. found]);
+
+        Assert.StartsWith("gate-2 was made later", decision.Refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Directories_of_two_earlier_topologies_are_refused()
     {
         StoppedNode[] found =
@@ -109,11 +121,11 @@ public sealed class ResizeDecisionTests
     private static NodeId[] Named(string role, int count) =>
         [.. Enumerable.Range(1, count).Select(number => NodeId.Of($"{role}-{number}"))];
 
-    private static StoppedNode Stopped(Topology topology, NodeId node)
+    private static StoppedNode Stopped(Topology topology, NodeId node, LayoutOrigin origin = LayoutOrigin.New)
     {
         var disk = new CrashableDisk();
         var start = new DiskStart(new WalIdentity("test", node), 1, new WallTime(0), 1, EmptyDisk.Unknown);
-        var record = new LayoutFile(DataLayout.Of(topology, node), LayoutOrigin.New);
+        var record = new LayoutFile(DataLayout.Of(topology, node), origin);
         foreach (var command in DiskIdentity.Init(start, []).Commands.Concat(record.Write()))
             disk.Execute(command);
         return StoppedNode.Of(node.Name, disk.Read())!;

@@ -30,6 +30,10 @@ public sealed class TrialResultTests
     public void Drops_beside_slow_answers_are_a_limit_of_the_target() => Assert.Equal(
         LoadVerdict.Crossed, (Crossed(ThresholdMetric.P95Ms, 900) with { Dropped = 500 }).Verdict);
 
+    [Fact]
+    public void Drops_beside_failed_runs_are_a_limit_of_the_target() =>
+        Assert.Equal(LoadVerdict.Crossed, (Passed with { HasFailedRuns = true, Dropped = 500 }).Verdict);
+
     [Theory]
     [InlineData(ThresholdMetric.Dropped)]
     [InlineData(ThresholdMetric.DropRate)]

@@ -28,6 +28,12 @@ public sealed class TimelineTests
         Assert.Equal(new WallTime(1_000_000), sum.Start);
     }
 
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(4, 2)]
+    public void Intervals_grow_as_soon_as_there_would_be_too_many(int last, int seconds) => Assert.Equal(
+        seconds, Timeline.Of(0, Requests(1)).Merge(Timeline.Of(last, Requests(1)), intervalsMax: 4).Seconds);
+
     [Fact]
     public void Times_between_two_parts_are_there_and_empty()
     {

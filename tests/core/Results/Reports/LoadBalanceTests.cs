@@ -91,16 +91,21 @@ public sealed class LoadBalanceTests
         Assert.Equal(conclusion, report.Conclusion);
     }
 
-    [Fact]
-    public void A_long_test_does_not_hide_that_its_spike_was_dropped()
+    [Theory]
+    [InlineData(200, "50% of the peak load")]
+    [InlineData(100, "2.4% of the load")]
+    public void Drops_count_against_a_short_spike_only_if_they_were_in_it(int firstDrop, string text)
     {
         const string Spike = """
             'rate': 10, 'http': { 'url': 'http://h/' }, 'stages': [{ 'duration': '200s', 'rate': 10 },
               { 'duration': 0, 'rate': 20 }, { 'duration': '5s', 'rate': 20 }]
             """;
-        var seconds = Enumerable.Range(0, 205).Select(second => Timeline.Of(
-            (Noon / 1000) + second,
-            TimelineInterval.None with { Runs = 10, Dropped = second < 200 ? 0 : 10 }));
+        var seconds =
+            from second in Enumerable.Range(0, 205)
+            let dropped = second >= firstDrop && second < firstDrop + 5 ? 10 : 0
+            select Timeline.Of(
+                (Noon / 1000) + second,
+                TimelineInterval.None with { Runs = (second < 200 ? 10 : 20) - dropped, Dropped = dropped });
         var stats = Sent(2050, seconds: 205) with
         {
             Dropped = 50,
@@ -110,7 +115,7 @@ public sealed class LoadBalanceTests
 
         var missing = Assert.Single(JobReport.Of(Job(Spike, "'p95Ms < 9'", Result(stats))).Missing);
 
-        Assert.StartsWith("50% of the peak load", missing.Text, StringComparison.Ordinal);
+        Assert.StartsWith(text, missing.Text, StringComparison.Ordinal);
     }
 
     [Theory]

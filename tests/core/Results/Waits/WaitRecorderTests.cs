@@ -39,6 +39,17 @@ public sealed class WaitRecorderTests
         },
         iter: 300);
 
+    [Fact]
+    public void Too_many_kinds_keep_the_waits_of_the_whole_load_and_lose_those_of_peaks()
+    {
+        var steps = Enumerable.Range(0, WaitStats.CountMax).Select(
+            step => new WaitStats($"{step}", null) { AgesAtEnd = LatencyHistogram.From([(1, 1)]) }).ToList();
+
+        var sum = Assert.Single(WaitStats.Merge(steps, [steps[0] with { PeakLevel = 9 }]));
+
+        Assert.Equal(("", 0, WaitStats.CountMax), (sum.Step, sum.PeakLevel, sum.AgesAtEnd.Count));
+    }
+
     [Theory]
     [InlineData(From - StallMin, 0)]
     [InlineData(From - StallMin - 1, 1)]

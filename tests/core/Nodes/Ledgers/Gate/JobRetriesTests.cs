@@ -43,6 +43,15 @@ public sealed class JobRetriesTests
     }
 
     [Fact]
+    public void A_retry_of_an_epoch_that_has_not_begun_is_not_counted()
+    {
+        var (east, _) = Run(total: 3, each: 3, asks: true);
+
+        Assert.Equal(JobVerdict.Conflict, Count(east with { Epoch = east.Epoch + 1 }, 2));
+        Assert.Equal(JobVerdict.Applied, Count(east, 2));
+    }
+
+    [Fact]
     public void Without_a_budget_left_the_job_is_exhausted_before_the_workflow()
     {
         var (east, west) = Run(total: 1, each: 1, asks: true);
