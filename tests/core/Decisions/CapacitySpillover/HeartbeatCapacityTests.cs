@@ -24,6 +24,16 @@ public sealed class HeartbeatCapacityTests
         Assert.Equal((8, 2), (capacity.EstimatedCoresFreeing, capacity.Freeing.FreeNow));
     }
 
+    [Theory]
+    [InlineData(1_000_000_000, 1)]
+    [InlineData(1_000_000_001, 2)]
+    public void A_part_of_a_second_counts_as_a_whole_one(long nanoseconds, long seconds)
+    {
+        var capacity = HeartbeatCapacity.Of(1, [], [new(1, new Duration(nanoseconds))], Instant.Zero);
+
+        Assert.Equal(seconds, capacity.PendingDurationSeconds);
+    }
+
     [Fact]
     public void Every_report_comes_back() => CapacityGens.Heartbeat.Sample(capacity =>
     {

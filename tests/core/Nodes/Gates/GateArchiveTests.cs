@@ -271,6 +271,23 @@ public sealed class GateArchiveTests
         Assert.Equal(5, reads.Take(5).Distinct().Count());
     }
 
+    [Fact]
+    public void A_gate_that_loads_128_files_refuses_to_load_another()
+    {
+        var jobs = new List<JobId>();
+        for (var i = 0; i <= 128; i++)
+        {
+            jobs.Add(End());
+            Disk(new FileInput.Stored(Written.File));
+        }
+
+        var replies = jobs.SelectMany(job => RepliesIn(_bench.Ask(new ClientRequest.GetJob(job)))).ToList();
+
+        Assert.Equal(
+            "the gate's disk cannot keep up",
+            Assert.IsType<ClientResponse.Unavailable>(Assert.Single(replies)).Reason);
+    }
+
     private static JobId EndIn(GateTrio trio)
     {
         var leader = trio.PrimaryOf(0);

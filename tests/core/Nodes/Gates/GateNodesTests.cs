@@ -47,6 +47,27 @@ public sealed class GateNodesTests
     }
 
     [Theory]
+    [InlineData(0, NodeReport.WrongClock)]
+    [InlineData(2600, null)]
+    public void Only_a_quick_answer_can_show_that_the_own_clock_is_wrong(int delayMs, string? trouble)
+    {
+        var bench = new GateBench(GateBench.TwoGates with { ReplicasPerGroup = 2 });
+        bench.Pass(Duration.FromSeconds(1));
+        var beats = bench.Sent.Select(sent => sent.Message).OfType<Message.ReplicaHeartbeat>();
+        var late = new Message.ReplicaHeartbeatAnswered(beats.Last().Sequence, []);
+        bench.Pass(Duration.FromMilliseconds(delayMs));
+
+        bench.Receive(GateBench.GateB, late with { Wall = new(bench.Wall.UnixMilliseconds - 60_000) });
+        Assert.Equal(NodeVerdict.Accepted, bench.Verdict);
+        // A gate without a quorum would tell only that.
+        bench.Receive(GateBench.GateB, late with { Sequence = beats.Last().Sequence });
+        bench.Ask(new ClientRequest.GetCluster(LocalOnly: true));
+
+        var own = Assert.IsType<ClientResponse.Cluster>(bench.Replies.Last()).Nodes[0];
+        Assert.Equal((NodeState.Up, trouble), (own.State, own.Trouble));
+    }
+
+    [Theory]
     [InlineData(10, NodeState.Unknown)]
     [InlineData(11, NodeState.Silent)]
     public void A_manager_that_was_never_heard_is_silent_after_10_seconds(int second, NodeState state)

@@ -77,6 +77,17 @@ public sealed class JournalCodecTests
     }
 
     [Fact]
+    public void An_input_of_an_unknown_kind_is_named_as_such()
+    {
+        var bytes = Encode(new JournalEntry.Given(default, new NodeInput.Shutdown()));
+        // This input has no fields, so its kind comes last.
+        bytes[^1] = 99;
+
+        Assert.Null(JournalCodec.Decode(bytes, out var fault));
+        Assert.Equal("input: is of unknown kind 99", fault);
+    }
+
+    [Fact]
     public void Every_kind_of_input_comes_back_as_it_was()
     {
         Assert.Empty(typeof(NodeInput).GetNestedTypes().Except(Inputs.Select(input => input.GetType())));

@@ -90,10 +90,12 @@ public sealed class WorkerRosterTests
     }
 
     [Theory]
-    [InlineData(127, false)]
-    [InlineData(134, true)]
+    [InlineData(127, false, false)]
+    [InlineData(134, true, false)]
+    // A script that misses its own thresholds has run to its end.
+    [InlineData(127, false, true)]
     public void A_worker_is_doubted_once_work_that_failed_there_has_completed_on_another(
-        int exitCode, bool isHttp)
+        int exitCode, bool isHttp, bool isJudged)
     {
         var job = isHttp ? Job(Request()) : Job();
         _bench.Join(Worker1);
@@ -102,7 +104,7 @@ public sealed class WorkerRosterTests
         _bench.Finish(Worker1, Attempt(), Failed with { ExitCode = exitCode, Stats = AttemptStats.None });
         _bench.Run(job, job: 2);
 
-        _bench.Finish(Worker2, Attempt(job: 2));
+        _bench.Finish(Worker2, Attempt(job: 2), isJudged ? Failed with { IsJudged = true } : Completed);
         _bench.Pass(Seconds(8), Worker1, Worker2);
 
         Assert.EndsWith("later ran on east/worker-2", Listed.Single(one => one.Node == Worker1).Note);

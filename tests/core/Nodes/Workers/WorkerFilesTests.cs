@@ -33,6 +33,17 @@ public sealed class WorkerFilesTests
     }
 
     [Fact]
+    public void A_sample_does_not_count_against_an_attempt_that_still_waits_for_its_file()
+    {
+        _bench.Start(Attempt(), Reader);
+
+        _bench.Use(Attempt(), seconds: 1, gib: 100);
+
+        Assert.Empty(_bench.Workloads);
+        Assert.Empty(_bench.Told.OfType<TelemetryEvent.GuardLevelChanged>());
+    }
+
+    [Fact]
     public void An_attempt_fails_and_names_the_file_that_nobody_has()
     {
         _bench.Start(Attempt(), Reader);

@@ -169,6 +169,15 @@ public sealed class ScriptThresholdTests
         Assert.Equal(["***", "status 503"], seen.ErrorKinds.Select(kind => kind.Kind));
     }
 
+    [Fact]
+    public void Others_can_read_a_job_whose_after_steps_have_no_status()
+    {
+        var spec = TestJob.ReadValid(Job(""));
+        var status = EndedJob.Of(spec with { After = spec.Workflows[0] }, Script);
+
+        Assert.Null(new JobMask("stranger").Apply(status).After);
+    }
+
     private static string OnMetric(string condition) => $"{{ 'condition': '{condition}', 'metric': 'own' }}";
 
     private static string Job(string threshold, string kind = "k6") => $$"""

@@ -168,6 +168,16 @@ public sealed class ToolReviewTests
         Assert.Equal(new("0", 3, 3), all.Scenarios[0]);
     }
 
+    [Fact]
+    public void A_negative_count_from_a_tool_takes_no_errors_back()
+    {
+        _facts.Script.AddRuns(10);
+        _facts.Script.Add("error", 3);
+        _facts.Script.Add("error", -2);
+
+        Assert.Equal(3, Stats().Iterations!.Failed);
+    }
+
     private static WallTime At(int second) => new(1_800_000_000_000 + (second * 1000));
 
     private AttemptStats Stats() => new ToolReview(_facts, AttemptStats.None, Second * 10).AtEnd(true);

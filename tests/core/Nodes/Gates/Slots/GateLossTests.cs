@@ -147,6 +147,30 @@ public sealed class GateLossTests
         Assert.Equal(isDone, Status.Slots[^1].Moved?.Workflows[0].IsDone == true);
     }
 
+    [Fact]
+    public void A_part_that_has_moved_is_no_longer_bound_to_the_datacenters_with_a_share()
+    {
+        var bench = new GateBench(GateBench.OneManagerEach, GateConfig.Default);
+        var shared = TestJob.ReadValid("""
+            { "name": "j", "datacenters": { "shares": { "east": 100 }, "onLoss": "move" },
+              "workflows": [{ "name": "w", "kind": "http", "duration": "600s", "rate": 10,
+                              "http": { "url": "http://h/" } }] }
+            """);
+        var key = bench.Run(shared);
+        var stopped = new SlotOutcome(SlotState.Cancelled, "", []) { Cause = CancelCause.PartMoves };
+        bench.Heartbeat("west", GateBench.West);
+        bench.Receive(GateBench.East, new Message.SlotFinished(key, stopped));
+
+        foreach (var manager in new[] { GateBench.West, GateBench.East })
+        {
+            bench.Receive(manager, new Message.SlotRefused(bench.Reserve(key.Job, 1, manager), "no workers"));
+            bench.Pass(Duration.FromSeconds(5));
+        }
+
+        var moved = bench.Job(key.Job).Slots[1];
+        Assert.Equal(("west", 3), (moved.Datacenter, moved.Epoch));
+    }
+
     private void ReceiveAsBytes(SlotOutcome outcome)
     {
         var writer = new FieldWriter();

@@ -306,6 +306,20 @@ public sealed class GateMovingTests
         Assert.Single(bench.Sent, sent => sent.Message is Message.ReserveSlot);
     }
 
+    [Fact]
+    public void The_disk_is_not_blamed_while_the_next_assignment_is_written()
+    {
+        var key = Waiting(Specs.Job());
+        _bench.IsDiskFast = false;
+
+        _bench.Receive(East, new Message.SlotRefused(key, "no workers"));
+        _bench.PersistOne();
+
+        var slot = _bench.Status(key.Job).Slots[0];
+        Assert.Equal(SlotStage.Unassigned, _bench.Job(key.Job).Slots[0].Stage);
+        Assert.DoesNotContain("disk", slot.Reason, StringComparison.Ordinal);
+    }
+
     private static GateConfig WithoutSpillover => GateBench.WithoutRetries with
     {
         Capacity = CapacityConfig.Default with { IsSpilloverEnabled = false },

@@ -102,6 +102,20 @@ public sealed class JobCommandCodecTests
         });
 
     [Fact]
+    public void A_damaged_spec_is_the_same_fault_with_and_without_the_cache()
+    {
+        var writer = new FieldWriter();
+        var command = writer.Begin(1);
+        writer.End(writer.Begin(1));
+        writer.End(command);
+
+        Assert.Null(JobCommandCodec.Decode(writer.Written, out var expected));
+        Assert.Null(JobCommandCodec.Decode(writer.Written, out var fault, new SpecCache()));
+        Assert.Contains("spec: ", fault, StringComparison.Ordinal);
+        Assert.Equal(expected, fault);
+    }
+
+    [Fact]
     public void Bytes_of_any_kind_do_no_harm() => Gen.Byte.Array[0, 200].Sample(bytes =>
     {
         var command = JobCommandCodec.Decode(bytes, out var fault);
