@@ -5,7 +5,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Previews;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Shell.Cli.Terminal;
-using Hyperscale.Det.Shell.Load.Generator.Steps;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles;
 
@@ -52,8 +51,9 @@ internal static class DataFileCheck
     {
         try
         {
-            if (tables.Find(used.Data.File) is not { } table) return false;
-            foreach (var gap in Gaps(used, table).ToList()) Add(notes, new(PathOf(used.Data), gap));
+            if (tables.Find(used) is not { } table) return false;
+            foreach (var warning in table.Warnings)
+                Add(notes, new(PathOf(used.Data), Figures.Clean(warning)));
             return true;
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
@@ -70,15 +70,6 @@ internal static class DataFileCheck
         + (rows.IsShared ? " with the shares of others" : "")
         + (rows.DependsOnLatency ? $" if responses take {PreviewSetting.UsualLatency}" : "")
         + "; without a row, nothing is sent. 'hyperscale preview' shows more";
-
-    // In JSON Lines, a value that is null or missing is empty too.
-    private static IEnumerable<string> Gaps(ProgramTable used, DataTable table) =>
-        from column in used.Columns
-        let index = table.IndexOf(column.Column)
-        let rows = table.Rows.Count(row => row[index] == "")
-        where rows > 0
-        select $"has no value for {column.Column} in {Figures.Counted(rows, "row")}; such an iteration uses "
-            + "an empty string";
 
     private static void ReadBodies(
         JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)

@@ -137,7 +137,8 @@ internal sealed class LocalFiles(string folder, ClientWords client)
             : $"there is {like.Name}, and letter case counts";
     }
 
+    // Rounded up, so that one byte too many does not read like the limit.
     private static string Size(long bytes) => bytes >= Megabyte
-        ? FormattableString.Invariant($"{bytes / (double)Megabyte:0.#} MiB")
+        ? FormattableString.Invariant($"{Math.Ceiling(bytes * 10m / Megabyte) / 10:0.#} MiB")
         : FormattableString.Invariant($"{bytes} bytes");
 }

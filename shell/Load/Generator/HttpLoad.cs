@@ -9,6 +9,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator.Loop;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
+using Hyperscale.Det.Shell.Load.Generator.Tables;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Load.Generator;
@@ -35,7 +36,7 @@ internal sealed class HttpLoad : IDisposable
         _host = host;
         _load = new SharedLoad(
             config.ToLoad(scenario) with { IsOnce = onEach is not null },
-            table => DataTable.Read(table.Data.File, files.Read(table.Data.File)).RowsFor(table),
+            table => DataTable.Read(table, files.Read(table.Data.File)).Rows,
             () => new AtomicCount());
         var tls = standIn?.Tls ?? (scenario.Tls is null
             ? TlsSettings.Default

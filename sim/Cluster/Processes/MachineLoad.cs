@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
-using Hyperscale.Det.Shell.Load.Generator.Steps;
+using Hyperscale.Det.Shell.Load.Generator.Tables;
 using Hyperscale.Det.Sim.Cluster.Targets;
 
 namespace Hyperscale.Det.Sim.Cluster.Processes;
@@ -57,6 +57,6 @@ internal sealed class MachineLoad : DrivenLoad
     private static TypedValue[][] RowsOf(SimProcess process, ProgramTable table)
     {
         var file = process.Workflow.Files.Single(one => one.Name == table.Data.File);
-        return DataTable.Read(file.Name, process.Host.Files.ContentOf(file.Id)!).RowsFor(table);
+        return DataTable.Read(table, process.Host.Files.ContentOf(file.Id)!).Rows;
     }
 }

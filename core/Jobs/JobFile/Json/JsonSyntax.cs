@@ -42,11 +42,15 @@ internal sealed class JsonSyntax
 
     private enum Need : byte { Name, Value, Comma, End }
 
+    private string Part { get; init; } = "";
+
+    private int FirstLine { get; init; }
+
     private string Rest => _text[_at..];
 
     /// <summary>The fault, as the rest of a sentence about the file; null if the text is valid
     /// JSON.</summary>
-    public static string? FaultOf(ReadOnlySpan<byte> utf8)
+    public static string? FaultOf(ReadOnlySpan<byte> utf8, string part = "file", int firstLine = 1)
     {
         var reader = new Utf8JsonReader(utf8, JsonText.Relaxed);
         var closes = new Stack<char>();
@@ -69,7 +73,12 @@ internal sealed class JsonSyntax
             closes.TryPeek(out var close);
             var (lastStart, read) =
                 (Encoding.UTF8.GetCharCount(utf8[..start]), Encoding.UTF8.GetCharCount(utf8[..end]));
-            return new JsonSyntax(Encoding.UTF8.GetString(utf8), last, lastStart, read, close).Told();
+            var syntax = new JsonSyntax(Encoding.UTF8.GetString(utf8), last, lastStart, read, close)
+            {
+                Part = part,
+                FirstLine = firstLine,
+            };
+            return syntax.Told();
         }
     }
 
@@ -78,7 +87,7 @@ internal sealed class JsonSyntax
         if (_at == _text.Length)
             return _close == '\0' && _need == Need.Value
                 ? "is empty; write one JSON object"
-                : At(_at, $"the file ends here, but {Missing()} is missing; is it cut off?");
+                : CutOff(Missing());
         var c = _text[_at];
         if (TypographicQuotes.Contains(c)) return Typographic(_at);
         if (Rest.StartsWith("```", StringComparison.Ordinal))
@@ -95,6 +104,9 @@ internal sealed class JsonSyntax
             _ => Unquoted(c),
         };
     }
+
+    private string CutOff(string missing) =>
+        At(_text.Length, $"the {Part} ends here, but {missing} is missing; is it cut off?");
 
     private string Missing() => _need == Need.Value && _close != ']' ? "a value" : $"{_close}";
 
@@ -119,7 +131,7 @@ internal sealed class JsonSyntax
             return typographic >= 0
                 ? Typographic(_at + typographic)
                 : At(_at, "this string has no closing \" on its line"
-                    + (end == _text.Length ? "; is the file cut off?" : ""));
+                    + (end == _text.Length ? $"; is the {Part} cut off?" : ""));
         if (_need == Need.Comma) return At(_at, $"a comma is missing before {Shown(_text[_at..(end + 1)])}");
         if (_need == Need.End) return TooMuch();
         return typographic >= 0
@@ -159,8 +171,10 @@ internal sealed class JsonSyntax
         if (lower is "true" or "false" or "null") return At(_at, $"write {lower} instead of {Shown(word)}");
         if (lower is "nan" or "infinity" or "-infinity" or "none" or "undefined")
             return At(_at, $"{Shown(word)} is not a value; write a number, or leave the field out");
-        if (IsNumber(word) && length > 0)
-            return At(_at + length, $"a comma is needed here, not {_text[_at + length]}");
+        if (IsNumber(word))
+            return length > 0
+                ? At(_at + length, $"a comma is needed here, not {_text[_at + length]}")
+                : CutOff($"{_close}");
         return word.All(d => char.IsAsciiDigit(d) || "+-.eE_".Contains(d, StringComparison.Ordinal))
             ? At(_at, $"{Shown(word)} is not a number; write it like 20 or 0.5")
             : At(_at, $"{Shown(word)} has no quotes; write \"{Shown(word)}\"");
@@ -191,8 +205,11 @@ internal sealed class JsonSyntax
         Need.End => "the end",
     };
 
-    private string At(int at, string what) =>
-        $"is not valid JSON at {TextPlace.Of(_text.AsSpan(0, at))}: {what}";
+    private string At(int at, string what)
+    {
+        var place = TextPlace.Of(_text.AsSpan(0, at));
+        return $"is not valid JSON at {place with { Line = place.Line + FirstLine - 1 }}: {what}";
+    }
 
     private static string Shown(string text) => FoundText.Shown(text);
 

@@ -35,6 +35,12 @@ public static class JsonText
         }
     }
 
+    /// <summary>Why a part of a file is not valid JSON, as the rest of a sentence about the file. Null if it
+    /// is valid, but for comments and trailing commas.</summary>
+    /// <param name="part">What the message calls it.</param>
+    public static string? FindFault(ReadOnlySpan<byte> utf8, string part, int firstLine) =>
+        JsonSyntax.FaultOf(utf8, part, firstLine);
+
     /// <summary>Converts the file to strict JSON in UTF-8: blanks replace comments and trailing commas.
     /// Invalid JSON stays as it is.</summary>
     public static ReadOnlyMemory<byte> Plain(ReadOnlyMemory<byte> saved)

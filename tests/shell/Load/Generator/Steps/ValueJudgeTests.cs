@@ -6,6 +6,7 @@ using System.Xml.Linq;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
+using Hyperscale.Det.Shell.Load.Generator.Tables;
 using Hyperscale.Det.Tests.Shell.Load.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
 
@@ -58,7 +59,7 @@ public sealed class ValueJudgeTests
         ("XML in CDATA", Untyped($"<a><![CDATA[<b>{Value}</b>]]></a>"), (_, b) => Xml(Xml(b)!.Value)?.Value),
         ("HTML", Typed("text/html", $"<p>{Value}</p>"), (_, body) => Xml(body)?.Value),
         ("CSV", Typed("text/csv", $"w,v\n1,{Value}\n"),
-            (_, body) => DataTable.Read("body", Encoding.UTF8.GetBytes(body)).Rows[0][1].Text),
+            (_, body) => DataTable.Read("body", Encoding.UTF8.GetBytes(body), ["v"]).Rows[0][0].Text),
     ];
 
     [Fact]

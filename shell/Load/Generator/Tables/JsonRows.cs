@@ -1,0 +1,107 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Tables;
+
+/// <summary>Reads a data file with JSON objects: one after the other, or in one list.</summary>
+/// <remarks>Any row can bring a new column, so a first pass collects their names.</remarks>
+internal static class JsonRows
+{
+    private delegate void RowReader(ref Utf8JsonReader reader, int line);
+
+    public static void Read(DataText text, TableBuilder table)
+    {
+        var names = new List<string>();
+        var placeOfName = new Dictionary<string, int>();
+        ReadEach(text, table, (ref reader, _) =>
+        {
+            for (; ReadName(ref reader, text) is { } name; reader.Skip())
+                if (placeOfName.TryAdd(name, names.Count)) names.Add(name);
+        });
+        if (names.Count == 0) return;
+
+        var used = Array.ConvertAll(table.FindColumns(names), place => names[place]);
+        ReadEach(text, table, (ref reader, line) =>
+        {
+            var row = new TypedValue[used.Length];
+            Array.Fill(row, "");
+            for (; ReadName(ref reader, text) is { } name; reader.Skip())
+            {
+                for (var column = 0; column < used.Length; column++)
+                    if (used[column] == name) row[column] = ReadValue(reader, text, table, column, line);
+            }
+
+            table.AddRow(row, line);
+        });
+    }
+
+    private static void ReadEach(DataText text, TableBuilder table, RowReader readRow)
+    {
+        var bytes = text.Bytes.AsSpan();
+        var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { AllowMultipleValues = true });
+        var isList = bytes.TrimStart(" \t\r\n"u8)[0] == '[';
+        var (line, counted, read) = (1, 0, 0);
+        try
+        {
+            while (reader.Read())
+            {
+                if (isList && reader is { CurrentDepth: 0, TokenType: JsonTokenType.StartArray
+                    or JsonTokenType.EndArray }) continue;
+                line += bytes[counted..(int)reader.TokenStartIndex].Count((byte)'\n');
+                counted = (int)reader.TokenStartIndex;
+                if (reader.TokenType != JsonTokenType.StartObject)
+                    throw table.CreateFault(line, """the row is no JSON object; write it like {"id": 1}""");
+                readRow(ref reader, line);
+                read = (int)reader.BytesConsumed;
+            }
+        }
+        catch (JsonException e)
+        {
+            var fault = isList ? JsonText.FindFault(bytes, "file", firstLine: 1) : FindFault(bytes, read);
+            throw fault is null
+                ? table.CreateFault((int)e.LineNumber!.Value + 1, "remove the comment or the last comma")
+                : new InvalidDataException($"{table.File} {fault}", e);
+        }
+    }
+
+    // The reader notices a row that was cut off only in the next one.
+    private static string? FindFault(ReadOnlySpan<byte> bytes, int read)
+    {
+        var row = bytes[read..].TrimStart(" \t\r\n"u8);
+        var line = bytes[..^row.Length].Count((byte)'\n') + 1;
+        if (row is [(byte)',', ..]) return $"has a comma after a row in line {line}; remove such commas";
+        if (row.IndexOf("\n{"u8) is >= 0 and var next) row = row[..next];
+        return JsonText.FindFault(row.TrimEnd("\r\n"u8), "row", line);
+    }
+
+    /// <summary>Moves on to the value of the row's next member. Null at the end of the row.</summary>
+    private static string? ReadName(ref Utf8JsonReader reader, DataText text)
+    {
+        reader.Read();
+        if (reader.TokenType == JsonTokenType.EndObject) return null;
+        var name = Unescape(text.Decode(text.RawEncoding.GetString(reader.ValueSpan), out _));
+        reader.Read();
+        return name;
+    }
+
+    private static TypedValue ReadValue(
+        Utf8JsonReader reader, DataText text, TableBuilder table, int column, int line)
+    {
+        if (reader.TokenType == JsonTokenType.Null) return "";
+        var isString = reader.TokenType == JsonTokenType.String;
+        var start = (int)reader.TokenStartIndex;
+        reader.Skip();
+        var bytes = isString ? reader.ValueSpan : text.Bytes.AsSpan(start..(int)reader.BytesConsumed);
+        var value = table.Decode(text.RawEncoding.GetString(bytes), column, line);
+        return isString ? new(Unescape(value), ValueKind.Quoted) : new(value, ValueKind.Json);
+    }
+
+    // The reader has checked the escapes, and a regular expression has the same ones. The reader's own method
+    // throws on half an emoji; the way through UTF-8 replaces that.
+    private static string Unescape(string written) => written.Contains('\\')
+        ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(Regex.Unescape(written)))
+        : written;
+}

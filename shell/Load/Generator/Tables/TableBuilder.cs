@@ -1,0 +1,111 @@
+using System.Globalization;
+using System.Text;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Tables;
+
+/// <summary>Why a value may not be what the user meant.</summary>
+internal enum Doubt : byte { Empty, NotUtf8, Damaged, OuterSpace, ColumnName }
+
+/// <summary>Collects the rows of a data file, and the doubts about their values.</summary>
+/// <param name="columns">Those that the job uses. A column's number is its place here.</param>
+internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<string> columns)
+{
+    private const int SampleLengthMax = 12;
+    private const char Replacement = '\uFFFD';
+
+    private readonly List<TypedValue[]> _rows = [];
+    private readonly List<string> _warnings = [];
+    private readonly SortedDictionary<(int Column, Doubt Doubt), Finding> _findings = [];
+
+    public string File => file;
+
+    /// <summary>Finds the place of each used column among those of the file. Letter case counts only if
+    /// there are two with the same letters.</summary>
+    /// <exception cref="InvalidDataException">The file lacks one.</exception>
+    public int[] FindColumns(List<string> names) => [.. columns.Select(column => FindColumn(names, column))];
+
+    public string Decode(string raw, int column, int line)
+    {
+        var value = text.Decode(raw, out var isGuessed);
+        if (isGuessed) Add(Doubt.NotUtf8, column, line, FindLongestGuess(value));
+        return value;
+    }
+
+    public void AddRow(TypedValue[] row, int line)
+    {
+        for (var column = 0; column < row.Length; column++)
+        {
+            if (row[column].Text == "") Add(Doubt.Empty, column, line);
+            if (row[column].Text.Contains(Replacement)) Add(Doubt.Damaged, column, line);
+        }
+
+        _rows.Add(row);
+    }
+
+    /// <param name="sample">The longest one is shown, because garbled text is longer than an accent.</param>
+    public void Add(Doubt doubt, int column, int line, string sample = "")
+    {
+        var found = _findings.GetValueOrDefault((column, doubt), new Finding(0, line, sample));
+        if (sample.Length > found.Sample.Length) found = found with { Line = line, Sample = sample };
+        _findings[(column, doubt)] = found with { Rows = found.Rows + 1 };
+    }
+
+    public InvalidDataException CreateFault(int line, string what) => new($"{file}, line {line}: {what}");
+
+    /// <exception cref="InvalidDataException">It has no rows.</exception>
+    public DataTable Build()
+    {
+        if (_rows.Count == 0) throw new InvalidDataException($"{file} has no rows");
+        var doubts = _findings.Select(one => Describe(one.Key.Doubt, columns[one.Key.Column], one.Value));
+        return new DataTable([.. _rows], [.. _warnings, .. doubts]);
+    }
+
+    private int FindColumn(List<string> names, string column)
+    {
+        var index = names.IndexOf(column);
+        if (index < 0) index = names.FindIndex(c => c.Equals(column, StringComparison.OrdinalIgnoreCase));
+        if (index < 0)
+            throw new InvalidDataException(
+                $"{file} has no column '{column}'; its columns are {string.Join(", ", names)}"
+                + (column.Any("+-*/%[.".Contains) ? "; to compute, write ${(data.column + 1)}" : ""));
+        if (names.LastIndexOf(names[index]) != index)
+            _warnings.Add($"{file} has several columns '{names[index]}', and the first is used; rename one");
+        return index;
+    }
+
+    // Only these characters are shown, because the value can be a password.
+    private static string FindLongestGuess(string value)
+    {
+        var longest = ReadOnlySpan<char>.Empty;
+        for (var (start, end) = (0, 0); end < value.Length; end++)
+        {
+            if (Ascii.IsValid(value[end])) start = end + 1;
+            else if (end - start >= longest.Length) longest = value.AsSpan(start..(end + 1));
+        }
+
+        return longest[..Math.Min(longest.Length, SampleLengthMax)].ToString();
+    }
+
+    private string Describe(Doubt doubt, string column, Finding found)
+    {
+        var rows = found.Rows == 1
+            ? $"line {found.Line}"
+            : string.Create(CultureInfo.InvariantCulture, $"{found.Rows} rows, such as line {found.Line}");
+        return doubt switch
+        {
+            Doubt.Empty => $"{file} has no value for {column} in {rows}; such an iteration uses an empty "
+                + "string",
+            Doubt.NotUtf8 => $"{file} is not UTF-8: {column} is read as windows-1252 in {rows}, which gives "
+                + $"'{found.Sample}'; save the file as UTF-8 (in Excel: CSV UTF-8)",
+            Doubt.Damaged => $"{file} has a damaged character in {column} in {rows}, and U+FFFD is sent for "
+                + "it; correct the value",
+            Doubt.OuterSpace => $"{file} has a space before or after {column} in {rows}, and it is sent; "
+                + "remove it, or put the value in quotes",
+            Doubt.ColumnName => $"{file} repeats the names of its columns in {rows}, and they are sent as "
+                + "values; remove such lines",
+        };
+    }
+
+    private readonly record struct Finding(int Rows, int Line, string Sample);
+}
