@@ -258,12 +258,17 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private TextTemplate? HeaderValue(JsonValue at)
     {
         if (texts.Text(at) is not { } text) return null;
-        if (text.Names.FirstOrDefault(texts.HasLineBreak) is { } name)
-            at.Fault($"uses ${{{name}}}, which has a line break; remove it from the value");
+        RefuseLineBreak(at, text);
         if (text.Parts.All(part => part.IsName || part.Text.All(c => c is (>= ' ' and <= '~') or '\t')))
             return text;
         at.Expect("a string of printable ASCII characters, spaces and tabs, without line breaks");
         return null;
+    }
+
+    private void RefuseLineBreak(JsonValue at, TextTemplate header)
+    {
+        if (header.Names.FirstOrDefault(texts.HasLineBreak) is { } name)
+            at.Fault($"uses ${{{name}}}, which has a line break; remove it from the value");
     }
 
     private AuthSpec? Auth(JsonFields fields, IReadOnlyList<TemplateField> headers, RequestSpec? shared)
@@ -287,6 +292,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         var (name, value) = fields.InOrder[0];
         if (texts.Text(value) is not { } text) return null;
         var isBearer = name == "bearer";
+        if (isBearer) RefuseLineBreak(value, text);
         if (!isBearer && !text.HasNames && !text.Written.Contains(':', StringComparison.Ordinal))
             value.Refuse("user name and password, joined by a colon");
         return new AuthSpec(isBearer, text);

@@ -28,7 +28,7 @@ internal sealed class GateTrust
     /// <exception cref="Shell.Io.Config.ConfigException">The file cannot be used.</exception>
     public static GateTrust Of(string? file, ClientWords? words = null)
     {
-        file ??= Environment.GetEnvironmentVariable(Variable);
+        file ??= Environment.GetEnvironmentVariable(Variable)?.Trim();
         return string.IsNullOrEmpty(file)
             ? new GateTrust(null, (words ?? ClientWords.CommandLine).Authority)
             : new GateTrust(LoadedCertificate.Certificates(TlsTexts.Read(file), file), file);

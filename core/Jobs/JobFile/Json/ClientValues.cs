@@ -82,6 +82,8 @@ public sealed class ClientValues(
         }
 
         var given = options.LastOrDefault(option => option.Name == name).Value;
+        // A shell removes the LF of a line, so an LF in another option is meant.
+        if (given is not null && (isSecret || given.EndsWith('\r'))) given = TrimSavedLine(given);
         if (given is "" && isSecret)
             findings.Fault(path, $"is a secret, and {Words.TellEmpty(name)}");
         if (given is not null) return new Value(given, isSecret);
@@ -89,7 +91,8 @@ public sealed class ClientValues(
         // An object without these fields is more likely a mistake, which the reader names.
         if (sources is [] && fields.InOrder.Any(field => field.Name != "secret")) return null;
         // A CI system sets a variable to the empty text if it does not have the secret.
-        if (source is not null && environment(source) is { Length: > 0 } set) return new Value(set, isSecret);
+        if (source is not null && TrimSavedLine(environment(source) ?? "") is { Length: > 0 } set)
+            return new Value(set, isSecret);
         if (source is not null && fields.FindNull("default") is not null) return new Value("", isSecret);
         if (fields.Find("default") is { } fallback)
         {
@@ -102,6 +105,15 @@ public sealed class ClientValues(
         else if (sources is [])
             findings.Fault(path, $"has no value; {Words.GiveVariable(name)}, or add env: NAME");
         return Value.Missing;
+    }
+
+    /// <summary>Removes what a file adds to a value: a byte-order mark, and the end of its only line. A value
+    /// with several lines, such as a key in PEM, keeps its last line break.</summary>
+    private static string TrimSavedLine(string saved)
+    {
+        var text = saved.TrimStart('\uFEFF');
+        var line = text.TrimEnd('\r', '\n');
+        return line.AsSpan().ContainsAny('\r', '\n') ? text : line;
     }
 
     /// <summary>A value from outside has the type of the one that it replaces.</summary>

@@ -75,6 +75,12 @@ internal static class VariableReader
         var value = at.ScalarOrList();
         // A password may have ${ in it, and no note may quote it.
         at.UseText("", TextUse.Filled);
+        // Masking hides these from the user.
+        if (value is ['"', .., '"'] or ['\'', .., '\''])
+            at.Note("is a secret in quotes, and they are sent too; remove them unless they belong to it");
+        else if (value?.Trim() is { } bare && bare != value && !bare.Contains('\n'))
+            at.Note("is a secret with white space at its start or end, and that is sent too; remove it "
+                + "unless it belongs to the secret");
         return new VariableSource.Secret(value);
     }
 

@@ -59,7 +59,7 @@ public sealed class VariableTests
     [InlineData("""{ "env": "PASSWORD", "secert": true }""", null, "is an unknown field")]
     [InlineData("""{ "env": "PASSWORD", "secret": "yes" }""", null, "is neither true nor false")]
     [InlineData("""{ "env": "SET", "value": "b" }""", null, "has value and env; use one of them")]
-    [InlineData("""{ "secret": true }""", "hunter\n", "which has a line break")]
+    [InlineData("""{ "secret": true }""", "hunter\n2", "which has a line break")]
     [InlineData("""{ "uuid": true, "secret": true }""", null, "cannot be a secret")]
     [InlineData("""{ "value": "a", "default": "b" }""", null, "needs env")]
     [InlineData("""{ "time": "iso", "shift": "yesterday" }""", null, "such as 30m, 2w or -1d")]
@@ -70,6 +70,48 @@ public sealed class VariableTests
 
         Assert.Contains(told, Assert.Single(_faults).Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter", _faults[0].Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hunter\r", "hunter")]
+    [InlineData("hunter\n", "hunter")]
+    [InlineData("\uFEFFhunter\r\n\r\n", "hunter")]
+    [InlineData("BEGIN\nkey\nEND\n", "BEGIN\nkey\nEND\n")]
+    public void A_secret_of_one_line_loses_what_its_file_has_added(string saved, string sent)
+    {
+        ClientValues[] clients = [new([], _ => saved), new([("a", saved)], _ => null)];
+        foreach (var client in clients)
+            Assert.Equal(new VariableSource.Secret(sent), SourceIn(ReadBody(client, isSecret: true)));
+        Assert.Empty(_notes);
+    }
+
+    [Theory]
+    [InlineData(null, "acme")]
+    [InlineData("acme\r", "acme")]
+    [InlineData("acme\n", "acme\n")]
+    public void Only_an_option_keeps_the_line_feed_of_another_value(string? option, string sent) =>
+        Assert.Equal(
+            new VariableSource.Constant(sent),
+            SourceIn(ReadBody(new(option is null ? [] : [("a", option)], _ => "acme\n"), isSecret: false)));
+
+    [Theory]
+    [InlineData("hunter ", "is a secret with white space")]
+    [InlineData("\"hunter\"", "is a secret in quotes")]
+    [InlineData("'hunter'\r", "is a secret in quotes")]
+    public void A_secret_that_may_have_too_much_is_noted_without_its_value(string saved, string told)
+    {
+        Assert.NotNull(ReadBody(new([], _ => saved), isSecret: true));
+
+        Assert.StartsWith(told, Assert.Single(_notes).Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter", _notes[0].Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_bearer_token_of_several_lines_is_refused_by_its_name()
+    {
+        ReadBody(new([], _ => "wrapped\nbase64"), isSecret: true, """ "auth": { "bearer": "${a}" } """);
+
+        Assert.StartsWith("uses ${a}, which has a line break", Assert.Single(_faults).Message);
     }
 
     [Fact]
@@ -113,6 +155,16 @@ public sealed class VariableTests
 
     private static VariableSource SourceIn(JobSpec? job) =>
         Assert.Single(job!.Workflows[0].Scenario!.Variables).Source;
+
+    private JobSpec? ReadBody(ClientValues client, bool isSecret, string use = """ "body": "${a}" """)
+    {
+        var file = System.Text.Encoding.UTF8.GetBytes($$"""
+            { "name": "a", "variables": { "a": { "env": "A", "secret": {{(isSecret ? "true" : "false")}} } },
+              "workflows": [{ "name": "a", "kind": "http", "duration": "1s", "vus": 1,
+                "steps": [{ "url": "http://a.test/", {{use}} }] }] }
+            """);
+        return JobSpecReader.Read(client.Fill(file, _faults), null, _faults, _notes);
+    }
 
     private JobSpec? Read(string variable, string? option)
     {
