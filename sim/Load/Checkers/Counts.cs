@@ -46,7 +46,7 @@ internal sealed class Counts : ILoadChecker
         var sure = step.Counted.FindAll(request => MustCount(generator, step, request));
         var (requests, resent) = (step.Stats.Requests, step.Traffic.Resent);
         var unsent = Math.Min(generator.UnsentMax, step.Stats.Errors);
-        var repeatable = step.Counted.Count(request => request.Fate is Fate.Untaken or Fate.Refused);
+        var repeatable = step.Counted.Count(request => request.Fate == Fate.Untaken);
         yield return Within(step, "requests that were sent again", resent, 0, repeatable);
         yield return Within(
             step, "requests and second tries", requests + resent, sure.Count, step.Counted.Count + unsent);

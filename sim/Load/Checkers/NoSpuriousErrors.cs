@@ -32,7 +32,7 @@ internal sealed class NoSpuriousErrors : ILoadChecker
             one => one.IsBroken || (one.IsReset && one.Established is not null));
         // Requests can also wait in the generator for a shared connection, or for its tunnel.
         var cutOff = generator.Requests.Count(
-            request => (request.Fate is Fate.Broken or Fate.Refused) && !broken.Contains(request.Connection))
+            request => request.Fate == Fate.Broken && !broken.Contains(request.Connection))
             + broken.Sum(
                 one => Math.Max(generator.Streams, one.Requests.Count(request => !request.IsComplete)));
         // A request is sent again only once.

@@ -71,9 +71,8 @@ internal sealed class Shape : ILoadChecker
             yield return $"{late} began after the end of its workflow";
         foreach (var fault in OfDrops(generator)) yield return fault;
         if (generator.Opener is not { } opener) yield break;
-        // What a leaving server has not taken can come again.
-        var runs = opener.Requests.FindAll(request =>
-            request is not ({ Fate: Fate.Untaken } or { Fate: Fate.Refused, Connection.IsRetired: true }));
+        // What a server has not taken can come again.
+        var runs = opener.Requests.FindAll(request => request.Fate != Fate.Untaken);
         // The errors and drops of a warm-up are in no report.
         var isHealthy = workflow is { WarmUp: null, Iterations: null }
             && generator is { UnsentMax: 0, Life.IsStopped: false }

@@ -5,11 +5,8 @@ namespace Hyperscale.Det.Sim.Load.Log;
 /// <summary>What a server did with a request.</summary>
 internal enum Fate : byte
 {
-    /// <summary>It never had the request, or it was leaving and said that it did not take it.</summary>
+    /// <summary>It never had the request, or it said that it did not take it.</summary>
     Untaken,
-
-    /// <summary>It refused the stream without a reason.</summary>
-    Refused,
 
     Taken,
 
@@ -87,8 +84,8 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
     /// <summary>Whether its connection was made for it.</summary>
     public bool IsFirst => connection.Requests[0] == this;
 
-    /// <summary>Whether it has met the orderly end of its connection, so that the generator can be certain
-    /// that the server has not taken it.</summary>
+    /// <summary>Whether it was refused or has met the orderly end of its connection, so that the generator
+    /// can be certain that the server has not taken it.</summary>
     public bool IsTurnedAway => Fate == Fate.Untaken && !connection.IsBroken && !connection.IsReset
         && ((!IsFirst && (connection.EndedByServer is not null || connection.Says408))
             || (stream > 0 && (Refusal is not null || connection.IsRetired)));

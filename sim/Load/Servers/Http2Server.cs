@@ -129,8 +129,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
             if (_unacknowledgedSettings == 0)
                 _backend.Complain(_socket, $"opened more than {_streamsMax} streams");
         }
-        else if (_backend.Faults.Has(LoadFaultKind.RefuseStreams, _socket.Address)) wire.Fate = Fate.Refused;
-        else return true;
+        else if (!_backend.Faults.Has(LoadFaultKind.RefuseStreams, _socket.Address)) return true;
 
         Reset(wire, Http2Code.RefusedStream);
         _socket.Down.Flush();

@@ -68,7 +68,7 @@ internal static class RequestStarts
             yield return (connection.Began.Turn.Began, (ready ?? connection.Closed)!.At);
             foreach (var request in connection.Requests)
             {
-                if (request.Fate is Fate.Untaken or Fate.Refused)
+                if (request.Fate == Fate.Untaken)
                     yield return (request.Sent.Turn.Began, request.Done.At);
             }
         }

@@ -24,9 +24,6 @@ internal sealed partial class Http2Session
     // The last stream that a server takes which is leaving; null if it is not.
     private int? _lastTaken;
 
-    // Streams up to this one were opened before the server lowered its limit below their number.
-    private int _lastOverLimit;
-
     /// <summary>How many requests the server took, if it has ended the connection in order before it had read
     /// them all.</summary>
     public int? RequestsTaken { get; private set; }
@@ -34,12 +31,10 @@ internal sealed partial class Http2Session
     /// <summary>Whether the server has ended a stream or the connection with HTTP_1_1_REQUIRED.</summary>
     public bool NeedsHttp1 { get; private set; }
 
-    /// <summary>Whether the server has said that it did not process an ended stream, and that another
-    /// connection would. A refusal without such a reason tells of overload, which must show.</summary>
+    /// <summary>Whether the server has said that it did not process an ended stream (RFC 9113, 8.7).
+    /// </summary>
     public bool WasTurnedAway(Http2Stream stream) =>
-        stream.Status == 0 && (stream.Error == Http2Errors.Refused
-            ? _lastTaken is not null || stream.Id <= _lastOverLimit
-            : stream.Id > _lastTaken);
+        stream.Status == 0 && (stream.Error == Http2Errors.Refused || stream.Id > _lastTaken);
 
     /// <summary>Takes bytes, which come in any pieces.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, long now)
@@ -212,7 +207,6 @@ internal sealed partial class Http2Session
                 break;
             case (Setting.MaxConcurrentStreams, var count):
                 StreamsMax = (int)Math.Min(count, int.MaxValue);
-                if (Count > StreamsMax) _lastOverLimit = _nextId - 2;
                 break;
             default:
                 break;

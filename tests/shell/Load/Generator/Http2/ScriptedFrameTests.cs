@@ -10,15 +10,16 @@ public sealed class ScriptedFrameTests
     private int _seen;
 
     [Fact]
-    public async Task A_refused_stream_counts_once_and_is_not_sent_again()
+    public async Task A_refused_stream_is_sent_again_but_only_once()
     {
         using var target = new FrameTarget(stream => Interlocked.Increment(ref _seen) % 4 == 0
             ? (Head(stream, isLast: true), false)
             : (Numbers(FrameType.Reset, stream, Http2Errors.RefusedStream), false));
 
-        var stats = await RunAsync(target, users: 4, runs: 4);
+        var stats = await RunAsync(target, users: 1, runs: 4);
 
-        Assert.Equal((4, 4, "stream refused 3"), (_seen, stats.Requests, Loads.Errors(stats)));
+        Assert.Equal((8, 4, "stream refused 2"), (_seen, stats.Requests, Loads.Errors(stats)));
+        Assert.Equal((4, 1), (stats.Traffic!.Resent, stats.Traffic.Connections));
     }
 
     [Fact]
