@@ -60,7 +60,7 @@ internal sealed class AuthorityChange(string folder)
                 .Write(PathOf($"{Next}workers.crt"), PathOf($"{Next}workers.key"));
         }
 
-        Directory.CreateDirectory(PathOf($"{Next}nodes"));
+        SecretFile.MakeFolder(PathOf($"{Next}nodes"));
         SecretFile.Write(PathOf(StepFile), $"{(int)next}", isSecret: false, mayReplace: true);
         return next;
     }
@@ -70,11 +70,11 @@ internal sealed class AuthorityChange(string folder)
     {
         if (Step != AuthorityStep.DropOld) return;
         foreach (var file in (string[])["ca.crt", "ca.key", "workers.crt", "workers.key"])
-            if (File.Exists(PathOf(Next + file))) File.Move(PathOf(Next + file), PathOf(file), true);
+            if (File.Exists(PathOf(Next + file))) SecretFile.Move(PathOf(Next + file), PathOf(file));
         if (Directory.Exists(PathOf($"{Next}nodes")))
         {
             Delete("nodes");
-            Directory.Move(PathOf($"{Next}nodes"), PathOf("nodes"));
+            SecretFile.Move(PathOf($"{Next}nodes"), PathOf("nodes"));
         }
 
         Delete(Next);
@@ -84,10 +84,7 @@ internal sealed class AuthorityChange(string folder)
     public ClusterAuthority Read(string name) =>
         ClusterAuthority.Read(PathOf($"{name}.crt"), PathOf($"{name}.key"));
 
-    private void Delete(string inner)
-    {
-        if (Directory.Exists(PathOf(inner))) Directory.Delete(PathOf(inner), recursive: true);
-    }
+    private void Delete(string inner) => SecretFile.Delete(PathOf(inner));
 
     private string PathOf(string file) => Path.Combine(folder, file);
 }

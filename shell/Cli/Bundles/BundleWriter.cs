@@ -49,8 +49,10 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
         var step = takesStep ? change.Advance(cluster.Name, now) : change.Step;
         if (!Directory.Exists(folder))
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(PathOf("."))!);
+            var above = Path.GetDirectoryName(PathOf("."))!;
+            SecretFile.MakeFolder(above);
             Os.Files.MakeDirectory(folder);
+            Os.Files.SyncNames(above);
         }
 
         var secrets = new ClusterSecrets(PathOf(Private), cluster.Name, now);
@@ -129,12 +131,12 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
 
     private void Delete(string file)
     {
-        File.Delete(PathOf(file));
+        SecretFile.Delete(PathOf(file));
         for (var above = Path.GetDirectoryName(file); above is { Length: > 0 };
             above = Path.GetDirectoryName(above))
         {
             if (Directory.EnumerateFileSystemEntries(PathOf(above)).Any()) return;
-            Directory.Delete(PathOf(above));
+            SecretFile.Delete(PathOf(above));
         }
     }
 

@@ -93,7 +93,7 @@ internal sealed class ClusterSecrets
         if (!Directory.Exists(PathOf(folder))) return [];
         List<string> gone =
             [.. new DirectoryInfo(PathOf(folder)).GetFiles().Select(file => file.Name).Except(kept).Order()];
-        foreach (var name in gone) File.Delete(PathOf($"{folder}/{name}"));
+        foreach (var name in gone) SecretFile.Delete(PathOf($"{folder}/{name}"));
         return gone;
     }
 

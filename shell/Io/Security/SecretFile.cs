@@ -1,36 +1,79 @@
+using System.Text;
 using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Io.Security;
 
-/// <summary>Writes certificates and keys. Readers see the old file or the whole new one.</summary>
+/// <summary>Changes files with certificates, keys and tokens. Readers see the old file or the whole new one.
+/// Each change is on disk when its call returns, so a power loss cannot take it back.</summary>
 internal static class SecretFile
 {
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode Public = Owner | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     /// <param name="isSecret">Whether only the owner may read the file.</param>
     /// <exception cref="IOException">The file exists and may not be replaced, or cannot be
     /// written.</exception>
     public static void Write(string path, string text, bool isSecret, bool mayReplace)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        MakeFolder(GetFolder(path));
+        Write(path, $"{text}\n", isSecret ? Owner : Public, keepsMode: false, mayReplace);
+    }
+
+    /// <summary>Writes a file whose permissions its user may have chosen, and keeps them.</summary>
+    /// <exception cref="IOException"/>
+    public static void Rewrite(string path, string text) =>
+        Write(path, text, Public, keepsMode: File.Exists(path), mayReplace: true);
+
+    /// <summary>Makes a folder and those above it, unless they exist.</summary>
+    public static void MakeFolder(string folder)
+    {
+        if (Directory.Exists(folder)) return;
+        MakeFolder(GetFolder(folder));
+        Directory.CreateDirectory(folder);
+        Os.Files.SyncNames(GetFolder(folder));
+    }
+
+    /// <summary>Moves a file over another, or a folder to a free name.</summary>
+    public static void Move(string from, string to)
+    {
+        Os.Files.Rename(from, to);
+        Os.Files.SyncNames(GetFolder(to));
+    }
+
+    /// <summary>Deletes a file, or a folder with all that it has, if it exists.</summary>
+    public static void Delete(string path)
+    {
+        if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
+        else if (File.Exists(path)) File.Delete(path);
+        else return;
+        Os.Files.SyncNames(GetFolder(path));
+    }
+
+    private static void Write(string path, string text, UnixFileMode mode, bool keepsMode, bool mayReplace)
+    {
         var draft = $"{path}.{Guid.NewGuid():N}";
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-        };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode =
-                isSecret ? Owner : Owner | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = mode;
         try
         {
-            using (var writer = new StreamWriter(draft, options)) writer.Write($"{text}\n");
-            Os.Files.KeepOwner(draft, path);
+            using (var file = new FileStream(draft, options))
+            {
+                if (keepsMode && !OperatingSystem.IsWindows())
+                    File.SetUnixFileMode(draft, File.GetUnixFileMode(path));
+                Os.Files.KeepOwner(draft, path);
+                file.Write(Encoding.UTF8.GetBytes(text));
+                file.Flush(flushToDisk: true);
+            }
+
             File.Move(draft, path, mayReplace);
+            Os.Files.SyncNames(GetFolder(path));
         }
         finally
         {
-            File.Delete(draft);
+            if (File.Exists(draft)) File.Delete(draft);
         }
     }
+
+    private static string GetFolder(string path) =>
+        Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))!;
 }

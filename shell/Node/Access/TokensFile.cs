@@ -4,7 +4,7 @@ using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Shell.Io.Config;
-using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Io.Security;
 
 namespace Hyperscale.Det.Shell.Node.Access;
 
@@ -62,12 +62,7 @@ internal static class TokensFile
     public static void Write(string file, IReadOnlyList<AccessToken> tokens)
     {
         var text = new JsonObject { ["tokens"] = new JsonArray([.. tokens.Select(JsonOf)]) };
-        var part = $"{file}.new";
-        // A copy has the same permissions.
-        if (File.Exists(file)) File.Copy(file, part, overwrite: true);
-        File.WriteAllText(part, text.ToJsonString(Indented) + "\n");
-        Os.Files.KeepOwner(part, file);
-        File.Move(part, file, overwrite: true);
+        SecretFile.Rewrite(file, text.ToJsonString(Indented) + "\n");
     }
 
     private static AccessToken? Token(
