@@ -74,9 +74,10 @@ internal static class JUnitReport
         else if (failure is not null)
         {
             xml.WriteStartElement("failure");
-            xml.WriteAttributeString("message", Figures.Clean(failure.Message));
-            if (failure.Samples.Any())
-                xml.WriteString(string.Join('\n', FailureLines.Short(failure.Samples)));
+            var message = Figures.Clean(failure.Message);
+            xml.WriteAttributeString("message", message);
+            // GitLab shows only the text of a failure that has both.
+            xml.WriteString(string.Join('\n', FailureLines.Short(failure.Samples).Prepend(message)));
             xml.WriteEndElement();
         }
 

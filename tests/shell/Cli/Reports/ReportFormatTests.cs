@@ -24,6 +24,8 @@ public sealed class ReportFormatTests : IDisposable
         Assert.Equal(("2", "2"), ((string?)suite.Attribute("tests"), (string?)suite.Attribute("failures")));
         Assert.Equal(
             [("the job completes", "failed: dc-a & dc-b < 2"), ("requests > 3", "measured 0")], tests);
+        Assert.Equal(
+            ["failed: dc-a & dc-b < 2", "measured 0"], suite.Descendants("failure").Select(one => one.Value));
     }
 
     [Fact]
