@@ -21,8 +21,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
 
     private readonly IReadOnlyList<StepSpec> _steps = workflow.Scenario?.Steps ?? [];
     private readonly SortedDictionary<int, TriedStep> _unprinted = [];
+    private readonly HashSet<int> _failed = [];
     private int _last = -1;
-    private bool _hasFailed;
 
     public void Begin() => Line(workflow.IsOnce ? workflow.Name : $"workflow '{workflow.Name}'");
 
@@ -41,18 +41,18 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         ShowDetails(seen);
     }
 
-    /// <summary>False if a step has failed.</summary>
-    public bool End(AttemptStats stats)
+    /// <summary>Returns how many steps have failed.</summary>
+    public int End(AttemptStats stats)
     {
         PrintSteps(_last);
-        var unsent = stats.ErrorKinds.Where(kind => !_hasFailed && IsUnsent(kind.Kind)).ToList();
+        var unsent = stats.ErrorKinds.Where(kind => _failed.Count == 0 && IsUnsent(kind.Kind)).ToList();
         foreach (var kind in unsent) Line($"  failed: {kind.Kind}");
-        _hasFailed |= unsent.Count > 0;
+        if (unsent.Count > 0) _failed.Add(_last + 1);
         Pass(_steps.Count);
         PrintSteps(_steps.Count);
         foreach (var note in stats.Notes) Line($"note: {note.Sentence}");
         if (isVerbose) Line("");
-        return !_hasFailed;
+        return _failed.Count;
     }
 
     // A step that can send more requests gets its line once the run has left it.
@@ -127,7 +127,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     {
         foreach (var (index, passed) in _steps.Index().Take(step).Skip(_last + 1))
         {
-            var why = _hasFailed
+            var why = _failed.Count > 0
                 ? $"{NameOf(index)} was not reached"
                 : $"{NameOf(index)} was skipped: {WhySkipped(passed)}";
             if (isVerbose)
@@ -194,7 +194,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
 
     private void ShowError(SeenRequest seen)
     {
-        _hasFailed = true;
+        _failed.Add(seen.Step);
         Line($"  failed: {seen.Error}");
         if (AdviceFor(seen.Error!) is { } advice) Line($"  {advice}");
         if (seen.Method == "") return;

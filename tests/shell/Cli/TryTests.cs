@@ -39,6 +39,22 @@ public sealed class TryTests : IDisposable
     }
 
     [Fact]
+    public async Task The_last_line_counts_each_step_that_failed()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Status(500));
+
+        var (code, lines) = await TryAsync(target, """
+            steps:
+              - { name: pay, url: "${TARGET}/" }
+              - { name: unreached, url: "${TARGET}/" }
+              - { name: undo, url: "${TARGET}/", always: true }
+              - { name: log out, url: "${TARGET}/", always: true }
+            """);
+
+        Assert.Equal((6, "failed: 3 steps failed"), (code, lines[^1]));
+    }
+
+    [Fact]
     public async Task A_step_that_holds_is_one_line_however_many_requests_it_sends()
     {
         using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);

@@ -75,7 +75,8 @@ internal static class TryCommand
         if (spec.Before is { } before)
         {
             var once = new BeforeAfterIteration(before.Scenario!);
-            if (!await TryAsync(before, 0, order, context, interrupted, once)) return 1;
+            var failedBefore = await TryAsync(before, 0, order, context, interrupted, once);
+            if (failedBefore > 0) return failedBefore;
             spec = spec with { Given = once.Values };
         }
 
@@ -85,12 +86,11 @@ internal static class TryCommand
             var workflow = SharedValues.WorkflowOf(spec, index);
             if (workflow.Kind != WorkflowKind.Http)
                 context.WriteError($"workflow '{workflow.Name}' is not tried: it runs a program");
-            else if (!await TryAsync(workflow, index, order, context, interrupted)) failed++;
+            else failed += await TryAsync(workflow, index, order, context, interrupted);
         }
 
-        if (spec.After is { } after
-            && !await TryAsync(after with { Given = spec.Given }, 0, order, context, interrupted))
-            failed++;
+        if (spec.After is { } after)
+            failed += await TryAsync(after with { Given = spec.Given }, 0, order, context, interrupted);
         return failed;
     }
 
@@ -119,7 +119,8 @@ internal static class TryCommand
         }
     }
 
-    private static async Task<bool> TryAsync(
+    /// <returns>How many steps failed.</returns>
+    private static async Task<int> TryAsync(
         WorkflowSpec workflow, int index, Order order, CliContext context, CancellationToken interrupted,
         BeforeAfterIteration? before = null)
     {
@@ -145,10 +146,10 @@ internal static class TryCommand
             var stats = await iteration.RunAsync(stopping.Token);
             if (interrupted.IsCancellationRequested)
                 throw new CliException(ExitCode.JobCancelled, "interrupted");
-            if (!view.End(stats)) return false;
-            if (before?.FaultOf(stats) is not { } refused) return true;
+            var failed = view.End(stats);
+            if (failed > 0 || before?.FaultOf(stats) is not { } refused) return failed;
             context.WriteError(refused);
-            return false;
+            return 1;
         }
 
         void Show(SeenRequest seen)
