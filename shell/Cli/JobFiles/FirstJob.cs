@@ -31,6 +31,10 @@ internal static class FirstJob
               - { duration: 2s, vus: 10 }
               - { duration: 5s, vus: 10 }
 
+            # All steps send these headers. Many firewalls refuse requests without a User-Agent.
+            http:
+              headers: { User-Agent: hyperscale }
+
             # Each user does these steps in order, again and again.
             steps:
               - name: log in
@@ -79,6 +83,9 @@ internal static class FirstJob
 
               // From 0 to 10 users in 2 seconds, then 10 users for 5 seconds.
               "stages": [{ "duration": "2s", "vus": 10 }, { "duration": "5s", "vus": 10 }],
+
+              // All steps send these headers. Many firewalls refuse requests without a User-Agent.
+              "http": { "headers": { "User-Agent": "hyperscale" } },
 
               // Each user does these steps in order, again and again.
               "steps": [
