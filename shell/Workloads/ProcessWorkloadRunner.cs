@@ -18,7 +18,7 @@ namespace Hyperscale.Det.Shell.Workloads;
 public sealed class ProcessWorkloadRunner(
     Action<NodeInput> deliver, WorkloadProgram program, IResourceEnforcer enforcer) : IWorkloadRunner
 {
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly SortedDictionary<AttemptKey, WorkloadProcess> _running = [];
     private long _leaseEnd = WorkloadLease.Endless;
     private volatile bool _isDisposed;

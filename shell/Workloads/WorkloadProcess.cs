@@ -34,11 +34,11 @@ internal sealed class WorkloadProcess
     private readonly long? _memoryLimit;
     private readonly OutputTail _output;
     private readonly TaskCompletionSource _gone = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
 
     // Whoever kills has it, and the end for as long as it takes to reap the root: while a kill is at work,
     // the root's id is to name nobody else. Never waited for while holding the other one.
-    private readonly Lock _killing = new();
+    private readonly object _killing = new();
 
     // Null before its start, and once it is reaped.
     private IWorkloadChild? _child;
@@ -259,7 +259,7 @@ internal sealed class WorkloadProcess
     {
         if (await Task.WhenAny(Gone, Task.Delay(grace)) == Gone) return;
         // Whoever is at it ends the root, too.
-        if (!_killing.TryEnter()) return;
+        if (!Monitor.TryEnter(_killing)) return;
         try
         {
             IWorkloadChild? child;
@@ -269,7 +269,7 @@ internal sealed class WorkloadProcess
         }
         finally
         {
-            _killing.Exit();
+            Monitor.Exit(_killing);
         }
     }
 

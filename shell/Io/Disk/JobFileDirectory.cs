@@ -17,7 +17,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     private const string TemporaryPrefix = "hyperscale-files-";
     private const string Partial = ".part";
 
-    private readonly Lock _making = new();
+    private readonly object _making = new();
     private HeldFolder? _held;
 
     /// <summary>For a node without a data directory. Nothing is made before the first file comes.</summary>

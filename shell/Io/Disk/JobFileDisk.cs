@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Shell.Io.Disk;
 /// <param name="tell">Takes the answers; may be called from any thread and does not block.</param>
 public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> tell) : IAsyncDisposable
 {
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly Dictionary<FileId, Writing> _writing = [];
     private Task _last = Task.CompletedTask;
     private bool _isStopped;

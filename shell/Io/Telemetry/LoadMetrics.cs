@@ -9,7 +9,7 @@ internal sealed class LoadMetrics : IDisposable
 {
     private const string Omitted = "hyperscale_load_jobs_omitted";
 
-    private readonly Lock _gate = new();
+    private readonly object _gate = new();
     private readonly List<Func<ShownLoads>> _sources = [];
     private readonly LoadSeriesBoard _board = new();
     private readonly CancellationTokenSource _stop = new();

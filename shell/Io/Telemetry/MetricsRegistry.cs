@@ -14,7 +14,7 @@ public sealed class MetricsRegistry : IDisposable
 
     private readonly Meter _meter = new(MeterName);
     private readonly MeterListener _listener = new();
-    private readonly Lock _scrape = new();
+    private readonly object _scrape = new();
     private readonly IDisposable? _otlp;
     private readonly ConcurrentDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
 

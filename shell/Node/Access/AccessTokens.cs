@@ -13,7 +13,7 @@ public sealed class AccessTokens
     private readonly string _file;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private long _lookedAt;
 
     // As it was read last, usable or not; empty while the file cannot be read.

@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Shell.Node.Cluster;
 /// would behind a broken link.</remarks>
 internal sealed class TroubledNetwork
 {
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly HashSet<string> _cut = [];
     private readonly Dictionary<string, TimeSpan> _slowStarts = [];
     private readonly HashSet<(Link From, NodeId To)> _losses = [];

@@ -12,7 +12,7 @@ internal sealed class GateRemarks(Uri? testTarget)
 {
     private const int JobsMax = 1000;
 
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly OrderedDictionary<JobId, long> _repeats = [];
 
     public void CountRepeat(JobId job)

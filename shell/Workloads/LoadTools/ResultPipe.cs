@@ -25,7 +25,7 @@ internal sealed class ResultPipe
     private readonly Action<WorkloadReport> _report;
 
     // All threads use the reader and the results.
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly ResultReader _reader;
     private readonly ToolResults _results;
     private Thread[] _threads = [];

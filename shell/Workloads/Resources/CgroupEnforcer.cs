@@ -144,7 +144,7 @@ internal sealed class CgroupTree(ICgroupKind kind, string name, int root, bool h
     // A group counts what its processes took while they were in it: to be read before anything else.
     private readonly long _rootsMemory = holdsRoot ? 0 : ProcessScan.MemoryOf(root).Total;
     private readonly long _start = ProcessScan.StartOf(root) ?? 0;
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
 
     // All that were seen in the group and are not known to be gone, but for the root.
     private Dictionary<int, ProcessStat> _members = [];
@@ -152,7 +152,7 @@ internal sealed class CgroupTree(ICgroupKind kind, string name, int root, bool h
     private HashSet<int> _listed = [];
 
     // Of quotas, which are not to wait for a kill.
-    private readonly Lock _quotas = new();
+    private readonly object _quotas = new();
     private volatile bool _isDisposed;
 
     public TreeReading? Read(Instant at)

@@ -95,7 +95,7 @@ internal sealed class CgroupLeftovers
     // waits for that before it starts.
     private static readonly TimeSpan KillWithin = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly HashSet<string> _left = new(StringComparer.Ordinal);
 
     public void Remove(string directory)

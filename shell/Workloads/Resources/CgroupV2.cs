@@ -19,7 +19,7 @@ internal sealed class CgroupV2(Func<CgroupPlace?> find, IReadOnlyList<string> co
     private const int TasksMax = 16_384;
 
     // Of one process, which can be in one group only.
-    private static readonly Lock Moving = new();
+    private static readonly object Moving = new();
 
     private readonly CgroupLeftovers _left = new();
     private string? _delegated;

@@ -15,7 +15,7 @@ internal sealed class MemoryWatcher(Func<MemoryRoom> read)
 
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly MemoryWatch _watch = new();
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly Dictionary<IHeldTree, Watched> _trees = [];
     private bool _isRunning;
 

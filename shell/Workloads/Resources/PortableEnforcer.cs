@@ -31,7 +31,7 @@ internal sealed class PortableEnforcer : IResourceEnforcer
 
     private sealed class PortableTree(bool holdsRoot) : IHeldTree
     {
-        private readonly Lock _lock = new();
+        private readonly object _lock = new();
 
         // With its start time, because another process can get the id after its end.
         private (int Id, DateTime Start)? _known;

@@ -17,7 +17,7 @@ internal sealed class ProcEnforcer : IResourceEnforcer
 {
     public const string Kind = "proc";
 
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly List<ProcTree> _trees = [];
 
     public ProcEnforcer() => NativeProcess.AdoptOrphans();
@@ -58,7 +58,7 @@ internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget
 
     private readonly long _start = ProcessScan.StartOf(root) ?? 0;
     private readonly TreeMemory _memory = new(TimeProvider.System);
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private List<ProcessStat> _members = [];
     private bool _isLost;
     private volatile int _runPermille = 1000;
