@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Hyperscale.Det.Shell.Platform.Ports;
 using PuppeteerSharp;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Pages;
@@ -6,7 +7,10 @@ namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 /// <summary>A headless Chromium with one page.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
-    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome", "chrome"];
+    // Ubuntu allows a sandbox only to Google's package and to its own snap, which cannot read our /tmp.
+    private static readonly string[] Names = File.Exists("/snap/bin/chromium")
+        ? ["google-chrome"]
+        : ["google-chrome", "chromium", "chromium-browser", "chrome"];
 
     private readonly IBrowser _browser;
 
@@ -18,18 +22,24 @@ internal sealed class Browser : IAsyncDisposable
     public ConcurrentQueue<string> Errors { get; } = new();
 
     /// <summary>Skips the test if no browser is installed.</summary>
-    public static async Task<Browser> StartAsync(int width = 1200, int height = 900)
+    public static LaunchOptions CreateOptions(params string[] arguments)
     {
-        var path = Names.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-            .Select(folder => Path.Combine(folder, name))).FirstOrDefault(File.Exists);
-        Missing.SkipWhen(path is null, "no Chromium is installed");
-        var browser = await Puppeteer.LaunchAsync(new LaunchOptions
+        var path = Names.Select(ProgramSearch.Find).FirstOrDefault(found => found is not null);
+        Missing.SkipWhen(path is null, "neither Google Chrome nor a Chromium outside of a snap is installed");
+        return new LaunchOptions
         {
             ExecutablePath = path,
             // Chromium does not start as root with its sandbox.
-            Args = Environment.UserName == "root" ? ["--no-sandbox", "--disable-quic"] : ["--disable-quic"],
-            DefaultViewport = new ViewPortOptions { Width = width, Height = height },
-        });
+            Args = Environment.IsPrivilegedProcess ? ["--no-sandbox", .. arguments] : arguments,
+        };
+    }
+
+    /// <inheritdoc cref="CreateOptions"/>
+    public static async Task<Browser> StartAsync(int width = 1200, int height = 900)
+    {
+        var options = CreateOptions("--disable-quic");
+        options.DefaultViewport = new ViewPortOptions { Width = width, Height = height };
+        var browser = await Puppeteer.LaunchAsync(options);
         var page = (await browser.PagesAsync())[0];
         var started = new Browser(browser, page);
         page.PageError += (_, error) => started.Errors.Enqueue(error.Message);

@@ -97,22 +97,13 @@ public sealed class HarJudgeTests
 
     private static async Task<string> RecordAsync(string url, string photo)
     {
-        var program = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-            .SelectMany(folder => (string[])[$"{folder}/chromium", $"{folder}/google-chrome"])
-            .FirstOrDefault(File.Exists);
-        Missing.SkipWhen(program is null, "no Chromium is installed");
-        var address = $"127.0.0.1:{FreePorts.Take()}";
-        await using var browser = await Puppeteer.LaunchAsync(new LaunchOptions
-        {
-            ExecutablePath = program,
-            Timeout = PatienceMs,
-            Args =
-            [
-                "--disable-background-networking", $"--remote-debugging-port={address.Split(':')[1]}",
-                $"--remote-allow-origins=http://{address}",
-                .. Environment.UserName == "root" ? ["--no-sandbox"] : (string[])[],
-            ],
-        });
+        var port = FreePorts.Take();
+        var address = $"127.0.0.1:{port}";
+        var options = Node.Pages.Browser.CreateOptions(
+            "--disable-background-networking", $"--remote-debugging-port={port}",
+            $"--remote-allow-origins=http://{address}");
+        options.Timeout = PatienceMs;
+        await using var browser = await Puppeteer.LaunchAsync(options);
         var (page, tools) = (await browser.NewPageAsync(), await browser.NewPageAsync());
         page.DefaultTimeout = tools.DefaultTimeout = PatienceMs;
         var id = (await page.Client.SendAsync("Target.getTargetInfo"))!.Value

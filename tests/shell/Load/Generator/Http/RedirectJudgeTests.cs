@@ -78,13 +78,19 @@ public sealed partial class RedirectJudgeTests : IDisposable
 
     private static string Describe(ScriptedRequest request) => string.Join(
         ' ',
-        // Curl writes these digits in lower case.
-        HighByte().Replace(request.Line, match => match.Value.ToUpperInvariant()),
+        PercentEncoded().Replace(request.Line, Normalize),
         request.Header("Host"), request.Header("Authorization"), request.Header("Cookie"),
         request.Header("X-Trace"), request.Text.Split("\r\n\r\n")[1]);
 
-    [GeneratedRegex("%[a-f][0-9a-f]")]
-    private static partial Regex HighByte();
+    // RFC 3986, 6.2.2: a client may write the digits in any case, and decode an unreserved character.
+    private static string Normalize(Match encoded) =>
+        (char)Convert.ToByte(encoded.Value[1..], 16) is var c && (char.IsAsciiLetterOrDigit(c)
+            || c is '-' or '.' or '_' or '~')
+            ? $"{c}"
+            : encoded.Value.ToUpperInvariant();
+
+    [GeneratedRegex("%[0-9a-fA-F]{2}")]
+    private static partial Regex PercentEncoded();
 
     private async Task AssertSameAsync(List<string> urls, IReadOnlyList<bool> passed, string fields)
     {
