@@ -50,6 +50,9 @@ add_run() {
     slowest_classes "$3"
 }
 
+# An earlier commit cannot be mended, so a later advisory or a later SDK's warning must not fail its build.
+as_released=(-p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false)
+
 # Builds an earlier commit once, and names its program for the tests of upgrades.
 use_release() {
     local kept_build=$PWD/.artifacts/releases/$1
@@ -57,7 +60,7 @@ use_release() {
     if [ -e "$kept_build" ]; then return; fi
     mkdir -p "$scratch/$1" .artifacts/releases
     git archive "$1" | tar -x -C "$scratch/$1" || { broken "commit $1 is missing; run git fetch --unshallow"; return 1; }
-    build "$scratch/$1/shell" -p:RunAnalyzers=false &&
+    build "$scratch/$1/shell" "${as_released[@]}" &&
         mv "$scratch/$1/.artifacts/bin/Hyperscale.Det.Shell/release" "$kept_build"
 }
 
@@ -145,11 +148,16 @@ install_from_debian() {
         { echo "$* could not be installed" >&2; return 1; }
 }
 
+# GitHub's runners have Chrome. Ubuntu's package is a snap, which the tests cannot use.
+install_browser() {
+    command -v google-chrome >/dev/null || grep -qsx ID=ubuntu /etc/os-release || install_from_debian chromium
+}
+
 # Small load tools. The tests of those that are missing are skipped.
 install_tools() {
-    install_from_debian wrk hey apache2-utils
+    install_from_debian wrk hey apache2-utils strace
     # The tests of pages come late, so a browser is there by then.
-    install_from_debian chromium &
+    install_browser &
     if ! type k6 locust helm >/dev/null 2>&1 && command -v micromamba >/dev/null; then
         timeout 120 micromamba create -qy -p "$scratch/conda" --override-channels -c conda-forge k6 locust \
             kubernetes-helm >/dev/null 2>&1 || echo "k6, Locust and Helm could not be installed" >&2

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   check:
     name: ${{ matrix.part }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false

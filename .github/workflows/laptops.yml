@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        system: [windows-latest, macos-latest]
+        system: [windows-2025, macos-26]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5

@@ -16,7 +16,7 @@ env:
 jobs:
   check:
     name: ${{ matrix.part }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 360
     strategy:
       fail-fast: false
@@ -30,7 +30,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - uses: actions/checkout@v5
         with:
           repository: abarth/http-state
@@ -41,7 +41,10 @@ jobs:
           ref: 7be7c1fc28057c91e8eefaf197060fba7ed43acd
           path: .artifacts/jsonpath
       # Root installs the tools of the tests, and makes their network namespaces.
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/nightly ${{ matrix.part }}
+      # The sudo of later Ubuntus keeps only the variables that are named.
+      - run: >-
+          sudo --preserve-env=CI,COOKIE_SUITE,DOTNET_ROOT,GITHUB_STEP_SUMMARY,JSONPATH_SUITE
+          env "PATH=$PATH" .ci/nightly ${{ matrix.part }}
         env:
           COOKIE_SUITE: ${{ github.workspace }}/.artifacts/cookies/tests/data/parser.json
           JSONPATH_SUITE: ${{ github.workspace }}/.artifacts/jsonpath/cts.json
@@ -54,7 +57,7 @@ jobs:
           overwrite: true
 
   seeds:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
       fail-fast: false
@@ -81,7 +84,7 @@ jobs:
   merge:
     needs: seeds
     if: ${{ !cancelled() }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
@@ -6,6 +7,7 @@ using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Coyote.Suites;
 using Hyperscale.Det.Sim.Search.Monitors;
+using Hyperscale.Det.Tests.Architecture;
 using Microsoft.Coyote;
 
 namespace Hyperscale.Det.Tests.Exploration;
@@ -149,6 +151,22 @@ public sealed class SearchTests
     [Fact]
     public void Every_suite_is_a_method_for_the_tool_of_Coyote() => Assert.All(
         Suite.All, suite => Assert.NotNull(typeof(CoyoteMethods).GetMethod(suite.MethodName)));
+
+    // Only these tests search them in CI.
+    [Fact]
+    public void Every_program_of_decisions_has_a_quick_test()
+    {
+        var tested =
+            from type in typeof(SuiteTests).Assembly.GetTypes()
+            from test in type.GetMethods()
+            where test.GetCustomAttribute<FactAttribute>() is { Explicit: false }
+            let mentions = MethodBodies.MentionsIn(test).Select(mention => mention.Member).ToList()
+            where mentions.Exists(member => member.Name == "EveryScheduleHolds")
+            from field in mentions.OfType<FieldInfo>()
+            select (field.GetValue(null) as TestProgram)?.Name;
+
+        Assert.Empty(Suite.All.SelectMany(suite => suite.Decisions).Select(one => one.Name).Except(tested));
+    }
 
     [Fact]
     public void A_saved_schedule_names_only_one_program() =>

@@ -23,7 +23,7 @@ defaults:
 
 jobs:
   load-test:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     env:
       PROGRAM_URL: ${{ vars.PROGRAM_URL }}
