@@ -74,7 +74,7 @@ internal static class OptionParsers
             Description = description,
             CustomParser = result =>
             {
-                var text = result.Tokens[0].Value;
+                var text = result.Tokens[0].Value.Trim();
                 Url(result, name, text, example: "http://127.0.0.1:8080");
                 return text.TrimEnd('/');
             },

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Io.Security;
 
@@ -7,6 +8,7 @@ namespace Hyperscale.Det.Shell.Io.Security;
 /// Each change is on disk when its call returns, so a power loss cannot take it back.</summary>
 internal static class SecretFile
 {
+    private const int AccessDenied = 13;
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Public = Owner | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
@@ -30,14 +32,14 @@ internal static class SecretFile
         if (Directory.Exists(folder)) return;
         MakeFolder(GetFolder(folder));
         Directory.CreateDirectory(folder);
-        Os.Files.SyncNames(GetFolder(folder));
+        SyncFolderOf(folder);
     }
 
     /// <summary>Moves a file over another, or a folder to a free name.</summary>
     public static void Move(string from, string to)
     {
         Os.Files.Rename(from, to);
-        Os.Files.SyncNames(GetFolder(to));
+        SyncFolderOf(to);
     }
 
     /// <summary>Deletes a file, or a folder with all that it has, if it exists.</summary>
@@ -46,7 +48,7 @@ internal static class SecretFile
         if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
         else if (File.Exists(path)) File.Delete(path);
         else return;
-        Os.Files.SyncNames(GetFolder(path));
+        SyncFolderOf(path);
     }
 
     private static void Write(string path, string text, UnixFileMode mode, bool keepsMode, bool mayReplace)
@@ -66,11 +68,23 @@ internal static class SecretFile
             }
 
             File.Move(draft, path, mayReplace);
-            Os.Files.SyncNames(GetFolder(path));
+            SyncFolderOf(path);
         }
         finally
         {
             if (File.Exists(draft)) File.Delete(draft);
+        }
+    }
+
+    private static void SyncFolderOf(string path)
+    {
+        try
+        {
+            Os.Files.SyncNames(GetFolder(path));
+        }
+        // A folder that others only drop files into cannot be opened, and the file is in place already.
+        catch (DiskFailureException e) when (e.ErrorNumber == AccessDenied)
+        {
         }
     }
 

@@ -81,7 +81,7 @@ public sealed class ClientValues(
             return Value.Missing;
         }
 
-        var given = options.LastOrDefault(option => option.Name == name).Value;
+        var given = options.LastOrDefault(option => option.Name == name).Value?.TrimStart('\uFEFF');
         // A shell removes the LF of a line, so an LF in another option is meant.
         if (given is not null && (isSecret || given.EndsWith('\r'))) given = TrimSavedLine(given);
         if (given is "" && isSecret)

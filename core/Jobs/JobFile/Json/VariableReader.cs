@@ -78,6 +78,8 @@ internal static class VariableReader
         // Masking hides these from the user.
         if (value is ['"', .., '"'] or ['\'', .., '\''])
             at.Note("is a secret in quotes, and they are sent too; remove them unless they belong to it");
+        else if (value?.Contains('\uFFFD') == true)
+            at.Note("is a secret with a damaged character; save the file that it comes from as UTF-8");
         else if (value?.Trim() is { } bare && bare != value && !bare.Contains('\n'))
             at.Note("is a secret with white space at its start or end, and that is sent too; remove it "
                 + "unless it belongs to the secret");

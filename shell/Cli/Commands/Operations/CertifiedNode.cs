@@ -90,7 +90,8 @@ internal sealed record CertifiedNode(string File, NodeSettings Settings, TlsFile
         var text = Encoding.UTF8.GetBytes(System.IO.File.ReadAllText(File));
         // A comment before the object can have a brace, too.
         var start = JsonText.Plain(text).Span.IndexOf((byte)'{') + 1;
-        System.IO.File.WriteAllBytes(
-            File, [.. text[..start], .. Encoding.UTF8.GetBytes($"\n  {Line}"), .. text[start..]]);
+        var edited = $"{Encoding.UTF8.GetString(text[..start])}\n  {Line}"
+            + Encoding.UTF8.GetString(text[start..]);
+        SecretFile.Rewrite(new FileInfo(File).ResolveLinkTarget(true)?.FullName ?? File, edited);
     }
 }

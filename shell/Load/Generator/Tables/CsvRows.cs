@@ -29,9 +29,8 @@ internal static partial class CsvRows
                     line,
                     $"{values.Length} values for {names.Count} columns; put a value with a separator in "
                     + "quotes");
-            // Files that were joined have each file's header, also with its byte-order mark.
-            if (values[0].TrimStart('\uFEFF') == header.Values[0] && values.AsSpan(1).SequenceEqual(
-                header.Values.AsSpan(1))) table.Add(Doubt.ColumnName, 0, line);
+            // Files that were joined have the header of each.
+            if (values.SequenceEqual(header.Values)) table.Add(Doubt.ColumnName, 0, line);
             var row = new TypedValue[places.Length];
             for (var column = 0; column < row.Length; column++)
             {
@@ -57,8 +56,10 @@ internal static partial class CsvRows
         // A quote in a value that does not begin with one is a part of it.
         settings.BadDataFound = bad =>
         {
-            if (bad.Field.TrimStart().StartsWith('"'))
-                throw table.CreateFault(line, "a quote is not closed or not doubled");
+            if (!bad.Field.TrimStart().StartsWith('"')) return;
+            throw table.CreateFault(line, bad.Field[0] == '"'
+                ? "a quote is not closed or not doubled"
+                : "a space comes before a value in quotes; remove it");
         };
         using var parser = new CsvParser(Open(text), settings);
         for (; parser.Read(); line = parser.RawRow + 1)

@@ -18,12 +18,12 @@ internal sealed class DataText
     {
         if (FindWideEncoding(saved) is { } wide) saved = Encoding.Convert(wide, Encoding.UTF8, saved);
         var hasMark = saved.AsSpan().StartsWith("\uFEFF"u8);
-        Bytes = new ArraySegment<byte>(saved).Slice(hasMark ? "\uFEFF"u8.Length : 0);
+        Bytes = RemoveMarks(new ArraySegment<byte>(saved).Slice(hasMark ? "\uFEFF"u8.Length : 0));
         _isValid = Utf8.IsValid(Bytes);
         _isMostlyUtf8 = _isValid || hasMark || IsMostlyUtf8(Bytes);
     }
 
-    /// <summary>Without a byte-order mark. Separators, quotes and line ends are those of ASCII.</summary>
+    /// <summary>Without byte-order marks. Separators, quotes and line ends are those of ASCII.</summary>
     public ArraySegment<byte> Bytes { get; }
 
     /// <summary>Turns <see cref="Bytes"/> into raw text, and loses no byte.</summary>
@@ -36,7 +36,6 @@ internal sealed class DataText
         isGuessed = false;
         if (_isValid || Ascii.IsValid(raw)) return raw;
         var bytes = RawEncoding.GetBytes(raw);
-        // In windows-1252, "É®" happens to be valid UTF-8 too.
         isGuessed = !_isMostlyUtf8 || !Utf8.IsValid(bytes);
         return (isGuessed ? Windows : Encoding.UTF8).GetString(bytes);
     }
@@ -50,13 +49,24 @@ internal sealed class DataText
         _ => null,
     };
 
+    // Files that were joined keep the mark of each, and Windows adds Ctrl+Z at the end.
+    private static ArraySegment<byte> RemoveMarks(ArraySegment<byte> bytes)
+    {
+        if (bytes is [.., 0x1A]) bytes = bytes[..^1];
+        if (bytes.AsSpan().IndexOf("\n\uFEFF"u8) < 0) return bytes;
+        var raw = Encoding.Latin1.GetString(bytes);
+        return Encoding.Latin1.GetBytes(raw.Replace("\n\u00EF\u00BB\u00BF", "\n", StringComparison.Ordinal));
+    }
+
     private static bool IsMostlyUtf8(ReadOnlySpan<byte> bytes)
     {
         var lead = 0;
         while (!bytes.IsEmpty)
         {
-            if (Rune.DecodeFromUtf8(bytes, out var rune, out var length) != OperationStatus.Done) lead--;
-            else if (!rune.IsAscii) lead++;
+            var isValid = Rune.DecodeFromUtf8(bytes, out var rune, out var length) == OperationStatus.Done;
+            // In windows-1252, É or ß before a symbol happens to be UTF-8 too, as in "CAFÉ®".
+            if (!isValid) lead--;
+            else if (!rune.IsAscii && bytes[0] is not (0xC9 or 0xDF)) lead++;
             bytes = bytes[length..];
         }
 

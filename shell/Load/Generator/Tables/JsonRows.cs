@@ -71,9 +71,12 @@ internal static class JsonRows
     private static string? FindFault(ReadOnlySpan<byte> bytes, int read)
     {
         var row = bytes[read..].TrimStart(" \t\r\n"u8);
-        var line = bytes[..^row.Length].Count((byte)'\n') + 1;
-        if (row is [(byte)',', ..]) return $"has a comma after a row in line {line}; remove such commas";
-        if (row.IndexOf("\n{"u8) is >= 0 and var next) row = row[..next];
+        var before = bytes[..^row.Length];
+        var line = before.Count((byte)'\n') + 1;
+        if (row[0] == ',') return $"has a comma after a row in line {line}; remove such commas";
+        if (row[0] != '{') return $"has text outside of the rows in line {line}; remove it";
+        byte[] nextRow = [(byte)'\n', .. before[(before.LastIndexOf((byte)'\n') + 1)..], (byte)'{'];
+        if (row.IndexOf(nextRow) is >= 0 and var next) row = row[..next];
         return JsonText.FindFault(row.TrimEnd("\r\n"u8), "row", line);
     }
 

@@ -11,8 +11,7 @@ internal enum Doubt : byte { Empty, NotUtf8, Damaged, OuterSpace, ColumnName }
 /// <param name="columns">Those that the job uses. A column's number is its place here.</param>
 internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<string> columns)
 {
-    private const int SampleLengthMax = 12;
-    private const char Replacement = '\uFFFD';
+    private const int SampleLengthMax = 4;
 
     private readonly List<TypedValue[]> _rows = [];
     private readonly List<string> _warnings = [];
@@ -37,7 +36,7 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
         for (var column = 0; column < row.Length; column++)
         {
             if (row[column].Text == "") Add(Doubt.Empty, column, line);
-            if (row[column].Text.Contains(Replacement)) Add(Doubt.Damaged, column, line);
+            if (row[column].Text.AsSpan().ContainsAny('\uFFFD', '\0')) Add(Doubt.Damaged, column, line);
         }
 
         _rows.Add(row);
@@ -74,7 +73,7 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
         return index;
     }
 
-    // Only these characters are shown, because the value can be a password.
+    // Only a few characters are shown, because the value can be a password.
     private static string FindLongestGuess(string value)
     {
         var longest = ReadOnlySpan<char>.Empty;
@@ -98,8 +97,8 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
                 + "string",
             Doubt.NotUtf8 => $"{file} is not UTF-8: {column} is read as windows-1252 in {rows}, which gives "
                 + $"'{found.Sample}'; save the file as UTF-8 (in Excel: CSV UTF-8)",
-            Doubt.Damaged => $"{file} has a damaged character in {column} in {rows}, and U+FFFD is sent for "
-                + "it; correct the value",
+            Doubt.Damaged => $"{file} has a damaged character or a zero byte in {column} in {rows}; "
+                + "correct the value, or export the file again as UTF-8",
             Doubt.OuterSpace => $"{file} has a space before or after {column} in {rows}, and it is sent; "
                 + "remove it, or put the value in quotes",
             Doubt.ColumnName => $"{file} repeats the names of its columns in {rows}, and they are sent as "

@@ -95,10 +95,11 @@ public sealed class VariableTests
             SourceIn(ReadBody(new(option is null ? [] : [("a", option)], _ => "acme\n"), isSecret: false)));
 
     [Theory]
+    [InlineData("hunter\uFFFD", "is a secret with a damaged character")]
     [InlineData("hunter ", "is a secret with white space")]
     [InlineData("\"hunter\"", "is a secret in quotes")]
     [InlineData("'hunter'\r", "is a secret in quotes")]
-    public void A_secret_that_may_have_too_much_is_noted_without_its_value(string saved, string told)
+    public void A_secret_that_may_be_wrong_is_noted_without_its_value(string saved, string told)
     {
         Assert.NotNull(ReadBody(new([], _ => saved), isSecret: true));
 
