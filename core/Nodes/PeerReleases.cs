@@ -38,11 +38,17 @@ internal sealed partial class PeerReleases
     // The one that stores why a job went to a datacenter.
     private const int StoredNotes = 13;
 
+    // The one that rounds the users of shares.
+    private const int RoundedShares = 14;
+
     // The one that judges by counts and thresholds alone.
     private const int CountedVerdicts = 15;
 
     // The one that ends a job after an internal error, and stores who cancelled and who shared a target.
     private const int Emergencies = 16;
+
+    // Longer than a restart, or an outage that running jobs survive.
+    private static readonly Duration GoneAfter = Duration.FromMinutes(10);
 
     private readonly SortedMap<NodeId, int> _minors = [];
 
@@ -57,6 +63,15 @@ internal sealed partial class PeerReleases
     }
 
     public void Forget(NodeId node) => _minors.Remove(node);
+
+    /// <summary>An old manager that is gone must not keep new jobs on its rules for ever.</summary>
+    /// <param name="heardAt">When a manager was last heard; null for other nodes.</param>
+    public void ForgetSilent(Func<NodeId, Instant?> heardAt, Instant now)
+    {
+        if (OlderThan(ProtocolVersion.Current.Minor) is null) return;
+        foreach (var node in _minors.Keys.Where(node => now - heardAt(node) > GoneAfter).ToList())
+            Forget(node);
+    }
 
     /// <summary>The workers that would misread the workflow.</summary>
     /// <param name="goesOn">Whether it must go on with values that no earlier attempt has sent.</param>
@@ -102,9 +117,10 @@ internal sealed partial class PeerReleases
     }
 
     /// <summary>The job with shares that every gate divides alike.</summary>
-    public JobSpec ForAll(JobSpec spec) => spec.Datacenters.RoundsUsers && OlderThan(14) is not null
-        ? spec with { Datacenters = spec.Datacenters with { RoundsUsers = false } }
-        : spec;
+    public JobSpec ForAll(JobSpec spec) =>
+        spec.Datacenters.RoundsUsers && OlderThan(RoundedShares) is not null
+            ? spec with { Datacenters = spec.Datacenters with { RoundsUsers = false } }
+            : spec;
 
     /// <summary>Whether entries may have notes on routing. An older gate would leave them out of its
     /// snapshot, and so keep another report for good.</summary>

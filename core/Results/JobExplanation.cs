@@ -37,8 +37,8 @@ public sealed record JobExplanation(
 
 /// <param name="Epoch">How often the slot was assigned to a datacenter.</param>
 /// <param name="RetryShare">Retries counted for the slot, including used ones.</param>
-/// <param name="RetriesGranted">Used retries, from the committed result or the datacenter's last
-/// report.</param>
+/// <param name="RetriesGranted">Retries of the committed result, or else those that the gates have
+/// granted.</param>
 /// <param name="IsHeard">Whether these numbers are complete: the slot has ended or not started, or its
 /// datacenter answers.</param>
 /// <param name="Grants">Retries with a known cause, by workflow and attempt.</param>

@@ -43,8 +43,14 @@ public sealed partial class BestEffortManager(
 
     public bool IsExpiring(JobId job) => _expiring.Contains(job);
 
-    /// <summary>The deadline of a job that the machine was told of, as known now.</summary>
-    public Instant EndOf(JobId job, Instant now) => _clocks[job].End(now, silentAfter);
+    /// <summary>The job's deadline, as known now. A new leader may not have been told of the job yet.
+    /// </summary>
+    public Instant GetEnd(JobTimes job, Instant now)
+    {
+        var clock = _clocks.GetValueOrDefault(job.Id)?.Copy() ?? new JobClock(job);
+        clock.Follow(job, now);
+        return clock.End(now, silentAfter);
+    }
 
     /// <summary>Null unless this leader knows of the slot's start.</summary>
     public SlotClock? ClockOf(SlotKey slot) => _clocks.GetValueOrDefault(slot.Job)?.Of(slot.Slot, slot.Epoch);
@@ -54,7 +60,6 @@ public sealed partial class BestEffortManager(
         switch (input)
         {
             case DeadlineInput.Changed changed: OnChanged(changed.Job, now); break;
-            case DeadlineInput.Needed needed: Follow(needed.Job, now); break;
             case DeadlineInput.SlotHeard heard: return OnSlotHeard(heard, now);
             case DeadlineInput.CancelProposed cancel: _cancelling.Add(cancel.Job); break;
             case DeadlineInput.CancelCommitted cancel: _cancelling.Remove(cancel.Job); break;
@@ -80,7 +85,8 @@ public sealed partial class BestEffortManager(
     {
         // The commit of that entry changes the job again.
         if (IsExpiring(job.Id)) return;
-        var clock = Follow(job, now);
+        if (!_clocks.TryGetValue(job.Id, out var clock)) _clocks.Add(job.Id, clock = new JobClock(job));
+        clock.Follow(job, now);
         if (job.IsCancelling) clock.StartCancelTerm(now);
         LookAt(job, clock.End(now, silentAfter), now);
     }
@@ -130,13 +136,6 @@ public sealed partial class BestEffortManager(
             Invariant.Holds(_expiring.Add(job.Id));
             outbox.Emit(new DeadlineEffect.ProposeDeadline(job.Id));
         }
-    }
-
-    private JobClock Follow(JobTimes job, Instant now)
-    {
-        if (!_clocks.TryGetValue(job.Id, out var clock)) _clocks.Add(job.Id, clock = new JobClock(job));
-        clock.Follow(job, now);
-        return clock;
     }
 
     private void LookAt(JobTimes job, Instant deadline, Instant now) =>

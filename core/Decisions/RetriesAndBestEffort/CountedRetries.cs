@@ -24,6 +24,10 @@ public sealed partial class CountedRetries(
     /// <summary>Retries that a slot has taken of the budget.</summary>
     public int ShareOf(int slot) => slot < _shares.Length ? _shares[slot] : 0;
 
+    /// <summary>Retries that were counted for attempts of a slot.</summary>
+    public int CountedIn(int slot) =>
+        Newest.Where(known => known.Slot.Slot == slot).Sum(known => known.Attempt - 1);
+
     /// <summary>Retries of a workflow, over all datacenters.</summary>
     public int OfWorkflow(int workflow) =>
         Newest.Where(known => known.Workflow == workflow).Sum(known => known.Attempt - 1);
@@ -76,9 +80,6 @@ public sealed partial class CountedRetries(
     private int NewestOf(SlotKey slot, int workflow) => Newest
         .Where(known => known.Slot == slot && known.Workflow == workflow)
         .Select(known => known.Attempt).DefaultIfEmpty(1).Max();
-
-    private int CountedIn(int slot) =>
-        Newest.Where(known => known.Slot.Slot == slot).Sum(known => known.Attempt - 1);
 
     private CountedRetries With(int slot, int share, IReadOnlyList<AttemptKey> attempts) => new(
         total,

@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 [Fingerprinted]
 internal sealed partial class JobClock(JobTimes job)
 {
-    private readonly List<SlotClock?> _slots = [];
+    private List<SlotClock?> _slots = [];
     private Instant? _waitsUntil;
     private Instant? _cancelUntil;
     private Instant? _loadUntil;
@@ -26,6 +26,14 @@ internal sealed partial class JobClock(JobTimes job)
 
     public SlotClock? Of(int slot, int epoch) =>
         slot < _slots.Count && _slots[slot] is { } clock && clock.Epoch == epoch ? clock : null;
+
+    /// <summary>A clock that can follow the job, and leaves this one as it is.</summary>
+    public JobClock Copy()
+    {
+        var copy = (JobClock)MemberwiseClone();
+        copy._slots = [.. _slots];
+        return copy;
+    }
 
     /// <summary>Takes the job's new state, and starts the clocks that it lacks.</summary>
     public void Follow(JobTimes job, Instant now)

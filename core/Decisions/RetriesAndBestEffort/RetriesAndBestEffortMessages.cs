@@ -170,9 +170,6 @@ public abstract record DeadlineInput
     /// <summary>An open job is new to this leader, or has changed.</summary>
     public sealed record Changed(JobTimes Job) : DeadlineInput;
 
-    /// <summary>Somebody needs the job's deadline. This starts its clocks, but sets no timer.</summary>
-    public sealed record Needed(JobTimes Job) : DeadlineInput;
-
     /// <summary>The datacenter has spoken of a slot.</summary>
     /// <param name="Activity">Null if it did not say what the slot does.</param>
     public sealed record SlotHeard(SlotKey Slot, SlotActivity? Activity) : DeadlineInput;

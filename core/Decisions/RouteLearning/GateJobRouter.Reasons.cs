@@ -37,15 +37,80 @@ public sealed partial class GateJobRouter
     }
 
     /// <summary>Sorts by the current state. True if this replaces a full incumbent for this job.</summary>
-    private bool GoesAround(int eligible, int primaries)
+    private bool GoesAround(RoutingRequest request, RoutingView view, int eligible, int primaries)
     {
         var ranked = _ranked.AsSpan(0, eligible);
         if (!IsAnyFull(ranked)) return false;
+        var homes = ranked[..primaries].ToArray();
         // All others are already sorted.
         for (var i = eligible - 1; i >= 0; i--)
             if (IsFull(ranked[i])) Sink(ranked[i..]);
+        foreach (var home in homes)
+            if (ranked[primaries..].Contains(home)) RecordFull(home, ranked[primaries - 1], request, view);
         return IsAnyFull(ranked[primaries..]);
     }
+
+    /// <summary>Records who has lost its place in the ranking only by being full, or by its delays.
+    /// </summary>
+    private void RecordOutranked(RoutingRequest request, RoutingView view, int eligible, int primaries)
+    {
+        foreach (var left in _ranked.AsSpan(primaries..eligible))
+        {
+            ref readonly var loser = ref _scores[left.Index];
+            foreach (var chosen in _ranked.AsSpan(0, primaries))
+            {
+                ref readonly var winner = ref _scores[chosen.Index];
+                if (loser.IsFull && loser.Score < winner.Score) RecordFull(left, chosen, request, view);
+                var hasLearned = loser.ObservedConfidence + winner.ObservedConfidence > 0;
+                if (hasLearned && winner.Bucket == loser.Bucket && winner.Score < loser.Score
+                    && RoutingScorer.WinsUnlearned(loser, winner, view.IsBootstrap))
+                    Record(new PassedOver(left.Name, chosen.Name, PassReason.Delaying));
+            }
+        }
+    }
+
+    /// <summary>Records why a preferred datacenter has lost to one that is not.</summary>
+    private void RecordPreferred(RoutingRequest request, RoutingView view, int eligible, int primaries)
+    {
+        if (request.Preferred.Count == 0) return;
+        var other = Array.FindIndex(_ranked, 0, primaries, one => !request.Preferred.Contains(one.Name));
+        if (other < 0) return;
+        foreach (var left in _ranked.AsSpan(primaries..eligible))
+        {
+            if (!request.Preferred.Contains(left.Name)) continue;
+            var passed = new PassedOver(left.Name, _ranked[other].Name, PassReason.Full);
+            if (LacksCores(left, request, view))
+                Record(passed with { SavedWait = GetSavedWait(left, _ranked[other], request, view) });
+            else if (left.Bucket >= DatacenterHealth.Degraded)
+                Record(passed with { Why = PassReason.Degraded });
+        }
+    }
+
+    // A datacenter whose wait is no longer has not lost for its cores.
+    private void RecordFull(in Ranked left, in Ranked chosen, RoutingRequest request, RoutingView view)
+    {
+        var saved = GetSavedWait(left, chosen, request, view);
+        if (LacksCores(left, request, view) && !(saved <= Duration.Zero))
+            Record(new PassedOver(left.Name, chosen.Name, PassReason.Full) { SavedWait = saved });
+    }
+
+    private void Record(PassedOver passed)
+    {
+        // Those of one datacenter follow each other, and its first reason is enough.
+        if (_passed is not [.., var last] || (last.Left, last.Why) != (passed.Left, passed.Why))
+            _passed.Add(passed);
+    }
+
+    private static Duration? GetSavedWait(Ranked left, Ranked chosen, RoutingRequest request, RoutingView view)
+    {
+        return GetWait(left) - (GetWait(chosen) ?? Duration.Zero);
+
+        Duration? GetWait(Ranked one) =>
+            LacksCores(one, request, view) ? view.Datacenters[one.Index].Capacity.EstimatedWait : Duration.Zero;
+    }
+
+    private static bool LacksCores(in Ranked ranked, RoutingRequest request, RoutingView view) =>
+        view.Datacenters[ranked.Index] is { Capacity.IsFresh: true } there && !there.HasCoresFor(request);
 
     /// <summary>Moves the first one to its place among the others, which are sorted by their current
     /// state.</summary>
@@ -84,6 +149,7 @@ public sealed partial class GateJobRouter
             var there = next;
             while (_ranked[there].Name != decisions[i].SpilloverDatacenter) there++;
             var (home, other) = (_ranked[i], _ranked[there]);
+            RecordFull(home, other, request, view);
             _ranked.AsSpan(next, there - next).CopyTo(_ranked.AsSpan(next + 1));
             (_ranked[i], _ranked[next++]) = (other, home);
         }

@@ -29,6 +29,8 @@ public sealed partial class GateJobRouter(
     private SpilloverCandidate[] _others = [];
     [NotInFingerprint("only used within a decision")]
     private Exclusion[] _excluded = [];
+    [NotInFingerprint("only used within a decision")]
+    private readonly List<PassedOver> _passed = [];
 
     /// <summary>Routes a job and remembers the choice for its class.</summary>
     public RoutingDecision RouteJob(RoutingRequest request, RoutingView view, Instant now) =>
@@ -75,7 +77,9 @@ public sealed partial class GateJobRouter(
         var reason = ReasonOf(incumbents, eligible, primaries, view, now);
         if (isKept) Keep(incumbents, primaries, view, now);
         // From here on, changes are only for this job.
-        var isDetour = GoesAround(eligible, primaries);
+        _passed.Clear();
+        var isDetour = GoesAround(request, view, eligible, primaries);
+        RecordOutranked(request, view, eligible, primaries);
         if (isDetour && reason is RoutingReason.HoldDownRetained or RoutingReason.BelowThresholdRetained)
             reason = RoutingReason.FullDetour;
         if (TakePreferred(request, view, eligible, primaries)) reason = RoutingReason.Preferred;
@@ -83,6 +87,7 @@ public sealed partial class GateJobRouter(
         var spillovers = Spill(request, view, eligible, primaries);
         var detours = AvoidSlow(request, view, eligible, primaries);
         if (detours.Count > 0) reason = RoutingReasons.Of(detours[^1].Why);
+        RecordPreferred(request, view, eligible, primaries);
         var ranking = new DatacenterRoutingScore[eligible];
         for (var i = 0; i < eligible; i++) ranking[i] = _scores[_ranked[i].Index];
         CheckRanking(request, view, eligible, primaries);
@@ -99,6 +104,7 @@ public sealed partial class GateJobRouter(
             toBeat)
         {
             Detours = detours,
+            Passed = [.. _passed],
         };
     }
 

@@ -25,12 +25,34 @@ public sealed record RoutingDecision(
     /// <summary>Datacenters that the job avoids because of their latencies.</summary>
     public IReadOnlyList<LatencyDetour> Detours { get; init; } = [];
 
+    /// <summary>Datacenters that would have been primaries, but for their cores, delays or health.</summary>
+    public IReadOnlyList<PassedOver> Passed { get; init; } = [];
+
     /// <summary>The names of the ranking.</summary>
     public IReadOnlyList<string> Order => [.. Ranking.Select(score => score.Datacenter)];
 
     public IEnumerable<string> Primaries => Ranking.Take(PrimaryCount).Select(score => score.Datacenter);
 
     public IEnumerable<string> Fallback => Ranking.Skip(PrimaryCount).Select(score => score.Datacenter);
+}
+
+/// <summary>The router has put one datacenter in the place of another.</summary>
+public readonly record struct PassedOver(string Left, string For, PassReason Why)
+{
+    /// <summary>How much sooner the other one has cores; null if the wait has no known end.</summary>
+    public Duration? SavedWait { get; init; }
+}
+
+public enum PassReason : byte
+{
+    /// <summary>It lacks free cores (AD-43).</summary>
+    Full,
+
+    /// <summary>It has delayed earlier jobs (AD-45).</summary>
+    Delaying,
+
+    /// <summary>The job prefers it, but it is degraded.</summary>
+    Degraded,
 }
 
 /// <summary>A job uses another datacenter that has free cores.</summary>

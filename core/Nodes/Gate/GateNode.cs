@@ -235,6 +235,7 @@ public sealed partial class GateNode : IReplicaNode
         _replicas.Clock.Observe(tick.Wall, turn.Now);
         _membership.Tick(turn);
         _slots.Broken.ForgetOld(turn.Now);
+        _releases.ForgetSilent(_board.HeardAt, turn.Now);
         _reach.Tick(turn);
         _replicas.Tick(turn);
         _files.Tick(turn);

@@ -16,6 +16,9 @@ public sealed record DatacenterView(
     /// <inheritdoc cref="Message.ManagerHeartbeat.DiskTrouble"/>
     public string? DiskTrouble { get; init; }
 
+    /// <summary>Whether its primary has looked for workers, and has none.</summary>
+    public bool HasNoWorkers => IsFresh && !IsGathering && Workers == 0;
+
     /// <summary>How many workers have so many cores, as far as is known.</summary>
     public int WorkersWith(int cores) =>
         Sizes?.CountWith(cores) ?? (cores <= LargestWorkerCores ? Workers : 0);

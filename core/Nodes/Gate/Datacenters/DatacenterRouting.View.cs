@@ -134,7 +134,7 @@ public sealed partial class DatacenterRouting
 
     /// <summary>Whether a datacenter is silent, has no workers, or was removed from the cluster.</summary>
     public bool IsGone(string name, Instant now) => _board.View(name, now) is { IsFresh: true } view
-        ? view is { Workers: 0, IsGathering: false }
+        ? view.HasNoWorkers
         : _topology.Datacenter(name) is not { } datacenter || !IsAwaited(datacenter, now);
 
     /// <summary>A gate that has not listened for long enough takes nobody for dead.</summary>

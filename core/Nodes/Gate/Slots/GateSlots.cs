@@ -52,11 +52,11 @@ internal sealed partial class GateSlots
         var placer = new SlotPlacer(config, jobs, replicas, Works, _withdrawals, Eligibility, releases);
         var reservations = new SlotReservations(jobs, Works, _withdrawals, _moves, _sender, routing);
         var starts = new SlotStarts(config, Works, routing);
-        _driver = new SlotDriver(jobs, Works, _led, placer, reservations, starts, _sender, _losses);
+        _driver = new SlotDriver(jobs, Works, placer, reservations, starts, _sender, _losses);
 
         var lookup = new SlotLookup(topology, jobs, replicas, Works, _led);
         var thresholds = new ThresholdWatch(replicas, Works, Deadlines);
-        Answers = new SlotAnswers(lookup, _driver, _sender, routing);
+        Answers = new SlotAnswers(lookup, _led, _driver, _sender, routing);
         Progress = new SlotProgress(lookup, Works, Deadlines, _retries, _losses, thresholds);
         Questions = new SlotQuestions(replicas, lookup, Deadlines, _retries, _losses, starts, _driver);
         Results =
@@ -142,6 +142,8 @@ internal sealed partial class GateSlots
         if (applied.Slot is not { } changed || job.IsEnded || job.AwaitsAfter)
         {
             foreach (var slot in job.Slots) Drive(new SlotId(job.Id, slot.Slot), turn);
+            // Only now, because the slots that come later still need their lives.
+            _led.DropIfDone(job.Id, turn.Now);
             return;
         }
 
@@ -195,6 +197,7 @@ internal sealed partial class GateSlots
     {
         if (_jobs.TryGet(slot.Job, out var job)) _led.Adopt(job, turn.Now);
         Drive(slot, turn);
+        _led.DropIfDone(slot.Job, turn.Now);
     }
 
     private void Drive(SlotId slot, Turn turn)
@@ -208,6 +211,5 @@ internal sealed partial class GateSlots
         Works.Timers.Remove(slot);
         _moves.Forget(job.Id, turn.Now);
         Broken.Stop(job, job.Slots[slot.Slot], turn);
-        if (job.IsEnded) _led.DropIfDone(job.Id, turn.Now);
     }
 }

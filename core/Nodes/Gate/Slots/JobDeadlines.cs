@@ -36,10 +36,14 @@ internal sealed partial class JobDeadlines(
     public void Step(DeadlineInput input, Instant now) => _machine.Step(input, now, _effects);
 
     /// <summary>The job's state has changed.</summary>
-    public void Update(LedgerJob job, Instant now) =>
-        Step(job.IsEnded
-            ? new DeadlineInput.Ended(job.Id)
-            : new DeadlineInput.Changed(GetTimes(job, now)), now);
+    public void Update(LedgerJob job, Instant now)
+    {
+        // The machine forgets a job only when its work is dropped.
+        if (!job.IsEnded) works.GetOrAdd(job);
+        Step(
+            job.IsEnded ? new DeadlineInput.Ended(job.Id) : new DeadlineInput.Changed(GetTimes(job, now)),
+            now);
+    }
 
     /// <summary>Proposes a cancellation, which takes the place of the deadline. True if one is on its way.
     /// </summary>
@@ -50,12 +54,8 @@ internal sealed partial class JobDeadlines(
         return true;
     }
 
-    /// <summary>When the job's deadline is, as known now.</summary>
-    public Instant GetEnd(LedgerJob job, Instant now)
-    {
-        Step(new DeadlineInput.Needed(GetTimes(job, now)), now);
-        return _machine.EndOf(job.Id, now);
-    }
+    /// <summary>When the job's deadline is, as known now. Changes nothing.</summary>
+    public Instant GetEnd(LedgerJob job, Instant now) => _machine.GetEnd(GetTimes(job, now), now);
 
     /// <summary>When the job ends at the latest, as far as this gate can tell.</summary>
     public WallTime GetWallEnd(LedgerJob job, Instant now) =>
@@ -108,7 +108,7 @@ internal sealed partial class JobDeadlines(
             : job.Once?.Child is not null || (job.IsHeld && !job.IsCancelling) ? JobActivity.Paused
             : JobActivity.Load;
         var maxWait = job.Terms.MaxWait ?? config.Capacity.JobMaxWait;
-        var term = works.GetOrAdd(job).GetTerm(job, config);
+        var term = (works.Find(job.Id) ?? new JobWork(job)).GetTerm(job, config);
         return new JobTimes(
             job.Id, activity, maxWait, since, replicas.Clock.Since(since, now), term,
             job.Terms.Deadline is null ? null : new(job.Terms.MinDcs, spec.Datacenters.Count), slots)
@@ -123,7 +123,7 @@ internal sealed partial class JobDeadlines(
     }
 
     private Duration? GetLoadLeft(LedgerJob job, Instant now) =>
-        job.Slots.Max(slot => loadEnds.GetTimeLeft(job, slot, works.GetSlot(job, slot.Slot).Life, now));
+        job.Slots.Max(slot => loadEnds.GetTimeLeft(job, slot, works.Find(job.Id)?.Slots[slot.Slot], now));
 
     /// <summary>A job with steps to run goes on to them, once no silent datacenter can send load.</summary>
     private void ProposeDeadline(LedgerJob job, Turn turn)

@@ -75,7 +75,7 @@ internal sealed partial class JobRetries(
 
     private RunningPart DescribePart(LedSlot slot, PartLack lack, Instant now)
     {
-        var isEmpty = board.View(slot.Datacenter, now) is { IsFresh: true, IsGathering: false, Workers: 0 };
+        var isEmpty = board.View(slot.Datacenter, now).HasNoWorkers;
         lack = RetryOrMove.CorrectLack(lack, hasWorkers: !isEmpty);
         if (lack == PartLack.None || slot.Term is null) return default;
         return new RunningPart(lack, eligibility.HasRoomElsewhere(slot, now), slot.FindObstacle());

@@ -42,7 +42,7 @@ internal sealed class LedJobs(
     public void DropIfDone(JobId id, Instant now)
     {
         var work = works.Find(id);
-        if (work is null) return;
+        if (work is null || (jobs.TryGet(id, out var job) && !job.IsEnded)) return;
         List<SlotId> slots = [.. work.Slots.Select((_, slot) => new SlotId(id, slot))];
         if (!jobs.TryGet(id, out _)) slots.ForEach(works.Timers.Remove);
         if (work.Proposed + retries.ProposedFor(id) > 0 || deadlines.IsExpiring(id)) return;

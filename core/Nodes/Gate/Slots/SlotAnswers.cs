@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Handles a manager's answers to a command that leave the slot waiting.</summary>
 internal sealed class SlotAnswers(
-    SlotLookup lookup, SlotDriver driver, SlotSender sender, DatacenterRouting routing)
+    SlotLookup lookup, LedJobs led, SlotDriver driver, SlotSender sender, DatacenterRouting routing)
 {
     public NodeVerdict OnSlotReserved(NodeId from, Message.SlotReserved reserved, Turn turn)
     {
@@ -38,6 +38,7 @@ internal sealed class SlotAnswers(
         if (!sender.TryRedirect(slot, told, turn.Now)) return NodeVerdict.Misdirected;
 
         driver.Drive(slot.Id, turn);
+        led.DropIfDone(slot.Job.Id, turn.Now);
         return NodeVerdict.Accepted;
     }
 }

@@ -6,18 +6,14 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Asks a <see cref="SlotLife"/> for its next action, and has the right part carry it out.</summary>
 internal sealed class SlotDriver(
-    JobLedger jobs, JobWorks works, LedJobs led, SlotPlacer placer, SlotReservations reservations,
-    SlotStarts starts, SlotSender sender, SlotLosses losses)
+    JobLedger jobs, JobWorks works, SlotPlacer placer, SlotReservations reservations, SlotStarts starts,
+    SlotSender sender, SlotLosses losses)
 {
     /// <summary>Takes the next action for a slot, and sets when to look at it again.</summary>
     public void Drive(SlotId id, Turn turn)
     {
         works.Timers.Remove(id);
-        if (!jobs.TryGet(id.Job, out var job))
-        {
-            led.DropIfDone(id.Job, turn.Now);
-            return;
-        }
+        if (!jobs.TryGet(id.Job, out var job)) return;
 
         var slot = works.GetSlot(job, id.Slot);
         reservations.EndWaitIfOver(job, turn.Now);
@@ -36,8 +32,6 @@ internal sealed class SlotDriver(
             case SlotAction.Cancel: sender.Cancel(slot, turn); break;
             default: throw new UnreachableException($"unhandled {action}");
         }
-
-        if (job.IsEnded) led.DropIfDone(job.Id, turn.Now);
     }
 
     /// <summary>The datacenter has said whether the reserved slot has its cores.</summary>

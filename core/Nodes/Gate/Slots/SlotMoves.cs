@@ -26,8 +26,7 @@ internal sealed partial class SlotMoves(
 
     public void OnCoresReported(string datacenter, Turn turn)
     {
-        if (board.View(datacenter, turn.Now) is { IsGathering: false, Workers: 0 })
-            Step(new SpillInput.Emptied(datacenter), turn);
+        if (board.View(datacenter, turn.Now).HasNoWorkers) Step(new SpillInput.Emptied(datacenter), turn);
         Step(new SpillInput.Reported(), turn);
     }
 
@@ -49,7 +48,7 @@ internal sealed partial class SlotMoves(
         var eligible = eligibility.ListForFallback(slot, forgetsRefusals, turn.Now);
         var there = eligible.ForMoves.FirstOrDefault(one => !one.HasRefused);
         return there is not null
-            && TryMove(slot, there.Name, RoutingNotes.OfFallback(slot.Datacenter, there.Name), turn);
+            && TryMove(slot, there.Name, RoutingNotes.DescribeFallback(slot.Datacenter, there.Name), turn);
     }
 
     public void CheckInvariants()
@@ -86,7 +85,7 @@ internal sealed partial class SlotMoves(
     {
         var coresAt = (slot.Life.Phase as LifePhase.Queued)?.CoresAt;
         var saved = coresAt == Instant.Never ? null : coresAt - turn.Now;
-        if (!TryMove(slot, to, RoutingNotes.OfSpill(slot.Datacenter, to, saved), turn)) return;
+        if (!TryMove(slot, to, RoutingNotes.DescribeSpill(slot.Datacenter, to, saved), turn)) return;
 
         var room = board.Rooms(turn.Now).First(room => room.Name == to);
         var demand = works.GetOrAdd(slot.Job).GetDemand(slot.Job);

@@ -18,7 +18,7 @@ internal sealed class JobExplanations(
 {
     public JobExplanation Explain(LedgerJob job, Instant now)
     {
-        var work = works.Find(job.Id);
+        var work = job.IsEnded ? null : works.Find(job.Id);
         return new JobExplanation(
             statuses.GetStatus(job, now),
             job.Terms,
@@ -34,7 +34,7 @@ internal sealed class JobExplanations(
     private static IReadOnlyList<string> LinesOf(RoutingDecision decision, LedgerJob job) =>
     [
         .. RoutingExplanation.Lines(decision, job.Slots.Select(slot => slot.Datacenter)),
-        .. new RoutingNotes(decision, [.. decision.Primaries]).OfLearning(withUnused: true)
+        .. new RoutingNotes(decision, [.. decision.Primaries]).DescribeLearning(withUnused: true)
             .Where(note => !job.Notes.Contains(note)).Select(note => note.ToLine()),
     ];
 

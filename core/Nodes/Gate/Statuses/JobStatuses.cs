@@ -49,7 +49,7 @@ internal sealed class JobStatuses(
             Before = GetStatus(job, job.Once?.Before, now),
             After = after,
             Decisions = ListDecisions(job, work),
-            Slo = routing.SloLines(job.Spec, ListDatacenters(job), now),
+            Slo = job.IsEnded ? [] : routing.SloLines(job.Spec, ListDatacenters(job), now),
         };
     }
 
@@ -57,9 +57,14 @@ internal sealed class JobStatuses(
     public static int RetriesOf(LedgerJob job, LedgerSlot slot, SlotLife? life)
     {
         var share = job.Retries.ShareOf(slot.Slot);
-        // A slot that was closed after its job's end keeps only the part of its share that it used.
-        var granted = slot.Outcome?.RetriesGranted
-            ?? (slot.Stage == SlotStage.Closed ? share : life?.Workflows.Sum(one => one.RetriesGranted) ?? 0);
+        var told = slot.Outcome?.RetriesGranted ?? life?.Workflows.Sum(one => one.RetriesGranted) ?? 0;
+        var granted = slot.Stage switch
+        {
+            SlotStage.Reported => told,
+            // A slot that was closed after its job's end keeps only the part of its share that it used.
+            SlotStage.Closed => share,
+            _ => Math.Max(told, job.Retries.CountedIn(slot.Slot)),
+        };
         // The move of its part took one.
         if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
         return Math.Min(granted, share);
@@ -160,7 +165,7 @@ internal sealed class JobStatuses(
             && first.Datacenter != slot.Datacenter);
         var notes = refused is null
             ? job.Notes
-            : [.. job.Notes, RoutingNotes.OfFallback(refused.Refusals[0].Datacenter, refused.Datacenter)];
+            : [.. job.Notes, RoutingNotes.DescribeFallback(refused.Refusals[0].Datacenter, refused.Datacenter)];
         return used == 0 ? notes : [.. notes, new(DecisionNote.Retries, text)];
     }
 
@@ -260,7 +265,7 @@ internal sealed class JobStatuses(
             SlotPhase.Starting => $"waiting for {slot.Datacenter} to start{Silence(slot, now)}",
             SlotPhase.Queued when workflows.Any(workflow => workflow.Wait?.For == WaitReason.Contact) =>
                 $"{slot.Datacenter} waits for a gate to confirm that the job continues",
-            SlotPhase.Queued when board.View(slot.Datacenter, now) is { IsFresh: true, Workers: 0 } =>
+            SlotPhase.Queued when board.View(slot.Datacenter, now).HasNoWorkers =>
                 $"{slot.Datacenter} has no workers",
             SlotPhase.Queued when life?.Phase is LifePhase.Holding =>
                 $"has its cores; waits to start together with {string.Join(" and ", ListUnready(job, slot))}",

@@ -209,10 +209,7 @@ internal sealed class CompletionWorld : LedgerWorld
         Offer("the pause lasts", 5, () => IsPaused, dice => Pass(Second * dice.Between(30, 400)));
         Offer("the pause ends", 15, () => IsPaused, _ => Resume());
         Offer("a client asks for the deadline", 8, () => Log.IsEmpty && !Job.IsEnded, _ =>
-        {
-            Step(_machine, new DeadlineInput.Needed(GetTimes()));
-            _truth.CompareDeadline(_machine.EndOf(Id, Now), Now);
-        });
+            _truth.CompareDeadline(_machine.GetEnd(GetTimes(), Now), Now));
         foreach (var slot in Enumerable.Range(0, _settings.Datacenters))
         {
             Offer(

@@ -42,7 +42,7 @@ public sealed class BestEffortManagerTests
         _machine.Step(new DeadlineInput.SlotHeard(slot, new(waits, works)), Instant.Zero, new());
         _machine.Step(new DeadlineInput.SlotHeard(slot, new(WaitsForCores: false, Works: true)), now, new());
 
-        Assert.Equal(now + (Second * left), _machine.EndOf(Job, now));
+        Assert.Equal(now + (Second * left), _machine.GetEnd(job, now));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class BestEffortManagerTests
             new DeadlineInput.SlotHeard(slot, new(WaitsForCores: false, Works: false)), default, new());
         _machine.Step(new DeadlineInput.SlotHeard(slot, new(WaitsForCores: true, Works: false)), now, new());
 
-        Assert.Equal(now + (Second * 10), _machine.EndOf(Job, now));
+        Assert.Equal(now + (Second * 10), _machine.GetEnd(job, now));
     }
 
     [Theory]
@@ -86,7 +86,7 @@ public sealed class BestEffortManagerTests
 
         _machine.Step(new DeadlineInput.Changed(job), Instant.Zero, new());
 
-        Assert.Equal(Instant.Zero + (Second * waits), _machine.EndOf(Job, Instant.Zero));
+        Assert.Equal(Instant.Zero + (Second * waits), _machine.GetEnd(job, Instant.Zero));
     }
 
     [Fact]
@@ -96,7 +96,19 @@ public sealed class BestEffortManagerTests
 
         _machine.Step(new DeadlineInput.Changed(Waiting with { Waited = Second * 500 }), Instant.Zero, new());
 
-        Assert.Equal(Instant.Zero + Waiting.MaxWait, _machine.EndOf(Job, Instant.Zero));
+        Assert.Equal(Instant.Zero + Waiting.MaxWait, _machine.GetEnd(Waiting, Instant.Zero));
+    }
+
+    [Fact]
+    public void A_question_for_the_deadline_starts_no_clock()
+    {
+        var started = Waiting with { Slots = [new(1, Age: Second, Ran: null)] };
+        _machine.GetEnd(started, Instant.Zero);
+        _machine.Step(new DeadlineInput.Changed(Waiting), Instant.Zero, new());
+
+        _machine.GetEnd(started, Instant.Zero);
+
+        Assert.Null(_machine.ClockOf(new SlotKey(Job, 0, 1)));
     }
 
     [Fact]
@@ -109,7 +121,7 @@ public sealed class BestEffortManagerTests
 
         _machine.Step(new DeadlineInput.Changed(job), resumed, new());
 
-        Assert.Equal(resumed + job.Term, _machine.EndOf(Job, resumed));
+        Assert.Equal(resumed + job.Term, _machine.GetEnd(job, resumed));
     }
 
     [Fact]

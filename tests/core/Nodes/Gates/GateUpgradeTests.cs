@@ -118,6 +118,22 @@ public sealed class GateUpgradeTests
         Assert.Equal((byProof, byCounts), (job.NeedsProof, job.JudgesByCounts));
     }
 
+    [Theory]
+    [InlineData(9, false)]
+    [InlineData(11, true)]
+    public void An_old_manager_that_is_gone_stops_counting_after_ten_minutes(int minutes, bool isNew)
+    {
+        Hear(minor: 12, version: 1);
+        _bench.Pass(Duration.FromMinutes(minutes));
+        _bench.Receive(GateBench.West, new Message.ManagerHeartbeat(
+            "west", new BootId(1), Version: 99, true, 1, 1, 4, 4, 4, 0)
+        {
+            Minor = ProtocolVersion.Current.Minor,
+        });
+
+        Assert.Equal(isNew, _bench.Status(_bench.Submit(Specs.Job())).JudgesByCounts);
+    }
+
     private ClientResponse Submit(JobSpec spec)
     {
         _bench.Forget();

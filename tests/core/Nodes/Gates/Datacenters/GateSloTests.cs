@@ -75,6 +75,17 @@ public sealed class GateSloTests
     }
 
     [Fact]
+    public void An_ended_job_shows_no_latencies_of_later_jobs()
+    {
+        Beat(GateBench.West, p95Ms: 20, free: 0);
+        Beat(GateBench.East, p95Ms: 900);
+        var slot = _bench.Run(JudgedJob());
+        _bench.Receive(GateBench.East, new Message.SlotFinished(slot, Specs.Outcome()));
+
+        Assert.Empty(_bench.Status(slot.Job).Slo);
+    }
+
+    [Fact]
     public void A_gate_tells_what_it_has_found_when_it_stops_and_now_and_then()
     {
         _bench = new GateBench(GateBench.OneManagerEach with { Gates = GateBench.TwoGates.Gates });

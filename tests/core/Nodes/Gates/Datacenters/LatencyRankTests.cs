@@ -49,11 +49,11 @@ public sealed partial class LatencyRankTests
         Assert.True(_lost > Workers);
 
         TellGate(_manager.SentTo<Message.ManagerHeartbeat>(Gate)[^1]);
+        var told = Told().Match(Assert.Single(_gate.Status(job).Slo));
         TellGate(Assert.Single(_manager.SentTo<Message.SlotFinished>(Gate).DistinctBy(told => told.Slot)));
 
         var exact = microseconds.Select(value => value * 1e3).Order().ToArray();
         var status = _gate.Status(job);
-        var told = Told().Match(Assert.Single(status.Slo));
         Assert.Equal($"{microseconds.Length}", told.Groups[2].Value);
         IsNear(exact, double.Parse(told.Groups[1].Value, CultureInfo.InvariantCulture) * 1e6);
         var totals = JobReport.Of(status).Totals.Stats.Latency;

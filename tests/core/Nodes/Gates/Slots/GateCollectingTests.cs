@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
@@ -11,7 +12,7 @@ public sealed class GateCollectingTests
 {
     private static readonly Duration Second = Duration.FromSeconds(1);
 
-    private readonly GateBench _bench = new();
+    private readonly GateBench _bench = new(config: GateConfig.Default);
     private readonly SlotKey _slow;
     private long _revision;
 
@@ -53,6 +54,18 @@ public sealed class GateCollectingTests
         Assert.Equal(70, report.Datacenters.Single(row => row.Datacenter == "west").Errors);
         Assert.Equal(report.Totals.Errors, _bench.Job(_slow.Job).ToSummary().Ending?.Errors);
         Assert.Contains("west did not report: the result has only its first 70 requests", report.Notes);
+    }
+
+    [Fact]
+    public void A_retry_of_a_datacenter_that_it_left_out_stays_counted()
+    {
+        _bench.Receive(GateBench.West, new Message.RetryAsked(new AttemptKey(_slow, 0, 2)));
+        _bench.Pass(Second * 20);
+
+        var status = _bench.Status(_slow.Job);
+
+        Assert.True(status.IsTerminal);
+        Assert.StartsWith("retries: 1 of", Assert.Single(status.Decisions).Text, StringComparison.Ordinal);
     }
 
     private void Report(bool hasEndedLoad)

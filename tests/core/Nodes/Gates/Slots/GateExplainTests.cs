@@ -104,24 +104,24 @@ public sealed class GateExplainTests
     }
 
     [Fact]
-    public void Grants_are_those_of_committed_results_and_what_may_have_been_granted_unheard_is_told_apart()
+    public void Grants_are_what_the_ledger_has_counted_whatever_datacenters_tell()
     {
         var job = _bench.Submit(Specs.Job(count: 2) with { RetryBudget = 4, RetryBudgetPerWorkflow = 2 });
         var east = Start(job, 0, East);
         var west = Start(job, 1, West);
         Retry(East, east, 2);
         Retry(West, west, 2);
-        Assert.Equal((0, 2), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
+        Assert.Equal((2, 0), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
 
         _bench.Receive(East, Progressed(east, 1, null, "exit code 3"));
         _bench.Receive(West, Progressed(west, 1, null));
-        Assert.Equal((1, 0), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
+        Assert.Equal((2, 0), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
 
         _bench.Pass(SlotContact.SilentAfter);
-        Assert.Equal((1, 1), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
+        Assert.Equal((2, 0), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
 
         _bench.Receive(East, new Message.SlotFinished(east, Specs.Outcome() with { RetriesGranted = 1 }));
-        Assert.Equal((1, 1), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
+        Assert.Equal((2, 0), (Explain(job).RetriesGranted, Explain(job).RetriesUnheard));
     }
 
     [Fact]
