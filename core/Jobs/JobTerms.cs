@@ -14,6 +14,7 @@ namespace Hyperscale.Det.Jobs;
 /// without one.</param>
 /// <param name="LateResults">What happens to results after the job's end.</param>
 [Encoded]
+[Fingerprinted]
 public sealed partial record JobTerms(
     [Field(1, Max = JobLimits.RetryBudgetMax)] int RetryBudget,
     [Field(2, Max = JobLimits.RetryBudgetPerWorkflowMax)] int RetryBudgetPerWorkflow,
@@ -34,15 +35,23 @@ public sealed partial record JobTerms(
     [Field(8, Max = JobLimits.MillionthsMax)]
     public int? MaxMissingLoad { get; init; }
 
-    /// <summary>Whether only proven load counts. False if a release before data format 14 stored the job, or
-    /// ran in the cluster then: its conclusion follows the causes that this release knew.</summary>
-    [Field(9)]
-    public bool NeedsProof { get; init; }
+    /// <summary>How its missing load is judged.</summary>
+    public VerdictRules Rules
+    {
+        get => JudgesByCounts ? VerdictRules.Counts : NeedsProof ? VerdictRules.Proof : VerdictRules.Causes;
+        init
+        {
+            NeedsProof = value >= VerdictRules.Proof;
+            JudgesByCounts = value >= VerdictRules.Counts;
+        }
+    }
 
-    /// <summary>Whether its conclusion rests on all known counts and on its thresholds. False if a release
-    /// before data format 16 stored the job, or ran in the cluster then.</summary>
+    // Older releases read the rules as these flags.
+    [Field(9)]
+    private bool NeedsProof { get; init; }
+
     [Field(10)]
-    public bool JudgesByCounts { get; init; }
+    private bool JudgesByCounts { get; init; }
 
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {

@@ -95,8 +95,7 @@ public sealed record GateConfig(
     {
         MaxWait = spec.MaxWait ?? Capacity.JobMaxWait,
         MaxMissingLoad = spec.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
-        NeedsProof = true,
-        JudgesByCounts = true,
+        Rules = VerdictRules.Counts,
         StopWithoutGate = spec.StopWithoutGate > Capacity.JobStopWithoutGate
             ? Capacity.JobStopWithoutGate
             : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,

@@ -142,8 +142,9 @@ internal sealed partial class PeerReleases
     public JobTerms ForAll(JobTerms terms) => terms with
     {
         MaxMissingLoad = OlderThan(WholeLoads) is null ? terms.MaxMissingLoad : null,
-        NeedsProof = terms.NeedsProof && OlderThan(ProvenLoads) is null,
-        JudgesByCounts = terms.JudgesByCounts && OlderThan(CountedVerdicts) is null,
+        Rules = OlderThan(ProvenLoads) is not null ? VerdictRules.Causes
+            : OlderThan(CountedVerdicts) is not null ? VerdictRules.Proof
+            : terms.Rules,
     };
 
     /// <summary>The message as all nodes understand it. Older ones do not know that a load tool judged its

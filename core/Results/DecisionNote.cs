@@ -25,5 +25,9 @@ public sealed partial record DecisionNote(
     /// <summary>A status adds one on a refusal, and one on retries.</summary>
     public const int ToldMax = StoredMax + 2;
 
+    /// <summary>A job leaves a datacenter that is silent, has no workers or has refused it.</summary>
+    public static DecisionNote DescribeFallback(string from, string to) =>
+        new(Learning, $"fallback: {from} could not run the job, so it goes to {to}");
+
     public string ToLine() => $"{Text} (AD-{Ad})";
 }

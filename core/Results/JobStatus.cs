@@ -50,11 +50,8 @@ public sealed record JobStatus(
     /// <inheritdoc cref="JobTerms.MaxMissingLoad"/>
     public int? MaxMissingLoad { get; init; }
 
-    /// <inheritdoc cref="JobTerms.NeedsProof"/>
-    public bool NeedsProof { get; init; }
-
-    /// <inheritdoc cref="JobTerms.JudgesByCounts"/>
-    public bool JudgesByCounts { get; init; }
+    /// <inheritdoc cref="JobTerms.Rules"/>
+    public VerdictRules Rules { get; init; }
 
     /// <summary>Its <c>before</c> steps; null if it has none.</summary>
     public BeforeAfterStatus? Before { get; init; }
@@ -81,7 +78,7 @@ public sealed record JobStatus(
 
     /// <summary>Whether the result of the job has only the slot's last progress.</summary>
     public bool IsPartlyKept(SlotStatus slot) =>
-        JudgesByCounts && IsUnreported(slot) && slot.Workflows.Count > 0;
+        Rules >= VerdictRules.Counts && IsUnreported(slot) && slot.Workflows.Count > 0;
 
     private static bool HasStarted(SlotStatus slot) =>
         slot is { Outcome: not null } or { IsUnheard: true }

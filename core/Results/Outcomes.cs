@@ -76,15 +76,12 @@ public sealed partial record AttemptOutcome(
     [Field(12)]
     public bool IsExhausted { get; init; }
 
-    /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
-    /// submission wants that. Not if a load tool has made its load, or if nobody knows which of its
-    /// unique rows are left.</summary>
-    public bool MayBeRetried(WorkflowSpec workflow) =>
-        IsRetriedIn(workflow) && (IsUntouched || Next is not null || workflow.UniqueRows is null);
+    /// <inheritdoc cref="EndedAttempt.MayRepeat"/>
+    public bool MayBeRetried(WorkflowSpec workflow) => ToEndedAttempt(workflow).MayRepeat;
 
-    /// <inheritdoc cref="EndedAttempt"/>
+    /// <inheritdoc cref="EndedAttempt.ChooseNext"/>
     public NextAttempt NextIn(WorkflowSpec workflow, bool isCancelled) =>
-        new EndedAttempt(MayBeRetried(workflow), IsHandedOver, isCancelled).Next;
+        ToEndedAttempt(workflow).ChooseNext(isCancelled);
 
     internal WorkflowEnd End => State switch
     {
@@ -101,7 +98,7 @@ public sealed partial record AttemptOutcome(
     /// <summary>The outcome of an attempt that no other follows, with the reason for that if it is a special
     /// one.</summary>
     internal AttemptOutcome AsLast(WorkflowSpec workflow) =>
-        IsRetriedIn(workflow) && !MayBeRetried(workflow)
+        ToEndedAttempt(workflow) is { IsWorthRepeating: true, HasLostRows: true }
             ? this with
             {
                 Reason = JobLimits.Clip(
@@ -112,11 +109,15 @@ public sealed partial record AttemptOutcome(
     private AttemptOutcome AfterRead(ref FieldReader _) =>
         CauseTexts.SaysExhausted(this) ? this with { IsExhausted = true } : this;
 
-    // Steps that run once may change the target, so only a loss is a reason to repeat them.
-    private bool IsRetriedIn(WorkflowSpec workflow) =>
-        (!IsJudged && State is AttemptState.Failed or AttemptState.Lost
-            && (!workflow.IsOnce || IsUntouched || State == AttemptState.Lost))
-        || (State == AttemptState.KilledByGuard && workflow.Budget is { RetryKilled: true });
+    private EndedAttempt ToEndedAttempt(WorkflowSpec workflow) => new(End)
+    {
+        WasKilled = State == AttemptState.KilledByGuard,
+        RetriesKilled = workflow.Budget is { RetryKilled: true },
+        IsJudged = IsJudged,
+        HasRunSteps = workflow.IsOnce && !IsUntouched,
+        HasLostRows = workflow.UniqueRows is not null && !IsUntouched && Next is null,
+        IsHandedOver = IsHandedOver,
+    };
 }
 
 /// <summary>The final outcome of a workflow in a slot.</summary>

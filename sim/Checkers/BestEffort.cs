@@ -144,7 +144,8 @@ public sealed class BestEffort()
     // Only the leader has the numbers of a running slot, and those of its last moment come too late.
     private void CheckNumbersAreKept(LedgerJob job)
     {
-        if (job is not { State: JobState.Completed, Terms.JudgesByCounts: true, Once: null }) return;
+        if (job is not { State: JobState.Completed, Terms.Rules: >= VerdictRules.Counts, Once: null })
+            return;
         foreach (var slot in job.Slots.Where(slot => slot.Outcome is null))
         {
             if (!_heardAt.TryGetValue(slot.KeyIn(job.Id), out var at)) continue;

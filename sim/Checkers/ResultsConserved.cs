@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
@@ -32,7 +33,8 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         };
         if (job is not { IsTerminal: true } || !_judged.Add(job.Id)) return;
         // An older client reports as its release did: without the datacenters that best effort left out.
-        var countsLeftOut = job.State == JobState.Completed && (job.JudgesByCounts || !host.IsOtherBuild);
+        var countsLeftOut =
+            job.State == JobState.Completed && (job.Rules >= VerdictRules.Counts || !host.IsOtherBuild);
         var truth = default(Sum);
         foreach (var slot in job.Slots)
         {

@@ -2,7 +2,7 @@ using Hyperscale.Det.Benchmarks;
 
 IBenchmark[] benchmarks =
 [
-    new CodecBenchmark(), new WalBenchmark(), new SubmissionsBenchmark(), new FailoverBenchmark(),
+    new WalBenchmark(), new SubmissionsBenchmark(), new FailoverBenchmark(),
     new GeneratorBenchmark(), new SnapshotBenchmark(), new OverloadBenchmark(), new GrowthBenchmark(),
     new IdleBenchmark(), new ArchiveBenchmark(), new LargeJobsBenchmark(), new SimulatorBenchmark(),
 ];

@@ -7,13 +7,10 @@ using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>A small, a middle and a large message, the same in every run.</summary>
+/// <summary>A submission and a large result, the same in every run.</summary>
 internal static class SampleMessages
 {
     private static readonly SlotKey Slot = new(new JobId(17, 123_456), 1, 1);
-
-    public static readonly Message.ManagerHeartbeat Small =
-        new("dc-west", new BootId(0x1234_5678_9ABC_DEF0), 8_812, true, 3, 40, 640, 128, 16, 12);
 
     public static readonly Message.ClientCall Middle = new(991, 1, new ClientRequest.SubmitJob(Job()));
 

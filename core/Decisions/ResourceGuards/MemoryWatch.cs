@@ -10,11 +10,19 @@ public sealed class MemoryWatch
     /// <summary>Less than this part of the reserve is noise.</summary>
     private const int NoiseDivisor = 8;
 
+    /// <summary>The most that is asked of the kernel at once: it kills when that does not fit.</summary>
+    private const long HugePageBytes = 2L * 1024 * 1024;
+
     private static readonly Duration ChoiceInterval = Duration.FromSeconds(1);
 
     // The most that was free since the last choice.
     private long _freeBytesMax;
     private Instant _nextChoiceAt = Instant.Zero;
+
+    /// <summary>Whether a workload that the kernel has killed was over its own budget. If not, it was
+    /// evicted.</summary>
+    public static bool HasMetLimit(long peakBytes, long limitBytes) =>
+        peakBytes + HugePageBytes >= limitBytes;
 
     /// <summary>Takes a look at the memory. If it returns true, the host measures all workloads and calls
     /// <see cref="Choose"/>.</summary>

@@ -18,6 +18,13 @@ public static class RetryBackoff
     public static Duration Ceiling(int attempts) =>
         Duration.Shorter(Min * (1L << Math.Clamp(attempts - 1, 0, 6)), Max);
 
+    /// <summary>How long a retry waits for a worker that it has not failed on; null if it takes any. A broken
+    /// worker always has free cores, and would get all retries. But the job may be at fault, and then its
+    /// user should not wait long for that news.</summary>
+    /// <param name="failures">Of its workflow, on the worker where it has just failed.</param>
+    public static Duration? FindWaitForOtherWorker(int failures) =>
+        failures == 2 ? Duration.FromMinutes(2) : null;
+
     /// <summary>The longest total wait for this many retries.</summary>
     public static Duration Sum(int retries) =>
         Enumerable.Range(1, retries).Aggregate(Duration.Zero, (sum, attempts) => sum + Ceiling(attempts));

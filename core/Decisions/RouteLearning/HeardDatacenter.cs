@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
@@ -48,4 +49,27 @@ public readonly record struct HeardDatacenter(
         return DatacenterHealthClassifier.Classify(
             Managers, AliveManagers, Workers, Workers - overBudget, availableCores);
     }
+}
+
+/// <summary>When a gate has last heard of a datacenter, and whether a slot should wait for it.</summary>
+/// <param name="ManagerHeardAt">Of any of its managers; null if none ever was.</param>
+/// <param name="LeaderSilence">The time since the last heartbeat of its leader.</param>
+/// <param name="IsFresh">Whether that heartbeat still counts.</param>
+/// <param name="IsAwaited">Whether the gate has only just started, and has not heard of it yet.</param>
+public readonly record struct DatacenterContact(
+    Instant? ManagerHeardAt, Duration LeaderSilence, bool IsFresh, bool IsAwaited, bool HasNoWorkers,
+    bool HasDiskTrouble)
+{
+    /// <summary>Whether it is silent, or has no workers.</summary>
+    public bool IsGone => IsFresh ? HasNoWorkers : !IsAwaited;
+
+    /// <summary>Whether it may still answer a question: a manager is heard, and it has not been without a
+    /// leader for long.</summary>
+    /// <remarks>Its last heartbeat may have crossed the question, so that one counts only until two more are
+    /// missing.</remarks>
+    /// <param name="silenceMax">The time of two heartbeats.</param>
+    /// <param name="leaderlessMax">How long its managers may take to find a leader.</param>
+    public bool MayAnswer(Instant askedAt, Duration silenceMax, Duration leaderlessMax, Instant now) =>
+        !HasDiskTrouble && ManagerHeardAt > Instant.Later(askedAt, now - silenceMax)
+        && LeaderSilence < leaderlessMax;
 }

@@ -30,6 +30,23 @@ public readonly record struct LatencySlo(int? P50Ms, int? P95Ms, int? P99Ms)
         AtMost(P95Ms, other.P95Ms) ?? other.P95Ms,
         AtMost(P99Ms, other.P99Ms) ?? other.P99Ms);
 
+    /// <summary>The lowest percentile that a request misses, with all requests that miss it. Null if each
+    /// meets every target. Requests are judged one by one, so a fast one cannot hide a slow one.</summary>
+    /// <param name="measure">A request's milliseconds at a percentile.</param>
+    public (int Percent, int TargetMs, List<(T Request, long Ms)> Slow)? FindMiss<T>(
+        IReadOnlyList<T> requests, Func<T, int, long> measure)
+    {
+        foreach (var (percent, target) in ((int, int?)[])[(50, P50Ms), (95, P95Ms), (99, P99Ms)])
+        {
+            if (target is not { } ms) continue;
+            var slow = requests.Select(one => (Request: one, Ms: measure(one, percent)))
+                .Where(one => one.Ms > ms).ToList();
+            if (slow.Count > 0) return (percent, ms, slow);
+        }
+
+        return null;
+    }
+
     public void CheckInvariants()
     {
         Invariant.Holds(P50Ms is null or >= 1 and <= TargetMsMax);

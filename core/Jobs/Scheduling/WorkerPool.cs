@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scheduling;
@@ -11,24 +12,6 @@ public readonly record struct WorkerView(
     int Cores,
     int FreeCores,
     WorkerStanding Standing = WorkerStanding.Well);
-
-/// <summary>How a worker's resources affect placement.</summary>
-public enum WorkerStanding : byte
-{
-    Well,
-
-    /// <summary>Under high pressure: other workers come first.</summary>
-    Pressed,
-
-    /// <summary>Over its own budget: it takes no work.</summary>
-    OverBudget,
-
-    /// <summary>It is about to stop: it takes no work.</summary>
-    Draining,
-
-    /// <summary>Its heartbeats or their answers are missing: it takes no work.</summary>
-    Silent,
-}
 
 /// <summary>The workers of a primary manager and their free cores.</summary>
 /// <remarks>Workers that drain, are silent or are over their budget get no work.</remarks>

@@ -70,7 +70,7 @@ public sealed partial class GateNode : IReplicaNode
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
         var (works, deadlines) = (_slots.Works, _slots.Deadlines);
-        var statuses = new JobStatuses(
+        var statuses = new LiveStatuses(
             Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing, _slots.Targets);
         var placement = new JobPlacement(config, _releases, _slots.Eligibility, _routing);
         _submissions = new GateSubmissions(
@@ -78,7 +78,7 @@ public sealed partial class GateNode : IReplicaNode
             placement, statuses);
         _ofJobs = new JobRequests(
             topology, config, Ledger, _replicas, _load, _forwarding, works, deadlines, statuses,
-            new JobExplanations(works, deadlines, statuses, _board, _routing), _archive, _releases,
+            new JobExplanations(deadlines, statuses, _board, _routing), _archive, _releases,
             _slots.Broken);
         var ofCluster = new ClusterRequests(
             id, topology, Ledger, _replicas, _load, _forwarding, _routing, placement, _board, _drain, _reach,

@@ -13,7 +13,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <remarks>A restart loses all holds. A started slot then waits for cores, ahead of reserved ones.</remarks>
 [Fingerprinted]
 internal sealed partial class CorePlacement(
-    DispatchContext context, WorkerPool workers, ProposedStarts starts, Pauses pauses, AttemptTracks tracks)
+    DispatchContext context, WorkerPool workers, ProposedStarts starts, Pauses pauses, AttemptLives lives)
 {
     // Ready workflows that may be placed now.
     private readonly PlaceableWork _placeable = new();
@@ -137,7 +137,7 @@ internal sealed partial class CorePlacement(
             foreach (var attempt in ledger.LiveOn(worker))
                 yield return Of(
                     attempt.Slot, attempt.Workflow, worker, now - (stamp - ledger[attempt].StartedAt),
-                    tracks.GetExpectedDuration(attempt));
+                    lives.GetExpectedDuration(attempt));
 
         (ActiveDispatch, Duration) Of(
             SlotKey key, int workflow, NodeId worker, Instant at, Duration? expected = null)

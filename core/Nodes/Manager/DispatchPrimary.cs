@@ -33,7 +33,7 @@ internal sealed partial class DispatchPrimary
     private readonly SlotOutcomes _outcomes;
     private readonly ManagerRetries _retries;
     private readonly AttemptLatencies _latencies;
-    private readonly AttemptTracks _tracks;
+    private readonly AttemptLives _lives;
     private readonly AttemptDispatch _attempts;
     [NotInFingerprint("has no state")]
     private readonly ProgressReports _reports;
@@ -51,22 +51,22 @@ internal sealed partial class DispatchPrimary
         _heartbeats = heartbeats;
         _starts = new ProposedStarts(context, _workers);
         _pauses = new Pauses(context);
-        _tracks = new AttemptTracks(context);
-        _placement = new CorePlacement(context, _workers, _starts, _pauses, _tracks);
+        _lives = new AttemptLives(context);
+        _placement = new CorePlacement(context, _workers, _starts, _pauses, _lives);
         _waits = new ExpectedWaits(context, _workers, _starts, _placement, _pauses);
         _answers = new ReservationAnswers(context, _placement, _waits);
         _progress = new ProgressTimes(context);
-        var lacks = new PartLacks(context, _starts, _placement, _tracks, _pauses);
-        _contacts = new SlotContacts(context, _tracks, lacks, _waits, _answers, _placement, _progress);
+        var lacks = new PartLacks(context, _starts, _placement, _lives, _pauses);
+        _contacts = new SlotContacts(context, _lives, lacks, _waits, _answers, _placement, _progress);
         _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);
         _outcomes = new SlotOutcomes(context, _contacts, _progress);
         _retries = new ManagerRetries(context, _placement, lacks, _outcomes, _progress, rng);
         _latencies = new AttemptLatencies(context);
         _attempts = new AttemptDispatch(
             context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies,
-            _tracks);
+            _lives);
         _reports = new ProgressReports(
-            context, _workers, _starts, _contacts, _attempts, _tracks, _pauses, lacks, nextRevision);
+            context, _workers, _starts, _contacts, _lives, _pauses, lacks, nextRevision);
         _slots = new SlotCommands(
             context, _workers, _starts.Releases, _answers, _contacts, _outcomes, _attempts, _progress);
         _keys = new DispatchKeys(context);
@@ -104,7 +104,7 @@ internal sealed partial class DispatchPrimary
     public void Start()
     {
         _watch.Start();
-        _attempts.Start();
+        _lives.InheritAll();
         _slots.Start();
         _outcomes.Start();
         _retries.Start();
@@ -220,7 +220,7 @@ internal sealed partial class DispatchPrimary
             _workers.Count, _workers.CoresTotal, free.Sum(), _workers.LargestCores, _waits.Queued)
         {
             Held = kept,
-            Loads = [.. _tracks.ListLoads().Distinct().Take(RunningLoad.CountMax)],
+            Loads = [.. _lives.ListLoads().Distinct().Take(RunningLoad.CountMax)],
             DiskTrouble = Context.DiskTrouble,
             Offered = [.. _placement.Offered().Take(CoreBid.CountMax)],
             LargestFree = free.DefaultIfEmpty(0).Max(),

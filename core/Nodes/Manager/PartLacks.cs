@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Collects the facts from which <see cref="RetryOrMove"/> finds what a started part lacks here.
 /// </summary>
 internal sealed class PartLacks(
-    DispatchContext context, ProposedStarts starts, CorePlacement placement, AttemptTracks tracks,
+    DispatchContext context, ProposedStarts starts, CorePlacement placement, AttemptLives lives,
     Pauses pauses)
 {
     /// <summary>Whether a worker that takes work is large enough for the workflow's next attempt.</summary>
@@ -42,7 +42,7 @@ internal sealed class PartLacks(
             HasCores: placement.Left.Fits(NeedOf(slot, index)),
             NeedsRetry: workflow.State == WorkflowState.Retrying,
             WasLost: workflow.Failure?.State == AttemptState.Lost,
-            WasUnheard: tracks.Unheard.Contains(next with { Attempt = workflow.Attempts }));
+            WasUnheard: lives.IsUnheard(next with { Attempt = workflow.Attempts }));
     }
 
     private CoreNeed[] NeedOf(SlotRecord slot, int workflow) =>

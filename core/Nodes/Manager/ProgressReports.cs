@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
+using Hyperscale.Det.Nodes.Manager.Attempts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
@@ -16,8 +17,7 @@ internal sealed class ProgressReports(
     WorkerPool workers,
     ProposedStarts starts,
     SlotContacts contacts,
-    AttemptDispatch attempts,
-    AttemptTracks tracks,
+    AttemptLives lives,
     Pauses pauses,
     PartLacks lacks,
     Func<long> nextRevision)
@@ -39,7 +39,7 @@ internal sealed class ProgressReports(
     private WorkflowProgress ProgressOf(SlotRecord slot, int index)
     {
         var workflow = slot.Workflows[index];
-        var running = attempts.StatsOf(NewestOf(slot, index));
+        var running = lives.Find(NewestOf(slot, index))?.Stats ?? AttemptStats.None;
         var wait = WaitOf(slot, index);
         // All workflows keep the latencies of the same intervals. Else some sums would lack the widest one.
         var parts = slot.Spec.Workflows.Max(one => one.Part.Count);
@@ -55,7 +55,7 @@ internal sealed class ProgressReports(
             Started = workflow.Attempts > 0 ? workflow.StartedAt : null,
             Reason = ReasonOf(slot, index, wait?.For),
             Wait = wait,
-            Unknown = slot.MayMove ? tracks.UnknownOf(slot, index) : Duration.Zero,
+            Unknown = slot.MayMove ? lives.EstimateUnknown(slot, index) : Duration.Zero,
             IsLost = slot.MayMove && workflow.Outcome?.State == AttemptState.Lost,
             HasCompleted = workflow.Outcome is { } ended ? ended.State == AttemptState.Completed : null,
             RetriesGranted = slot.Budget.ConsumedByWorkflow[index],
@@ -139,7 +139,9 @@ internal sealed class ProgressReports(
         };
     }
 
-    private bool IsHeldBack(SlotRecord slot, int index) => attempts.IsHeldBack(NewestOf(slot, index));
+    private bool IsHeldBack(SlotRecord slot, int index) =>
+        lives.Find(NewestOf(slot, index)) is { IsHeldBack: true, Phase: not AttemptPhase.Accepted }
+        && !contacts.IsWanted(slot.Key);
 
     private bool IsPaused(SlotRecord slot, int index) => pauses.IsPaused(new AttemptKey(slot.Key, index, 1));
 

@@ -13,7 +13,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class SlotContacts(
     DispatchContext context,
-    AttemptTracks tracks,
+    AttemptLives lives,
     PartLacks lacks,
     ExpectedWaits waits,
     ReservationAnswers answers,
@@ -98,8 +98,9 @@ internal sealed partial class SlotContacts(
     /// question, which tells its bound.</summary>
     public void Cover(AttemptKey attempt)
     {
-        if (tracks.All[attempt].KnownAt is not null || !context.Ledger[attempt.Slot].MayMove) return;
-        tracks.All[attempt].KnownAt = _coveredAt = context.Now;
+        if (lives[attempt].KnownAt is not null || !context.Ledger[attempt.Slot].MayMove) return;
+        lives[attempt].OnAgeKnown(context.Now);
+        _coveredAt = context.Now;
         AskSoon(attempt.Slot);
     }
 
@@ -145,7 +146,7 @@ internal sealed partial class SlotContacts(
             .. from attempts in context.Ledger.LiveOn(worker).GroupBy(attempt => attempt.Slot)
                let slot = attempts.Key
                let end = ConfirmedUntil(slot)
-               where end is not null && attempts.All(one => tracks.IsCovered(one, _contacts[slot].WantedAt))
+               where end is not null && attempts.All(one => lives.IsCovered(one, _contacts[slot].WantedAt))
                select new SlotTerm(slot, Duration.Longer(end.Value - context.Now, Duration.Zero)),
         ];
 
@@ -206,7 +207,7 @@ internal sealed partial class SlotContacts(
         var question = new Message.SlotHeld(slot, context.Boot, context.Now.Nanoseconds)
         {
             Cores = held.IsReserved ? waits.WaitOf(held) : null,
-            Bounds = tracks.BoundsOf(held),
+            Bounds = lives.ListBounds(held),
             Lack = lacks.Of(held) ?? PartLack.None,
         };
         foreach (var gate in gates) context.Send(gate, question);

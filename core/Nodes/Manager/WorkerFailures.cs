@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
@@ -14,9 +15,6 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool workers)
 {
-    /// <summary>The job may be at fault, and then its user should not wait long for that news.</summary>
-    private static readonly Duration WaitMax = Duration.FromMinutes(2);
-
     private readonly FailingWorkers _failing = new();
 
     // Retries that follow a second failure on one worker.
@@ -32,9 +30,10 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
         var key = ended.Attempt;
         var workflow = slot.Workflows[key.Workflow];
         _waitUntil.Remove(key);
+        var failures = ListWorkers(workflow, AttemptState.Failed).Count(worker => worker == ended.Worker);
         if (workflow.Failure?.State == AttemptState.Failed
-            && ListWorkers(workflow, AttemptState.Failed).Count(worker => worker == ended.Worker) == 2)
-            _waitUntil.Set(key with { Attempt = key.Attempt + 1 }, context.Now + WaitMax);
+            && RetryBackoff.FindWaitForOtherWorker(failures) is { } wait)
+            _waitUntil.Set(key with { Attempt = key.Attempt + 1 }, context.Now + wait);
 
         if (Classify(ended.Outcome, slot.Spec.Workflows[key.Workflow].Kind) is not { } end) return;
         if (end == WorkEnd.Succeeded && _failing.IsEmpty) return;
@@ -45,8 +44,8 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
     /// <inheritdoc cref="FailingWorkers.Forget"/>
     public void Forget(NodeId worker) => _failing.Forget(worker);
 
-    /// <summary>After two failures on one worker, a retry waits for a worker that it has not failed on. A
-    /// broken worker always has free cores, and would get all retries.</summary>
+    /// <summary>Whether a retry still waits for a worker that it has not failed on, and there is one.
+    /// </summary>
     public bool WaitsForOther(SlotRecord slot, int index)
     {
         var workflow = slot.Workflows[index];

@@ -67,7 +67,7 @@ internal sealed partial class WorkerWatch(
 
         _heard[from] = heartbeat.Sequence;
         _silentAt.Set(from, context.Now + context.Config.SilentAfter);
-        Judge(from, heartbeat);
+        UpdateStanding(from, heartbeat);
         RenewLease(from, heartbeat);
         return NodeVerdict.Accepted;
     }
@@ -137,7 +137,7 @@ internal sealed partial class WorkerWatch(
     }
 
     /// <summary>Updates whether the worker takes work.</summary>
-    private void Judge(NodeId worker, Message.WorkerHeartbeat heartbeat)
+    private void UpdateStanding(NodeId worker, Message.WorkerHeartbeat heartbeat)
     {
         if (heartbeat.Draining != _draining.GetValueOrDefault(worker))
         {
@@ -150,11 +150,7 @@ internal sealed partial class WorkerWatch(
         {
             { Draining: not null } => WorkerStanding.Draining,
             { MissesAnswers: true } => WorkerStanding.Silent,
-            { Resources.OverBudget: not null } => WorkerStanding.OverBudget,
-            { Resources: { } told } when Pressure.IsHigh(
-                Math.Max(told.CpuPressure, told.MemoryPressure), workers.StandsBack(worker)) =>
-                WorkerStanding.Pressed,
-            _ => WorkerStanding.Well,
+            _ => Pressure.ChooseStanding(heartbeat.Resources, workers.StandsBack(worker)),
         };
         if (workers.Judge(worker, standing)) placement.SetDue();
     }

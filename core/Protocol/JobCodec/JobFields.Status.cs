@@ -38,9 +38,9 @@ public static partial class JobFields
         if (status.Before is { } before) writer.Nested(20, before, BeforeAfterStatus.Write);
         if (status.After is { } after) writer.Nested(21, after, BeforeAfterStatus.Write);
         if (status.MaxMissingLoad is { } missing) writer.Number(22, missing);
-        if (status.NeedsProof) writer.Flag(23, true);
+        if (status.Rules >= VerdictRules.Proof) writer.Flag(23, true);
         foreach (var note in status.Decisions) writer.Nested(24, note, DecisionNote.Write);
-        if (status.JudgesByCounts) writer.Flag(25, true);
+        if (status.Rules >= VerdictRules.Counts) writer.Flag(25, true);
         if (status.CancelledBy is { } by) writer.Text(26, JobLimits.Clip(by));
         foreach (var other in status.SharedWith) writer.Nested(27, other, OtherJob.Write);
     }
@@ -93,11 +93,14 @@ public static partial class JobFields
         20 => job with { Before = reader.Nested("before", BeforeAfterStatus.Read) },
         21 => job with { After = reader.Nested("after", BeforeAfterStatus.Read) },
         22 => job with { MaxMissingLoad = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax) },
-        23 => job with { NeedsProof = reader.Flag("needsProof") },
-        25 => job with { JudgesByCounts = reader.Flag("judgesByCounts") },
+        23 => Raise(job, VerdictRules.Proof, reader.Flag("needsProof")),
+        25 => Raise(job, VerdictRules.Counts, reader.Flag("judgesByCounts")),
         26 => job with { CancelledBy = reader.Text("cancelledBy", JobLimits.ReasonLengthMax) },
         _ => job,
     };
+
+    private static JobStatus Raise(JobStatus job, VerdictRules rules, bool isFlagged) =>
+        isFlagged && job.Rules < rules ? job with { Rules = rules } : job;
 
     /// <summary>The status must match the job's workflows.</summary>
     private static void CheckWorkflows(ref FieldReader reader, JobSpec spec, List<SlotStatus> slots)

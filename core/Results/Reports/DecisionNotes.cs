@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Measurement;
@@ -23,18 +24,18 @@ public static class DecisionNotes
         IEnumerable<DecisionNote> all =
         [
             .. job.Decisions,
-            .. workflows.SelectMany(one => OfGuards(one.Spec, one.Runs)),
-            .. workflows.SelectMany(one => OfSlo(job, one.Spec, one.Runs)).Take(NamesMax),
-            .. OfBestEffort(job),
+            .. workflows.SelectMany(one => DescribeGuards(one.Spec, one.Runs)),
+            .. workflows.SelectMany(one => DescribeSlo(job, one.Spec, one.Runs)).Take(NamesMax),
+            .. DescribeBestEffort(job),
         ];
         return [.. all.OrderBy(note => note.Ad)];
     }
 
-    private static IEnumerable<DecisionNote> OfGuards(WorkflowSpec workflow, List<SlotWorkflow> runs)
+    private static IEnumerable<DecisionNote> DescribeGuards(WorkflowSpec workflow, List<SlotWorkflow> runs)
     {
         foreach (var time in runs.Select(run => run.Stats.Guarded).Aggregate(GuardTime.Merge))
         {
-            var places = Listed(runs.Where(run => run.Stats.Guarded.Any(one => one.Resource == time.Resource))
+            var places = JoinNames(runs.Where(run => run.Stats.Guarded.Any(one => one.Resource == time.Resource))
                 .Select(run => run.Datacenter));
             var (field, isPaused) = time.Resource switch
             {
@@ -44,44 +45,37 @@ public static class DecisionNotes
             };
             var isThrottled = time.Throttled > Duration.Zero;
             var what = isThrottled && (isPaused || workflow.Kind != WorkflowKind.Tool)
-                ? $"throttled for {Seconds(time.Throttled)} at its budget.{field}, so " + workflow.Kind switch
+                ? $"throttled for {FormatSeconds(time.Throttled)} at its budget.{field}, so " + workflow.Kind switch
                 {
                     WorkflowKind.Exec => "it ran slower",
                     WorkflowKind.Http when !isPaused => "it started no more users",
                     WorkflowKind.Http or WorkflowKind.Tool => "its numbers include pauses of the generator",
                 }
-                : $"warned for {Seconds(time.Warned)} near its budget.{field}; a warning changes no numbers";
+                : $"warned for {FormatSeconds(time.Warned)} near its budget.{field}; a warning changes no numbers";
             yield return new(
                 DecisionNote.Guards, $"guard: workflow '{workflow.Name}' in {places} was {what}");
         }
     }
 
-    private static IEnumerable<DecisionNote> OfSlo(
+    private static IEnumerable<DecisionNote> DescribeSlo(
         JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs)
     {
         if (job.Spec.Slo is not { } slo) yield break;
-        // Gates judge each step by itself.
         var steps = (from run in runs.OrderBy(run => run.Datacenter, StringComparer.Ordinal)
                      from step in ListLatencies(run.Stats)
                      group step.Latency by (step.Name, run.Datacenter) into same
                      select (same.Key.Name, same.Key.Datacenter, All: same.Aggregate((a, b) => a.Merge(b))))
             .ToList();
-        (int Percent, int? Milliseconds)[] targets = [(50, slo.P50Ms), (95, slo.P95Ms), (99, slo.P99Ms)];
-        foreach (var (percent, wanted) in targets)
-        {
-            var share = percent * 10_000;
-            var slowest = steps
-                .Select(one => (one.Name, one.Datacenter, Ms: one.All.Quantile(share).Milliseconds))
-                .Where(one => one.Ms > wanted).GroupBy(one => one.Name, StringComparer.Ordinal)
-                .MaxBy(same => same.Max(one => one.Ms));
-            if (slowest is null) continue;
+        var miss = new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms)
+            .FindMiss(steps, (step, percent) => step.All.Quantile(percent * 10_000).Milliseconds);
+        if (miss is not var (percent, wanted, slow)) yield break;
 
-            yield return new(DecisionNote.Slo,
-                $"slo: the job wants p{percent} within {wanted} ms, but {Describe(slowest.Key)} takes "
-                + $"{Listed(slowest.Select(one => $"{one.Ms} ms in {one.Datacenter}"))}. "
-                + "An slo only steers later jobs, and is not a threshold");
-            yield break;
-        }
+        var name = slow.MaxBy(one => one.Ms).Request.Name;
+        var slowest = slow.FindAll(one => one.Request.Name == name);
+        yield return new(DecisionNote.Slo,
+            $"slo: the job wants p{percent} within {wanted} ms, but {Describe(name)} "
+            + $"takes {JoinNames(slowest.Select(one => $"{one.Ms} ms in {one.Request.Datacenter}"))}. "
+            + "An slo only steers later jobs, and is not a threshold");
 
         // A script can send a step to any host, whatever URL its job has.
         string Describe(string step) =>
@@ -95,7 +89,7 @@ public static class DecisionNotes
     private static IEnumerable<(string Name, LatencyHistogram Latency)> ListLatencies(AttemptStats stats) =>
         stats.Steps.Select(step => (step.Name, step.Latency)).DefaultIfEmpty(("", stats.Latency));
 
-    private static IEnumerable<DecisionNote> OfBestEffort(JobStatus job)
+    private static IEnumerable<DecisionNote> DescribeBestEffort(JobStatus job)
     {
         if (job is not { State: JobState.Completed, Spec.BestEffort.Enabled: true }) yield break;
         var left = job.Slots.Where(slot => slot.Outcome?.State != SlotState.Completed)
@@ -105,16 +99,16 @@ public static class DecisionNotes
             : $"{slot.Datacenter} ({(slot.Outcome is null ? "no result" : "not completed")})");
         yield return new(DecisionNote.Retries,
             $"best effort: the job completed with {job.Spec.Datacenters.Count - left.Count} of "
-            + $"{job.Spec.Datacenters.Count} datacenters, and left out {Listed(names)}");
+            + $"{job.Spec.Datacenters.Count} datacenters, and left out {JoinNames(names)}");
     }
 
-    private static string Listed(IEnumerable<string> names)
+    private static string JoinNames(IEnumerable<string> names)
     {
         var all = names.Distinct(StringComparer.Ordinal).ToList();
         return string.Join(", ", all.Take(NamesMax))
             + (all.Count > NamesMax ? $" and {all.Count - NamesMax} more" : "");
     }
 
-    private static string Seconds(Duration time) =>
+    private static string FormatSeconds(Duration time) =>
         string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (time.Milliseconds + 500) / 1000)} s");
 }

@@ -9,25 +9,38 @@ namespace Hyperscale.Det.Results.Reports;
 /// is one request, so polls cannot dilute them.</remarks>
 /// <param name="steps">Null for a script, and if the result was too large to keep them.</param>
 /// <param name="limits">The thresholds that hold for the workflow by itself.</param>
-/// <param name="inAnyStep">False before data format 16. Then a failure of the last step was no missing load,
-/// and every loop was one request.</param>
-internal sealed class FailedIterations(
-    WorkflowSpec workflow, List<SlotWorkflow> runs, StepCounts? steps, List<Threshold> limits, bool inAnyStep)
+internal sealed partial class FailedIterations(
+    WorkflowSpec workflow, List<SlotWorkflow> runs, StepCounts? steps, List<Threshold> limits)
 {
+    private const string ScriptFailed = "iterations of the script ended with an error";
+
+    /// <summary>How many of a step's requests a threshold may spread its errors over.</summary>
+    private delegate long RequestCounter(string step, long requests);
+
     /// <summary>The thresholds on this workflow that hold, perhaps only thanks to other workflows. They allow
     /// failures that cost no further request.</summary>
     public List<Threshold> SharedLimits { private get; init; } = [];
 
-    /// <param name="iterations">Null if they were not counted.</param>
-    public IEnumerable<LoadGap> Gaps(IterationStats? iterations)
+    /// <param name="iterations">Null if an old worker has not counted them.</param>
+    public IEnumerable<LoadGap> FindGaps(IterationStats? iterations)
     {
         var gaps = FindFailedIterations(iterations).ToList();
-        if (!inAnyStep || workflow.Tool is null || SharedLimits.Exists(AllowsErrors)) return gaps;
+        if (workflow.Tool is null || SharedLimits.Exists(AllowsErrors)) return gaps;
         // A tool goes on after a request that failed, so only that request is missing.
         var share = Share(runs.Sum(run => run.Stats.Errors), runs.Sum(run => run.Stats.Requests));
         var more = share - gaps.Sum(gap => gap.Millionths);
         return more > 0 ? [.. gaps, new(more, MissingCause.FailedRuns, "requests failed")] : gaps;
     }
+
+    private static string DescribeFailure(StepSpec step) => $"iterations failed in step '{step.Name}'";
+
+    private static bool IsOnFailures(Threshold limit) =>
+        limit is { Metric: ThresholdMetric.ErrorRate, WantsLess: true }
+            or { Metric: ThresholdMetric.CheckRate, WantsLess: false, Check: null };
+
+    private static bool IsOn(Threshold limit, StepSpec step) => IsOnFailures(limit)
+        && (limit.Step ?? step.Name) == step.Name
+        && (limit.Metric == ThresholdMetric.ErrorRate || step.Checks.Count > 0);
 
     // A threshold on the steps or checks of another workflow says nothing about this one.
     private bool AllowsErrors(Threshold limit) => limit.Metric == ThresholdMetric.IterationErrorRate
@@ -36,20 +49,31 @@ internal sealed class FailedIterations(
 
     private IEnumerable<LoadGap> FindFailedIterations(IterationStats? iterations)
     {
-        if (iterations is null) return steps is null ? [] : OfRequests(steps);
-        var isOneRequest = workflow is { Tool: null, Scenario: null or { Steps: [{ IsOneRequest: true }] } };
-        if (iterations.Failed == 0 || (isOneRequest && !inAnyStep)) return [];
+        if (iterations is null) return steps is null ? [] : FindSkippedRequests(steps, DescribeFailure);
+        if (iterations.Failed == 0) return [];
         var begun = iterations.Begun - iterations.Empty;
-        var (failed, excused, text) = steps is null ? OfAll(iterations, begun) : BySteps(steps, begun);
-        if (inAnyStep && steps is not null)
+        RequestCounter count = (step, requests) => CountWithoutPolls(step, requests, begun);
+        if (steps is null)
         {
-            if (iterations.Disconnected > failed - excused)
-                text = "the server broke WebSockets that users held";
-            failed += iterations.Disconnected;
+            var isAllowed = workflow is { Tool: null, Scenario: null } && SharedLimits.Exists(AllowsErrors);
+            var why = workflow.Tool is null ? "requests failed" : ScriptFailed;
+            return Split(
+                iterations, iterations.Failed, isAllowed ? iterations.Failed : SumAllowances(count), why);
         }
+
+        var (failed, excused, worst) = ExcuseSteps(steps, steps.All, count);
+        var text = iterations.Disconnected > failed - excused ? "the server broke WebSockets that users held"
+            : worst is null ? ""
+            : DescribeFailure(worst);
+        return Split(iterations, failed + iterations.Disconnected, excused, text);
+    }
+
+    /// <summary>The share of failed iterations, as what no threshold allows and what one does.</summary>
+    private LoadGap[] Split(IterationStats iterations, long failed, decimal excused, string text)
+    {
         // A large scenario must not hide that a small one fails.
         var share = iterations.Scenarios.Select(one => Share(one.Failed, one.Ended))
-            .Append(Share(Math.Min(failed, iterations.Failed), begun)).Max();
+            .Append(Share(Math.Min(failed, iterations.Failed), iterations.Begun - iterations.Empty)).Max();
         var isJudged =
             limits.Exists(one => one.Metric == ThresholdMetric.IterationErrorRate && one.WantsLess);
         var open = isJudged ? 0 : (int)((long)share * ShareOf(failed - excused, failed) / Whole);
@@ -60,60 +84,42 @@ internal sealed class FailedIterations(
         ];
     }
 
-    private string EndedAt(StepSpec step) => inAnyStep
-        ? $"iterations failed in step '{step.Name}'"
-        : $"iterations ended early when step '{step.Name}' failed";
-
-    private static bool IsOnFailures(Threshold limit) =>
-        limit is { Metric: ThresholdMetric.ErrorRate, WantsLess: true }
-            or { Metric: ThresholdMetric.CheckRate, WantsLess: false, Check: null };
-
-    private static bool IsOn(Threshold limit, StepSpec step) => IsOnFailures(limit)
-        && (limit.Step ?? step.Name) == step.Name
-        && (limit.Metric == ThresholdMetric.ErrorRate || step.Checks.Count > 0);
-
-    private (long Failed, decimal Excused, string Text) BySteps(StepCounts counts, long begun)
+    /// <returns>Also the step with most errors that are not excused.</returns>
+    private (long Failed, decimal Excused, StepSpec? Worst) ExcuseSteps(
+        StepCounts counts, List<StepCount> judged, RequestCounter count)
     {
         List<(Threshold Limit, decimal Share)> shares =
         [
             .. from limit in limits.Where(IsOnFailures)
-               let allowed = Allowance(limit, begun)
+               let allowed = ComputeAllowance(limit, count)
                select (limit, Math.Min(1, allowed.Excused / Math.Max(1, allowed.Errors))),
         ];
-        var early = counts.All.FindAll(step => step.Errors > 0 && (inAnyStep || counts.HasRest(step.Spec)));
-        return (
-            early.Sum(step => step.Errors), early.Sum(ExcusedOf),
-            early.MaxBy(step => step.Errors - ExcusedOf(step)) is { } most ? EndedAt(most.Spec) : "");
+        var failing = judged.FindAll(step => step.Errors > 0);
+        var worst = failing.MaxBy(step => step.Errors - CountExcused(step));
+        return (failing.Sum(step => step.Errors), failing.Sum(CountExcused), worst?.Spec);
 
         bool IsAllowed(StepSpec step) => SharedLimits.Exists(limit => IsOn(limit, step))
             && !counts.HasRest(step) && !counts.HasLoops;
 
-        decimal ExcusedOf(StepCount step) => IsAllowed(step.Spec) ? step.Errors : step.Errors
+        decimal CountExcused(StepCount step) => IsAllowed(step.Spec) ? step.Errors : step.Errors
             * shares.Where(one => IsOn(one.Limit, step.Spec)).Select(one => one.Share).DefaultIfEmpty().Max();
     }
 
     // Nobody knows where they failed. An exception often follows a request that failed.
-    private (long Failed, decimal Excused, string Text) OfAll(IterationStats iterations, long begun)
-    {
-        var excused = limits.Where(IsOnFailures).GroupBy(limit => limit.Step, StringComparer.Ordinal)
-            .Sum(same => same.Max(limit => Allowance(limit, begun).Excused));
-        if (workflow is { Tool: null, Scenario: null } && SharedLimits.Exists(AllowsErrors))
-            excused = iterations.Failed;
-        var text = workflow.Tool is not null ? "iterations of the script ended with an error"
-            : inAnyStep ? "requests failed"
-            : "iterations ended early when a step failed";
-        return (iterations.Failed, excused, text);
-    }
+    private decimal SumAllowances(RequestCounter count) => limits.Where(IsOnFailures)
+        .GroupBy(limit => limit.Step, StringComparer.Ordinal)
+        .Sum(same => same.Max(limit => ComputeAllowance(limit, count).Excused));
 
     /// <summary>How many errors the threshold is about, and how many failures it excuses.</summary>
-    private (long Errors, decimal Excused) Allowance(Threshold limit, long begun)
+    private (long Errors, decimal Excused) ComputeAllowance(Threshold limit, RequestCounter count)
     {
         var scope = ThresholdScope.Of(limit, runs).Select(run => run.Stats).ToList();
-        var (errors, share) = (scope.Sum(one => one.Errors), limit.LimitMillionths / (decimal)Whole);
+        var errors = scope.Sum(one => one.Errors);
+        var share = limit.LimitMillionths / (decimal)Whole;
         if (limit.Metric == ThresholdMetric.CheckRate)
         {
             var checks = scope.Select(one => one.Checks).Aggregate(CheckCount.Merge);
-            var made = checks.Sum(check => CountWithoutPolls(check.Step, check.Passed + check.Failed, begun));
+            var made = checks.Sum(check => count(check.Step, check.Passed + check.Failed));
             return (errors, Math.Min(checks.Sum(check => check.Failed), (1 - share) * made));
         }
 
@@ -122,7 +128,7 @@ internal sealed class FailedIterations(
             .GroupBy(step => step.Name, step => step.Requests, StringComparer.Ordinal).ToList();
         var sent = named is []
             ? scope.Sum(one => one.Requests)
-            : named.Sum(same => CountWithoutPolls(same.Key, same.Sum(), begun));
+            : named.Sum(same => count(same.Key, same.Sum()));
         return (errors, Math.Min(errors, share * sent));
     }
 
@@ -131,20 +137,8 @@ internal sealed class FailedIterations(
     {
         // No loop makes up for a step that never worked.
         var hasDeadStep = steps?.All.Exists(one => one.Errors > 0 && one.Errors == one.Requests) == true;
-        var step = inAnyStep && !hasDeadStep ? steps?.All.Find(one => one.Spec.Name == name) : null;
+        var step = hasDeadStep ? null : steps?.All.Find(one => one.Spec.Name == name);
         if (step is { Spec.Poll: null }) return requests;
         return Math.Min(requests, Math.Max(begun, (step?.Held + step?.Errors) ?? 0));
-    }
-
-    // Before data format 14, iterations were not counted, and the unit was the request.
-    private IEnumerable<LoadGap> OfRequests(StepCounts counts)
-    {
-        var skipped = counts.SkippedAfterErrors().ToList();
-        var all = counts.Requests + skipped.Aggregate(Int128.Zero, (sum, one) => sum + one.Requests);
-        return
-            from same in skipped.GroupBy(one => limits.Exists(limit => IsOn(limit, one.Step)))
-            let requests = same.Aggregate(Int128.Zero, (sum, one) => sum + one.Requests)
-            let text = EndedAt(same.MaxBy(one => one.Requests).Step)
-            select new LoadGap(Share(requests, all), MissingCause.FailedRuns, text) { IsJudged = same.Key };
     }
 }

@@ -34,7 +34,7 @@ internal sealed record JobJudgement(
             Invariant.Holds(verdicts.Count == spec.Thresholds.Count);
             Invariant.Holds(verdicts.TrueForAll(verdict => verdict.MeasuredMillionths is not null));
             // All that the gates know was judged.
-            Invariant.Holds(!job.JudgesByCounts || runs.TrueForAll(run => run.Counts));
+            Invariant.Holds(job.Rules < VerdictRules.Counts || runs.TrueForAll(run => run.Counts));
         }
         return new JobJudgement(verdicts, missing, findings.Conclusion);
     }

@@ -6,42 +6,53 @@ namespace Hyperscale.Det.Results.Reports;
 /// <summary>Finds the load that the target lacked at its planned time, because a part lags behind after a
 /// retry, a move or a wait for cores. Two halves of a spike that come one after the other are no spike.
 /// </summary>
-internal static class LateLoad
+internal static partial class LateLoad
 {
     // The plan is compared in so many pieces, and each stage in some at least.
     private const int Pieces = 1000;
     private const int PiecesOfStageMin = 8;
 
     /// <param name="runs">Of one workflow.</param>
-    public static LoadGap In(JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs)
+    public static LoadGap Find(JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs)
     {
-        var hasMoved = runs.Exists(HasMoved);
-        var none = new LoadGap(0, MissingCause.Late, hasMoved ? "the part of a lost datacenter came later"
-            : runs.Exists(run => run.Attempts > 1) ? "a retry came later"
-            : "some workers began later than others");
-        if (workflow is not ({ Rate: not null } or { Vus: not null, Iterations: null })) return none;
-        // Before data format 14, only a move was late.
-        if (!job.NeedsProof && (job.Spec.Datacenters.Count == 1 || !hasMoved)) return none;
+        var parts = ListParts(job, workflow, runs, (same, began) => ListSpans(job, workflow, same, began));
+        // If all parts lag, the target gets the rest of the plan whole, and only later.
+        var lagOfAll = parts.Select(part => part.Spans.LastOrDefault().Lag).DefaultIfEmpty().Min();
+        return CreateGap(workflow, runs, parts, lagOfAll);
+    }
 
+    /// <summary>Empty unless the workflow plans its load over time.</summary>
+    private static List<Part> ListParts(
+        JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> runs,
+        Func<List<SlotWorkflow>, long?, IEnumerable<Span>> listSpans)
+    {
+        if (workflow is not ({ Rate: not null } or { Vus: not null, Iterations: null })) return [];
         var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds);
-        List<Part> parts =
+        return
         [
             .. from same in runs.OrderBy(run => run.Slot).GroupBy(run => (run.PartName, run.Index))
-               let spans = job.NeedsProof ? OfAttempts(job, workflow, [.. same], began)
-                   : same.Any(HasMoved) ? OfSlots(workflow, same, began)
-                   : [new Span(StartOf(workflow), workflow.Duration.Milliseconds, Lag: 0)]
-               select new Part(same.First().WeightIn(job.Spec), [.. spans]),
+               select new Part(same.First().WeightIn(job.Spec), [.. listSpans([.. same], began)]),
         ];
-        // If all parts lag, the target gets the rest of the plan whole, and only later.
-        var lagOfAll = job.NeedsProof ? parts.Min(part => part.Spans.LastOrDefault().Lag) : 0;
-        var (worst, ofAll) = ((long[])[0, lagOfAll]).Distinct().Min(lag => Lacking(workflow, parts, lag));
-        return none with { Millionths = worst, PeakFactor = worst > ofAll ? (decimal)worst / ofAll : null };
+    }
+
+    private static LoadGap CreateGap(
+        WorkflowSpec workflow, List<SlotWorkflow> runs, List<Part> parts, long lagOfAll)
+    {
+        var text = runs.Exists(HasMoved) ? "the part of a lost datacenter came later"
+            : runs.Exists(run => run.Attempts > 1) ? "a retry came later"
+            : "some workers began later than others";
+        if (parts.Count == 0) return new LoadGap(0, MissingCause.Late, text);
+        var (worst, ofAll) = ((long[])[0, lagOfAll]).Distinct().Min(lag => SumLacking(workflow, parts, lag));
+        return new LoadGap(worst, MissingCause.Late, text)
+        {
+            PeakFactor = worst > ofAll ? (decimal)worst / ofAll : null,
+        };
     }
 
     // The highest stages are also judged by themselves, so that a long test cannot hide a short spike.
-    private static (int Worst, int OfAll) Lacking(WorkflowSpec workflow, List<Part> parts, long lag)
+    private static (int Worst, int OfAll) SumLacking(WorkflowSpec workflow, List<Part> parts, long lag)
     {
-        var whole = new Span(StartOf(workflow), workflow.Duration.Milliseconds, Lag: 0);
+        var whole = new Span(GetStart(workflow), workflow.Duration.Milliseconds, Lag: 0);
         var lagging = parts.FindAll(part => part.Spans is not [var only] || only != whole);
         var (late, due, share, worst) = (Int128.Zero, Int128.Zero, 0, 0);
         foreach (var level in PlannedLoad.Levels(workflow))
@@ -49,7 +60,8 @@ internal static class LateLoad
             foreach (var (from, to) in level)
             {
                 due += parts.Sum(part => (long)part.Weight) * PlannedLoad.Capped(workflow, from, to);
-                foreach (var part in lagging) late += part.Weight * Lacking(workflow, from, to, part, lag);
+                foreach (var part in lagging)
+                    late += part.Weight * SumLacking(workflow, from, to, part, lag);
             }
             share = LoadGap.Share(late, due);
             worst = Math.Max(worst, share);
@@ -58,7 +70,7 @@ internal static class LateLoad
     }
 
     /// <param name="lag">By how much later the plan begins.</param>
-    private static Int128 Lacking(WorkflowSpec workflow, long start, long end, Part part, long lag)
+    private static Int128 SumLacking(WorkflowSpec workflow, long start, long end, Part part, long lag)
     {
         var pieces = Math.Max(PiecesOfStageMin, Pieces / Math.Max(1, workflow.Stages.Count));
         var (step, lacking) = (((end - start) / pieces) + 1, Int128.Zero);
@@ -77,16 +89,16 @@ internal static class LateLoad
 
     private static bool HasMoved(SlotWorkflow run) => run.Order?.LoadPart is { HasMoved: true };
 
-    private static long StartOf(WorkflowSpec workflow) => workflow.WarmUp?.Milliseconds ?? 0;
+    private static long GetStart(WorkflowSpec workflow) => workflow.WarmUp?.Milliseconds ?? 0;
 
     /// <param name="began">When the first part began, by the clock of its worker.</param>
-    private static List<Span> OfAttempts(
+    private static List<Span> ListSpans(
         JobStatus job, WorkflowSpec workflow, List<SlotWorkflow> slots, long? began)
     {
         // Workers' clocks can differ. A part cannot have paused for longer than the job had time.
         var took = (job.Ended - job.Submitted)?.Milliseconds ?? int.MaxValue;
         var pauseMax = took - slots.Sum(run => run.Stats.Ran.Milliseconds);
-        var (start, spans) = (StartOf(workflow), new List<Span>());
+        var (start, spans) = (GetStart(workflow), new List<Span>());
         var (ofSlot, place, to, pause) = (0L, start, start, 0L);
         foreach (var run in slots)
         {
@@ -111,19 +123,6 @@ internal static class LateLoad
             var from = to + Math.Max(0, Math.Max(pause, byClock) - LoadBalance.Slack.Milliseconds);
             spans.Add(new Span(from, from + length, from - place));
             (to, pause) = (from + length, 0);
-        }
-    }
-
-    private static IEnumerable<Span> OfSlots(
-        WorkflowSpec workflow, IEnumerable<SlotWorkflow> all, long? began)
-    {
-        began = all.Where(run => !HasMoved(run)).Min(run => run.Stats.Began?.UnixMilliseconds) ?? began;
-        var place = StartOf(workflow);
-        foreach (var run in all)
-        {
-            var from = (StartOf(workflow) + run.Stats.Began?.UnixMilliseconds - began) ?? place;
-            yield return new Span(from, from + run.Stats.Ran.Milliseconds, from - place);
-            place = Math.Max(StartOf(workflow), run.Moved?.Start.Place?.Milliseconds ?? 0);
         }
     }
 

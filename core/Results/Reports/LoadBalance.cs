@@ -8,9 +8,8 @@ namespace Hyperscale.Det.Results.Reports;
 /// <summary>The plan of a workflow minus its proof, for job files and tools, and over all attempts and
 /// datacenters.</summary>
 /// <remarks>Planned load was not sent on time, is unknown, failed, stalled, piled up, or is done. Causes
-/// only label these parts: what has no label is missing all the same. A job without
-/// <see cref="JobStatus.NeedsProof"/> lacks only what the causes of its release name.</remarks>
-internal sealed class LoadBalance
+/// only label these parts: what has no label is missing all the same.</remarks>
+internal sealed partial class LoadBalance
 {
     /// <summary>Loads never begin at the same moment, and a handover takes a moment too.</summary>
     public static readonly Duration Slack = Duration.FromSeconds(2);
@@ -24,7 +23,7 @@ internal sealed class LoadBalance
     private readonly StepCounts? _steps;
     private readonly UnsentLoad _unsent;
 
-    // Null if a worker has not counted them, or the job needs no proof.
+    // Null if a worker has not counted them.
     private readonly IterationStats? _iterations;
 
     // A threshold of the whole job can hold only because other workflows dilute this one.
@@ -33,13 +32,16 @@ internal sealed class LoadBalance
     /// <param name="runs">Of the workflow with this index, and of its further parts.</param>
     public LoadBalance(JobStatus job, int index, List<SlotWorkflow> runs)
     {
-        (_job, _workflow, _runs) = (job, job.Spec.Workflows[index], runs);
+        _job = job;
+        _workflow = job.Spec.Workflows[index];
+        _runs = runs;
         _steps = StepCounts.Of(_workflow, runs);
         var sum = AttemptStats.Sum(runs.Select(run => run.Stats.WithoutDetails() with
         {
             Iterations = run.Stats.Iterations,
         }));
-        (_unsent, _iterations) = (sum.Unsent ?? new(), job.NeedsProof ? sum.Iterations : null);
+        _unsent = sum.Unsent ?? new();
+        _iterations = sum.Iterations;
         _limits =
         [
             .. job.Spec.Thresholds.Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name)
@@ -56,44 +58,48 @@ internal sealed class LoadBalance
             same.ToList());
 
     /// <param name="verdicts">On the thresholds of the whole job.</param>
-    public List<LoadGap> Gaps(IEnumerable<ThresholdVerdict> verdicts)
+    public List<LoadGap> FindGaps(IEnumerable<ThresholdVerdict> verdicts)
     {
+        if (_job.Rules < VerdictRules.Counts) return FindPastGaps();
         var held = verdicts.Where(one => !one.IsCrossed).Select(one => one.Threshold)
             .Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name);
-        var failed = new FailedIterations(_workflow, _runs, _steps, _limits, _job.JudgesByCounts)
+        var failed = new FailedIterations(_workflow, _runs, _steps, _limits)
         {
-            SharedLimits = _job.JudgesByCounts ? [.. held, .. _limits] : [],
+            SharedLimits = [.. held, .. _limits],
         };
-        var (left, unknown) = (RunsLeft(), Unknown());
-        // The silence of a lost attempt is unknown time, skipped iterations and late load, and counts once.
-        var (ofMoves, skipped) =
-            (UnknownIn(run => run.Moved is not null), _workflow.Iterations is null ? 0 : left.Millionths);
-        var late = LateLoad.In(_job, _workflow, _runs);
-        var counted = Math.Max(_job.NeedsProof ? unknown.Millionths : ofMoves, skipped);
-        List<LoadGap> notBegun =
-            [Dropped(), .. Absent(), left with { Millionths = left.Millionths - Math.Min(ofMoves, skipped) }];
-        List<LoadGap> gaps =
-        [
-            .. notBegun,
-            .. failed.Gaps(_iterations),
-            .. _job.NeedsProof ? [.. Unfinished(), Unexplained([.. notBegun, unknown])] : (LoadGap[])[],
-        ];
+        return Balance([.. failed.FindGaps(_iterations), .. FindUnfinished()]);
+    }
+
+    // Users who wait send nothing. With a rate or a number of iterations, the plan does not depend on them.
+    private bool PlansUserTime => _workflow is { Rate: null, Iterations: null } && _unsent.UserTime > 0;
+
+    /// <summary>Adds what has not begun, is unknown or came late, and counts each moment once.</summary>
+    /// <param name="begun">The gaps of iterations that have begun.</param>
+    private List<LoadGap> Balance(List<LoadGap> begun)
+    {
+        var unknown = FindUnknown();
+        List<LoadGap> notBegun = [FindDropped(_iterations), .. FindAbsent(), FindUndone(out var skipped)];
+        List<LoadGap> gaps = [.. notBegun, .. begun, FindUnexplained([.. notBegun, unknown])];
         return
         [
-            .. _job.NeedsProof ? ProvenLoad.AtPeak(_job.Spec, _workflow, _runs, gaps) : gaps,
+            .. ProvenLoad.AtPeak(_job.Spec, _workflow, _runs, gaps),
             unknown,
-            late with { Millionths = Math.Max(0, late.Millionths - counted) },
-            .. NeverRan().Select(text =>
-                new LoadGap(Whole, MissingCause.NeverRan, text) { Place = GapPlace.AnyTime }),
+            Subtract(LateLoad.Find(_job, _workflow, _runs), Math.Max(unknown.Millionths, skipped)),
+            .. FindNeverRan(_steps?.NeverRan(needsItems: true), _iterations),
         ];
     }
 
-    private LoadGap Dropped()
+    // The silence of a lost attempt is unknown time, skipped iterations and late load, and counts once.
+    private static LoadGap Subtract(LoadGap gap, int counted) =>
+        gap with { Millionths = Math.Max(0, gap.Millionths - counted) };
+
+    private LoadGap FindDropped(IterationStats? iterations)
     {
-        var (dropped, due) = (_runs.Sum(run => run.Stats.Dropped), _runs.Sum(run => run.DueIn(_job.Spec)));
+        var dropped = _runs.Sum(run => run.Stats.Dropped);
+        var due = _runs.Sum(run => run.DueIn(_job.Spec));
         // A request that users cannot send ends their iteration, however many others they have sent.
-        if (_workflow is { Scenario: not null, Rate: null } && _iterations is not null)
-            due = Math.Min(due, Math.Max(_iterations.Begun, dropped));
+        if (_workflow is { Scenario: not null, Rate: null } && iterations is not null)
+            due = Math.Min(due, Math.Max(iterations.Begun, dropped));
         return new(Share(dropped, due), MissingCause.Dropped, "requests were due and dropped")
         {
             IsJudged = _limits.Exists(one =>
@@ -102,7 +108,7 @@ internal sealed class LoadBalance
         };
     }
 
-    private IEnumerable<LoadGap> Absent()
+    private IEnumerable<LoadGap> FindAbsent()
     {
         var all = _unsent.UserTime;
         // Setups are part of the duration, but no threshold sees them. With iterations they cost no runs.
@@ -121,7 +127,8 @@ internal sealed class LoadBalance
         ];
     }
 
-    private LoadGap RunsLeft()
+    /// <param name="skipped">The share of a workflow's <c>iterations</c> that was not done.</param>
+    private LoadGap FindUndone(out int skipped)
     {
         var (left, planned) = (0L, 0L);
         foreach (var (workflow, same) in Parts)
@@ -141,35 +148,37 @@ internal sealed class LoadBalance
             : _workflow.Iterations is null
                 ? (MissingCause.NoSession, "no user had a session for the last iterations")
                 : (MissingCause.Unfinished, "it ended before all its iterations were done");
-        return new LoadGap(Share(left, planned), cause, text);
+        var gap = new LoadGap(Share(left, planned), cause, text);
+        skipped = _workflow.Iterations is null ? 0 : gap.Millionths;
+        return Subtract(gap, Math.Min(ComputeUnknownShare(run => run.Moved is not null), skipped));
     }
 
-    private IEnumerable<LoadGap> Unfinished()
-    {
-        if (_workflow is not { Rate: null, Iterations: null } || _unsent.UserTime == 0) return [LeftOpen()];
-        var text = _workflow.Pace is not null ? "the target made iterations longer than the pace"
-            : _job.JudgesByCounts ? "the target made users wait until the end"
-            : "users waited much longer than usual, in vain or until the end";
-        return
+    private IEnumerable<LoadGap> FindUnfinished() => PlansUserTime
+        ?
         [
-            new(Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, text),
-            _job.JudgesByCounts
-                ? new Stalls(_job.Spec, _workflow, _runs).FindGap()
-                : EarlierGaps.FindSilence(_job.Spec, _workflow, _runs, _unsent.UserTime),
-        ];
-    }
+            FindWaiting("the target made users wait until the end"),
+            new Stalls(_job.Spec, _workflow, _runs).FindGap(),
+        ]
+        : [FindLeftOpen()];
+
+    private LoadGap FindWaiting(string why) => new(
+        Share(_unsent.Stalled, _unsent.UserTime),
+        MissingCause.Unfinished,
+        _workflow.Pace is null ? why : "the target made iterations longer than the pace");
+
+    private LoadGap FindOverdue(string why) => new(
+        _iterations is { } all ? Share(all.Unfinished + all.Overdue, all.Begun) : 0,
+        MissingCause.Unfinished,
+        why);
 
     // Unfinished iterations have piled up too, so only the larger number counts.
-    private LoadGap LeftOpen()
+    private LoadGap FindLeftOpen()
     {
         var all = _iterations ?? new IterationStats();
-        var backlogs = _job.JudgesByCounts ? all.Backlogs : [];
-        var unfinished = all.Unfinished + all.Overdue;
+        var backlogs = all.Backlogs;
         var piledUp = backlogs.Sum(one => one.PiledUp);
-        if (piledUp <= unfinished || backlogs.MaxBy(one => one.PiledUp) is not { } worst)
-            return new(Share(unfinished, all.Begun), MissingCause.Unfinished, _job.JudgesByCounts
-                ? "iterations waited for the target until the end"
-                : "at the end, iterations had waited much longer than usual");
+        if (piledUp <= all.Unfinished + all.Overdue || backlogs.MaxBy(one => one.PiledUp) is not { } worst)
+            return FindOverdue("iterations waited for the target until the end");
         var peak = PlannedLoad.FindPeak(_workflow);
         var text = $"open iterations piled up from {worst.AtMiddle} to {worst.AtEnd} "
             + $"in {ReportNotes.Seconds(worst.Length / 2)}";
@@ -182,7 +191,7 @@ internal sealed class LoadBalance
     }
 
     /// <param name="labels">All that is known about load that has not begun.</param>
-    private LoadGap Unexplained(List<LoadGap> labels)
+    private LoadGap FindUnexplained(List<LoadGap> labels)
     {
         var (begun, planned, slack) = _workflow switch
         {
@@ -210,12 +219,12 @@ internal sealed class LoadBalance
     }
 
     // The earlier cluster may have made the whole load.
-    private LoadGap Unknown() => _job.IsRestored
+    private LoadGap FindUnknown() => _job.IsRestored
         ? new(Whole / 2, MissingCause.Unknown, "it may have run before the cluster was restored")
-        : new(UnknownIn(_ => true), MissingCause.Unknown,
+        : new(ComputeUnknownShare(_ => true), MissingCause.Unknown,
             "an attempt was lost with requests that it had not reported");
 
-    private int UnknownIn(Func<SlotWorkflow, bool> counts)
+    private int ComputeUnknownShare(Func<SlotWorkflow, bool> counts)
     {
         var (all, unknown) = (Int128.Zero, Int128.Zero);
         foreach (var run in _runs)
@@ -228,15 +237,18 @@ internal sealed class LoadBalance
         return Share(unknown, all);
     }
 
-    private IEnumerable<string> NeverRan()
+    private IEnumerable<LoadGap> FindNeverRan(List<string>? unusedSteps, IterationStats? iterations) =>
+        from text in DescribeNeverRan(unusedSteps, iterations)
+        select new LoadGap(Whole, MissingCause.NeverRan, text) { Place = GapPlace.AnyTime };
+
+    private IEnumerable<string> DescribeNeverRan(List<string>? unusedSteps, IterationStats? iterations)
     {
         var name = $"workflow '{_workflow.Name}'";
         if (_workflow.Scenario is null
             && _runs.TrueForAll(run => run.Stats is { Requests: 0, WorksWithoutRequests: false }))
             yield return $"{name} made no request";
-        if (_steps?.NeverRan(_job.NeedsProof) is [_, ..] names)
-            yield return $"{UnusedSteps.Named(names)} of {name} never ran";
-        foreach (var part in _iterations?.Scenarios ?? [])
+        if (unusedSteps is [_, ..]) yield return $"{UnusedSteps.Named(unusedSteps)} of {name} never ran";
+        foreach (var part in iterations?.Scenarios ?? [])
             if (part.Failed > 0 && part.Failed >= part.Ended)
                 yield return $"no iteration of '{part.Name}' in {name} completed";
         // These stand in for the count of a release that has none.

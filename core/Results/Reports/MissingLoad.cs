@@ -44,7 +44,7 @@ public sealed record MissingLoad(
             .GroupBy(run => run.Index - run.Part.Index)
             .Select(same => Of(
                 job, job.Spec.Workflows[same.Key].Name,
-                new LoadBalance(job, same.Key, [.. same]).Gaps(verdicts)))
+                new LoadBalance(job, same.Key, [.. same]).FindGaps(verdicts)))
             .OfType<MissingLoad>()
             .OrderBy(missing => missing.IsTolerated ? 1 : 0).ThenByDescending(missing => missing.Millionths),
     ];
@@ -62,7 +62,7 @@ public sealed record MissingLoad(
         // A cause that hardly matters would only hide the others. So would one that the job accepts.
         gaps.RemoveAll(gap => gap.IsJudged && !isTolerated);
         var least = gaps.Max(gap => gap.Millionths) / 10;
-        var isPartial = job.JudgesByCounts
+        var isPartial = job.Rules >= VerdictRules.Counts
             && job.Slots.Any(slot => slot.Outcome?.State != SlotState.Completed && job.HeirOf(slot) is null);
         var (cause, text) = InWords(
             $"workflow '{workflow}'{(isPartial ? " in the completed datacenters" : "")}", share,

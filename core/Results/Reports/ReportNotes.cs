@@ -114,7 +114,7 @@ internal static class ReportNotes
         var (name, latencies) = (ToolRules.Of(tool).Name, ToolRules.Of(tool).Latencies);
         yield return $"workflow '{workflow}' was measured by {name}"
             + (latencies == "" ? "" : $", {latencies}");
-        if (status is { NeedsProof: true, Spec.Thresholds.Count: > 0 }
+        if (status is { Rules: >= VerdictRules.Proof, Spec.Thresholds.Count: > 0 }
             && ToolRules.UnprovenBy(tool) is { } what)
             yield return $"{name} does not report {what}; a threshold on requests or rate shows a lack";
     }

@@ -17,7 +17,7 @@ internal static class SlotWorkflows
                 })
             : slot.Workflows.Select(progress => SlotWorkflow.Of(
                 slot, workflows[progress.Workflow], progress,
-                counts: !status.IsTerminal || status.JudgesByCounts));
+                counts: !status.IsTerminal || status.Rules >= VerdictRules.Counts));
         runs = runs.Where(run => !workflows[run.Index].IsDone).Select(run => run with { Slot = slot.Slot });
         if (status.HeirOf(slot)?.Moved is not { } moved) return runs;
         var last = status.Slots.Last(one => one.Moved?.Part == moved.Part);

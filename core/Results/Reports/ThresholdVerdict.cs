@@ -24,7 +24,7 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
     /// <param name="runs">Of the whole job.</param>
     internal static ThresholdVerdict Of(Threshold threshold, JobStatus job, IEnumerable<SlotWorkflow> runs)
     {
-        if (job.JudgesByCounts && job.Spec.IsOnAfter(threshold))
+        if (job.Rules >= VerdictRules.Counts && job.Spec.IsOnAfter(threshold))
         {
             // A script can have a check of the same name.
             var parts = ThresholdScope.Of(threshold, runs).Select(run => run.Stats)
@@ -34,7 +34,7 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         if (ScriptNames.GapOf(threshold, job.Spec, runs) is not null)
             return new ThresholdVerdict(threshold, null, IsCrossed: true);
         var numbers = ThresholdScope.Sum(job.Spec, [.. ThresholdScope.Of(threshold, runs)]);
-        return Of(threshold, numbers with { SeesOpenWork = job.JudgesByCounts });
+        return Of(threshold, numbers with { SeesOpenWork = job.Rules >= VerdictRules.Counts });
     }
 
     public static ThresholdVerdict Of(Threshold threshold, ThresholdNumbers numbers)

@@ -9,9 +9,6 @@ namespace Hyperscale.Det.Shell.Workloads.Resources;
 [SupportedOSPlatform("linux")]
 internal static class CgroupLimits
 {
-    /// <summary>The most that is asked of the kernel at once: it kills when that does not fit.</summary>
-    private const long HugePageBytes = 2L * 1024 * 1024;
-
     public static void SetV1(string group, long bytes)
     {
         Write(group, "memory.limit_in_bytes", bytes);
@@ -36,10 +33,9 @@ internal static class CgroupLimits
     {
         var killed = (int)CgroupFiles.ReadNamed(Path.Combine(group, "memory.oom_control"), "oom_kill");
         // Some kernels do not count in memory.failcnt how often the limit was met.
-        return killed > 0 && Number(group, "memory.max_usage_in_bytes") + HugePageBytes
-            >= Number(group, "memory.limit_in_bytes")
-            ? killed
-            : 0;
+        var isOwn = killed > 0 && MemoryWatch.HasMetLimit(
+            Number(group, "memory.max_usage_in_bytes"), Number(group, "memory.limit_in_bytes"));
+        return isOwn ? killed : 0;
     }
 
     /// <inheritdoc cref="KilledByV1"/>

@@ -80,8 +80,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             [new(0, "dc", SlotPhase.Reported, "", result, [])])
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-            NeedsProof = true,
-            JudgesByCounts = true,
+            Rules = VerdictRules.Counts,
         };
         return (JobReport.Of(status), model.Work);
     }

@@ -70,8 +70,7 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
         {
             Since = ended,
             MaxMissingLoad = submitted.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
-            NeedsProof = true,
-            JudgesByCounts = true,
+            Rules = VerdictRules.Counts,
             Before = submitted.Before is null ? null : StatusOf(_before),
             After = submitted.After is null ? null : StatusOf(_after),
         };

@@ -222,8 +222,7 @@ internal static partial class JobGens
             MaxWait = wait,
             StopWithoutGate = silence,
             MaxMissingLoad = total % 2 == 0 ? null : total,
-            NeedsProof = total % 3 == 0,
-            JudgesByCounts = total % 6 == 0,
+            Rules = (VerdictRules)(total % 3),
         };
 
     public static readonly Gen<RetryShare> RetryShare =
@@ -285,8 +284,7 @@ internal static partial class JobGens
             IsRestored = isRestored,
             IsHeld = isHeld,
             MaxMissingLoad = spec.MaxMissingLoad,
-            NeedsProof = isHeld,
-            JudgesByCounts = !isHeld,
+            Rules = isHeld ? VerdictRules.Proof : isRestored ? VerdictRules.Causes : VerdictRules.Counts,
             CancelledBy = isHeld ? owner : null,
             SharedWith = isRestored ? [new(new(1, 2), "other")] : [],
         };

@@ -70,10 +70,6 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     /// <summary>When the manager was last heard; null if never.</summary>
     public Instant? HeardAt(NodeId manager) => _aliveAt.TryGetValue(manager, out var at) ? at : null;
 
-    /// <summary>Whether any manager of the datacenter was heard after <paramref name="since"/>.</summary>
-    public bool IsAnyHeardSince(DatacenterTopology datacenter, Instant since) =>
-        datacenter.Managers.Any(manager => HeardAt(manager) > since);
-
     /// <summary>A manager answered, so it is alive.</summary>
     public void OnAlive(NodeId manager, Instant now) => _aliveAt[manager] = now;
 

@@ -122,20 +122,22 @@ public sealed partial class DatacenterRouting
     /// <summary>Whether two heartbeats of the datacenter's leader are missing.</summary>
     public bool IsSilent(string name, Instant now) => _board.SilenceOf(name, now) > SilenceMax;
 
-    /// <summary>Whether a datacenter may still answer a question: a manager is heard, and it has not been
-    /// without a leader for long.</summary>
-    /// <remarks>Its last heartbeat may have crossed the question, so that one counts only until two more are
-    /// missing.</remarks>
+    /// <inheritdoc cref="DatacenterContact.MayAnswer"/>
     public bool MayAnswer(string name, Instant askedAt, Instant now) =>
-        _topology.Datacenter(name) is { } datacenter
-        && _board.View(name, now).DiskTrouble is null
-        && _board.IsAnyHeardSince(datacenter, Instant.Later(askedAt, now - SilenceMax))
-        && _board.SilenceOf(name, now) < SlotContact.SilentAfter;
+        GetContact(name, now).MayAnswer(askedAt, SilenceMax, SlotContact.SilentAfter, now);
 
-    /// <summary>Whether a datacenter is silent, has no workers, or was removed from the cluster.</summary>
-    public bool IsGone(string name, Instant now) => _board.View(name, now) is { IsFresh: true } view
-        ? view.HasNoWorkers
-        : _topology.Datacenter(name) is not { } datacenter || !IsAwaited(datacenter, now);
+    /// <inheritdoc cref="DatacenterContact.IsGone"/>
+    public bool IsGone(string name, Instant now) => GetContact(name, now).IsGone;
+
+    /// <summary>A datacenter that was removed from the cluster is one that was never heard.</summary>
+    private DatacenterContact GetContact(string name, Instant now)
+    {
+        if (_topology.Datacenter(name) is not { } datacenter) return default;
+        var view = _board.View(name, now);
+        return new DatacenterContact(
+            datacenter.Managers.Max(_board.HeardAt), _board.SilenceOf(name, now), view.IsFresh,
+            IsAwaited(datacenter, now), view.HasNoWorkers, view.DiskTrouble is not null);
+    }
 
     /// <summary>A gate that has not listened for long enough takes nobody for dead.</summary>
     private bool IsAwaited(DatacenterTopology datacenter, Instant now) =>

@@ -28,10 +28,6 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         $"spillover: {from} lacks free cores, so the job goes to {to}"
         + (saved > Duration.Zero ? $". That saves a wait of about {RoutingExplanation.Wait(saved)}" : ""));
 
-    /// <summary>A job leaves a datacenter that is silent, has no workers or has refused it.</summary>
-    public static DecisionNote DescribeFallback(string from, string to) =>
-        Note(DecisionNote.Learning, $"fallback: {from} could not run the job, so it goes to {to}");
-
     /// <param name="withUnused">Also tell what was learned if it has not changed the choice.</param>
     public IReadOnlyList<DecisionNote> All(bool withUnused)
     {

@@ -22,7 +22,7 @@ internal sealed partial class JobRequests(
     RequestForwarding forwarding,
     JobWorks works,
     JobDeadlines deadlines,
-    JobStatuses statuses,
+    LiveStatuses statuses,
     JobExplanations explanations,
     GateArchive archive,
     PeerReleases releases,
@@ -173,7 +173,7 @@ internal sealed partial class JobRequests(
 
     private NodeVerdict OnCancelJob(Asked asked, ClientRequest.CancelJob request, LedgerJob job, Turn turn)
     {
-        var after = statuses.AfterWithoutWorker(job, turn.Now);
+        var after = statuses.FindAfterWithoutWorker(job, turn.Now);
         if (after is null && (job.IsEnded || job.IsCancelling))
         {
             turn.Answer(asked, new ClientResponse.CancelAccepted(statuses.GetStatus(job, turn.Now)));

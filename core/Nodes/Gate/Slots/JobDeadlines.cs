@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
@@ -142,7 +143,8 @@ internal sealed partial class JobDeadlines(
         // A result that is only proposed so far also comes before the deadline.
         var results =
             job.BestEffort.Completed + works.GetSlots(job).Count(slot => slot.Life.Proposed is not null);
-        if (!job.Terms.JudgesByCounts || job.IsCancelling || results < job.Terms.MinDcs) return true;
+        if (job.Terms.Rules < VerdictRules.Counts) return true;
+        if (job.IsCancelling || results < job.Terms.MinDcs) return true;
 
         foreach (var slot in works.GetSlots(job))
         {

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Losses;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -30,18 +31,6 @@ internal static class LastNumbers
         });
     }
 
-    /// <summary>The earlier report to keep. The last one is kept if the next knows less of a workflow.
-    /// </summary>
-    public static SlotReport? ChooseFuller(LifePhase.Running known, IReadOnlyList<WorkflowProgress> next)
-    {
-        var last = known.Newest?.Workflows ?? [];
-        var kept = known.Fuller?.Workflows ?? [];
-        var falls = last.Zip(next).Any(pair => Exceeds([pair.First.Stats], [pair.Second.Stats]));
-        return falls && !Exceeds(kept.Select(one => one.Stats), last.Select(one => one.Stats))
-            ? known.Newest
-            : known.Fuller;
-    }
-
     /// <summary>The outcome of a slot that is lost now.</summary>
     /// <param name="sinceSaved">The age of the ledger's numbers.</param>
     public static SlotOutcome EstimateAtLoss(LedSlot slot, Instant now, Duration sinceSaved)
@@ -69,33 +58,6 @@ internal static class LastNumbers
         return Merge(job, known, stopped with { RetriesGranted = told.RetriesGranted });
     }
 
-    /// <summary>The outcome that comes after a part has moved. A datacenter that stood still has dropped the
-    /// load of that time, but the next slot has made it. So that time and its drops do not count.</summary>
-    public static SlotOutcome TrimLate(SlotOutcome known, SlotOutcome late)
-    {
-        return late with { Workflows = [.. late.Workflows.Select(WithoutDrops)] };
-
-        WorkflowResult WithoutDrops(WorkflowResult result)
-        {
-            var before = known.Workflows.FirstOrDefault(one => one.Workflow == result.Workflow)?.Stats;
-            var all = result.Stats;
-            var last = result.Outcome.Stats;
-            var drops = Math.Min(all.Dropped - (before?.Dropped ?? 0), last.Dropped);
-            if (drops <= 0) return result;
-
-            var time = Duration.Longer(
-                Duration.Shorter(all.Ran - (before?.Ran ?? default), last.Ran), default);
-            // A datacenter that was only cut off has sent most of its load, and keeps the time of that.
-            var sent = Math.Clamp(CountSent(all) - CountSent(before), 0, CountSent(last));
-            var idle = new Duration((long)((Int128)time.Nanoseconds * drops / (drops + sent)));
-            last = last with { Dropped = last.Dropped - drops, Ran = last.Ran - idle };
-            return result with { Outcome = result.Outcome with { Stats = last } };
-        }
-
-        // A drop is a whole iteration.
-        static long CountSent(AttemptStats? stats) => stats?.Iterations?.Begun ?? stats?.Requests ?? 0;
-    }
-
     // The first worker of a workflow carries the steps of all, so they stay together.
     private static SlotOutcome Merge(LedgerJob job, SlotOutcome older, SlotOutcome newer)
     {
@@ -103,27 +65,12 @@ internal static class LastNumbers
         var results =
             from first in workflows.Where(one => one.Part.Index == 0)
             let both = (Older: FindParts(older, first.Name), Newer: FindParts(newer, first.Name))
-            from result in IsFuller(both.Older, both.Newer) ? both.Older : both.Newer
+            from result in LostNumbers.KeepsOlderAtLoss(both.Older, both.Newer) ? both.Older : both.Newer
             select result;
         return newer with { Workflows = [.. results] };
 
         List<WorkflowResult> FindParts(SlotOutcome outcome, string name) =>
             [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == name)];
-    }
-
-    // A load that has ended knows its own time.
-    private static bool IsFuller(List<WorkflowResult> older, List<WorkflowResult> newer) =>
-        newer.TrueForAll(part => part.Outcome.State == AttemptState.Lost)
-            ? Exceeds(older.Select(part => part.Stats), newer.Select(part => part.Stats))
-            : older.Sum(part => part.Stats.Requests) > newer.Sum(part => part.Stats.Requests);
-
-    // A slow load can run for long without a request.
-    private static bool Exceeds(IEnumerable<AttemptStats> some, IEnumerable<AttemptStats> others)
-    {
-        return Measure(some).CompareTo(Measure(others)) > 0;
-
-        static (long Requests, long Milliseconds) Measure(IEnumerable<AttemptStats> parts) =>
-            (parts.Sum(one => one.Requests), parts.Sum(one => one.Ran.Milliseconds));
     }
 
     /// <summary>All time since the numbers is unknown load, for each workflow that may have run.</summary>

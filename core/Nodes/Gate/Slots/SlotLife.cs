@@ -4,6 +4,7 @@ using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Losses;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -202,8 +203,10 @@ public sealed partial class SlotLife
         if (!_reports.Accept(report.Boot, report.Revision, report.View)) return false;
 
         OnHeard(now);
-        var fuller =
-            Phase is LifePhase.Running known ? LastNumbers.ChooseFuller(known, report.Workflows) : null;
+        var known = Phase as LifePhase.Running;
+        var keepsLast =
+            LostNumbers.KeepsLastReport(known?.Fuller?.Workflows ?? [], Workflows, report.Workflows);
+        var fuller = keepsLast ? known?.Newest : known?.Fuller;
         Become(new LifePhase.Running(new SlotReport(report.Workflows, now), fuller, IsSaved: false));
         return true;
     }

@@ -48,7 +48,7 @@ internal sealed partial class SlotMoves(
         var eligible = eligibility.ListForFallback(slot, forgetsRefusals, turn.Now);
         var there = eligible.ForMoves.FirstOrDefault(one => !one.HasRefused);
         return there is not null
-            && TryMove(slot, there.Name, RoutingNotes.DescribeFallback(slot.Datacenter, there.Name), turn);
+            && TryMove(slot, there.Name, DecisionNote.DescribeFallback(slot.Datacenter, there.Name), turn);
     }
 
     public void CheckInvariants()

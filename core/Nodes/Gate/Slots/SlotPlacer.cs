@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Calls;
@@ -14,23 +15,17 @@ internal sealed class SlotPlacer(
     public void Place(LedSlot slot, Turn turn)
     {
         var job = slot.Job;
-        if (jobs.IsPending(job)
-            && eligibility.FindSizeFault(job.Spec, job.Terms.MinDcs, turn.Now) is { } fault)
-        {
-            // Nothing was promised to the client so far, and a larger worker may come: the key stays free.
-            withdrawals.TryWithdraw(job.Id, fault.Message, turn);
-            Postpone(slot, fault.Message, PlacementBackoff.Min, turn.Now);
-            return;
-        }
-
+        var sizeFault = jobs.IsPending(job)
+            ? eligibility.FindSizeFault(job.Spec, job.Terms.MinDcs, turn.Now)?.Message
+            : null;
         var choice = eligibility.ListForSlot(slot, turn.Now).First;
         var refusals = DescribeRefusals(slot.Stored);
-        var isRefusedByAll =
-            slot.Stored.Refusals.Count > 0 && choice is null or { IsDoubtful: true } && IsNowhere(job);
+        var hasProspect = choice is { IsDoubtful: false } || !IsNowhere(job);
+        var isWithdrawn = KeyRefusals.FindWithdrawalReason(sizeFault, refusals, hasProspect) is { } reason
+            && withdrawals.TryWithdraw(job.Id, reason, turn);
         var age = replicas.Clock.Since(job.Submitted, turn.Now);
-        if (isRefusedByAll
-            && withdrawals.TryWithdraw(job.Id, $"every datacenter refused the job: {refusals}", turn))
-            Postpone(slot, refusals, PlacementBackoff.Max, turn.Now);
+        if (sizeFault is not null) Postpone(slot, sizeFault, PlacementBackoff.Min, turn.Now);
+        else if (isWithdrawn) Postpone(slot, refusals, PlacementBackoff.Max, turn.Now);
         else if (choice is null || slot.Stored.Epoch >= JobLimits.EpochMax)
             Postpone(
                 slot, "no other datacenter can take it", PlacementBackoff.WithoutCandidate(age), turn.Now);

@@ -4,6 +4,7 @@ using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Losses;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -74,7 +75,7 @@ internal sealed class SlotResults(
         // Before the start there is no result: the datacenter gave the reservation up.
         if (slot.Stored.Stage == SlotStage.Assigned && !slot.IsUnwanted)
             return new JobCommand.SlotReleased(slot.Key, outcome.Reason);
-        if (slot.Stored.Outcome is { } atLoss) outcome = LastNumbers.TrimLate(atLoss, outcome);
+        if (slot.Stored.Outcome is { } atLoss) outcome = LostNumbers.TrimLate(atLoss, outcome);
         return new JobCommand.SlotReported(slot.Key, outcome)
         {
             JoinsCancelled = MayJoin(slot.Job),

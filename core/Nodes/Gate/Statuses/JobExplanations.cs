@@ -10,58 +10,59 @@ namespace Hyperscale.Det.Nodes.Gate.Statuses;
 
 /// <summary>Explains what a job waits for, and why it went where it is.</summary>
 internal sealed class JobExplanations(
-    JobWorks works,
     JobDeadlines deadlines,
-    JobStatuses statuses,
+    LiveStatuses statuses,
     DatacenterBoard board,
     DatacenterRouting routing)
 {
     public JobExplanation Explain(LedgerJob job, Instant now)
     {
-        var work = job.IsEnded ? null : works.Find(job.Id);
+        var live = statuses.Collect(job, now);
         return new JobExplanation(
-            statuses.GetStatus(job, now),
+            statuses.GetStatus(job, live, now),
             job.Terms,
             job.Completion,
-            job.IsEnded ? "" : CompletesWhen(job, now),
+            job.IsEnded ? "" : DescribeCompletion(job, now),
             deadlines.GetWallEnd(job, now),
-            [.. job.Slots.Select(slot => Explain(job, slot, work?.Slots[slot.Slot], now))])
+            [.. job.Slots.Select(slot => Explain(job, slot, live))])
         {
-            Routing = routing.DecisionOf(job.Id) is { } decision ? LinesOf(decision, job) : [],
+            // The decision was made once, so it stays true after the job's end.
+            Routing = routing.DecisionOf(job.Id) is { } decision ? DescribeRouting(decision, job) : [],
         };
     }
 
-    private static IReadOnlyList<string> LinesOf(RoutingDecision decision, LedgerJob job) =>
+    private static IReadOnlyList<string> DescribeRouting(RoutingDecision decision, LedgerJob job) =>
     [
         .. RoutingExplanation.Lines(decision, job.Slots.Select(slot => slot.Datacenter)),
         .. new RoutingNotes(decision, [.. decision.Primaries]).DescribeLearning(withUnused: true)
             .Where(note => !job.Notes.Contains(note)).Select(note => note.ToLine()),
     ];
 
-    private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
+    private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, LiveFacts? live)
     {
-        var told = life?.Workflows ?? [];
+        var known = live?.Slots[slot.Slot] ?? LiveSlot.Unknown;
+        var told = known.Workflows;
         return new SlotExplanation(
             slot.Slot,
             slot.Epoch,
             job.Retries.ShareOf(slot.Slot),
-            JobStatuses.RetriesOf(job, slot, life),
-            slot.Stage != SlotStage.Starting || (told.Count > 0 && life?.IsSilent(now) == false),
+            JobStatuses.CountRetries(job, slot, live),
+            slot.Stage != SlotStage.Starting || (told.Count > 0 && known.LostContact is null),
             slot.Outcome is { } outcome
-                ? [.. outcome.Workflows.SelectMany(GrantsOf)]
-                : [.. told.SelectMany(GrantsOf)],
+                ? [.. outcome.Workflows.SelectMany(ListGrants)]
+                : [.. told.SelectMany(ListGrants)],
             slot.Refusals);
     }
 
-    private static IEnumerable<RetryGrant> GrantsOf(WorkflowResult result) => result.Earlier
+    private static IEnumerable<RetryGrant> ListGrants(WorkflowResult result) => result.Earlier
         .Where(earlier => !earlier.IsHandedOver)
         .Select(earlier => new RetryGrant(result.Workflow, earlier.Attempt + 1, earlier.Reason));
 
-    private static IEnumerable<RetryGrant> GrantsOf(WorkflowProgress progress) => progress.RetryCauses
+    private static IEnumerable<RetryGrant> ListGrants(WorkflowProgress progress) => progress.RetryCauses
         .Select((cause, i) => new RetryGrant(
             progress.Workflow, Math.Max(i + 2, progress.RetryAttempts.ElementAtOrDefault(i)), cause));
 
-    private string CompletesWhen(LedgerJob job, Instant now)
+    private string DescribeCompletion(LedgerJob job, Instant now)
     {
         var open = job.Slots.Where(slot => slot.Outcome is null)
             .Select(slot => slot.Datacenter.Length == 0 ? $"slot {slot.Slot}"

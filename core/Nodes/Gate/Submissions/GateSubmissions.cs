@@ -27,7 +27,7 @@ internal sealed partial class GateSubmissions
 
     public GateSubmissions(
         NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas, GateLoad load,
-        RequestForwarding forwarding, SubmissionFiles files, JobPlacement placement, JobStatuses statuses)
+        RequestForwarding forwarding, SubmissionFiles files, JobPlacement placement, LiveStatuses statuses)
     {
         (_config, _jobs, _forwarding, _files) = (config, jobs, forwarding, files);
         _keyless = new JobSubmissions(

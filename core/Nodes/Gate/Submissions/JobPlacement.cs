@@ -11,38 +11,42 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
-/// <summary>A new job that has datacenters for its first slots.</summary>
-/// <param name="Entry">Creates the job; null if it cannot be written, with the faults.</param>
-internal sealed record PlacedJob(
-    byte[]? Entry, IReadOnlyList<JobFault> Faults, RoutingDecision Decision);
+/// <summary>What has become of a new job.</summary>
+internal abstract record Placement
+{
+    private Placement() { }
+
+    /// <param name="Entry">Creates the job, with datacenters for its first slots.</param>
+    public sealed record Placed(byte[] Entry, RoutingDecision Decision) : Placement;
+
+    public sealed record Refused(RefusalCause Cause, IReadOnlyList<JobFault> Faults) : Placement
+    {
+        public NodeVerdict Answer(Asked asked, JobSpec spec, Turn turn) => Cause == RefusalCause.NoDatacenter
+            ? turn.TurnAway(asked, Faults[0].Message)
+            : turn.RefuseJob(asked, spec, Faults);
+    }
+}
 
 /// <summary>Chooses datacenters for new jobs. The gate that accepts a job does this once.</summary>
 internal sealed class JobPlacement(
     GateConfig config, PeerReleases releases, SlotEligibility eligibility, DatacenterRouting routing)
 {
-    /// <summary>Routes a new job and makes the entry that creates it. Null if the caller got an answer
-    /// already, because no datacenter can take the job.</summary>
+    /// <summary>Routes a new job and makes the entry that creates it.</summary>
     /// <param name="key">What the job takes; null without a key.</param>
-    public PlacedJob? Place(
-        Asked asked, ClientRequest.SubmitJob submit, IdempotencyReservedEvent? key, Turn turn,
-        out NodeVerdict refusal)
+    public Placement Place(ClientRequest.SubmitJob submit, IdempotencyReservedEvent? key, Turn turn)
     {
         var spec = releases.ForAll(submit.Spec);
         var terms = releases.ForAll(config.TermsOf(spec));
-        refusal = NodeVerdict.Accepted;
         if (eligibility.FindSizeFault(spec, terms.MinDcs, turn.Now) is { } fault)
-        {
-            refusal = turn.RefuseJob(asked, spec, [fault]);
-            return null;
-        }
+            return new Placement.Refused(RefusalCause.WorkersTooSmall, [fault]);
 
         var decision = routing.Route(spec, turn);
         if (decision.Outcome == RoutingOutcome.Failed)
         {
             TellRouted(spec, decision, [], turn);
-            refusal = turn.TurnAway(asked, JobLimits.Clip(
-                $"no datacenter can take the job: {RoutingExplanation.Failure(decision)}"));
-            return null;
+            var why =
+                JobLimits.Clip($"no datacenter can take the job: {RoutingExplanation.Failure(decision)}");
+            return new Placement.Refused(RefusalCause.NoDatacenter, [new JobFault("$.datacenters", why)]);
         }
 
         // The datacenters are part of the entry, so they can be asked as soon as it is committed.
@@ -53,7 +57,9 @@ internal sealed class JobPlacement(
             Owner = submit.Owner,
             Notes = releases.AllKnowNotes ? new RoutingNotes(decision, places).All(withUnused: false) : [],
         };
-        return new PlacedJob(SubmissionCheck.Encode(created, out var faults), faults, decision);
+        return SubmissionCheck.Encode(created, out var faults) is { } entry
+            ? new Placement.Placed(entry, decision)
+            : new Placement.Refused(RefusalCause.InvalidJob, faults);
     }
 
     /// <summary>What <see cref="Place"/> would do at this gate. Changes nothing.</summary>
@@ -71,7 +77,7 @@ internal sealed class JobPlacement(
     }
 
     /// <summary>The entry that creates the job is proposed.</summary>
-    public void Remember(JobId id, PlacedJob job) => routing.Remember(id, job.Decision);
+    public void Remember(JobId id, Placement.Placed job) => routing.Remember(id, job.Decision);
 
     /// <summary>The job's entry may be lost, and another job may get this id.</summary>
     public void Forget(JobId id) => routing.Forget(id);

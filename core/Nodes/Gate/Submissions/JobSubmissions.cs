@@ -17,7 +17,7 @@ internal sealed partial class JobSubmissions(
     GateLoad load,
     RequestForwarding forwarding,
     JobPlacement placement,
-    JobStatuses statuses,
+    LiveStatuses statuses,
     SubmissionFiles files)
 {
     // Who waits for a job whose entry is proposed and not committed.
@@ -57,12 +57,12 @@ internal sealed partial class JobSubmissions(
         if (load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
         if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
-        if (placement.Place(asked, submit, null, turn, out var refusal) is not { } job)
-            return refusal;
-        if (job.Entry is not { } entry) return turn.RefuseJob(asked, spec, job.Faults);
+        var result = placement.Place(submit, key: null, turn);
+        if (result is Placement.Refused refused) return refused.Answer(asked, spec, turn);
 
+        var job = (Placement.Placed)result;
         var id = new JobId(group, replicas.NextOp(group));
-        if (!replicas.Propose(group, entry, turn)) return turn.TurnAway(asked, Refusals.SlowDisk);
+        if (!replicas.Propose(group, job.Entry, turn)) return turn.TurnAway(asked, Refusals.SlowDisk);
         _creations.Add(id, asked.Caller);
         placement.Remember(id, job);
         return NodeVerdict.Accepted;
@@ -97,7 +97,7 @@ internal sealed partial class JobSubmissions(
     public void CheckInvariants() => _calls.CheckInvariants();
 
     private void Accept(Caller caller, JobId job, Turn turn) =>
-        turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.NotesOn(job, turn.Now) });
+        turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.ListNotes(job, turn.Now) });
 
     /// <summary>Prefers a known leader that answers. With guesses, two gates that lead nothing could pass a
     /// request back and forth.</summary>

@@ -23,7 +23,7 @@ internal sealed partial class KeyedSubmissions(
     GateLoad load,
     RequestForwarding forwarding,
     JobPlacement placement,
-    JobStatuses statuses,
+    LiveStatuses statuses,
     SubmissionFiles files)
 {
     private readonly Outbox<KeyEffect> _effects = new();
@@ -147,17 +147,18 @@ internal sealed partial class KeyedSubmissions(
     {
         var (caller, group) = (asked.Caller, topology.GroupOfKey(wanted.Key));
         var faults = SubmissionCheck.Faults(submit.Spec, topology);
-        PlacedJob? job = null;
-        if (faults.Count == 0)
+        if (faults.Count == 0 && files.Check(asked, submit.Spec, turn) is { } waits) return waits;
+        var result = faults.Count == 0
+            ? placement.Place(submit, wanted, turn)
+            : new Placement.Refused(RefusalCause.InvalidJob, faults);
+        if (result is Placement.Refused refused)
         {
-            // A missing file or datacenter or a larger worker may come later, so the key stays free.
-            if (files.Check(asked, submit.Spec, turn) is { } waits) return waits;
-            job = placement.Place(asked, submit, wanted, turn, out var refusal);
-            if (job is null) return refusal;
-            faults = job.Faults;
+            if (!KeyRefusals.TakesKey(refused.Cause)) return refused.Answer(asked, submit.Spec, turn);
+            faults = refused.Faults;
         }
 
-        JobId? id = job?.Entry is null ? null : new JobId(group, replicas.NextOp(group));
+        var job = result as Placement.Placed;
+        JobId? id = job is null ? null : new JobId(group, replicas.NextOp(group));
         if (id is not null && load.WhyFull(group) is { } full) return turn.TurnAway(asked, full);
         if (!load.HasRoom || Step(new KeyInput.Checked(caller, wanted, id), turn) != KeyVerdict.Reserved)
             return turn.TurnAway(asked, Refusals.TooManyRequests);
@@ -179,7 +180,7 @@ internal sealed partial class KeyedSubmissions(
         KeyAnswer.Accepted(var job, var isRepeat) =>
             new ClientResponse.Accepted(job, isRepeat, IsDeduplicated: true)
             {
-                Notes = statuses.NotesOn(job, now),
+                Notes = statuses.ListNotes(job, now),
             },
         KeyAnswer.Rejected(var reason, var isRepeat) => new ClientResponse.Rejected(reason, isRepeat),
         KeyAnswer.Pending => new ClientResponse.Pending(Refusals.RetryAfter),

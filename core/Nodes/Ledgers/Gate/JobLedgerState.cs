@@ -103,7 +103,7 @@ public sealed record LedgerJob(
         Spec.BestEffort is { Enabled: true },
         Terms.MinDcs,
         // The leader brings the deadline forward while the job collects.
-        Spec.BestEffort is { WaitForAll: true } || Terms.JudgesByCounts,
+        Spec.BestEffort is { WaitForAll: true } || Terms.Rules >= VerdictRules.Counts,
         [
             .. Parts.Select(slot => slot.Outcome?.State switch
             {
@@ -120,7 +120,8 @@ public sealed record LedgerJob(
 
     /// <summary>The last numbers of a slot that a completed job has left out.</summary>
     public IReadOnlyList<WorkflowProgress> GetKeptNumbers(LedgerSlot slot) =>
-        this is { State: JobState.Completed, Terms.JudgesByCounts: true } && slot.Saved?.Numbers is { } last
+        this is { State: JobState.Completed, Terms.Rules: >= VerdictRules.Counts }
+        && slot.Saved?.Numbers is { } last
             ? [.. last.Workflows.Select(result => result.ToProgress())]
             : [];
 

@@ -13,19 +13,12 @@ internal static class LedgerJobEnding
     public static JobEnding? Of(LedgerJob job)
     {
         if (!job.IsEnded) return null;
-        var (spec, status) = (job.Spec, job.ToNumbers(job.GetKeptNumbers) with
-        {
-            MaxMissingLoad = job.Terms.MaxMissingLoad,
-            NeedsProof = job.Terms.NeedsProof,
-            JudgesByCounts = job.Terms.JudgesByCounts,
-            IsAborted = job.Crossed is not null,
-            IsRestored = job.IsRestored,
-            After = job.Once?.After,
-        });
+        var spec = job.Spec;
         var results = job.Slots.SelectMany(slot => slot.Numbers?.Workflows ?? []);
         if (results.Any(result => result.Workflow >= spec.Workflows.Count)) return null;
         try
         {
+            var status = JobStatuses.Create(job, live: null);
             List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
             var judgement = JobJudgement.Of(status, job.State == JobState.Completed ? runs : []);
             Invariant.Holds(judgement.Conclusion is not null);

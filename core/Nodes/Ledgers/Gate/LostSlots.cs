@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Losses;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 
@@ -50,8 +51,7 @@ internal static class LostSlots
         return JobVerdict.Applied;
     }
 
-    /// <summary>The datacenter's own numbers replace its last report. But one that has crashed can know
-    /// less than it had reported.</summary>
+    /// <summary>The datacenter's own numbers replace its last report, unless they are fewer.</summary>
     public static JobVerdict OnReported(LedgerJob job, LedgerSlot slot, SlotOutcome late, GroupEntry entry)
     {
         var known = slot.Outcome;
@@ -59,13 +59,16 @@ internal static class LostSlots
         var workflows = job.Spec.Workflows;
         if (late.Workflows.Any(result => result.Workflow >= workflows.Count)) return JobVerdict.Conflict;
         // The first worker of a workflow carries the steps of all, so they stay together.
-        var results = workflows.Where(one => one.Part.Index == 0)
-            .SelectMany(first => Fuller(Of(known, first), Of(late, first)));
+        var results =
+            from first in workflows.Where(one => one.Part.Index == 0)
+            let both = (Known: FindParts(known, first), Late: FindParts(late, first))
+            from result in LostNumbers.KeepsKnownOverLate(both.Known, both.Late) ? both.Known : both.Late
+            select result;
         var whole = known with { Workflows = [.. results], RetriesGranted = late.RetriesGranted };
         entry.Group.Put(job.With(slot.Ended(SlotStage.Reported, whole, job, entry.Stamp), entry.Op));
         return job.IsEnded ? JobVerdict.Late : JobVerdict.Applied;
 
-        List<WorkflowResult> Of(SlotOutcome outcome, WorkflowSpec first) =>
+        List<WorkflowResult> FindParts(SlotOutcome outcome, WorkflowSpec first) =>
             [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == first.Name)];
     }
 
@@ -75,13 +78,6 @@ internal static class LostSlots
         job.Retries.Left,
         slotsLeft: JobLimits.DatacentersMax - job.Slots.Count,
         numbers.Workflows.Select(result => result.Outcome.End));
-
-    private static List<WorkflowResult> Fuller(List<WorkflowResult> known, List<WorkflowResult> late)
-    {
-        var more = late.Sum(one => one.Stats.Requests) - known.Sum(one => one.Stats.Requests);
-        var isSure = late.Count >= known.Count && late.TrueForAll(one => one.Outcome.Unknown == default);
-        return more > 0 || (more == 0 && isSure) ? late : known;
-    }
 
     /// <param name="order">What the lost slot was to run.</param>
     private static MovedWorkflow RestOf(LedgerSlot lost, WorkflowSpec order, int index, SlotOutcome outcome)

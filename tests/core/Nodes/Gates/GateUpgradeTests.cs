@@ -104,18 +104,17 @@ public sealed class GateUpgradeTests
     }
 
     [Theory]
-    [InlineData(12, false, false)]
-    [InlineData(13, true, false)]
-    [InlineData(14, true, false)]
-    [InlineData(15, true, true)]
-    public void A_job_is_judged_by_the_newest_rules_that_every_node_knows(
-        int minor, bool byProof, bool byCounts)
+    [InlineData(12, VerdictRules.Causes)]
+    [InlineData(13, VerdictRules.Proof)]
+    [InlineData(14, VerdictRules.Proof)]
+    [InlineData(15, VerdictRules.Counts)]
+    public void A_job_is_judged_by_the_newest_rules_that_every_node_knows(int minor, VerdictRules rules)
     {
         Hear(minor, version: 1);
 
         var job = _bench.Status(_bench.Submit(Specs.Job()));
 
-        Assert.Equal((byProof, byCounts), (job.NeedsProof, job.JudgesByCounts));
+        Assert.Equal(rules, job.Rules);
     }
 
     [Theory]
@@ -131,7 +130,7 @@ public sealed class GateUpgradeTests
             Minor = ProtocolVersion.Current.Minor,
         });
 
-        Assert.Equal(isNew, _bench.Status(_bench.Submit(Specs.Job())).JudgesByCounts);
+        Assert.Equal(isNew, _bench.Status(_bench.Submit(Specs.Job())).Rules > VerdictRules.Causes);
     }
 
     private ClientResponse Submit(JobSpec spec)

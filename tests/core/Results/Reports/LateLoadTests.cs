@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
@@ -139,7 +140,7 @@ public sealed class LateLoadTests
         return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, ended, slots)
         {
             MaxMissingLoad = 50_000,
-            NeedsProof = true,
+            Rules = VerdictRules.Proof,
         });
     }
 

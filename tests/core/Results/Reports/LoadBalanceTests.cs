@@ -29,7 +29,7 @@ public sealed class LoadBalanceTests
     [Fact]
     public void A_stored_job_keeps_its_conclusion() => Assert.Equal(
         JobConclusion.Passed,
-        JobReport.Of(Job(Polling, "'errorRate < 0.01'", Result(GaveUp())) with { NeedsProof = false })
+        JobReport.Of(Job(Polling, "'errorRate < 0.01'", Result(GaveUp())) with { Rules = VerdictRules.Causes })
             .Conclusion);
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class LoadBalanceTests
 
         var job = Job(Plain.Replace("rate", "vus"), threshold, Result(stats));
 
-        var report = JobReport.Of(job with { JudgesByCounts = false });
+        var report = JobReport.Of(job with { Rules = VerdictRules.Proof });
 
         Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths), tolerance: 2000.0);
     }
@@ -183,7 +183,7 @@ public sealed class LoadBalanceTests
         stats = stats with { Steps = [stats.Steps[0] with { Requests = 100, Held = null }, stats.Steps[1]] };
         var job = Job(TwoSteps, "'p95Ms < 9'", Result(stats));
 
-        var report = JobReport.Of(job with { NeedsProof = false, JudgesByCounts = false });
+        var report = JobReport.Of(job with { Rules = VerdictRules.Causes });
 
         Assert.StartsWith("20% ", Assert.Single(report.Missing).Text, StringComparison.Ordinal);
     }
@@ -244,7 +244,8 @@ public sealed class LoadBalanceTests
             """);
         var job = Job(Plain, "", Result(Sent(100) with { Errors = 40 }));
 
-        var report = JobReport.Of(job with { Spec = spec, JudgesByCounts = isNew });
+        var rules = isNew ? VerdictRules.Counts : VerdictRules.Proof;
+        var report = JobReport.Of(job with { Spec = spec, Rules = rules });
 
         Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths));
     }
@@ -272,8 +273,7 @@ public sealed class LoadBalanceTests
         return new JobStatus(default, spec, JobState.Completed, "", 1, default, null, [slot])
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-            NeedsProof = true,
-            JudgesByCounts = true,
+            Rules = VerdictRules.Counts,
         };
     }
 

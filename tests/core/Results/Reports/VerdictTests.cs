@@ -244,7 +244,6 @@ public sealed class VerdictTests
         [new(0, "a", SlotPhase.Reported, "", new(SlotState.Completed, "", results), [])])
     {
         MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-        NeedsProof = true,
-        JudgesByCounts = true,
+        Rules = VerdictRules.Counts,
     };
 }
