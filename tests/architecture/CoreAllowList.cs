@@ -67,7 +67,7 @@ internal static class CoreAllowList
     private static readonly string[] Members =
     [
         "System.Object", "System.Object..ctor", "System.Object.Equals", "System.Object.ReferenceEquals",
-        "System.Object.ToString", "System.Object.GetType",
+        "System.Object.ToString", "System.Object.GetType", "System.Object.MemberwiseClone",
         "System.Type", "System.Type.GetTypeFromHandle", "System.Type.op_Equality",
         "System.Type.op_Inequality", "System.Reflection.MemberInfo", "System.Reflection.MemberInfo.get_Name",
         "System.Reflection.DefaultMemberAttribute", "System.Reflection.DefaultMemberAttribute..ctor",

@@ -17,13 +17,12 @@ internal sealed class VirtualGates
 {
     private static readonly JobSpec Spec = SubmittedJob.Spec();
 
-    private readonly Queue<(Host Host, NodeInput Input)> _inputs = new();
+    private readonly Queue<(LightHost Host, NodeInput Input)> _inputs = new();
     private readonly WallTime _began = new(DateTimeOffset.UtcNow.AddHours(-1).ToUnixTimeMilliseconds());
-    private readonly Host[] _hosts;
+    private readonly LightHost[] _hosts;
     private readonly FieldWriter _writer = new();
     private Instant _now = Instant.Zero;
     private int _jobs;
-    private bool _isTimed;
 
     public VirtualGates(GateConfig config, int gates)
     {
@@ -37,7 +36,9 @@ internal sealed class VirtualGates
             .. topology.Gates.Select(id => new GateNode(id, topology, config)),
             new StandInManager(manager, topology),
         ];
-        _hosts = Array.ConvertAll(nodes, node => new Host(this, node.Id));
+        _hosts = Array.ConvertAll(
+            nodes,
+            node => new LightHost(node.Id, () => _now, () => _began + (_now - Instant.Zero), CarryOut));
         foreach (var (host, node) in _hosts.Zip(nodes)) host.Start(node, 1, new BootId(1));
         Settle();
     }
@@ -77,7 +78,7 @@ internal sealed class VirtualGates
     /// <summary>Times the steps of a snapshot, while 900 more jobs come.</summary>
     public void TakeSnapshot()
     {
-        (_isTimed, Snapshot) = (true, default);
+        (_hosts[0].RunStep, Snapshot) = (RunTimed, default);
         // The last snapshot is on disk only now, so the next one begins.
         _hosts[0].Step(new NodeInput.SnapshotDurable(_hosts[0].LastLsn));
         Settle();
@@ -88,18 +89,20 @@ internal sealed class VirtualGates
     private void Settle()
     {
         while (_inputs.TryDequeue(out var next)) next.Host.Step(next.Input);
+        // No benchmark starts a gate again, and the records would count as its memory.
+        foreach (var host in _hosts) host.Compact(host.LastLsn, default);
     }
 
-    private void StepTimed(INode node, NodeInput input, Outbox<NodeEffect> outbox)
+    private void RunTimed(Action step)
     {
         var (began, collections) = (ThreadTime.Now(), GC.CollectionCount(0));
-        node.Step(input, _now, outbox);
+        step();
         var took = (ThreadTime.Now() - began).TotalMilliseconds;
         LongestMs = Math.Max(LongestMs, took);
         if (GC.CollectionCount(0) == collections) LongestWithoutGcMs = Math.Max(LongestWithoutGcMs, took);
     }
 
-    private void CarryOut(Host host, NodeEffect effect)
+    private void CarryOut(LightHost host, NodeEffect effect)
     {
         if (effect is NodeEffect.Snapshot snapshot) Snapshot = snapshot.State;
         if (effect is NodeEffect.UseFile use) _inputs.Enqueue((host, new NodeInput.FileUsed(Use(use.Order))));
@@ -134,25 +137,5 @@ internal sealed class VirtualGates
         var rest = File.ReadAllBytes(Path.Combine(FilesDirectory, read.File.Name)).AsMemory((int)read.Offset);
         return new FileInput.PieceRead(
             read.Reader, read.File, read.Offset, rest[..Math.Min(rest.Length, FileLimits.PieceBytes)]);
-    }
-
-    private sealed class Host(VirtualGates gates, NodeId id) : LightHost
-    {
-        public NodeId Id => id;
-
-        protected override Instant Clock => gates._now;
-
-        protected override WallTime Wall => gates._began + (Clock - Instant.Zero);
-
-        protected override void Step(INode node, NodeInput input, Outbox<NodeEffect> outbox)
-        {
-            if (gates._isTimed && this == gates._hosts[0]) gates.StepTimed(node, input, outbox);
-            else base.Step(node, input, outbox);
-        }
-
-        // No benchmark starts a gate again, and the records would count as its memory.
-        protected override void OnStepped(bool hasAppended) => Forget(LastLsn, default);
-
-        protected override void CarryOut(NodeEffect effect) => gates.CarryOut(this, effect);
     }
 }

@@ -101,12 +101,15 @@ public sealed partial class GateJobRouter
             _passed.Add(passed);
     }
 
-    private static Duration? GetSavedWait(Ranked left, Ranked chosen, RoutingRequest request, RoutingView view)
+    private static Duration? GetSavedWait(
+        Ranked left, Ranked chosen, RoutingRequest request, RoutingView view)
     {
         return GetWait(left) - (GetWait(chosen) ?? Duration.Zero);
 
         Duration? GetWait(Ranked one) =>
-            LacksCores(one, request, view) ? view.Datacenters[one.Index].Capacity.EstimatedWait : Duration.Zero;
+            LacksCores(one, request, view)
+                ? view.Datacenters[one.Index].Capacity.EstimatedWait
+                : Duration.Zero;
     }
 
     private static bool LacksCores(in Ranked ranked, RoutingRequest request, RoutingView view) =>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 
 namespace Hyperscale.Det.Nodes.Gate;
 

@@ -99,8 +99,9 @@ public static partial class JobFields
         _ => job,
     };
 
+    // Each release that changed the rules has added a flag.
     private static JobStatus Raise(JobStatus job, VerdictRules rules, bool isFlagged) =>
-        isFlagged && job.Rules < rules ? job with { Rules = rules } : job;
+        isFlagged && job.Rules == rules - 1 ? job with { Rules = rules } : job;
 
     /// <summary>The status must match the job's workflows.</summary>
     private static void CheckWorkflows(ref FieldReader reader, JobSpec spec, List<SlotStatus> slots)

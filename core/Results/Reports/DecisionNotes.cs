@@ -35,7 +35,8 @@ public static class DecisionNotes
     {
         foreach (var time in runs.Select(run => run.Stats.Guarded).Aggregate(GuardTime.Merge))
         {
-            var places = JoinNames(runs.Where(run => run.Stats.Guarded.Any(one => one.Resource == time.Resource))
+            var places = JoinNames(runs
+                .Where(run => run.Stats.Guarded.Any(one => one.Resource == time.Resource))
                 .Select(run => run.Datacenter));
             var (field, isPaused) = time.Resource switch
             {
@@ -45,13 +46,15 @@ public static class DecisionNotes
             };
             var isThrottled = time.Throttled > Duration.Zero;
             var what = isThrottled && (isPaused || workflow.Kind != WorkflowKind.Tool)
-                ? $"throttled for {FormatSeconds(time.Throttled)} at its budget.{field}, so " + workflow.Kind switch
+                ? $"throttled for {FormatSeconds(time.Throttled)} at its budget.{field}, so "
+                + workflow.Kind switch
                 {
                     WorkflowKind.Exec => "it ran slower",
                     WorkflowKind.Http when !isPaused => "it started no more users",
                     WorkflowKind.Http or WorkflowKind.Tool => "its numbers include pauses of the generator",
                 }
-                : $"warned for {FormatSeconds(time.Warned)} near its budget.{field}; a warning changes no numbers";
+                : $"warned for {FormatSeconds(time.Warned)} near its budget.{field}; "
+                    + "a warning changes no numbers";
             yield return new(
                 DecisionNote.Guards, $"guard: workflow '{workflow.Name}' in {places} was {what}");
         }

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace Hyperscale.Det.Shell.Io.Telemetry;

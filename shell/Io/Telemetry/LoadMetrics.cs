@@ -1,6 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 
 namespace Hyperscale.Det.Shell.Io.Telemetry;
 

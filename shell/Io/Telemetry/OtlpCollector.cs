@@ -5,7 +5,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using Google.Protobuf;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 using OpenTelemetry.Resources;
 using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 

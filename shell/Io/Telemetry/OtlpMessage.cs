@@ -1,7 +1,7 @@
 using System.Globalization;
 using Google.Protobuf;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 using Known = Google.Protobuf.WellKnownTypes;
 

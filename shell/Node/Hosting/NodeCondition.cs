@@ -3,7 +3,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 
 namespace Hyperscale.Det.Shell.Node.Hosting;
 

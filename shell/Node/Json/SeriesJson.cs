@@ -1,5 +1,5 @@
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 
 namespace Hyperscale.Det.Shell.Node.Json;
 

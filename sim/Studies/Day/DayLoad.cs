@@ -7,7 +7,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Cluster.Targets;
-using Hyperscale.Det.Sim.Studies.Hosts;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
@@ -22,7 +22,7 @@ internal sealed class DayLoad
     private readonly DayWorld _world;
     private readonly Requests? _requests;
 
-    public DayLoad(DayWorld world, StudyHost worker, DayJob job, NodeEffect.StartWorkload start)
+    public DayLoad(DayWorld world, LightHost worker, DayJob job, NodeEffect.StartWorkload start)
     {
         (_world, Worker, Job, Attempt, Workflow) = (world, worker, job, start.Attempt, start.Workflow);
         (StartedAt, MemoryLimit) = (world.Now, start.MemoryLimit);
@@ -30,7 +30,7 @@ internal sealed class DayLoad
         _requests = new Requests(this, Workflow.Tool is null ? Workflow : job.ToFlow().Workflows[0]);
     }
 
-    public StudyHost Worker { get; }
+    public LightHost Worker { get; }
 
     public DayJob Job { get; }
 
@@ -43,7 +43,7 @@ internal sealed class DayLoad
     /// <summary>The kernel kills it there; null without a guard.</summary>
     public long? MemoryLimit { get; }
 
-    public string Datacenter => DayPlan.Places[Worker.Site].Name;
+    public string Datacenter => DayPlan.Places[_world.SiteOf(Worker)].Name;
 
     public Duration Age => _world.Now - StartedAt;
 
@@ -80,7 +80,7 @@ internal sealed class DayLoad
 
         protected override Instant Now => _load._world.Now;
 
-        protected override WallTime Wall => _load.Worker.WallNow;
+        protected override WallTime Wall => _load._world.Wall;
 
         protected override TargetResponses Serve(LoadUser user)
         {

@@ -2,7 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Sim.Studies.Hosts;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
@@ -21,10 +21,10 @@ internal sealed class DayWorkers(DayWorld world)
 
     private readonly List<DayLoad> _running = [];
 
-    public int GetCoresUsed(StudyHost worker) => ListOn(worker).Sum(load => load.Job.Cores);
+    public int GetCoresUsed(LightHost worker) => ListOn(worker).Sum(load => load.Job.Cores);
 
     /// <summary>Measures the worker's machine once a second, for the whole day.</summary>
-    public void Watch(StudyHost worker) => world.At(world.Now + Second, () =>
+    public void Watch(LightHost worker) => world.At(world.Now + Second, () =>
     {
         Watch(worker);
         foreach (var load in ListOn(worker).Where(load => load.MemoryBytes > load.MemoryLimit))
@@ -39,7 +39,7 @@ internal sealed class DayWorkers(DayWorld world)
         worker.Step(new NodeInput.ResourcesSampled([.. loads.Select(load => load.Read())], machine));
     });
 
-    public void Start(StudyHost worker, DayJob job, NodeEffect.StartWorkload start)
+    public void Start(LightHost worker, DayJob job, NodeEffect.StartWorkload start)
     {
         var load = new DayLoad(world, worker, job, start);
         _running.Add(load);
@@ -56,7 +56,7 @@ internal sealed class DayWorkers(DayWorld world)
 
     public DayLoad? Find(AttemptKey attempt) => _running.Find(load => load.Attempt == attempt);
 
-    private List<DayLoad> ListOn(StudyHost worker) => _running.FindAll(load => load.Worker == worker);
+    private List<DayLoad> ListOn(LightHost worker) => _running.FindAll(load => load.Worker == worker);
 
     private void Turn(DayLoad load)
     {
@@ -87,6 +87,6 @@ internal sealed class DayWorkers(DayWorld world)
         }
 
         cause.Worker.Crash();
-        world.At(world.Now + DownFor, cause.Worker.Start);
+        world.At(world.Now + DownFor, () => world.Start(cause.Worker));
     }
 }

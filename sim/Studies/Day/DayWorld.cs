@@ -8,7 +8,7 @@ using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Studies.Hosts;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
@@ -25,8 +25,8 @@ internal sealed class DayWorld : StudyCluster
     // Longer than any queue of the day.
     private static readonly Duration Overtime = Duration.FromMinutes(60);
 
-    private readonly List<(StudyHost Host, int Cores)> _workers = [];
-    private readonly List<StudyHost> _servers = [];
+    private readonly List<(LightHost Host, int Cores)> _workers = [];
+    private readonly List<LightHost> _servers = [];
     private readonly DayWorkers _machines;
     private readonly DayTeams _teams;
 
@@ -54,15 +54,15 @@ internal sealed class DayWorld : StudyCluster
     }
 
     /// <summary>The most cores that one living worker of the datacenter has free.</summary>
-    public int GetLargestFree(int place) => _workers.Where(worker => worker.Host.Site == place)
+    public int GetLargestFree(int place) => _workers.Where(worker => SiteOf(worker.Host) == place)
         .Max(worker => worker.Host.Node is null ? 0 : worker.Cores - _machines.GetCoresUsed(worker.Host));
 
-    public override Duration? GetSyncTime(StudyHost host) =>
-        !host.IsGate && Plan.Has(TroubleKind.SlowDisk, DayPlan.Places[host.Site].Name, null, Now)
+    protected override Func<Duration> CreateDisk(int site, bool isGate) => () =>
+        !isGate && Plan.Has(TroubleKind.SlowDisk, DayPlan.Places[site].Name, null, Now)
             ? SlowSync
             : UsualSync;
 
-    public override void CarryOut(StudyHost host, NodeEffect effect)
+    protected override void CarryOut(LightHost host, NodeEffect effect)
     {
         switch (effect)
         {
@@ -79,10 +79,10 @@ internal sealed class DayWorld : StudyCluster
         }
     }
 
-    protected override long? FindRttMs(StudyHost from, StudyHost to, Message message) =>
-        from.IsGate == to.IsGate ? 1 : DayPlan.Places[from.IsGate ? to.Site : from.Site].RttMs;
+    protected override long? FindRttMs(LightHost from, LightHost to, Message message) =>
+        IsGate(from) == IsGate(to) ? 1 : DayPlan.Places[IsGate(from) ? SiteOf(to) : SiteOf(from)].RttMs;
 
-    private void OnTold(StudyHost host, TelemetryEvent told)
+    private void OnTold(LightHost host, TelemetryEvent told)
     {
         switch (told)
         {
@@ -107,11 +107,11 @@ internal sealed class DayWorld : StudyCluster
         if (_machines.Find(attempt) is { } load) Log.OnGuarded(load);
     }
 
-    private void Restart(StudyHost host)
+    private void Restart(LightHost host)
     {
         host.Step(new NodeInput.Shutdown());
         host.Crash();
-        At(Now + StartAfter, host.Start);
+        At(Now + StartAfter, () => Start(host));
     }
 
     private void AddDatacenter(int place, DayVariant variant)

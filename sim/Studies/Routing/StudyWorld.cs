@@ -8,7 +8,7 @@ using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Studies.Hosts;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Routing;
 
@@ -52,7 +52,7 @@ internal sealed class StudyWorld : StudyCluster
         return Log.Measures(_policy) with { Stuck = Users.Open };
     }
 
-    public override void CarryOut(StudyHost host, NodeEffect effect)
+    protected override void CarryOut(LightHost host, NodeEffect effect)
     {
         switch (effect)
         {
@@ -60,17 +60,17 @@ internal sealed class StudyWorld : StudyCluster
             case NodeEffect.StartWorkload start: Run(host, start.Attempt, start.Workflow); break;
             case NodeEffect.StopWorkload stop: At(Now, () => Exit(host, stop.Attempt, exitCode: null)); break;
             case NodeEffect.Emit emit:
-                if (host.IsGate) Users.OnTold(emit.Event);
+                if (IsGate(host)) Users.OnTold(emit.Event);
                 break;
             default: throw new UnreachableException($"unhandled {effect}");
         }
     }
 
-    protected override long? FindRttMs(StudyHost from, StudyHost to, Message message)
+    protected override long? FindRttMs(LightHost from, LightHost to, Message message)
     {
-        if (from.IsGate && to.IsGate) return StudyModel.GateRttMs(from.Site, to.Site);
-        if (!from.IsGate && !to.IsGate) return LocalRttMs;
-        var (gate, place) = from.IsGate ? (from.Site, to.Site) : (to.Site, from.Site);
+        if (IsGate(from) && IsGate(to)) return StudyModel.GateRttMs(SiteOf(from), SiteOf(to));
+        if (!IsGate(from) && !IsGate(to)) return LocalRttMs;
+        var (gate, place) = IsGate(from) ? (SiteOf(from), SiteOf(to)) : (SiteOf(to), SiteOf(from));
         var rttMs = StudyModel.RttMs(gate, place);
         if (place != StudyModel.Affected) return rttMs;
         return Model.Scenario switch
@@ -85,19 +85,19 @@ internal sealed class StudyWorld : StudyCluster
         };
     }
 
-    private void Run(StudyHost worker, AttemptKey attempt, WorkflowSpec workflow)
+    private void Run(LightHost worker, AttemptKey attempt, WorkflowSpec workflow)
     {
         _workloads.Add(attempt, (workflow.Cores, Now));
-        var job = Users.OnRuns(attempt.Slot.Job, worker.Site);
+        var job = Users.OnRuns(attempt.Slot.Job, SiteOf(worker));
         var percent = Rng.Stream(Seed, "study-own", n: (ulong)job.Number).Between(80, 120);
         var end = Now + (StudyModel.OwnOverhead * percent / 100) + workflow.Duration;
         At(end, () => Exit(worker, attempt, exitCode: 0));
     }
 
-    private void Exit(StudyHost worker, AttemptKey attempt, int? exitCode)
+    private void Exit(LightHost worker, AttemptKey attempt, int? exitCode)
     {
         if (!_workloads.Remove(attempt, out var workload)) return;
-        Log.Held(worker.Site, workload.Cores, workload.Since, Now);
+        Log.Held(SiteOf(worker), workload.Cores, workload.Since, Now);
         worker.Step(new NodeInput.WorkloadExited(attempt, exitCode, AttemptStats.None, default, null));
     }
 

@@ -48,8 +48,8 @@ internal static class JsonRows
         {
             while (reader.Read())
             {
-                if (isList && reader is { CurrentDepth: 0, TokenType: JsonTokenType.StartArray
-                    or JsonTokenType.EndArray }) continue;
+                var isBracket = reader.TokenType is JsonTokenType.StartArray or JsonTokenType.EndArray;
+                if (isList && isBracket && reader.CurrentDepth == 0) continue;
                 line += bytes[counted..(int)reader.TokenStartIndex].Count((byte)'\n');
                 counted = (int)reader.TokenStartIndex;
                 if (reader.TokenType != JsonTokenType.StartObject)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
@@ -6,6 +7,7 @@ using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Network;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Small.Dispatch;
 
@@ -30,10 +32,11 @@ internal sealed class DispatchWorld : SmallWorld
         ManagerConfig.Default with { SnapshotEveryRecords = 20, ReservationTerm = Second * 15 };
 
     private readonly PriorityQueue<Action, (Instant At, long Sequence)> _events = new();
-    private readonly SortedDictionary<NodeId, DispatchHost> _hosts = [];
+    private readonly SortedDictionary<NodeId, LightHost> _hosts = [];
     private readonly Instant[] _spellEnds = new Instant[Enum.GetValues<Spell>().Length];
     private readonly FieldWriter _writer = new();
     private readonly ModelGate _gate;
+    private readonly ModelProcesses _processes;
     private Instant _now;
     private long _sequence;
     private ulong _boots;
@@ -44,6 +47,7 @@ internal sealed class DispatchWorld : SmallWorld
         Rng = Rng.Stream(seed, "world");
         Truth = new DispatchTruth(this);
         _gate = new ModelGate(this);
+        _processes = new ModelProcesses(this);
         Managers =
             [.. Enumerable.Range(1, Rng.Pick([1, 3])).Select(i => NodeId.Of($"{Datacenter}/manager-{i}"))];
         var cluster = new Topology("small", [Gate], [new(Datacenter, Managers)]);
@@ -112,10 +116,6 @@ internal sealed class DispatchWorld : SmallWorld
         }
     }
 
-    /// <summary>How long the disk takes for what was just appended.</summary>
-    public Duration SyncTime() => Rng.Between(
-        Duration.FromMicroseconds(300), Strikes(Spell.SlowDisks) ? Second * 2 : Duration.FromMilliseconds(2));
-
     private static JobSpec Spec(Rng rng)
     {
         var paused = Workflow("b", 2, 0) with { Pause = Second * 3 };
@@ -155,15 +155,49 @@ internal sealed class DispatchWorld : SmallWorld
         else _hosts[to].Step(new NodeInput.Received(from, message));
     }
 
+    private Duration DrawSyncTime() => Rng.Between(
+        Duration.FromMicroseconds(300), Strikes(Spell.SlowDisks) ? Second * 2 : Duration.FromMilliseconds(2));
+
+    private void CarryOut(LightHost host, NodeEffect effect)
+    {
+        switch (effect)
+        {
+            case NodeEffect.Send send: Deliver(host.Id, send.To, send.Message); break;
+            case NodeEffect.SendDatagram send: Deliver(host.Id, send.To, send.Message); break;
+            case NodeEffect.StartWorkload start: _processes.Start(host, start); break;
+            case NodeEffect.StopWorkload stop: _processes.Stop(host, stop); break;
+            case NodeEffect.Emit { Event: TelemetryEvent.AttemptEnded ended } when host.Node is ManagerNode:
+                Truth.OnEnded(ended);
+                break;
+            case NodeEffect.RenewLease or NodeEffect.Emit: break;
+            default: throw new UnreachableException($"unhandled {effect}");
+        }
+    }
+
     private void AddNode(NodeId id, Func<NodeId, INode> make)
     {
-        var host = _hosts[id] = new DispatchHost(this, id, make);
-        host.Start(new BootId(++_boots));
+        // Its clock begins anew with each start, and runs a little fast or slow.
+        var (startedAt, perMille) = (_now, 0L);
+        var host = _hosts[id] = new LightHost(
+            id, () => new Instant((_now - startedAt).Nanoseconds / 1000 * perMille),
+            () => new WallTime(1_000_000 + (_now.Nanoseconds / 1_000_000)), CarryOut)
+        {
+            Schedule = After,
+            SyncTime = DrawSyncTime,
+            ChecksInvariants = true,
+        };
+        Start();
         Offer($"crash {id}", 2, () => host.Node is not null, dice =>
         {
             host.Crash();
-            var outage = dice.Between(Duration.FromMilliseconds(1), Second * dice.Pick([1, 30]));
-            After(outage, () => host.Start(new BootId(++_boots)));
+            _processes.OnCrash(host);
+            After(dice.Between(Duration.FromMilliseconds(1), Second * dice.Pick([1, 30])), Start);
         });
+
+        void Start()
+        {
+            (startedAt, perMille) = (_now, Rng.Between(970, 1030));
+            host.Start(make(id), ++_boots, new BootId(_boots));
+        }
     }
 }

@@ -22,7 +22,8 @@ internal sealed class GateTrio
     private static readonly NodeId East = NodeId.Of("east/manager-1");
     private static readonly Duration Beat = Duration.FromMilliseconds(50);
 
-    private readonly SortedDictionary<NodeId, Life> _lives = [];
+    private readonly SortedDictionary<NodeId, LightHost> _hosts = [];
+    private readonly SortedDictionary<NodeId, MemoryFiles> _files = [];
     private readonly Queue<(NodeId From, NodeId To, Message Message)> _network = new();
     private readonly Queue<(NodeId Gate, FileInput Told)> _used = new();
     private readonly List<(NodeId Gate, long Id, ClientResponse Response)> _replies = [];
@@ -83,16 +84,16 @@ internal sealed class GateTrio
     public List<(NodeId Gate, Message Message)> Told { get; } = [];
 
     public NodeId PrimaryOf(int group) =>
-        _lives.First(life => life.Value.Gate?.LedGroups.Contains(group) == true).Key;
+        _hosts.First(host => host.Value.Node is GateNode gate && gate.LedGroups.Contains(group)).Key;
 
     public NodeId AnotherThan(NodeId gate) =>
-        Gates.First(other => other != gate && _lives[other].Gate is not null);
+        Gates.First(other => other != gate && _hosts[other].Node is not null);
 
-    public GateNode GateOf(NodeId gate) => _lives[gate].Gate!;
+    public GateNode GateOf(NodeId gate) => (GateNode)_hosts[gate].Node!;
 
-    public MemoryFiles FilesOf(NodeId gate) => _lives[gate].Files;
+    public MemoryFiles FilesOf(NodeId gate) => _files[gate];
 
-    public JobLedger LedgerOf(NodeId gate) => _lives[gate].Gate!.Ledger;
+    public JobLedger LedgerOf(NodeId gate) => GateOf(gate).Ledger;
 
     /// <summary>Asks a gate as a client of its process; what follows at once has happened.</summary>
     public long Ask(NodeId gate, ClientRequest request)
@@ -116,9 +117,9 @@ internal sealed class GateTrio
 
     public void Crash(NodeId gate)
     {
-        _lives[gate].Crash();
+        _hosts[gate].Crash();
         foreach (var other in Gates)
-            if (_lives[other].Gate is not null) Step(other, new NodeInput.PeerLost(gate));
+            if (_hosts[other].Node is not null) Step(other, new NodeInput.PeerLost(gate));
         Settle();
     }
 
@@ -130,7 +131,7 @@ internal sealed class GateTrio
     }
 
     /// <summary>What is on a gate's disk.</summary>
-    public IReadOnlyList<WalRecord> DiskOf(NodeId gate) => [.. _lives[gate].Records];
+    public IReadOnlyList<WalRecord> DiskOf(NodeId gate) => [.. _hosts[gate].Records];
 
     /// <summary>Starts every gate anew with this on its disk.</summary>
     public void Restore(IReadOnlyList<WalRecord> disk)
@@ -138,8 +139,8 @@ internal sealed class GateTrio
         foreach (var gate in Gates) Crash(gate);
         foreach (var gate in Gates)
         {
-            _lives[gate].Records.Clear();
-            _lives[gate].Records.AddRange(disk);
+            _hosts[gate].Records.Clear();
+            _hosts[gate].Records.AddRange(disk);
             Start(gate);
         }
 
@@ -148,8 +149,10 @@ internal sealed class GateTrio
 
     public void Start(NodeId gate)
     {
-        if (!_lives.TryGetValue(gate, out var life)) _lives.Add(gate, life = new Life(this, gate));
-        life.Start(new GateNode(gate, Topology, Config), 7, new BootId(++_boots), [.. life.Files.Kept.Keys]);
+        if (_files.TryAdd(gate, new MemoryFiles()))
+            _hosts[gate] = new(gate, () => _now, () => ReadWall(gate), CarryOut) { ChecksInvariants = true };
+        _hosts[gate].Start(
+            new GateNode(gate, Topology, Config), 7, new BootId(++_boots), [.. _files[gate].Kept.Keys]);
         Settle();
     }
 
@@ -161,9 +164,9 @@ internal sealed class GateTrio
             _now += Beat;
             foreach (var gate in Gates)
             {
-                if (_lives[gate].Gate is null) continue;
+                if (_hosts[gate].Node is null) continue;
                 for (var i = 0; i < 100; i++)
-                    if (!_lives[gate].TickIfDue()) break;
+                    if (!_hosts[gate].TickIfDue()) break;
                 if (WithoutHeartbeats.Contains(gate)) continue;
                 Step(gate, new NodeInput.Received(East, new Message.ManagerHeartbeat(
                     "east", new BootId(1), ++_heartbeats, true, 1, 1, 4, 4, 4, 0)
@@ -185,11 +188,11 @@ internal sealed class GateTrio
         while (_network.Count + _used.Count > 0)
         {
             while (_used.TryDequeue(out var used))
-                if (_lives[used.Gate].Gate is not null) Step(used.Gate, new NodeInput.FileUsed(used.Told));
+                if (_hosts[used.Gate].Node is not null) Step(used.Gate, new NodeInput.FileUsed(used.Told));
             if (!_network.TryDequeue(out var sent)) continue;
             if (sent.To == CutOff || sent.From == CutOff || sent.To == Deaf) continue;
             if (sent.To == East) OnDatacenter(sent.From, sent.Message);
-            else if (_lives.TryGetValue(sent.To, out var life) && life.Gate is not null)
+            else if (_hosts.TryGetValue(sent.To, out var host) && host.Node is not null)
                 Step(sent.To, new NodeInput.Received(sent.From, sent.Message));
         }
     }
@@ -213,34 +216,19 @@ internal sealed class GateTrio
         }
     }
 
-    private void Step(NodeId gate, NodeInput input) => _lives[gate].Step(input);
+    private void Step(NodeId gate, NodeInput input) => _hosts[gate].Step(input);
 
-    private sealed class Life(GateTrio trio, NodeId id) : LightHost
+    private WallTime ReadWall(NodeId gate) =>
+        new WallTime(1_000_000) + (_now - Instant.Zero) + Ahead.GetValueOrDefault(gate);
+
+    private void CarryOut(LightHost host, NodeEffect effect)
     {
-        public GateNode? Gate => (GateNode?)Node;
-
-        public MemoryFiles Files { get; } = new();
-
-        protected override Instant Clock => trio._now;
-
-        protected override WallTime Wall =>
-            new WallTime(1_000_000) + (Clock - Instant.Zero) + trio.Ahead.GetValueOrDefault(id);
-
-        protected override void Step(INode node, NodeInput input, Outbox<NodeEffect> outbox)
-        {
-            base.Step(node, input, outbox);
-            node.CheckInvariants();
-        }
-
-        protected override void CarryOut(NodeEffect effect)
-        {
-            if (effect is NodeEffect.UseFile use && id != trio.WithHungFiles
-                && Files.Execute(use.Order) is { } told)
-                trio._used.Enqueue((id, told));
-            if (effect is NodeEffect.Emit emit) trio.Events.Add((id, emit.Event));
-            if (effect is NodeEffect.Reply reply) trio._replies.Add((id, reply.RequestId, reply.Response));
-            if (effect is NodeEffect.Send send)
-                trio._network.Enqueue((id, send.To, trio.AsTold(send.Message)));
-        }
+        var gate = host.Id;
+        if (effect is NodeEffect.UseFile use && gate != WithHungFiles
+            && _files[gate].Execute(use.Order) is { } told)
+            _used.Enqueue((gate, told));
+        if (effect is NodeEffect.Emit emit) Events.Add((gate, emit.Event));
+        if (effect is NodeEffect.Reply reply) _replies.Add((gate, reply.RequestId, reply.Response));
+        if (effect is NodeEffect.Send send) _network.Enqueue((gate, send.To, AsTold(send.Message)));
     }
 }

@@ -29,8 +29,10 @@ public sealed class LoadBalanceTests
     [Fact]
     public void A_stored_job_keeps_its_conclusion() => Assert.Equal(
         JobConclusion.Passed,
-        JobReport.Of(Job(Polling, "'errorRate < 0.01'", Result(GaveUp())) with { Rules = VerdictRules.Causes })
-            .Conclusion);
+        JobReport.Of(Job(Polling, "'errorRate < 0.01'", Result(GaveUp())) with
+        {
+            Rules = VerdictRules.Causes,
+        }).Conclusion);
 
     [Fact]
     public void A_worker_that_counts_no_iterations_lacks_no_load()

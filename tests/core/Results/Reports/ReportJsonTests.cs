@@ -1,8 +1,8 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
-using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Results.Series;
 using Hyperscale.Det.Tests.Core.Load;
 
 namespace Hyperscale.Det.Tests.Core.Results.Reports;

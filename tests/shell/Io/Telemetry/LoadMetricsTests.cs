@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Tests.Shell.Cli;
 using Microsoft.AspNetCore.Builder;

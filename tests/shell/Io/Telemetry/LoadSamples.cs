@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
-using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Series;
 using Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
 
 namespace Hyperscale.Det.Tests.Shell.Io.Telemetry;

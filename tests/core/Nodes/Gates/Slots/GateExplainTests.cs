@@ -50,6 +50,28 @@ public sealed class GateExplainTests
     }
 
     [Fact]
+    public void A_question_changes_nothing_in_a_gate_also_after_a_restart()
+    {
+        var key = _bench.Run(Specs.Job());
+        _bench.Receive(East, Progressed(key, 1, wait: null));
+        AssertThatQuestionsOnlyRead();
+
+        _bench.Restart();
+        AssertThatQuestionsOnlyRead();
+
+        _bench.Ask(new ClientRequest.CancelJob(key.Job), requestId: 5);
+        AssertThatQuestionsOnlyRead();
+
+        void AssertThatQuestionsOnlyRead()
+        {
+            var before = _bench.Fingerprint;
+            _bench.Status(key.Job);
+            Explain(key.Job);
+            Assert.Equal(before, _bench.Fingerprint);
+        }
+    }
+
+    [Fact]
     public void A_slot_whose_start_is_held_back_says_that_it_waits_for_a_gate()
     {
         var key = _bench.Run(Specs.Job());

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Reports;
 
-namespace Hyperscale.Det.Results.Reports;
+namespace Hyperscale.Det.Results.Series;
 
 /// <summary>The numbers of one workflow in one datacenter since the start of its job, for dashboards.
 /// </summary>

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Results.Reports;
+namespace Hyperscale.Det.Results.Series;
 
 /// <summary>The jobs whose numbers a gate gives to dashboards at one time.</summary>
 /// <param name="Jobs">Running ones first.</param>
