@@ -64,6 +64,7 @@ internal sealed partial class AttemptDispatch(
         var attempt = progressed.Attempt;
         if (lives.Find(attempt) is not { } life) return NodeVerdict.Unknown;
         if (context.Ledger[attempt].Worker != from) return NodeVerdict.Stale;
+        // Its retry learns this also from a report that comes too late for the result.
         if (progressed.Revision > life.Revision) lives.OnHeard(attempt);
         var before = life.Stats;
         if (!life.OnProgressed(progressed, context.Now)) return NodeVerdict.Stale;
@@ -168,7 +169,7 @@ internal sealed partial class AttemptDispatch(
     {
         // Only this primary ends its attempts, and each one once.
         Invariant.Holds(verdict == DispatchVerdict.Accepted);
-        if (lives[ended.Attempt].OnEndCommitted())
+        if (lives[ended.Attempt].IsEndAwaited())
             context.Send(ended.Worker, new Message.AttemptResultCommitted(ended.Attempt));
 
         var slot = context.Ledger[ended.Attempt.Slot];
@@ -295,7 +296,7 @@ internal sealed partial class AttemptDispatch(
     {
         var worker = context.Ledger[attempt].Worker;
         var order = GetOrder(context.Ledger[attempt.Slot], attempt.Workflow);
-        var unknown = lives[attempt].EstimateUnknown(order, outcome, isTold: isAwaited, context.Now);
+        var unknown = lives[attempt].EstimateUnknown(order, outcome, isAwaited, context.Now);
         outcome = AddResumePoint(attempt, outcome with { Unknown = unknown });
         var backoff = retries.BackoffAfter(attempt, outcome);
         var command = new DispatchCommand.AttemptEnded(attempt, worker, outcome, backoff);

@@ -99,7 +99,7 @@ internal sealed partial class AttemptLives(DispatchContext context)
         var last = Find(new AttemptKey(slot.Key, index, workflow.Attempts)) is { } life
             ? life.EstimateUnknown(
                 workflow.StartOf(spec).RestOf(spec), new(AttemptState.Lost, "", null, life.Stats, default),
-                isTold: false, context.Now)
+                isAwaited: false, context.Now)
             : (workflow.Failure ?? workflow.Outcome)?.Unknown ?? Duration.Zero;
         return workflow.Earlier.Aggregate(last, (sum, earlier) => sum + earlier.Unknown);
     }

@@ -3,8 +3,8 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.Losses;
 
-/// <summary>The rules for the numbers of load that is lost, in the order in which they apply. No number that
-/// a client has seen is dropped, and load without numbers counts as unknown.</summary>
+/// <summary>The rules for the numbers of load that is lost, in the order in which they apply. A lost attempt
+/// or slot keeps its last numbers, and load without numbers counts as unknown.</summary>
 /// <remarks>They look alike, but must stay apart. The ledger applies <see cref="KeepsKnownOverLate"/>, so
 /// that one cannot change for stored entries.</remarks>
 internal static class LostNumbers

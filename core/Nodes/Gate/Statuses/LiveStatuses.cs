@@ -30,7 +30,7 @@ internal sealed class LiveStatuses(
     {
         var status = JobStatuses.Create(job, live);
         if (!job.IsEnded || job.Slots.All(slot => slot.Stage != SlotStage.Starting)) return status;
-        // The load of a silent datacenter can outlast its job. No report reads these two fields.
+        // The load of a silent datacenter can outlast its job. No number or conclusion rests on these two.
         var slots = status.Slots.Zip(job.Slots, (shown, stored) => shown with
         {
             SilentFor = loadEnds.GetSilence(job, stored, life: null, now),

@@ -5,7 +5,8 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 
 /// <summary>The status of a job, for clients and for lists. It is a function of the ledger's job and, while
-/// that is open, of live facts. So an ended job has the same status at every gate, for ever.</summary>
+/// that is open, of live facts. So that of an ended job changes only if the ledger takes a late result.
+/// </summary>
 internal static class JobStatuses
 {
     /// <param name="live">Null for an ended job.</param>
@@ -41,8 +42,8 @@ internal static class JobStatuses
         };
     }
 
-    /// <summary>The retries that a slot has used. Until its result comes, all that the gates have granted
-    /// count.</summary>
+    /// <summary>The retries that a slot has used. Unless it has reported its result itself, all that the
+    /// gates have granted count.</summary>
     public static int CountRetries(LedgerJob job, LedgerSlot slot, LiveFacts? live)
     {
         var share = job.Retries.ShareOf(slot.Slot);
@@ -56,7 +57,7 @@ internal static class JobStatuses
             SlotStage.Closed => share,
             _ => Math.Max(told, job.Retries.CountedIn(slot.Slot)),
         };
-        // The move of its part took one.
+        // Another slot has its part now, and that move took one.
         if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
         return Math.Min(granted, share);
     }

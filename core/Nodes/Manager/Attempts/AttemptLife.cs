@@ -44,7 +44,8 @@ public sealed partial class AttemptLife(Instant startedAt)
     /// until a heartbeat tells its age.</summary>
     public Duration? LoadMax { get; private set; }
 
-    /// <summary>Since when this primary can tell the gates how old its workload is at most.</summary>
+    /// <summary>Since when this primary knows how old its workload is at most. Before its part moves, the
+    /// gates need that, to skip the rows and counter values that it may have used.</summary>
     public Instant? KnownAt { get; private set; }
 
     public bool IsEnding => Phase is AttemptPhase.Ending;
@@ -87,9 +88,10 @@ public sealed partial class AttemptLife(Instant startedAt)
         new(state, reason, null, Stats, default) { IsUntouched = !_isTouched };
 
     /// <inheritdoc cref="LostNumbers.EstimateUnknown"/>
-    public Duration EstimateUnknown(WorkflowSpec order, AttemptOutcome outcome, bool isTold, Instant now) =>
+    public Duration EstimateUnknown(
+        WorkflowSpec order, AttemptOutcome outcome, bool isAwaited, Instant now) =>
         LostNumbers.EstimateUnknown(
-            order, outcome, now - StartedAt, isTold ? null : now - _reportedAt,
+            order, outcome, now - StartedAt, isAwaited ? null : now - _reportedAt,
             ProgressPace.IntervalOf(order.Part.Count));
 
     // ---- The manager's commands
@@ -102,7 +104,7 @@ public sealed partial class AttemptLife(Instant startedAt)
         Invariant.Holds(action == AttemptAction.Send || Phase is AttemptPhase.Offered);
         IsHeldBack = action == AttemptAction.HoldBack;
         _isTouched |= action == AttemptAction.Send;
-        // The worker lives, so its lease goes on.
+        // The worker lives and gets further leases, so nothing bounds its workload any more.
         if (action == AttemptAction.GiveUp) LoadMax = null;
         // While the worker is not asked, the time does not count against it.
         if (Phase is AttemptPhase.Offered offered)
@@ -153,7 +155,7 @@ public sealed partial class AttemptLife(Instant startedAt)
     /// told the age.</summary>
     public void OnLeased(Duration? loadMax) => LoadMax = loadMax;
 
-    /// <summary>The next question to the gates tells a bound for its values.</summary>
+    /// <summary>Sets <see cref="KnownAt"/>.</summary>
     public void OnAgeKnown(Instant now)
     {
         Invariant.Holds(KnownAt is null);
@@ -183,8 +185,8 @@ public sealed partial class AttemptLife(Instant startedAt)
         Become(new AttemptPhase.Ending(IsAwaited: true));
     }
 
-    /// <summary>Its end is committed. True if its worker waits to hear that.</summary>
-    public bool OnEndCommitted()
+    /// <summary>Whether its worker waits to hear that the proposed end is committed.</summary>
+    public bool IsEndAwaited()
     {
         var ending = Phase as AttemptPhase.Ending;
         Invariant.Holds(ending is not null);

@@ -57,17 +57,17 @@ public sealed class AttemptLifeTests
     public void The_end_of_a_worker_is_answered_also_if_the_manager_ended_the_attempt_first()
     {
         _life.OnEndProposed(isAwaited: false);
-        Assert.False(_life.OnEndCommitted());
+        Assert.False(_life.IsEndAwaited());
 
         _life.OnEndAwaited();
 
-        Assert.True(_life.OnEndCommitted());
+        Assert.True(_life.IsEndAwaited());
     }
 
     [Fact]
     public void A_second_end_a_command_after_the_end_and_an_end_that_nobody_proposed_are_bugs()
     {
-        Assert.Throws<InvariantViolationException>(() => _life.OnEndCommitted());
+        Assert.Throws<InvariantViolationException>(() => _life.IsEndAwaited());
         _life.OnEndProposed(isAwaited: false);
 
         Assert.Throws<InvariantViolationException>(() => _life.OnEndProposed(isAwaited: true));
