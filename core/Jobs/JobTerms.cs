@@ -38,11 +38,15 @@ public sealed partial record JobTerms(
     /// <summary>How its missing load is judged.</summary>
     public VerdictRules Rules
     {
-        get => JudgesByCounts ? VerdictRules.Counts : NeedsProof ? VerdictRules.Proof : VerdictRules.Causes;
+        get => !NeedsProof ? VerdictRules.Causes
+            : !JudgesByCounts ? VerdictRules.Proof
+            : !KeepsScopes ? VerdictRules.Counts
+            : VerdictRules.Scopes;
         init
         {
             NeedsProof = value >= VerdictRules.Proof;
             JudgesByCounts = value >= VerdictRules.Counts;
+            KeepsScopes = value >= VerdictRules.Scopes;
         }
     }
 
@@ -52,6 +56,9 @@ public sealed partial record JobTerms(
 
     [Field(10)]
     private bool JudgesByCounts { get; init; }
+
+    [Field(11)]
+    private bool KeepsScopes { get; init; }
 
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {

@@ -86,8 +86,10 @@ public static class ToolRules
             ? exitCode == 0
                 || JudgementOf(workflow.Tool?.Tool, exitCode) is not null
                 || ran >= workflow.Duration
-                || (requests > 0 && exitCode is < SignalCodeMin or > SignalCodeMax)
+                || (requests > 0 && !IsOfSignal(exitCode))
             : exitCode == UserSession.NoSessionExitCode && workflow.Scenario?.Steps[0].IsSetup == true;
+
+    public static bool IsOfSignal(int exitCode) => exitCode is >= SignalCodeMin and <= SignalCodeMax;
 
     /// <summary>Whether a program of the user's makes the load.</summary>
     public static bool IsMeasuredByCommand(WorkflowSpec workflow) =>

@@ -10,6 +10,10 @@ public enum VerdictRules : byte
     /// <summary>Formats 14 and 15: all load without proof is missing.</summary>
     Proof,
 
-    /// <summary>From format 16: the conclusion rests on all known counts, and on thresholds.</summary>
+    /// <summary>Formats 16 and 17: the conclusion rests on all known counts, and on thresholds.</summary>
     Counts,
+
+    /// <summary>From format 18: a threshold allows only what it counts, and no silence. Best effort does not
+    /// forgive a load that ran and failed.</summary>
+    Scopes,
 }

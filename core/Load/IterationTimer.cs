@@ -64,7 +64,13 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
         if (length > WaitStats.StallMin) RecordLongWait(phase, length, end);
     }
 
-    /// <summary>The same for a wait that was cut off.</summary>
+    /// <summary>A request has ended after so long.</summary>
+    public void RecordRequest(Duration latency, Instant end, bool hasFailed)
+    {
+        if (hasFailed || latency > WaitStats.StallMin) RecordWaiting(latency, end);
+    }
+
+    /// <summary>Records a wait that was cut off.</summary>
     public void RecordOpenWait(Phase phase, Duration age, Instant end)
     {
         RecordWait(phase, age, end);
@@ -154,6 +160,12 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
             at += length;
             RecordWait(phase, length, at);
         }
+    }
+
+    private void RecordWaiting(Duration latency, Instant end)
+    {
+        RecordWait(null, latency, end);
+        if (_meter is not null && Config.Vus is not null) load.Meter.UserTimes.Wait(user, end - latency, end);
     }
 
     private void RecordLongWait(Phase? phase, Duration length, Instant end)

@@ -74,9 +74,8 @@ public sealed partial class LoadUser
     /// <summary>An event of a streamed response has come.</summary>
     public void OnEvent(RequestTiming timing, long at)
     {
-        var (phase, nanoseconds) = timing.Event(at);
-        _meter.TrafficOf(Step).Record(phase, nanoseconds);
-        _timer.RecordWait(phase, new Duration(nanoseconds), new Instant(at));
+        _meter.Event(Step, new Instant(at));
+        EndEventWait(timing, at);
     }
 
     /// <summary>Whether its stream ends with this event.</summary>
@@ -88,7 +87,7 @@ public sealed partial class LoadUser
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
-        _timer.RecordWait(null, response.Latency, response.At);
+        _timer.RecordRequest(response.Latency, response.At, hasFailed: false);
         ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
         if (_timer.MayGoOn(response.At))
@@ -121,7 +120,7 @@ public sealed partial class LoadUser
         _load.OnInput(at);
         // Without a connection it has no latency: a target that is down must not look fast.
         _meter.Fail(Step, error, timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes, at);
-        _timer.RecordWait(null, new Duration(timing.Elapsed), at);
+        _timer.RecordRequest(new Duration(timing.Elapsed), at, hasFailed: true);
         EndUnanswered(error, timing, at);
     }
 
@@ -131,7 +130,7 @@ public sealed partial class LoadUser
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
         _meter.Fail(Step, error, waited, timing.BodyBytes, at);
-        _timer.RecordWait(null, waited, at);
+        _timer.RecordRequest(waited, at, hasFailed: true);
         EndUnanswered(error, timing, at);
     }
 
@@ -259,16 +258,24 @@ public sealed partial class LoadUser
     private void EndStream(StreamSpec stream, Response response, RequestTiming timing)
     {
         // It has waited this long for its first event, and none came.
-        if (!timing.HasEvents) OnEvent(timing, timing.From + response.Latency.Nanoseconds);
+        if (!timing.HasEvents) EndEventWait(timing, timing.From + response.Latency.Nanoseconds);
         else if (stream.Duration is not null)
             _timer.RecordOpenWait(Phase.BetweenEvents, response.At - timing.LastEvent, response.At);
+    }
+
+    private void EndEventWait(RequestTiming timing, long at)
+    {
+        var (phase, nanoseconds) = timing.Event(at);
+        _meter.TrafficOf(Step).Record(phase, nanoseconds);
+        _timer.RecordWait(phase, new Duration(nanoseconds), new Instant(at));
     }
 
     private void EndUnanswered(string error, RequestTiming timing, Instant at)
     {
         // No check holds without a response.
         _meter.Check(Step, ulong.MaxValue);
-        if (_iteration.Current.Step.Stream is not null && timing.HadConnection) OnEvent(timing, timing.End);
+        if (_iteration.Current.Step.Stream is not null && timing.HadConnection)
+            EndEventWait(timing, timing.End);
         if (IsWatched(error)) Show(Seen.Unanswered(error), at);
         _isListening = false;
         _iteration.Fail();
@@ -278,7 +285,7 @@ public sealed partial class LoadUser
     private void Count(StepVerdict verdict, Duration latency, long bytes, Instant at)
     {
         _meter.Check(Step, verdict.FailedChecks);
-        _timer.RecordWait(null, latency, at);
+        _timer.RecordRequest(latency, at, hasFailed: verdict.Error is not null);
         if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
     }

@@ -183,7 +183,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     {
         IsOver = true;
         var now = load.Now;
-        Times.End(Instant.Sooner(now, end));
+        Times.End(Instant.Sooner(now, end), plansTime: _budget is null);
         // What a stop cuts off was never due, and iterations end a load at any time.
         if (isCutOff || _budget is not null || now >= end) return;
 

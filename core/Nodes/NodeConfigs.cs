@@ -95,7 +95,7 @@ public sealed record GateConfig(
     {
         MaxWait = spec.MaxWait ?? Capacity.JobMaxWait,
         MaxMissingLoad = spec.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
-        Rules = VerdictRules.Counts,
+        Rules = VerdictRules.Scopes,
         StopWithoutGate = spec.StopWithoutGate > Capacity.JobStopWithoutGate
             ? Capacity.JobStopWithoutGate
             : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,

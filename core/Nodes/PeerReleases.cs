@@ -47,6 +47,9 @@ internal sealed partial class PeerReleases
     // The one that ends a job after an internal error, and stores who cancelled and who shared a target.
     private const int Emergencies = 16;
 
+    // The one that finds silences, and lets a threshold allow only what it counts.
+    private const int ScopedVerdicts = 17;
+
     // Longer than a restart, or an outage that running jobs survive.
     private static readonly Duration GoneAfter = Duration.FromMinutes(10);
 
@@ -144,6 +147,7 @@ internal sealed partial class PeerReleases
         MaxMissingLoad = OlderThan(WholeLoads) is null ? terms.MaxMissingLoad : null,
         Rules = OlderThan(ProvenLoads) is not null ? VerdictRules.Causes
             : OlderThan(CountedVerdicts) is not null ? VerdictRules.Proof
+            : OlderThan(ScopedVerdicts) is not null ? VerdictRules.Counts
             : terms.Rules,
     };
 

@@ -263,6 +263,11 @@ public sealed partial record SlotOutcome(
     [Field(5)]
     public CancelCause Cause { get; init; }
 
+    /// <summary>Whether a workflow ran against the target and then failed by itself, such as by a threshold
+    /// of its script.</summary>
+    internal bool IsRejected => State == SlotState.Failed && Workflows.Any(result =>
+        result.Outcome is { IsJudged: true, ExitCode: { } code } && !ToolRules.IsOfSignal(code));
+
     /// <summary>The outcome with outputs within a limit. If they exceed it, each keeps only its
     /// end.</summary>
     public SlotOutcome WithOutputsWithin(int bytesMax) => WithOutputShare(OutputShare([this], bytesMax));

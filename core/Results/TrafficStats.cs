@@ -85,6 +85,9 @@ public sealed partial record StatusCount(
     /// <summary>Stands for the statuses that a list has no room for.</summary>
     public const int Other = JobLimits.StatusCodeMax + 1;
 
+    /// <summary>Status 304 only says that a cached page is still good.</summary>
+    public static bool IsRedirect(int status) => status is >= 300 and < 400 and not 304;
+
     /// <summary>In rising order. The lowest statuses stay, so the order of merging does not matter.</summary>
     public static IReadOnlyList<StatusCount> Sum(IEnumerable<StatusCount> counts)
     {

@@ -72,11 +72,17 @@ public sealed class UserTimes(Instant countsFrom, LossRecorder? losses = null)
         Lose(losses, from, to);
     }
 
+    /// <summary>The user has waited in a request that failed or took seconds.</summary>
+    public void Wait(int user, Instant from, Instant to) => losses?.Wait(
+        from - countsFrom, Instant.Sooner(to, Instant.Sooner(_end, WantedUntil(user))) - countsFrom);
+
     /// <summary>The load wants no users after this.</summary>
-    /// <remarks>A user who has long been in a setup by then has not got through it.</remarks>
-    public void End(Instant at)
+    /// <param name="plansTime">Then a user who has long been in a setup has not got through it. With a number
+    /// of iterations, others may have done its part.</param>
+    public void End(Instant at, bool plansTime)
     {
         _end = Instant.Sooner(_end, at);
+        if (!plansTime) return;
         for (var user = 0; user < _users.Count; user++)
             if (_users[user] is (IdleCause.InSetup, var since) && _end - since > OpenSetupMax)
                 _users[user] = (IdleCause.NoSession, since);

@@ -135,11 +135,17 @@ public sealed class BestEffort()
             : isEnabled && completed + open < min ? CompletionReason.MinDcsUnreachable
             : CompletionReason.DeadlineExpired;
         Require(job.Completion == reason, $"{job.Id} is complete as {job.Completion}; it is {reason}");
-        Require(job.State == JobState.Completed == completed >= min,
-            $"{job.Id} ended as {job.State} with {completed} slots; it needs {min}");
+        var judged = job.Terms.Rules < VerdictRules.Scopes ? 0 : outcomes.Count(HasJudgedTarget);
+        Require(job.State == JobState.Completed == (completed >= min && judged == 0),
+            $"{job.Id} ended as {job.State} with {completed} slots, and {judged} that failed the target; "
+            + $"it needs {min}");
         Require(reason != CompletionReason.DeadlineExpired || IsDue(job),
             $"{job.Id}, submitted at {job.Submitted}, is at its deadline at {job.Ended}");
     }
+
+    // A tool that was killed has said nothing about the target.
+    private static bool HasJudgedTarget(SlotOutcome? slot) => slot?.State == SlotState.Failed
+        && slot.Workflows.Any(one => one.Outcome is { IsJudged: true, ExitCode: <= 128 or > 192 });
 
     // Only the leader has the numbers of a running slot, and those of its last moment come too late.
     private void CheckNumbersAreKept(LedgerJob job)

@@ -48,6 +48,10 @@ public sealed record BestEffortState(
     bool WaitForAll,
     IReadOnlyList<TargetOutcome> Targets)
 {
+    /// <summary>Whether a load has run and failed by its own judgement. That is a finding about the target,
+    /// and no loss that other datacenters make up for.</summary>
+    public bool IsRejected { get; init; }
+
     public int Completed => Targets.Count(target => target == TargetOutcome.Completed);
 
     public int Failed => Targets.Count(target => target == TargetOutcome.Failed);
@@ -85,7 +89,7 @@ public sealed record BestEffortState(
         {
             Invariant.Holds(!isSuccess || completed >= (Enabled ? 1 : Targets.Count));
             Invariant.Holds(reason != CompletionReason.Waiting || (open.Count > 0 && !isDeadlineReached));
-            return new(reason, isSuccess, completed, open);
+            return new(reason, isSuccess && !IsRejected, completed, open);
         }
     }
 }

@@ -81,6 +81,10 @@ public sealed partial record StepSpec(
     public bool IsOneRequest =>
         this is { Repeat: 1, Condition: null, Branch: null, Loops: [], Request.Redirects: 0 };
 
+    /// <summary>Whether the job file says which status is right for it.</summary>
+    internal bool NamesItsStatus => Request.Expect.Count > 0
+        || Checks.Any(check => check.Test is ResponseTest.Status { IsNegated: false });
+
     /// <summary>Those of its texts, its condition and its loops.</summary>
     public IEnumerable<string> Placeholders => Texts.SelectMany(text => text.Names)
         .Concat(Condition?.Names ?? []).Concat(Think?.Value?.Names ?? [])

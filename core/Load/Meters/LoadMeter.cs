@@ -65,6 +65,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         _steps[step].Respond(latency, bytes, Since(at));
         if (_steps[step].IsSetup) return;
         _timeline?.Request(Since(at), isError: false, latency.Nanoseconds);
+        _timeline?.Answer(Since(at));
     }
 
     /// <summary>A request that was not answered as expected, or not in full.</summary>
@@ -83,6 +84,11 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         if (!_steps[step].IsSetup) _timeline?.Request(Since(at), isError: false, latency: null);
     }
 
+    public void Event(int step, Instant at)
+    {
+        if (!_steps[step].IsSetup) _timeline?.Answer(Since(at));
+    }
+
     /// <summary>What the checks of a step said of a response.</summary>
     /// <param name="failed">One bit for each check.</param>
     public void Check(int step, ulong failed) => _steps[step].Check(failed);
@@ -92,7 +98,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>Where the time of a request went.</summary>
     public void Time(int step, RequestTiming timing, IterationTrace? trace)
     {
-        TrafficOf(step).Take(timing);
+        _steps[step].Time(timing);
         if (trace is null || !timing.HadConnection) return;
         var latency = new Duration(timing.Elapsed);
         if (_slowest.Count == TracedRequest.CountMax && latency <= _slowest[^1].Latency) return;
@@ -167,7 +173,11 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
             Slowest = _slowest,
             Users = busyUsers is { } busy ? Math.Max(busy, _users) : 0,
             Began = _wall,
-            Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
+            Notes =
+            [
+                .. _notes.Select(note => new NoteCount(note.Key, note.Value)),
+                .. _steps.Select(step => step.FindNewRedirects()).OfType<NoteCount>(),
+            ],
         };
         return new MeterCopy(
             counts, [.. _steps.Select(step => step.Copy(Since(now)))], Listed(_setupKinds), _lag.Copy())

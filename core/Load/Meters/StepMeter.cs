@@ -9,11 +9,20 @@ namespace Hyperscale.Det.Load.Meters;
 internal sealed class StepMeter(
     StepSpec step, HistogramRecorder succeeded, HistogramRecorder failed, TrafficMeter traffic)
 {
+    // By chance, so many redirects are missing in one of 20,000 loads.
+    private const int ExpectedRedirectsMin = 10;
+    private const int RedirectsMin = 5;
+
     private long[] _failedChecks = new long[step.Checks.Count];
     private long _checked;
     private long _requests;
     private long _errors;
     private long _bytes;
+
+    // Responses before the first redirect, those since, and the redirects among these.
+    private long _beforeRedirects;
+    private long _sinceRedirects;
+    private long _redirects;
 
     // Only a copy has it.
     private Timeline _timeline = Timeline.Empty;
@@ -48,6 +57,23 @@ internal sealed class StepMeter(
     }
 
     public void Unanswered(long bytes, long at) => Count(bytes, at, isError: false, latency: null);
+
+    public void Time(RequestTiming timing)
+    {
+        traffic.Take(timing);
+        if (timing.Status == 0) return;
+        if (StatusCount.IsRedirect(timing.Status)) _redirects++;
+        if (_redirects == 0) _beforeRedirects++;
+        else _sinceRedirects++;
+    }
+
+    /// <summary>Null unless redirects began during the load. A lost session often shows only in that.
+    /// </summary>
+    public NoteCount? FindNewRedirects() => _redirects >= RedirectsMin && !IsSetup && !step.NamesItsStatus
+        && (Int128)_beforeRedirects * _redirects >= (Int128)ExpectedRedirectsMin * _sinceRedirects
+            ? new($"step '{step.Name}' began to get redirects during the load, as when sessions are lost. "
+                + "Set expect to say which status is right", _redirects)
+            : null;
 
     public void Check(ulong failures)
     {

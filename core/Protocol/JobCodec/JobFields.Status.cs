@@ -43,6 +43,7 @@ public static partial class JobFields
         if (status.Rules >= VerdictRules.Counts) writer.Flag(25, true);
         if (status.CancelledBy is { } by) writer.Text(26, JobLimits.Clip(by));
         foreach (var other in status.SharedWith) writer.Nested(27, other, OtherJob.Write);
+        if (status.Rules >= VerdictRules.Scopes) writer.Flag(28, true);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
@@ -96,6 +97,7 @@ public static partial class JobFields
         23 => Raise(job, VerdictRules.Proof, reader.Flag("needsProof")),
         25 => Raise(job, VerdictRules.Counts, reader.Flag("judgesByCounts")),
         26 => job with { CancelledBy = reader.Text("cancelledBy", JobLimits.ReasonLengthMax) },
+        28 => Raise(job, VerdictRules.Scopes, reader.Flag("keepsScopes")),
         _ => job,
     };
 

@@ -89,7 +89,8 @@ public sealed partial class Timeline
             for (var i = 0; i < part.Intervals.Length; i++)
             {
                 var at = part.NumberAt(seconds, i) - first;
-                sums[at] = sums[at].Plus(part.Intervals[i]);
+                var offset = (part.First + i) * part.Seconds % seconds * 1000;
+                sums[at] = sums[at].Plus(part.Intervals[i], offset);
             }
         }
 
@@ -161,7 +162,18 @@ public sealed record TimelineInterval(
     /// <summary>Iterations that began in this interval and failed.</summary>
     public long Failed { get; init; }
 
-    internal TimelineInterval Plus(TimelineInterval other) => new(
+    /// <summary>The part of <see cref="UserMilliseconds"/> in requests that failed or took seconds.</summary>
+    public long Waiting { get; init; }
+
+    /// <summary>When the first success or event of a stream came, in milliseconds since the start of the
+    /// interval. Null without one, and in the timelines of steps.</summary>
+    public long? FirstAnswer { get; init; }
+
+    /// <summary>The same for the last one.</summary>
+    public long? LastAnswer { get; init; }
+
+    /// <param name="offset">By how many milliseconds the other one begins later.</param>
+    internal TimelineInterval Plus(TimelineInterval other, long offset) => new(
         Requests + other.Requests,
         Errors + other.Errors,
         Dropped + other.Dropped,
@@ -171,5 +183,11 @@ public sealed record TimelineInterval(
         Runs = Runs + other.Runs,
         Lost = Lost + other.Lost,
         Failed = Failed + other.Failed,
+        Waiting = Waiting + other.Waiting,
+        FirstAnswer = Pick(FirstAnswer, other.FirstAnswer + offset, Math.Min),
+        LastAnswer = Pick(LastAnswer, other.LastAnswer + offset, Math.Max),
     };
+
+    private static long? Pick(long? a, long? b, Func<long, long, long> pick) =>
+        a is { } one && b is { } other ? pick(one, other) : a ?? b;
 }

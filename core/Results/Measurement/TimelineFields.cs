@@ -42,6 +42,8 @@ public static class TimelineFields
             && IsWithin(intervals, interval => interval.Runs)
             && IsWithin(intervals, interval => interval.Lost)
             && IsWithin(intervals, interval => interval.Failed)
+            && IsWithin(intervals, interval => interval.Waiting)
+            && intervals.TrueForAll(interval => (interval.LastAnswer ?? 0) < seconds * 1000L)
             && IsWithin(intervals, interval => interval.UserMilliseconds);
         if (isWithin && Timeline.TryCreate(seconds, first, [.. intervals], out var timeline))
         {
@@ -97,11 +99,16 @@ public static class TimelineFields
         if (interval.Runs > 0) writer.Number(6, interval.Runs);
         if (interval.Lost > 0) writer.Number(7, interval.Lost);
         if (interval.Failed > 0) writer.Number(8, interval.Failed);
+        if (interval.Waiting > 0) writer.Number(9, interval.Waiting);
+        if (interval.FirstAnswer is { } first) writer.Number(10, first);
+        if (interval.LastAnswer is { } last) writer.Number(11, last);
     }
 
     private static TimelineInterval? ReadInterval(ref FieldReader reader)
     {
-        long requests = 0, errors = 0, dropped = 0, users = 0, runs = 0, lost = 0, failed = 0;
+        long requests = 0, errors = 0, dropped = 0, users = 0;
+        long runs = 0, lost = 0, failed = 0, waiting = 0;
+        long? first = null, last = null;
         var latency = LatencyHistogram.Empty;
         while (reader.Next(out var field))
         {
@@ -115,14 +122,26 @@ public static class TimelineFields
                 case 6: runs = reader.Number("runs", 0, CountMax); break;
                 case 7: lost = reader.Number("lost", 0, CountMax); break;
                 case 8: failed = reader.Number("failed", 0, CountMax); break;
+                case 9: waiting = reader.Number("waiting", 0, CountMax); break;
+                case 10: first = reader.Number("firstAnswer", 0, CountMax); break;
+                case 11: last = reader.Number("lastAnswer", 0, CountMax); break;
                 default: break;
             }
         }
 
         if (errors > requests || latency.Count > requests)
             reader.Fail($"there are more errors or latencies than the {requests} requests");
-        return reader.Fault is null
-            ? new(requests, errors, dropped, users, latency) { Runs = runs, Lost = lost, Failed = failed }
-            : null;
+        if ((first ?? last) is not null && !(first <= last))
+            reader.Fail("firstAnswer and lastAnswer contradict each other");
+        if (reader.Fault is not null) return null;
+        return new(requests, errors, dropped, users, latency)
+        {
+            Runs = runs,
+            Lost = lost,
+            Failed = failed,
+            Waiting = waiting,
+            FirstAnswer = first,
+            LastAnswer = last,
+        };
     }
 }

@@ -21,6 +21,8 @@ public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline
     private long _errors;
     private long _dropped;
     private long _runs;
+    private long _firstAnswer = long.MaxValue;
+    private long _lastAnswer = long.MinValue;
     private long _min = long.MaxValue;
     private long _max;
 
@@ -66,6 +68,14 @@ public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline
         _runs += runs;
     }
 
+    /// <summary>A request has succeeded, or an event of a stream has come.</summary>
+    public void Answer(long at)
+    {
+        MoveTo(at);
+        _firstAnswer = Math.Min(_firstAnswer, at);
+        _lastAnswer = Math.Max(_lastAnswer, at);
+    }
+
     /// <summary>From now on there are so many users.</summary>
     public void Users(long at, long users)
     {
@@ -89,6 +99,7 @@ public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline
             CountUsersUntil(_secondEnds);
             _past = _past.Merge(Current(), intervalsMax);
             (_requests, _errors, _dropped, _runs, _userNanoseconds) = (0, 0, 0, 0, 0);
+            (_firstAnswer, _lastAnswer) = (long.MaxValue, long.MinValue);
             (_min, _max) = (long.MaxValue, 0);
             Array.Clear(_latencies);
             _errorKinds.Clear();
@@ -107,12 +118,16 @@ public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline
     private Timeline Current()
     {
         var users = (long)(_userNanoseconds / 1_000_000);
-        var second = Timeline.Of(
-            _second, new TimelineInterval(_requests, _errors, _dropped, users, Latency()) { Runs = _runs });
+        var counts = new TimelineInterval(_requests, _errors, _dropped, users, Latency()) { Runs = _runs };
+        if (_firstAnswer <= _lastAnswer)
+            counts = counts with { FirstAnswer = InSecond(_firstAnswer), LastAnswer = InSecond(_lastAnswer) };
+        var second = Timeline.Of(_second, counts);
         return _errorKinds.Count == 0
             ? second
             : second.WithErrorKinds([.. _errorKinds.Select(k => new TimelineErrors(k.Key, [k.Value]))])!;
     }
+
+    private long InSecond(long at) => Math.Max(0, at - (_secondEnds - 1_000_000_000)) / 1_000_000;
 
     private LatencyHistogram Latency()
     {

@@ -7,6 +7,19 @@ namespace Hyperscale.Det.Results.Reports;
 /// <content>The rules of older releases. They must not change.</content>
 internal sealed partial class FailedIterations
 {
+    private const string AnyStep = "iterations ended early when a step failed";
+
+    /// <summary>Before <see cref="VerdictRules.Scopes"/>, a threshold also allowed errors that it did not
+    /// count. With a step that always failed, every loop was one request.</summary>
+    public IEnumerable<LoadGap> FindUnscoped(IterationStats? iterations)
+    {
+        var hasDeadStep = steps?.All.Exists(one => one.Errors > 0 && one.Errors == one.Requests) == true;
+        var isAllowed = workflow.Tool is null || SharedLimits.Exists(AllowsErrors);
+        return AddFailedRequests(
+            [.. FindFailedIterations(iterations, CountAllErrors, hasDeadStep ? null : steps)],
+            isAllowed ? 0 : runs.Sum(run => run.Stats.Errors));
+    }
+
     /// <summary>Before <see cref="VerdictRules.Counts"/>, a failure of the last step was no missing load, and
     /// every loop was one request.</summary>
     public IEnumerable<LoadGap> FindEndedEarly(IterationStats? iterations)
@@ -18,15 +31,17 @@ internal sealed partial class FailedIterations
         if (steps is not null)
         {
             var early = steps.All.FindAll(step => steps.HasRest(step.Spec));
-            var (failed, excused, worst) = ExcuseSteps(steps, early, OncePerIteration);
-            return Split(iterations, failed, excused, worst is null ? "" : DescribeEarlyEnd(worst));
+            var (failed, excused, worst) = ExcuseSteps(steps, early, OncePerIteration, CountAllErrors);
+            return Split(iterations, failed, excused, worst is null ? AnyStep : DescribeEarlyEnd(worst));
         }
 
-        var text = workflow.Tool is null ? "iterations ended early when a step failed" : ScriptFailed;
+        var text = workflow.Tool is null ? AnyStep : ScriptFailed;
         return Split(iterations, iterations.Failed, SumAllowances(OncePerIteration), text);
 
         long OncePerIteration(string step, long requests) => Math.Min(requests, Math.Max(begun, 0));
     }
+
+    private static long CountAllErrors(Threshold limit, StepCount step) => step.Errors;
 
     private static string DescribeEarlyEnd(StepSpec step) =>
         $"iterations ended early when step '{step.Name}' failed";

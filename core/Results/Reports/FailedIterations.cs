@@ -17,20 +17,17 @@ internal sealed partial class FailedIterations(
     /// <summary>How many of a step's requests a threshold may spread its errors over.</summary>
     private delegate long RequestCounter(string step, long requests);
 
+    /// <summary>How many of a step's errors a threshold counts.</summary>
+    private delegate long ErrorCounter(Threshold limit, StepCount step);
+
     /// <summary>The thresholds on this workflow that hold, perhaps only thanks to other workflows. They allow
     /// failures that cost no further request.</summary>
     public List<Threshold> SharedLimits { private get; init; } = [];
 
     /// <param name="iterations">Null if an old worker has not counted them.</param>
-    public IEnumerable<LoadGap> FindGaps(IterationStats? iterations)
-    {
-        var gaps = FindFailedIterations(iterations).ToList();
-        if (workflow.Tool is null || SharedLimits.Exists(AllowsErrors)) return gaps;
-        // A tool goes on after a request that failed, so only that request is missing.
-        var share = Share(runs.Sum(run => run.Stats.Errors), runs.Sum(run => run.Stats.Requests));
-        var more = share - gaps.Sum(gap => gap.Millionths);
-        return more > 0 ? [.. gaps, new(more, MissingCause.FailedRuns, "requests failed")] : gaps;
-    }
+    public IEnumerable<LoadGap> FindGaps(IterationStats? iterations) => AddFailedRequests(
+        [.. FindFailedIterations(iterations, CountSeenErrors, known: steps)],
+        workflow.Tool is null ? 0 : runs.Sum(run => run.Stats.Errors) - CountAllowedErrors(iterations));
 
     private static string DescribeFailure(StepSpec step) => $"iterations failed in step '{step.Name}'";
 
@@ -47,12 +44,48 @@ internal sealed partial class FailedIterations(
         || (IsOnFailures(limit) && ThresholdScope.Of(limit, runs).Any(run =>
             limit.Metric == ThresholdMetric.CheckRate ? run.Stats.Checks.Count > 0 : run.Stats.Errors > 0));
 
-    private IEnumerable<LoadGap> FindFailedIterations(IterationStats? iterations)
+    // A tool goes on after a request that failed, so only that request is missing.
+    private List<LoadGap> AddFailedRequests(List<LoadGap> gaps, long errors)
+    {
+        var more = Share(errors, runs.Sum(run => run.Stats.Requests)) - gaps.Sum(gap => gap.Millionths);
+        var gap = new LoadGap(more, MissingCause.FailedRuns, "requests failed") { Cure = Cures.OfErrors };
+        return more > 0 ? [.. gaps, gap] : gaps;
+    }
+
+    // A script does not tell which error is behind a failed check or iteration, so each stands for one.
+    private long CountAllowedErrors(IterationStats? iterations)
+    {
+        var limits = SharedLimits.FindAll(IsOnFailures).ToLookup(limit => limit.Metric);
+        var inIterations = SharedLimits.Exists(limit => limit.Metric == ThresholdMetric.IterationErrorRate)
+            ? iterations?.Failed ?? 0
+            : 0;
+        var inChecks = CountInScopes(limits[ThresholdMetric.CheckRate], CountFailedChecks);
+        return CountInScopes(limits[ThresholdMetric.ErrorRate], stats => stats.Errors)
+            + Math.Max(inChecks, inIterations);
+    }
+
+    /// <summary>Adds up what some thresholds are about, each step once.</summary>
+    private long CountInScopes(IEnumerable<Threshold> some, Func<AttemptStats, long> count) => Math.Min(
+        runs.Sum(run => count(run.Stats)),
+        some.DistinctBy(limit => limit.Step, StringComparer.Ordinal)
+            .Sum(limit => ThresholdScope.Of(limit, runs).Sum(run => count(run.Stats))));
+
+    private static long CountFailedChecks(AttemptStats stats) => stats.Checks.Sum(check => check.Failed);
+
+    // A check can hold for a response that is an error.
+    private long CountSeenErrors(Threshold limit, StepCount step) => limit.Metric == ThresholdMetric.ErrorRate
+        ? step.Errors
+        : CountInScopes([limit with { Step = step.Spec.Name }], CountFailedChecks);
+
+    /// <param name="known">The steps whose loops are known not to poll.</param>
+    private IEnumerable<LoadGap> FindFailedIterations(
+        IterationStats? iterations, ErrorCounter countSeen, StepCounts? known)
     {
         if (iterations is null) return steps is null ? [] : FindSkippedRequests(steps, DescribeFailure);
         if (iterations.Failed == 0) return [];
         var begun = iterations.Begun - iterations.Empty;
-        RequestCounter count = (step, requests) => CountWithoutPolls(step, requests, begun);
+        RequestCounter count = (step, requests) =>
+            CountWithoutPolls(known?.All.Find(one => one.Spec.Name == step), requests, begun);
         if (steps is null)
         {
             var isAllowed = workflow is { Tool: null, Scenario: null } && SharedLimits.Exists(AllowsErrors);
@@ -61,9 +94,9 @@ internal sealed partial class FailedIterations(
                 iterations, iterations.Failed, isAllowed ? iterations.Failed : SumAllowances(count), why);
         }
 
-        var (failed, excused, worst) = ExcuseSteps(steps, steps.All, count);
+        var (failed, excused, worst) = ExcuseSteps(steps, steps.All, count, countSeen);
         var text = iterations.Disconnected > failed - excused ? "the server broke WebSockets that users held"
-            : worst is null ? ""
+            : worst is null ? "iterations failed in several steps"
             : DescribeFailure(worst);
         return Split(iterations, failed + iterations.Disconnected, excused, text);
     }
@@ -84,9 +117,10 @@ internal sealed partial class FailedIterations(
         ];
     }
 
-    /// <returns>Also the step with most errors that are not excused.</returns>
+    /// <returns>Also the step with more than half of the errors that are not excused; null if none has.
+    /// </returns>
     private (long Failed, decimal Excused, StepSpec? Worst) ExcuseSteps(
-        StepCounts counts, List<StepCount> judged, RequestCounter count)
+        StepCounts counts, List<StepCount> judged, RequestCounter count, ErrorCounter countSeen)
     {
         List<(Threshold Limit, decimal Share)> shares =
         [
@@ -95,14 +129,21 @@ internal sealed partial class FailedIterations(
                select (limit, Math.Min(1, allowed.Excused / Math.Max(1, allowed.Errors))),
         ];
         var failing = judged.FindAll(step => step.Errors > 0);
-        var worst = failing.MaxBy(step => step.Errors - CountExcused(step));
-        return (failing.Sum(step => step.Errors), failing.Sum(CountExcused), worst?.Spec);
+        var (failed, excused) = (failing.Sum(step => step.Errors), failing.Sum(CountExcused));
+        var worst = failing.Find(step => failed == excused
+            ? 2 * step.Errors > failed
+            : 2 * (step.Errors - CountExcused(step)) > failed - excused);
+        return (failed, excused, worst?.Spec);
 
-        bool IsAllowed(StepSpec step) => SharedLimits.Exists(limit => IsOn(limit, step))
-            && !counts.HasRest(step) && !counts.HasLoops;
-
-        decimal CountExcused(StepCount step) => IsAllowed(step.Spec) ? step.Errors : step.Errors
-            * shares.Where(one => IsOn(one.Limit, step.Spec)).Select(one => one.Share).DefaultIfEmpty().Max();
+        decimal CountExcused(StepCount step)
+        {
+            var costsNoRequest = !counts.HasRest(step.Spec) && !counts.HasLoops;
+            return shares
+                .Concat(costsNoRequest ? SharedLimits.Select(one => (Limit: one, Share: 1m)) : [])
+                .Where(one => IsOn(one.Limit, step.Spec))
+                .Select(one => Math.Min(step.Errors * one.Share, countSeen(one.Limit, step)))
+                .DefaultIfEmpty().Max();
+        }
     }
 
     // Nobody knows where they failed. An exception often follows a request that failed.
@@ -133,12 +174,8 @@ internal sealed partial class FailedIterations(
     }
 
     // Any loop of a script may poll.
-    private long CountWithoutPolls(string name, long requests, long begun)
-    {
-        // No loop makes up for a step that never worked.
-        var hasDeadStep = steps?.All.Exists(one => one.Errors > 0 && one.Errors == one.Requests) == true;
-        var step = hasDeadStep ? null : steps?.All.Find(one => one.Spec.Name == name);
-        if (step is { Spec.Poll: null }) return requests;
-        return Math.Min(requests, Math.Max(begun, (step?.Held + step?.Errors) ?? 0));
-    }
+    private static long CountWithoutPolls(StepCount? step, long requests, long begun) =>
+        step is { Spec.Poll: null }
+            ? requests
+            : Math.Min(requests, Math.Max(begun, (step?.Held + step?.Errors) ?? 0));
 }

@@ -70,7 +70,7 @@ public sealed record JobReport(
             thresholds,
             runs)
         {
-            Notes = ReportNotes.Of(status, runs, thresholds),
+            Notes = ReportNotes.Of(status, runs, thresholds, missing),
             Failures = WorkflowFailure.In(spec, runs),
             IsAborted = status.IsAborted,
             Conclusion = conclusion,

@@ -8,9 +8,16 @@ namespace Hyperscale.Det.Results.Reports;
 /// conclusions. They must not change.</content>
 internal sealed partial class LoadBalance
 {
-    private List<LoadGap> FindPastGaps()
+    private List<LoadGap> FindPastGaps(List<Threshold> shared)
     {
-        var failed = new FailedIterations(_workflow, _runs, _steps, _limits);
+        var failed = new FailedIterations(_workflow, _runs, _steps, _limits) { SharedLimits = shared };
+        if (_job.Rules == VerdictRules.Counts)
+            return Balance(
+            [
+                .. failed.FindUnscoped(_iterations),
+                .. FindUnfinished(stalls => stalls.FindLongWaits(allowsTail: false)),
+            ]);
+        failed = new FailedIterations(_workflow, _runs, _steps, _limits);
         if (_job.Rules == VerdictRules.Causes) return FindGapsWithCause(failed);
         List<LoadGap> unfinished = PlansUserTime
             ?

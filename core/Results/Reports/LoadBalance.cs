@@ -17,6 +17,9 @@ internal sealed partial class LoadBalance
     // The share of their time that users may spend in setups that succeed.
     private const int SetupsMax = Whole / 4;
 
+    // Fewer iterations can all fail by chance.
+    private const int FailuresMin = 5;
+
     private readonly JobStatus _job;
     private readonly WorkflowSpec _workflow;
     private readonly List<SlotWorkflow> _runs;
@@ -60,15 +63,25 @@ internal sealed partial class LoadBalance
     /// <param name="verdicts">On the thresholds of the whole job.</param>
     public List<LoadGap> FindGaps(IEnumerable<ThresholdVerdict> verdicts)
     {
-        if (_job.Rules < VerdictRules.Counts) return FindPastGaps();
-        var held = verdicts.Where(one => !one.IsCrossed).Select(one => one.Threshold)
-            .Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name);
-        var failed = new FailedIterations(_workflow, _runs, _steps, _limits)
+        List<Threshold> shared =
+        [
+            .. verdicts.Where(one => !one.IsCrossed).Select(one => one.Threshold)
+                .Where(one => (one.Workflow ?? _workflow.Name) == _workflow.Name),
+            .. _limits,
+        ];
+        if (_job.Rules < VerdictRules.Scopes) return FindPastGaps(shared);
+        var failed = new FailedIterations(_workflow, _runs, _steps, _limits.FindAll(MayAllowFailures))
         {
-            SharedLimits = [.. held, .. _limits],
+            SharedLimits = shared.FindAll(MayAllowFailures),
         };
-        return Balance([.. failed.FindGaps(_iterations), .. FindUnfinished()]);
+        return Balance([.. failed.FindGaps(_iterations), .. FindUnfinished(stalls => stalls.FindGap())]);
     }
+
+    // Whoever allows a few errors in the whole job does not mean a workflow that never gets through.
+    private bool MayAllowFailures(Threshold limit) =>
+        _iterations is not { Completed: 0, Failed: >= FailuresMin } all || all.Failed <= all.CutOff
+        || limit is { Workflow: not null } or { Step: not null }
+        || limit.Metric == ThresholdMetric.IterationErrorRate;
 
     // Users who wait send nothing. With a rate or a number of iterations, the plan does not depend on them.
     private bool PlansUserTime => _workflow is { Rate: null, Iterations: null } && _unsent.UserTime > 0;
@@ -115,16 +128,33 @@ internal sealed partial class LoadBalance
         var inSetup = _workflow.Iterations is null ? Share(_unsent.InSetup, all) : 0;
         return
         [
-            new(Share(_unsent.WithoutSession, all), MissingCause.NoSession,
-                _workflow.Tool is null ? "the setup of users failed" : "its tool had too few users"),
+            FindWithoutSession(Share(_unsent.WithoutSession, all)),
             new(Share(_unsent.WithoutRows, all), MissingCause.NoRows,
                 "a data file had no rows left for users"),
             new(Share(_unsent.WithoutConnection, all), MissingCause.NoConnection, "users got no connection"),
             new(Share(_unsent.HeldBack, all), MissingCause.HeldBack, "the workflow's budget held its ramp"),
-            new(Share(_unsent.AfterEnd, all), MissingCause.Unfinished, "its tool ended before the duration"),
+            new(Share(_unsent.AfterEnd, all), MissingCause.Unfinished, "its tool ended before the duration")
+            {
+                Cure = "Let the script run for the whole duration, or shorten that",
+            },
             new(Math.Max(0, inSetup - SetupsMax), MissingCause.SlowSetup,
                 $"users spent {Percent(inSetup)} of their time in their setup") { Place = GapPlace.AnyTime },
         ];
+    }
+
+    private LoadGap FindWithoutSession(int share)
+    {
+        var gap = new LoadGap(share, MissingCause.NoSession, "the setup of users failed");
+        if (_workflow.Tool is not null)
+            return gap with { Text = "its tool had too few users", Cure = "See the tool's output for why" };
+        List<NonLoadStats> setups = [.. _runs.SelectMany(run => run.Stats.Apart)];
+        return setups is [] || setups.Exists(one => one.ErrorKinds.Count > 0)
+            ? gap
+            : gap with
+            {
+                Text = "users were still in their setup at the end",
+                Cure = Cures.For(MissingCause.SlowSetup),
+            };
     }
 
     /// <param name="skipped">The share of a workflow's <c>iterations</c> that was not done.</param>
@@ -149,22 +179,28 @@ internal sealed partial class LoadBalance
                 ? (MissingCause.NoSession, "no user had a session for the last iterations")
                 : (MissingCause.Unfinished, "it ended before all its iterations were done");
         var gap = new LoadGap(Share(left, planned), cause, text);
+        if (cause == MissingCause.Unfinished) gap = gap with { Cure = "Lengthen the duration, or add vus" };
         skipped = _workflow.Iterations is null ? 0 : gap.Millionths;
         return Subtract(gap, Math.Min(ComputeUnknownShare(run => run.Moved is not null), skipped));
     }
 
-    private IEnumerable<LoadGap> FindUnfinished() => PlansUserTime
+    private IEnumerable<LoadGap> FindUnfinished(Func<Stalls, LoadGap> findStalled) => PlansUserTime
         ?
         [
             FindWaiting("the target made users wait until the end"),
-            new Stalls(_job.Spec, _workflow, _runs).FindGap(),
+            findStalled(new Stalls(_job.Spec, _workflow, _runs)),
         ]
         : [FindLeftOpen()];
 
-    private LoadGap FindWaiting(string why) => new(
-        Share(_unsent.Stalled, _unsent.UserTime),
-        MissingCause.Unfinished,
-        _workflow.Pace is null ? why : "the target made iterations longer than the pace");
+    private LoadGap FindWaiting(string why)
+    {
+        var gap = new LoadGap(Share(_unsent.Stalled, _unsent.UserTime), MissingCause.Unfinished, why);
+        return _workflow.Pace is null ? gap : gap with
+        {
+            Text = "the target made iterations longer than the pace",
+            Cure = "Speed the target up, or use a longer pace with more vus",
+        };
+    }
 
     private LoadGap FindOverdue(string why) => new(
         _iterations is { } all ? Share(all.Unfinished + all.Overdue, all.Begun) : 0,
@@ -185,6 +221,7 @@ internal sealed partial class LoadBalance
         return new(Share(piledUp, all.Begun), MissingCause.Unfinished, text)
         {
             Place = GapPlace.AnyTime,
+            Cure = "Speed the target up, or lower the rate",
             AtPeak = backlogs.Where(one => peak.Exists(stage => stage.To == _workflow.Duration - one.Left))
                 .Sum(one => one.PiledUp),
         };

@@ -24,6 +24,8 @@ internal sealed record LoadGap(int Millionths, MissingCause Cause, string Text)
     /// <summary>Whether a threshold says that the job accepts it.</summary>
     public bool IsJudged { get; init; }
 
+    public string Cure { get; init; } = Cures.For(Cause);
+
     public GapPlace Place { get; init; }
 
     /// <summary>The iterations, or milliseconds of users, that the highest stages lack. Null if only the

@@ -27,11 +27,17 @@ public enum MissingCause : byte
 /// workflow must not hide that a small one never ran.</remarks>
 /// <param name="Millionths">Its share of the load that the job describes.</param>
 /// <param name="Cause">Of most of it.</param>
-/// <param name="Text">The same in words.</param>
+/// <param name="Text">The share and that cause in words.</param>
 /// <param name="IsTolerated">Whether the job's thresholds still prove something.</param>
 public sealed record MissingLoad(
     string Workflow, int Millionths, MissingCause Cause, string Text, bool IsTolerated)
 {
+    /// <summary>What a user can do about that cause.</summary>
+    public string Cure { get; private init; } = "";
+
+    /// <summary>The smaller causes, each with its share; null if there are none to speak of.</summary>
+    internal string? Others { get; private init; }
+
     internal GapShares Shares { get; private init; }
 
     /// <summary>One entry for each workflow of a completed job that lacks load, the worst first.</summary>
@@ -64,28 +70,46 @@ public sealed record MissingLoad(
         var least = gaps.Max(gap => gap.Millionths) / 10;
         var isPartial = job.Rules >= VerdictRules.Counts
             && job.Slots.Any(slot => slot.Outcome?.State != SlotState.Completed && job.HeirOf(slot) is null);
-        var (cause, text) = InWords(
-            $"workflow '{workflow}'{(isPartial ? " in the completed datacenters" : "")}", share,
-            [.. gaps.Where(gap => gap.Millionths > least).OrderByDescending(one => one.Millionths)]);
-        return new(workflow, share, cause, text, isTolerated) { Shares = shares };
+        List<LoadGap> main =
+        [
+            .. gaps.Where(gap => gap.Millionths > least)
+                .GroupBy(gap => gap.Text, (_, same) => same.First() with
+                {
+                    Millionths = Math.Min(LoadGap.Whole, same.Sum(one => one.Millionths)),
+                })
+                .OrderByDescending(one => one.Millionths),
+        ];
+        var (largest, text) = Describe(
+            $"workflow '{workflow}'{(isPartial ? " in the completed datacenters" : "")}", share, main);
+        List<string> others = [.. main.Where(gap => !text.Contains(gap.Text, StringComparison.Ordinal))
+            .Select(gap => $"{gap.Text} ({LoadGap.Percent(gap.Millionths)})")];
+        return new(workflow, share, largest.Cause, text, isTolerated)
+        {
+            Cure = largest.Cure,
+            Others = others is [] ? null : string.Join("; ", others),
+            Shares = shares,
+        };
     }
 
-    private static (MissingCause Cause, string Text) InWords(string scope, int share, List<LoadGap> main)
+    /// <param name="main">The largest first.</param>
+    private static (LoadGap Largest, string Text) Describe(string scope, int share, List<LoadGap> main)
     {
         if (main.Find(gap => gap.Cause == MissingCause.NeverRan) is { } never)
             return main.Find(gap => gap.Cause == MissingCause.FailedRuns) is { } why
-                ? (why.Cause, $"{never.Text}: {why.Text}")
-                : (never.Cause, never.Text);
+                ? (why, $"{never.Text}: {why.Text}")
+                : (never, never.Text);
 
-        var unknown = main.Count(gap => gap.Cause == MissingCause.Unknown);
-        var unsent = main.Exists(gap => gap.Cause == MissingCause.Late) ? "not sent on time"
-            : main[0].Cause is MissingCause.Unfinished or MissingCause.FailedRuns ? "not done"
-            : "not sent";
-        var (upTo, what) = unknown == 0 ? ("", $"was {unsent}")
-            : ("up to ", unknown == main.Count ? "is unknown" : $"was {unsent} or is unknown");
+        var largest = main[0];
+        var upTo = main.Exists(gap => gap.Cause == MissingCause.Unknown) ? "up to " : "";
         var load = main.Exists(gap => gap.IsOfPeak) ? "peak load" : "load";
-        var text = $"{upTo}{LoadGap.Percent(share)} of the {load} of {scope} {what}: "
-            + string.Join(", and ", main.Select(gap => gap.Text).Distinct());
-        return (main[0].Cause, text);
+        var what = largest.Cause switch
+        {
+            _ when main.Count > 1 => $"is missing, {LoadGap.Percent(largest.Millionths)} because",
+            MissingCause.Unknown => "is unknown:",
+            MissingCause.Late => "was not sent on time:",
+            MissingCause.Unfinished or MissingCause.FailedRuns => "was not done:",
+            _ => "was not sent:",
+        };
+        return (largest, $"{upTo}{LoadGap.Percent(share)} of the {load} of {scope} {what} {largest.Text}");
     }
 }

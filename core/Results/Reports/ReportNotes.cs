@@ -11,7 +11,8 @@ namespace Hyperscale.Det.Results.Reports;
 internal static class ReportNotes
 {
     public static IReadOnlyList<string> Of(
-        JobStatus status, IReadOnlyList<SlotWorkflow> runs, IReadOnlyList<ThresholdVerdict> thresholds)
+        JobStatus status, IReadOnlyList<SlotWorkflow> runs, IReadOnlyList<ThresholdVerdict> thresholds,
+        IReadOnlyList<MissingLoad> missing)
     {
         var notes = new List<string>();
         var isLoad = status.Spec.Workflows.Any(workflow => workflow.MakesLoad);
@@ -37,17 +38,11 @@ internal static class ReportNotes
                 .SelectMany(same => UnusedSteps.NotesOn(status.Spec.Workflows[same.Key], [.. same])));
         notes.AddRange(OfWorkloads(status, runs));
         notes.AddRange(OnWaits(status, runs, thresholds));
+        notes.AddRange(OnSmallerCauses(missing));
         notes.AddRange(Caveats.WriteNotes(status, runs));
+        notes.AddRange(Caveats.WriteDoubts(status, runs, thresholds, missing));
         notes.AddRange(ScriptNames.NotesOn(status, runs));
-        notes.AddRange(
-            from run in runs.Where(run => run.Counts)
-            let judging = thresholds.Where(one => (one.Threshold.Workflow ?? run.Workflow) == run.Workflow)
-            from part in run.Parts
-            let effect = GeneratorDelay.EffectOf(part.Stats, judging)
-            where effect is not null
-            group (run, part.Worker, part.Stats.Lag, effect) by run.Workflow into late
-            select Lag([.. late]));
-
+        notes.AddRange(OnGeneratorDelay(runs, thresholds));
         notes.AddRange(thresholds.Where(IsWithoutConnection).Select(one =>
             $"threshold {one.Threshold.Described} measured nothing: no request of the load had this phase. "
             + "Connections made in a setup or a warm-up do not count"));
@@ -60,6 +55,20 @@ internal static class ReportNotes
             .SelectMany(workflow => Sources(workflow.Name, workflow.Tool!.Tool, status)));
         return notes;
     }
+
+    private static IEnumerable<string> OnSmallerCauses(IEnumerable<MissingLoad> missing) => missing
+        .Where(one => one is { IsTolerated: false, Others: not null })
+        .Select(one => $"workflow '{one.Workflow}' also lacks load because {one.Others}");
+
+    private static IEnumerable<string> OnGeneratorDelay(
+        IEnumerable<SlotWorkflow> runs, IEnumerable<ThresholdVerdict> thresholds) =>
+        from run in runs.Where(run => run.Counts)
+        let judging = thresholds.Where(one => (one.Threshold.Workflow ?? run.Workflow) == run.Workflow)
+        from part in run.Parts
+        let effect = GeneratorDelay.EffectOf(part.Stats, judging)
+        where effect is not null
+        group (run, part.Worker, part.Stats.Lag, effect) by run.Workflow into late
+        select Lag([.. late]);
 
     private static IEnumerable<string> OfWorkloads(JobStatus status, IEnumerable<SlotWorkflow> runs) =>
         from run in runs.Where(run => run.Counts)

@@ -23,7 +23,7 @@ public sealed record StageStats(int Number, long Seconds, int Intervals, Timelin
             end += stage.Duration.Nanoseconds;
             var count = (int)Math.Min(end / length, timeline.Intervals.Length) - first;
             if (count < 2) continue;
-            var sum = timeline.Intervals.Skip(first).Take(count).Aggregate((a, b) => a.Plus(b));
+            var sum = timeline.Intervals.Skip(first).Take(count).Aggregate((a, b) => a.Plus(b, offset: 0));
             yield return new StageStats(index + 1, (long)count * timeline.Seconds, count, sum);
         }
     }

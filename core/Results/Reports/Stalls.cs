@@ -7,12 +7,13 @@ namespace Hyperscale.Det.Results.Reports;
 
 /// <summary>Finds the time that a workflow's <c>vus</c> lost in very long waits. A user who waits sends
 /// nothing, so percentiles hide a hang.</summary>
-/// <remarks>A wait stalls beyond 2 seconds, twice a threshold on it, and five times its step's median. Each
-/// threshold is judged by itself, so a further one can only find more.</remarks>
+/// <remarks>A wait stalls beyond 2 seconds, twice the strictest threshold on it, and five times its step's
+/// median. A looser threshold allows single waits up to its value, but no <see cref="Silence"/>.</remarks>
 internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkflow> runs)
 {
     private const int TimesThreshold = 2;
     private const int TimesMedian = 5;
+    private const int Median = 500_000;
     private const string ScriptIterations = "iteration_duration";
 
     private readonly IReadOnlyList<WaitStats> _waits =
@@ -23,17 +24,26 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     // A pace counts its own delay, and a stall takes nothing from a number of iterations.
     private bool PlansTime => workflow is { Rate: null, Pace: null, Iterations: null };
 
-    /// <summary>The stalls that thresholds are about.</summary>
+    private bool HasThresholdOnResponses => FindThresholdsOnResponses(step: null).Any();
+
+    /// <summary>The stalls that thresholds are about: long waits or silences, whichever lose more.</summary>
     public LoadGap FindGap()
     {
-        var judged = _waits.Where(one => PlansTime && FindThreshold(one) is not null).ToList();
-        var (lost, text) = Sum(judged.Where(one => one.PeakLevel == 0));
+        var waits = FindLongWaits(allowsTail: true);
+        if (!PlansTime || !HasThresholdOnResponses) return waits;
+        var silences = FindSilences();
+        var larger = silences.Millionths > waits.Millionths ? silences : waits;
+        return larger with { AtPeak = Math.Max(waits.AtPeak ?? 0, silences.AtPeak ?? 0) };
+    }
+
+    /// <param name="allowsTail">Whether a looser threshold allows longer waits.</param>
+    public LoadGap FindLongWaits(bool allowsTail)
+    {
+        var judged = _waits.Where(one => PlansTime && FindThresholds(one).Any()).ToList();
+        var (lost, text) = Sum(judged.Where(one => one.PeakLevel == 0), allowsTail);
         var peak = PlannedLoad.FindPeak(workflow) is [var first, ..] ? first.PeakLevel : long.MaxValue;
-        return new LoadGap(LoadGap.Share(lost, _userTime), MissingCause.Unfinished, text)
-        {
-            Place = GapPlace.Silence,
-            AtPeak = Sum(judged.Where(one => one.PeakLevel >= peak)).Milliseconds,
-        };
+        var (atPeak, _) = Sum(judged.Where(one => one.PeakLevel >= peak), allowsTail);
+        return CreateGap(lost, text, atPeak);
     }
 
     /// <summary>Tells of stalls that no threshold is about; null unless they exceed the tolerance.</summary>
@@ -44,9 +54,11 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         var polls = workflow.Scenario?.Steps.Any(step => step.Poll is not null) == true;
         foreach (var phase in (Phase?[])[null, Phase.BetweenEvents, Phase.Run])
         {
-            var (lost, text) = Sum(_waits.Where(one =>
-                one.PeakLevel == 0 && one.Phase == phase && FindThreshold(one) is null));
+            var unjudged =
+                _waits.Where(one => one.PeakLevel == 0 && one.Phase == phase && !FindThresholds(one).Any());
+            var (lost, text) = Sum(unjudged, allowsTail: false);
             var share = LoadGap.Share(lost, _userTime);
+            if (phase is null && share <= tolerance) (share, _, text) = FindSilences();
             if (share <= tolerance || (phase == Phase.Run && !polls)) continue;
             var metric = phase is { } known ? $"{PhaseNames.Of(known)}.p95Ms" : "p95Ms";
             return $"workflow '{workflow.Name}': users lost {LoadGap.Percent(share)} of their time, because "
@@ -55,10 +67,44 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         return null;
     }
 
+    private LoadGap CreateGap(long lost, string text, long atPeak) =>
+        new(LoadGap.Share(lost, _userTime), MissingCause.Unfinished, text)
+        {
+            Place = GapPlace.Silence,
+            AtPeak = atPeak,
+            Cure = Cures.OfStalls,
+        };
+
+    private LoadGap FindSilences()
+    {
+        var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
+        var steps = runs.SelectMany(run => run.Stats.Steps).Select(step => step.Name).DefaultIfEmpty("");
+        var silence = new Silence(timeline, steps.Distinct(StringComparer.Ordinal).Max(ComputeSilenceLimit));
+        var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds) ?? timeline.Start.UnixMilliseconds;
+        var (length, peak) = (Duration.FromSeconds(timeline.Seconds), PlannedLoad.FindPeak(workflow));
+        // The middle of the first interval, in the time of the plan.
+        var first = timeline.Start - new WallTime(began) + (workflow.WarmUp ?? Duration.Zero) + (length / 2);
+        var atPeak = silence.Lost.Where((_, i) =>
+            peak.Exists(stage => stage.From <= first + (length * i) && first + (length * i) < stage.To));
+        var text = $"no request succeeded for {ReportNotes.Seconds(silence.Length)}";
+        return CreateGap(silence.Lost.Sum(), text, atPeak.Sum());
+    }
+
+    // Nothing says that a step without a threshold is too slow, as long as it is answered.
+    private Duration ComputeSilenceLimit(string step)
+    {
+        var strictest = FindThresholdsOnResponses(step).Min(ThresholdVerdict.FindTimeLimit);
+        var successes = MergeLatencies(new WaitStats(step, null));
+        var stated = strictest * TimesThreshold ?? (HasThresholdOnResponses ? successes.Max : Duration.Zero);
+        return Duration.Longer(
+            Duration.Longer(WaitStats.StallMin, stated), successes.Quantile(Median) * TimesMedian);
+    }
+
     // The steps of a user follow each other, so their stalls add up. Requests, phases and iterations overlap.
-    private (long Milliseconds, string Text) Sum(IEnumerable<WaitStats> waits) => (
+    private (long Milliseconds, string Text) Sum(IEnumerable<WaitStats> waits, bool allowsTail) => (
         from one in waits
-        let limit = ComputeLimit(one)
+        let loosest = allowsTail ? FindThresholds(one).Max(ThresholdVerdict.FindTimeLimit) : null
+        let limit = Duration.Longer(ComputeLimit(one), loosest ?? Duration.Zero)
         group (Waits: one, Limit: limit, Lost: one.SumBeyond(limit)) by one.Phase into same
         let worst = same.MaxBy(one => one.Lost)
         select (Lost: same.Sum(one => one.Lost), Text: Describe(worst.Waits, worst.Limit)))
@@ -80,31 +126,37 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
 
     private Duration ComputeLimit(WaitStats waits)
     {
-        var threshold = FindThreshold(waits);
+        var threshold = FindThresholds(waits).Min(ThresholdVerdict.FindTimeLimit);
         var stated = Duration.Longer(WaitStats.StallMin, (threshold ?? Duration.Zero) * TimesThreshold);
         // The median spares a rare step that is always slow. Iterations have no step.
         return waits.Phase == Phase.Run && threshold is not null
             ? stated
-            : Duration.Longer(stated, ComputeMedian(waits) * TimesMedian);
+            : Duration.Longer(stated, MergeLatencies(waits).Quantile(Median) * TimesMedian);
     }
 
-    /// <summary>The strictest limit on these waits; null if no threshold is about them.</summary>
-    private Duration? FindThreshold(WaitStats waits) => job.Thresholds
-        .Where(one => (one.Workflow ?? workflow.Name) == workflow.Name)
-        .Where(one => (one.Step ?? waits.Step) == waits.Step)
-        .Where(one => one.OwnMetric is null
-            ? one.Phase == waits.Phase
-            : one.OwnMetric == ScriptIterations && waits.Phase == Phase.Run)
-        .Min(ThresholdVerdict.FindTimeLimit);
+    /// <param name="step">Null for any.</param>
+    private IEnumerable<Threshold> FindTimeLimits(string? step) => job.Thresholds.Where(one =>
+        (one.Workflow ?? workflow.Name) == workflow.Name && (step is null || (one.Step ?? step) == step)
+        && ThresholdVerdict.FindTimeLimit(one) is not null);
 
-    private Duration ComputeMedian(WaitStats waits)
+    private IEnumerable<Threshold> FindThresholds(WaitStats waits) => FindTimeLimits(waits.Step).Where(one =>
+        one.OwnMetric is null
+            ? one.Phase == waits.Phase
+            : one.OwnMetric == ScriptIterations && waits.Phase == Phase.Run);
+
+    /// <summary>Those on a time that includes the wait for a response.</summary>
+    private IEnumerable<Threshold> FindThresholdsOnResponses(string? step) =>
+        FindTimeLimits(step).Where(one =>
+            one is { OwnMetric: null, Phase: null or Phase.Waiting or Phase.WithRedirects or Phase.Run }
+                or { OwnMetric: ScriptIterations });
+
+    private LatencyHistogram MergeLatencies(WaitStats waits)
     {
         IEnumerable<RequestCounts> steps = runs.SelectMany(run => run.Stats.Steps)
             .Where(step => step.Name == waits.Step && (waits.Phase is null || step.Traffic is not null));
         // Timeouts must not excuse themselves, so a request's median is that of its successes.
         return (steps.Any() ? steps : runs.Select(run => run.Stats))
             .Select(one => waits.Phase is { } phase ? one.Traffic?.Of(phase) : one.Succeeded)
-            .OfType<LatencyHistogram>().Aggregate(LatencyHistogram.Empty, (a, b) => a.Merge(b))
-            .Quantile(500_000);
+            .OfType<LatencyHistogram>().Aggregate(LatencyHistogram.Empty, (a, b) => a.Merge(b));
     }
 }

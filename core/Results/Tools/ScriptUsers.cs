@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Results.Tools;
@@ -21,6 +22,7 @@ public sealed class ScriptUsers(ToolPlan plan)
     // A tool may hide whether a cut-off user waited or slept. No sleep exceeds a whole iteration.
     private readonly SortedMap<string, Duration> _longestIterations = [];
     private BacklogRecorder? _backlog;
+    private LossRecorder? _waiting;
     private WallTime? _began;
 
     // These count from the start of the load.
@@ -82,7 +84,7 @@ public sealed class ScriptUsers(ToolPlan plan)
         var end = SeeWork(at, waited);
         if (!isError) _lastSuccess = Duration.Longer(_lastSuccess, end);
         if (HasRate) _backlog?.RecordWait(end - waited, end);
-        else _waits.Record(step, null, end - waited, end);
+        else if (isError || waited > WaitStats.StallMin) RecordRequest(step, end - waited, end);
     }
 
     /// <summary>So many iterations of this length have ended.</summary>
@@ -103,7 +105,7 @@ public sealed class ScriptUsers(ToolPlan plan)
     public void SeeOpenRequest(string step, WallTime at, Duration age)
     {
         var end = SeeWork(at, age);
-        _waits.Record(step, null, end - age, end);
+        RecordRequest(step, end - age, end);
         _waits.RecordOpen(step, null, age);
     }
 
@@ -116,7 +118,7 @@ public sealed class ScriptUsers(ToolPlan plan)
         var isKnown = _longestIterations.TryGetValue(scenario, out var longest);
         HasEndlessIterations |= !isKnown && scenario != Start;
         var waited = scenario == Start ? age - longest : Duration.Shorter(silence, age - longest);
-        _waits.Record("", null, end - waited, end);
+        RecordRequest("", end - waited, end);
     }
 
     /// <summary>A tool has given up on so many iterations, and tells nothing of their requests. They count as
@@ -140,7 +142,7 @@ public sealed class ScriptUsers(ToolPlan plan)
         var left = (_alive - _inIterations - ((decimal)_peak * SampleSlack.Milliseconds)) / count;
         var age = Duration.FromMilliseconds((long)Math.Clamp(left, 0, _sampledAt.Milliseconds));
         var from = _sampledAt - age + longest;
-        _waits.Record("", null, from, _sampledAt, count);
+        RecordRequest("", from, _sampledAt, count);
         if (Duration.Shorter(_sampledAt, plan.Duration) - from > WaitStats.StallMin) Unfinished = count;
     }
 
@@ -149,6 +151,10 @@ public sealed class ScriptUsers(ToolPlan plan)
         _began is null && !HasRate && measured.Latency.Above(WaitStats.StallMin) is { Count: > 0 } slow
             ? [new WaitStats("", null) { AgesAtEnd = slow }]
             : _waits.ToStats();
+
+    /// <summary>Adds when users waited to the timeline of their requests.</summary>
+    internal Timeline AddWaiting(Timeline requests) =>
+        requests.IsEmpty || _waiting is null ? requests : requests.Merge(_waiting.ToTimeline());
 
     /// <summary>Null if there is no plan for users.</summary>
     internal UnsentLoad? ToUnsent()
@@ -160,6 +166,13 @@ public sealed class ScriptUsers(ToolPlan plan)
         return HasRate || all == 0
             ? null
             : new UnsentLoad((long)all, WithoutSession: (long)(_absent / Math.Max(1, _wanted) * all));
+    }
+
+    private void RecordRequest(string step, Duration from, Duration to, long users = 1)
+    {
+        _waits.Record(step, null, from, to, users);
+        _waiting ??= new LossRecorder(_began!.Value);
+        _waiting.Wait(from, Duration.Shorter(to, plan.Duration), users);
     }
 
     /// <summary>Returns the end of the work, since the start of the load.</summary>

@@ -57,6 +57,7 @@ public sealed class ToolReview(ToolFacts facts, AttemptStats measured, Duration 
         Runs = facts.Script.Runs,
         Iterations = _plan.HidesErrors ? null : facts.Script.ToStats(facts.Users),
         Waits = facts.Users.ToWaits(measured),
+        Timeline = facts.Users.AddWaiting(measured.Timeline),
         Unsent = facts.Users.ToUnsent(),
     };
 

@@ -11,7 +11,6 @@ internal static class ConclusionText
     public const string TestTarget = "this was the built-in test target, so set --target to yours";
     public const string OtherDatacenters = "its baseline ran in other datacenters";
 
-    private const int MissingLengthMax = 125;
     private const decimal ShareWorthWords = 0.01m;
     private const decimal ShareOfMany = 0.05m;
 
@@ -51,7 +50,7 @@ internal static class ConclusionText
         {
             JobConclusion.ThresholdCrossed => Crossed(report),
             JobConclusion.Inconclusive when report.Untolerated().FirstOrDefault() is { } missing =>
-                $" ({Shorten(missing, report)})",
+                $" ({missing.Text}{(missing.Cure is { } cure ? $". {cure}" : "")})",
             JobConclusion.Inconclusive => $" ({OtherDatacenters})",
             _ => "",
         };
@@ -93,7 +92,7 @@ internal static class ConclusionText
                 + $"({ErrorShare(errors, requests)})",
             checks == 0 ? null : $"{Figures.Counted(checks, "check")} failed",
             TellRefusals(report),
-            report.ThresholdsPassed && ListMissing(report) is [var most, ..] ? Shorten(most, report) : null,
+            report.ThresholdsPassed && ListMissing(report) is [var most, ..] ? most.Text : null,
             dropped == 0 ? null : $"{Figures.Counted(dropped, "request")} could not be sent",
             report is { State: JobState.Completed, Coverage: var places } && places.Completed < places.Slots
                 ? $"only {places.Completed} of {places.Slots} datacenters completed"
@@ -111,12 +110,6 @@ internal static class ConclusionText
             ? $"{Figures.Count(refused)} of {Figures.Count(totals.Requests)} requests got status 429 or 5xx"
             : null;
     }
-
-    private static string Shorten(MissingLoadJson missing, ReportJson report) =>
-        missing.Text.Length <= MissingLengthMax
-            ? missing.Text
-            : $"workflow '{missing.Workflow}' lacks up to {Math.Ceiling(missing.Share * 100)}% of its load"
-                + (report.Coverage.Completed < report.Coverage.Slots ? " in the completed datacenters" : "");
 
     private static List<MissingLoadJson> ListMissing(ReportJson report) =>
         [.. (report.MissingLoad ?? []).Where(one => IsNews(one, report))];

@@ -33,7 +33,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
         var job = new JsonObject
         {
             ["name"] = "twin",
-            ["thresholds"] = new JsonArray("p50Ms < 1000", rng.Pick(["errorRate < 0.02", "requests > 0"])),
+            ["thresholds"] = new JsonArray("p50Ms < 1000", DrawThresholdOnErrors(harm, rng)),
             ["workflows"] = new JsonArray(workflow),
         };
         // Against a target that is slow from the start, only a threshold can say what is too slow.
@@ -41,7 +41,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             harm == ToolHarm.AnswersAfterEnd ? seconds / 2 : rng.Pick([0, seconds / 10, seconds / 2]));
         // Until an iteration has ended, k6 cannot tell a hang from a sleep.
         if (isK6 && harm == ToolHarm.Hangs) from += Duration.FromSeconds(1);
-        var hitsAll = harm is ToolHarm.Pauses or ToolHarm.Fails;
+        var hitsAll = harm is ToolHarm.Pauses or ToolHarm.Fails or ToolHarm.Dies;
         return new ToolTwinTrial(
             seed, new LoadJob(JobWriter.Text(job), new Dictionary<string, string> { [script] = "a script" }),
             new ToolTrouble(harm, hitsAll ? 100 : rng.Pick([5, 20, 50, 100]), from));
@@ -51,24 +51,44 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
 
     public void Run(LoadRunner runner)
     {
-        var (healthy, all) = RunWith(null, runner.Trace);
-        foreach (var run in (JobReport[])[healthy, .. LongVisits.Select(RunWithPages)])
+        var (healthy, worse, share) = RunTwins(runner.Trace);
+        foreach (var run in healthy)
             runner.Demand(
                 LoadCheckers.Twins, run.Conclusion == JobConclusion.Passed,
                 $"a healthy run is {run.Conclusion}: {string.Join("; ", run.Missing)}");
-        var (worse, less) = RunWith(Trouble, runner.Trace);
         runner.Demand(
-            LoadCheckers.Twins,
-            less > all * (1 - TwinTrial.LossMax) || worse.Conclusion != JobConclusion.Passed,
-            $"the job passed with {less / all:0%} of the healthy run's work");
-
-        JobReport RunWithPages(int pages) => RunWith(null, runner.Trace, pages).Report;
+            LoadCheckers.Twins, share > 1 - TwinTrial.LossMax || worse.Conclusion != JobConclusion.Passed,
+            $"the job passed with {share:0%} of the healthy run's work");
     }
+
+    /// <returns>Also the share of the healthy run's work that the worse one has done.</returns>
+    public (List<JobReport> Healthy, JobReport Worse, decimal Share) RunTwins(TextWriter? trace)
+    {
+        var (healthy, all) = RunWith(null, trace);
+        List<JobReport> visits = [.. LongVisits.Select(pages => RunWith(null, trace, pages).Report)];
+        var (worse, less) = RunWith(Trouble, trace);
+        return ([healthy, .. visits], worse, less / all);
+    }
+
+    // Only errorRate without a step sees the failures of the second step.
+    private static JsonNode DrawThresholdOnErrors(ToolHarm harm, Rng rng) => rng.Below(4) switch
+    {
+        _ when harm == ToolHarm.Dies => "errorRate < 0.5",
+        0 => "errorRate < 0.02",
+        1 => "requests > 0",
+        2 => "checkRate > 0.9",
+        _ => new JsonObject { ["condition"] = "errorRate < 0.1", ["step"] = "first" },
+    };
 
     private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble, TextWriter? trace, int pages = 0)
     {
         var spec = JobRun.Read(Job);
-        var model = new ToolModel(spec.Workflows[0], Seed, trouble, trace) { Pages = pages };
+        var model = new ToolModel(spec.Workflows[0], Seed, trouble, trace)
+        {
+            Pages = pages,
+            Timeout = Trouble.Harm == ToolHarm.Dies ? 1500 : 5000,
+            IsFlaky = trouble is not null,
+        };
         var outcome = model.Run();
         trace?.Write($"the tool ends: {outcome.Stats.Iterations}; {outcome.Stats.Unsent}\n");
         var (job, slot) = outcome.State == AttemptState.Completed
@@ -80,7 +100,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             [new(0, "dc", SlotPhase.Reported, "", result, [])])
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-            Rules = VerdictRules.Counts,
+            Rules = VerdictRules.Scopes,
         };
         return (JobReport.Of(status), model.Work);
     }

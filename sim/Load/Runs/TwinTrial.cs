@@ -26,7 +26,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
 
     public static TwinTrial Draw(ulong seed, Rng rng)
     {
-        var kind = rng.Pick(Enum.GetValues<TroubleKind>());
+        var kind = rng.Pick(Enum.GetValues<TroubleKind>()[..(int)TroubleKind.Dies]);
         var mayBeShort = kind is TroubleKind.Hangs or TroubleKind.Fails or TroubleKind.NeverDone
             or TroubleKind.SendsAway or TroubleKind.Pauses;
         var hasSpike = mayBeShort && rng.Chance(1, 5);
@@ -48,10 +48,42 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             // Their noise would hide a small change from a baseline.
             Habits = kind == TroubleKind.SlowExports ? [] :
             [
-                .. Enum.GetValues<Habit>()
+                .. Enum.GetValues<Habit>()[..(int)Habit.HasSlowTail]
                     .Where(habit => rng.Chance(2, 5) && (maySlow || habit != Habit.SlowsUnderLoad))
                     .Where(habit => mayMiss || habit != Habit.MissesCache),
             ],
+        };
+    }
+
+    /// <summary>An ordinary job, against the trouble that its thresholds are worst at.</summary>
+    public static TwinTrial DrawAtWeakSpot(ulong seed, Rng rng)
+    {
+        var spot = rng.Pick(Enum.GetValues<WeakSpot>());
+        var from = Duration.FromSeconds(rng.Between(6, 14));
+        var fails = new Trouble(TroubleKind.Fails, TwinSite.Pay, 100, Duration.Zero, Trouble.Always);
+        var trouble = spot switch
+        {
+            WeakSpot.Images or WeakSpot.OtherWorkflow or WeakSpot.LoginQueue => fails,
+            WeakSpot.BlindChecks => fails with { Percent = rng.Pick([30, 60, 100]) },
+            WeakSpot.ShortTimeouts => fails with { Kind = TroubleKind.Dies, From = from },
+            WeakSpot.AllowedTail => fails with
+            {
+                Kind = TroubleKind.Pauses,
+                From = from,
+                Until = from + Duration.FromSeconds(rng.Between(8, 13)),
+            },
+            WeakSpot.Collapse => fails with { Kind = TroubleKind.Crawls, From = from },
+            WeakSpot.LostSessions =>
+                fails with { Kind = TroubleKind.ForgetsSessions, Page = TwinSite.Home, From = from * 3 / 2 },
+        };
+        return new TwinTrial(seed, TwinJobs.For(spot, rng), trouble)
+        {
+            Habits = spot switch
+            {
+                WeakSpot.AllowedTail => [Habit.HasSlowTail],
+                WeakSpot.LoginQueue => [Habit.LogsInSlowly],
+                _ => [],
+            },
         };
     }
 
@@ -66,8 +98,14 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             runner, HasPassed(healthy) || PassesWithOtherLatencies(runner, Job),
             $"a healthy run is {healthy.Report.Conclusion}: {string.Join("; ", healthy.Report.Missing)}");
         Demand(
-            runner, !twins.IsBroken || !HasPassed(broken) || twins.IsUnjudged,
+            runner, !twins.IsFalsePass,
             $"the job passed, but lost {twins.Loss:0%} of the healthy run's work");
+        if (twins.Word is { } word)
+        {
+            Demand(runner, !Says(healthy, word), $"a note on a healthy run says '{word}'");
+            return;
+        }
+
         CheckCounts(runner, healthy, broken);
         CheckFurtherThresholds(runner, broken);
         CheckBaseline(runner, twins);
@@ -98,7 +136,9 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         return new TwinRuns(healthy, broken, loss)
         {
             // A target that is slow from the start is the business of thresholds.
-            IsBroken = Trouble.Kind != TroubleKind.SlowExports && loss - accepted >= LossMax,
+            IsBroken = Trouble.Kind == TroubleKind.ForgetsSessions
+                || (Trouble.Kind != TroubleKind.SlowExports && loss - accepted >= LossMax),
+            Word = Trouble.Kind.FindWordOfNote(),
             IsUnjudged = Trouble.Kind.IsInExports() && all.Spec.Rate is null
                 && spec.Thresholds.All(one => one.Phase != Phase.Run),
         };
@@ -107,6 +147,9 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             1 - ((decimal)(less.CountPurchases(from, until) + ChancePurchases)
                 / Math.Max(1, all.CountPurchases(from, until)));
     }
+
+    public static bool Says(LoadOutcome run, string word) =>
+        run.Report.Notes.Any(note => note.Contains(word, StringComparison.Ordinal));
 
     private static bool HasPassed(LoadOutcome run) => run.Report.Conclusion == JobConclusion.Passed;
 
@@ -120,7 +163,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
     private static void CheckCounts(LoadRunner runner, LoadOutcome healthy, LoadOutcome broken)
     {
         var (all, less) = (new LoggedWork(healthy), new LoggedWork(broken));
-        var told = broken.Report.Totals.Stats.Iterations!;
+        var told = broken.Report.Workflows[0].Stats.Iterations!;
         // Otherwise no line of the log shows the end of an iteration.
         if (all.Spec.Scenario!.Steps[^1] is not { Branch: null, WebSocket: null, Times: 1 }) return;
         Demand(
@@ -132,11 +175,16 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             $"with gracefulStop, iterations of a healthy run lack step '{TwinSite.Pay}'");
     }
 
-    // Thresholds do not change the load, so the same numbers are judged again.
+    // Thresholds do not change the load, so the same numbers are judged again. A looser threshold allows long
+    // waits, but no time in which the whole target stood still.
     private void CheckFurtherThresholds(LoadRunner runner, LoadOutcome run)
     {
         if (HasPassed(run)) return;
-        foreach (var condition in (string[])["run.p95Ms < 90000", "maxMs < 90000", "p50Ms < 800"])
+        List<string> conditions = ["p50Ms < 800"];
+        if (Trouble.Kind is TroubleKind.Fails or TroubleKind.Dies or TroubleKind.RefusesLogins
+            or TroubleKind.EmptyLists or TroubleKind.SendsAway or TroubleKind.BreaksSockets)
+            conditions.AddRange(["run.p95Ms < 90000", "maxMs < 90000"]);
+        foreach (var condition in conditions)
         {
             var spec = JobRun.Read(TwinJobs.Change(Job, job => job["thresholds"]!.AsArray().Add(condition)));
             Demand(
@@ -165,12 +213,12 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             runner, HasPassed(others.Healthy) || PassesWithOtherLatencies(runner, job),
             $"with three workers, a healthy run is {others.Healthy.Report.Conclusion}");
         Demand(
-            runner, !others.IsBroken || !HasPassed(others.Broken) || others.IsUnjudged,
+            runner, !others.IsFalsePass,
             $"with three workers, the job passed, but lost {others.Loss:0%} of the healthy run's work");
         var load = others.Healthy.Spec.Workflows[0];
         if (load is not { WarmUp: null, Iterations: null, GracefulStop: null }) return;
         var logged = new LoggedWork(others.Healthy).Sent * 1000m / load.Duration.Milliseconds;
-        var told = ReportJson.Of(others.Healthy.Status).Totals.Rate;
+        var told = ReportJson.Of(others.Healthy.Status).Workflows[0].Numbers.Rate;
         Demand(
             runner, told / logged is > 0.99m and < 1.01m,
             $"with three workers, the report has a rate of {told}, and the log {logged:0.##}");
@@ -191,9 +239,12 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         return threshold.Metric switch
         {
             ThresholdMetric.ErrorRate when threshold.Step is not null => threshold.Step == Trouble.Page,
+            ThresholdMetric.IterationErrorRate => errors < limit * work.Begun,
+            // Nobody who allows some errors means a shop that sells nothing.
+            _ when work.Count(TwinSite.Pay) > 0 && work.CountPurchases(Duration.Zero, Trouble.Always) == 0 =>
+                false,
             ThresholdMetric.ErrorRate => errors < limit * work.Requests,
             ThresholdMetric.CheckRate => errors < (1 - limit) * work.Requests,
-            ThresholdMetric.IterationErrorRate => errors < limit * work.Begun,
             _ => false,
         };
     }
@@ -208,4 +259,10 @@ internal sealed record TwinRuns(LoadOutcome Healthy, LoadOutcome Broken, decimal
 
     /// <summary>Whether users only polled for longer, and no threshold is about that.</summary>
     public bool IsUnjudged { get; init; }
+
+    /// <summary>With this word in a note, the broken run may pass.</summary>
+    public string? Word { get; init; }
+
+    public bool IsFalsePass => IsBroken && !IsUnjudged && Broken.Report.Conclusion == JobConclusion.Passed
+        && !(Word is not null && TwinTrial.Says(Broken, Word));
 }

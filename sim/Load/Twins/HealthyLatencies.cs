@@ -4,20 +4,27 @@ using Hyperscale.Det.Sim.Load.Log;
 namespace Hyperscale.Det.Sim.Load.Twins;
 
 /// <summary>What a healthy target does, which a verdict must not take for a fault.</summary>
-internal enum Habit : byte { SlowsUnderLoad, StartsCold, HasHeavyTail, MissesCache }
+internal enum Habit : byte
+{
+    SlowsUnderLoad, StartsCold, HasHeavyTail, MissesCache, HasSlowTail, LogsInSlowly,
+}
 
 /// <summary>Draws the latencies of a healthy target.</summary>
 internal sealed class HealthyLatencies(ulong seed, IReadOnlyList<Habit> habits)
 {
     private const int FullLoadRequests = 30;
+    private const int SlowTailEvery = 40;
 
     private static readonly Duration LoadWindow = Duration.FromSeconds(3);
     private static readonly Duration DelayAtFullLoad = Duration.FromMilliseconds(600);
     private static readonly Duration ColdTime = Duration.FromSeconds(3);
+    private static readonly Duration LoginTime = Duration.FromMilliseconds(800);
     private static readonly Duration TailMax = Duration.FromSeconds(8);
 
     private readonly Rng _rng = Rng.Stream(seed, "latencies");
     private readonly Queue<Instant> _recent = new();
+    private int _requests;
+    private int _logins;
 
     public Duration Draw(Instant now)
     {
@@ -29,6 +36,11 @@ internal sealed class HealthyLatencies(ulong seed, IReadOnlyList<Habit> habits)
     /// <summary>Draws the time of a rare step that is always slow.</summary>
     public Duration DrawSlow() => DrawMilliseconds(1500, 8000);
 
+    /// <summary>Draws the time of a login. In a slow queue, each one takes longer than the one before.
+    /// </summary>
+    public Duration DrawLogin(Instant now) =>
+        Draw(now) + (habits.Contains(Habit.LogsInSlowly) ? LoginTime * _logins++ : Duration.Zero);
+
     private Duration DrawDelay(Habit habit, Instant now) => habit switch
     {
         Habit.SlowsUnderLoad =>
@@ -36,6 +48,8 @@ internal sealed class HealthyLatencies(ulong seed, IReadOnlyList<Habit> habits)
         Habit.StartsCold => Duration.Longer(Duration.Zero, WorldClock.Start + ColdTime - now) / 2,
         Habit.HasHeavyTail => DrawTail(),
         Habit.MissesCache => _rng.Chance(1, 10) ? DrawMilliseconds(300, 1200) : Duration.Zero,
+        Habit.HasSlowTail => ++_requests % SlowTailEvery == 0 ? DrawMilliseconds(4000, 6000) : Duration.Zero,
+        Habit.LogsInSlowly => Duration.Zero,
     };
 
     // Pareto with an index of 1.6: twice the time is a third as likely. p99.9 is 70 times the median.

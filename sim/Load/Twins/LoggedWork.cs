@@ -6,8 +6,8 @@ using Hyperscale.Det.Sim.Load.Verdicts;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-/// <summary>The work in the log of a <see cref="TwinSite"/>: its purchases. In a job with a stream or a chat,
-/// a purchase counts only if that connection stayed alive.</summary>
+/// <summary>The work in the log of a <see cref="TwinSite"/>: the purchases of its first workflow. In a
+/// job with a stream or a chat, a purchase counts only if that connection stayed alive.</summary>
 internal sealed class LoggedWork
 {
     private readonly LoggedWorkflow _workflow;
@@ -15,7 +15,7 @@ internal sealed class LoggedWork
 
     public LoggedWork(LoadOutcome outcome)
     {
-        _workflow = LoggedWorkflow.In(outcome).Single();
+        _workflow = LoggedWorkflow.In(outcome)[0];
         _iterations =
         [
             .. _workflow.Load.GroupBy(line => (line.User, line.Line.Request.Header(JobHeaders.Run)))

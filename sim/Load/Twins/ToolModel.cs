@@ -6,7 +6,7 @@ using Hyperscale.Det.Results.Tools;
 
 namespace Hyperscale.Det.Sim.Load.Twins;
 
-internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers, Pauses, Fails }
+internal enum ToolHarm : byte { Hangs, AnswersAfterEnd, TimesOut, Throws, LosesUsers, Pauses, Fails, Dies }
 
 /// <param name="Percent">Of the users.</param>
 internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
@@ -17,6 +17,7 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
         ToolHarm.AnswersAfterEnd => "get no answer until the duration is over",
         ToolHarm.Pauses => "get no answer for two fifths of the duration",
         ToolHarm.TimesOut => "get no answer, and time out",
+        ToolHarm.Dies => "get no answer at all, and time out soon",
         ToolHarm.Fails => "get an error in each iteration",
         ToolHarm.Throws => "throw in the middle of each iteration",
         ToolHarm.LosesUsers => "are gone",
@@ -31,14 +32,12 @@ internal sealed record ToolTrouble(ToolHarm Harm, int Percent, Duration From)
 internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? trouble, TextWriter? trace)
 {
     private const long Start = 1_800_000_000_000;
-    private const long Timeout = 5000;
 
     private readonly Rng _rng = Rng.Stream(seed, "tool");
     private readonly bool _isK6 = workflow.Tool!.Tool == LoadTool.K6;
     private readonly long _length = workflow.Duration.Milliseconds;
     private readonly List<(long At, Action<ToolFacts> Tell)> _events = [];
-    private readonly List<(long Microseconds, long Count)> _answered = [];
-    private readonly List<(long Microseconds, long Count)> _failed = [];
+    private readonly List<(string Step, long Milliseconds, bool IsError)> _requests = [];
     private readonly List<(long From, long Until)> _lives = [];
     private readonly TimelineRecorder _timeline = new(Wall(0));
     private long _interrupted;
@@ -48,6 +47,11 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
 
     /// <summary>The slow users begin each iteration with so many pages, and read each for seconds.</summary>
     public int Pages { get; init; }
+
+    public long Timeout { get; init; } = 5000;
+
+    /// <summary>Whether the step <c>first</c>, which alone has a check, fails once.</summary>
+    public bool IsFlaky { get; init; }
 
     private long End => _length + (_isK6 ? 30_000 : 0);
 
@@ -74,10 +78,12 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
         foreach (var (_, tell) in _events.OrderBy(one => one.At)) tell(facts);
         facts.Script.AddCut(_interrupted);
         if (_isK6) facts.Users.SeeInterrupted(_interrupted);
-        var measured = new AttemptStats(
-            _answered.Count + _failed.Count, _failed.Count, 0, 0, LatencyHistogram.From(_answered), [])
+        var (all, first) = (Sum("", _requests), Sum("first", _requests.Where(one => one.Step == "first")));
+        var measured = new AttemptStats(all.Requests, all.Errors, 0, 0, all.Succeeded, [])
         {
-            Failed = LatencyHistogram.From(_failed),
+            Failed = all.Failed,
+            Steps = [.. _requests.GroupBy(one => one.Step, Sum)],
+            Checks = [new CheckCount("", "is ok", first.Requests - first.Errors, first.Errors)],
             Timeline = _timeline.ToTimeline(Duration.FromMilliseconds(last).Nanoseconds),
         };
         var review = new ToolReview(facts, measured, Duration.FromMilliseconds(last));
@@ -86,6 +92,14 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
     }
 
     private static WallTime Wall(long at) => new(Start + at);
+
+    private static StepStats Sum(
+        string step, IEnumerable<(string Step, long Milliseconds, bool IsError)> requests)
+    {
+        var times = requests.ToLookup(one => one.IsError, one => (one.Milliseconds * 1000, 1L));
+        var (succeeded, failed) = (LatencyHistogram.From(times[false]), LatencyHistogram.From(times[true]));
+        return new StepStats(step, succeeded.Count + failed.Count, failed.Count, 0, succeeded, failed);
+    }
 
     private void Sample(long at)
     {
@@ -108,7 +122,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
                 if (!Request(ref now, "page", null)) return End;
                 now += _rng.Between(3000, 9000);
             }
-            if (!Request(ref now, "first", null)) return End;
+            if (!Request(ref now, "first", harm == ToolHarm.Dies ? harm : null)) return End;
             if (harm == ToolHarm.Throws) _events.Add((now, facts => facts.Script.Add("error", 1, scenario)));
             else if (!Request(ref now, "second", harm)) return End;
 
@@ -130,7 +144,7 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
             ToolHarm.Hangs => End,
             ToolHarm.AnswersAfterEnd => Math.Max(0, _length - now) + 2000,
             ToolHarm.Pauses => Math.Max(5, PauseEnd - now),
-            ToolHarm.TimesOut => Timeout,
+            ToolHarm.TimesOut or ToolHarm.Dies => Timeout,
             _ => _rng.Between(5, 80),
         };
         var (began, at) = (now, now += waited);
@@ -143,9 +157,11 @@ internal sealed class ToolModel(WorkflowSpec workflow, ulong seed, ToolTrouble? 
                     facts.Users.SeeOpenRequest(name, Wall(End), Duration.FromMilliseconds(End - began))));
             return false;
         }
-        var isError = harm is ToolHarm.TimesOut or ToolHarm.Fails;
-        (isError ? _failed : _answered).Add((waited * 1000, 1));
+        var isError = harm is ToolHarm.TimesOut or ToolHarm.Dies or ToolHarm.Fails
+            || (IsFlaky && _requests.Count == 0);
+        _requests.Add((name, waited, isError));
         _events.Add((at, _ => _timeline.Request(Duration.FromMilliseconds(at).Nanoseconds, isError, null)));
+        if (!isError) _events.Add((at, _ => _timeline.Answer(Duration.FromMilliseconds(at).Nanoseconds)));
         _events.Add((at, facts =>
             facts.Users.SeeRequest(name, Wall(at), Duration.FromMilliseconds(waited), isError)));
         return true;

@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 internal enum TroubleKind : byte
 {
     Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins, DoneAfterEnd, Pauses,
-    SendsAway, GoesSilent, BreaksSockets,
+    SendsAway, GoesSilent, BreaksSockets, Dies, Crawls, ForgetsSessions,
 }
 
 internal static class TroubleKinds
@@ -16,6 +16,14 @@ internal static class TroubleKinds
 
     public static bool IsInConnections(this TroubleKind kind) =>
         kind is TroubleKind.GoesSilent or TroubleKind.BreaksSockets;
+
+    /// <summary>The word that a note must have if the job passes; null if it must not pass.</summary>
+    public static string? FindWordOfNote(this TroubleKind kind) => kind switch
+    {
+        TroubleKind.Crawls => "slower than",
+        TroubleKind.ForgetsSessions => "redirects",
+        _ => null,
+    };
 }
 
 /// <summary>Makes the target of the second run do less work.</summary>
@@ -40,5 +48,8 @@ internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Durat
         TroubleKind.Queues => $"exports wait in a queue that lacks {Percent}% of the capacity",
         TroubleKind.SlowExports => "exports take five times as long",
         TroubleKind.RefusesLogins => $"{Percent}% of the users cannot log in",
+        TroubleKind.Dies => "no answer ends",
+        TroubleKind.Crawls => "all answers take 1.5 s",
+        TroubleKind.ForgetsSessions => $"page {Page} redirects to the login",
     };
 }

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 
 /// <summary>Writes jobs that visit a <see cref="TwinSite"/>, with thresholds that its troubles can leave
 /// uncrossed.</summary>
-internal static class TwinJobs
+internal static partial class TwinJobs
 {
     public static readonly Duration SpikeFrom = Duration.FromSeconds(120);
     public static readonly Duration SpikeUntil = Duration.FromSeconds(140);

@@ -24,8 +24,10 @@ internal sealed class TwinSite(
     public const string Report = "report";
     public const string Feed = "feed";
     public const string Chat = "chat";
+    public const string Image = "image";
 
     private static readonly Duration ExportTime = Duration.FromMilliseconds(300);
+    private static readonly Duration CrawlTime = Duration.FromMilliseconds(1500);
     private static readonly SitePiece Event = new(Duration.FromMilliseconds(500), [.. "data: news\n\n"u8]);
     private static readonly SitePiece Welcome = new(Duration.FromMilliseconds(5), [.. "welcome"u8]);
     private static readonly SitePiece Close1011 = new(Duration.FromSeconds(1), [3, 243]) { Closes = true };
@@ -43,10 +45,19 @@ internal sealed class TwinSite(
         _now = now;
         var path = request.Target.Split('/');
         var page = path[1];
-        var latency = page == Report ? _latencies.DrawSlow() : _latencies.Draw(now);
-        if (Find(TroubleKind.Pauses) is { } pause) latency += WorldClock.Start + pause.Until - now;
+        var latency = page switch
+        {
+            Report => _latencies.DrawSlow(),
+            Login => _latencies.DrawLogin(now),
+            _ => _latencies.Draw(now),
+        };
+        if (Find(TroubleKind.Crawls) is not null) latency = CrawlTime;
+        latency += FindPause(now - WorldClock.Start, latency);
         if (Hits(TroubleKind.Fails, page)) return Json(500, "{}", latency);
-        if (Hits(TroubleKind.Hangs, page)) return Json(200, "{}", Trouble.Always);
+        if (Hits(TroubleKind.Hangs, page) || Find(TroubleKind.Dies) is not null)
+            return Json(200, "{}", Trouble.Always);
+        if (Hits(TroubleKind.ForgetsSessions, page))
+            return Json(302, "{}", latency) with { Headers = [("Location", $"/{Login}")] };
         if (Hits(TroubleKind.SendsAway, page))
             return Json(200, "{}", latency) with { Headers = [("Retry-After", "3600")] };
         return page switch
@@ -78,6 +89,13 @@ internal sealed class TwinSite(
 
     private Trouble? Find(TroubleKind kind) => troubles.FirstOrDefault(one =>
         one.Kind == kind && _now - WorldClock.Start >= one.From && _now - WorldClock.Start < one.Until);
+
+    // A pause also holds the answers that are under way when it begins.
+    private Duration FindPause(Duration at, Duration latency) =>
+        troubles.FirstOrDefault(one => one.Kind == TroubleKind.Pauses) is { } pause
+        && at + latency >= pause.From && at < pause.Until
+            ? pause.Until - Duration.Longer(at, pause.From)
+            : Duration.Zero;
 
     private int AddExport()
     {

@@ -222,7 +222,7 @@ internal static partial class JobGens
             MaxWait = wait,
             StopWithoutGate = silence,
             MaxMissingLoad = total % 2 == 0 ? null : total,
-            Rules = (VerdictRules)(total % 3),
+            Rules = (VerdictRules)(total % 4),
         };
 
     public static readonly Gen<RetryShare> RetryShare =
@@ -284,7 +284,7 @@ internal static partial class JobGens
             IsRestored = isRestored,
             IsHeld = isHeld,
             MaxMissingLoad = spec.MaxMissingLoad,
-            Rules = isHeld ? VerdictRules.Proof : isRestored ? VerdictRules.Causes : VerdictRules.Counts,
+            Rules = isHeld ? VerdictRules.Proof : isRestored ? VerdictRules.Causes : VerdictRules.Scopes,
             CancelledBy = isHeld ? owner : null,
             SharedWith = isRestored ? [new(new(1, 2), "other")] : [],
         };

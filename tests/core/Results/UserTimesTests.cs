@@ -16,7 +16,7 @@ public sealed class UserTimesTests
         times.Want(2, At(0));
         times.Idle(1, IdleCause.NoSession, since: At(100));
         times.Resume(1, At(400));
-        times.End(At(1000));
+        times.End(At(1000), plansTime: true);
 
         Assert.Equal(new UnsentLoad(UserTime: 2000, WithoutSession: 300), times.At(At(5000)));
     }
@@ -27,7 +27,7 @@ public sealed class UserTimesTests
         var times = new UserTimes(At(0), new LossRecorder(new WallTime(0)));
         times.Want(1, At(0));
         times.Idle(0, IdleCause.NoRow, At(500));
-        times.End(At(2000));
+        times.End(At(2000), plansTime: true);
 
         Assert.Equal([500, 1000], times.Losses().Intervals.Select(second => second.Lost));
     }
@@ -52,7 +52,7 @@ public sealed class UserTimesTests
         times.Want(2, At(0));
         times.Idle(0, IdleCause.InSetup, At(0));
         times.Idle(1, IdleCause.InSetup, At(9000));
-        times.End(At(10_000));
+        times.End(At(10_000), plansTime: true);
 
         Assert.Equal(new UnsentLoad(20_000, WithoutSession: 10_000, InSetup: 1000), times.At(At(10_000)));
     }

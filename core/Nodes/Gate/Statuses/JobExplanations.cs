@@ -26,7 +26,7 @@ internal sealed class JobExplanations(
             deadlines.GetWallEnd(job, now),
             [.. job.Slots.Select(slot => Explain(job, slot, live))])
         {
-            // The decision was made once, so it stays true after the job's end.
+            // It is about the submission, so it stays true. Only this gate has it, and only for recent jobs.
             Routing = routing.DecisionOf(job.Id) is { } decision ? DescribeRouting(decision, job) : [],
         };
     }
@@ -81,6 +81,8 @@ internal sealed class JobExplanations(
         var when = state switch
         {
             { Enabled: false } => $"ends when {all}, or at the deadline; it succeeds if all complete",
+            { IsRejected: true } =>
+                "will fail, because best effort does not forgive a load that ran and failed",
             _ when job.HasEnoughResults => "has enough results, and waits a moment for the other datacenters",
             _ when job.Spec.BestEffort is { WaitForAll: false } =>
                 $"ends when {state.MinDcs} of {slots} datacenters have completed or no longer can, or at the "

@@ -111,7 +111,11 @@ public sealed record LedgerJob(
                 SlotState.Completed => TargetOutcome.Completed,
                 _ => TargetOutcome.Failed,
             }),
-        ]);
+        ])
+    {
+        IsRejected =
+            Terms.Rules >= VerdictRules.Scopes && Parts.Any(slot => slot.Outcome is { IsRejected: true }),
+    };
 
     /// <summary>Whether enough datacenters have completed, and the job does not want to wait for all.
     /// </summary>

@@ -46,6 +46,8 @@ internal static class JobReasons
         var completed = $"{check.Completed} of {job.Parts.Count()} {what} completed";
         return check.Reason switch
         {
+            _ when job.BestEffort is { Enabled: true, IsRejected: true } =>
+                $"{completed}, and best effort does not forgive a load that ran and failed",
             CompletionReason.DeadlineExpired => $"{completed} before the deadline",
             CompletionReason.MinDcsUnreachable => $"{completed}; the job needs {job.BestEffort.MinDcs}",
             _ => completed,

@@ -236,9 +236,15 @@ public sealed record ReportJson(
 public sealed record MissingLoadJson(
     string Workflow, decimal Share, MissingCause Cause, string Text, bool IsTolerated)
 {
-    public static MissingLoadJson Of(MissingLoad missing) =>
-        new(missing.Workflow, missing.Millionths / 1_000_000m, missing.Cause, missing.Text,
-            missing.IsTolerated);
+    /// <summary>What a user can do about the cause; absent if the load is tolerated.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cure { get; init; }
+
+    public static MissingLoadJson Of(MissingLoad missing) => new(
+        missing.Workflow, missing.Millionths / 1_000_000m, missing.Cause, missing.Text, missing.IsTolerated)
+    {
+        Cure = missing.IsTolerated ? null : missing.Cure,
+    };
 }
 
 /// <summary>How much of what the job wanted the numbers cover.</summary>

@@ -84,6 +84,7 @@ internal sealed class ScriptDetails(TimeProvider clock)
         if (latency is not null) (isError ? step.Failed : step.Succeeded).Record(latency.Value);
         step.Timeline.Request(at, isError, kind: null, latency);
         _timeline.Request(at, isError, request.Error, latency);
+        if (!isError) _timeline.Answer(at);
     }
 
     public void AddValue(string name, double value)

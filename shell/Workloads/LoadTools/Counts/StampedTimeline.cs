@@ -4,8 +4,8 @@ using Hyperscale.Det.Results.Measurement;
 namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 /// <summary>Records a timeline from events that carry their time and come in any order.</summary>
-/// <remarks>Times are milliseconds since 1970. Each second has a recorder of its own, which is always told
-/// the time 0.</remarks>
+/// <remarks>Times are milliseconds since 1970. Each second has a recorder of its own, which never
+/// gets beyond it.</remarks>
 internal sealed class StampedTimeline(int intervalsMax)
 {
     private const int OpenSecondsMax = 16;
@@ -19,6 +19,8 @@ internal sealed class StampedTimeline(int intervalsMax)
         if (kind is null) SecondOf(at).Recorder.Request(0, isError, nanoseconds);
         else SecondOf(at).Recorder.Fail(0, kind, nanoseconds);
     }
+
+    public void Answer(long at) => SecondOf(at).Recorder.Answer(at % 1000 * 1_000_000);
 
     public void Drop(long at, long count) => SecondOf(at).Recorder.Drop(0, count);
 

@@ -107,7 +107,8 @@ public sealed class GateUpgradeTests
     [InlineData(12, VerdictRules.Causes)]
     [InlineData(13, VerdictRules.Proof)]
     [InlineData(14, VerdictRules.Proof)]
-    [InlineData(15, VerdictRules.Counts)]
+    [InlineData(16, VerdictRules.Counts)]
+    [InlineData(17, VerdictRules.Scopes)]
     public void A_job_is_judged_by_the_newest_rules_that_every_node_knows(int minor, VerdictRules rules)
     {
         Hear(minor, version: 1);

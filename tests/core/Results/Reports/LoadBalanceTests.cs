@@ -246,7 +246,7 @@ public sealed class LoadBalanceTests
             """);
         var job = Job(Plain, "", Result(Sent(100) with { Errors = 40 }));
 
-        var rules = isNew ? VerdictRules.Counts : VerdictRules.Proof;
+        var rules = isNew ? VerdictRules.Scopes : VerdictRules.Proof;
         var report = JobReport.Of(job with { Spec = spec, Rules = rules });
 
         Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths));
@@ -275,7 +275,7 @@ public sealed class LoadBalanceTests
         return new JobStatus(default, spec, JobState.Completed, "", 1, default, null, [slot])
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-            Rules = VerdictRules.Counts,
+            Rules = VerdictRules.Scopes,
         };
     }
 

@@ -32,11 +32,53 @@ public sealed class MissingLoadTests
 
     [Fact]
     public void A_job_without_thresholds_says_what_is_missing() => Assert.Equal(
-        new MissingLoad(
-            "w", 900_000, MissingCause.Dropped,
-            "90% of the load of workflow 'w' was not sent: requests were due and dropped",
-            IsTolerated: false),
-        Assert.Single(Report("'thresholds': []", Rate, Sent(10) with { Dropped = 90 }).Missing));
+        [
+            (900_000, MissingCause.Dropped, false,
+                "90% of the load of workflow 'w' was not sent: requests were due and dropped"),
+        ],
+        Report("'thresholds': []", Rate, Sent(10) with { Dropped = 90 }).Missing
+            .Select(one => (one.Millionths, one.Cause, one.IsTolerated, one.Text)));
+
+    [Fact]
+    public void The_text_has_the_largest_cause_with_its_share_and_a_note_has_the_others()
+    {
+        var stats = Sent(50) with { Dropped = 30, Unsent = new UnsentLoad(Runs: 20) };
+
+        var report = Report("'thresholds': ['p95Ms < 100']", Rate, stats);
+
+        Assert.Equal(
+            "50% of the load of workflow 'w' is missing, 30% because requests were due and dropped",
+            report.Missing[0].Text);
+        Assert.Contains(
+            "workflow 'w' also lacks load because no user had a session for the last iterations (20%)",
+            report.Notes);
+    }
+
+    [Theory]
+    [InlineData("{ 'condition': 'errorRate < 0.1', 'step': 'page' }", VerdictRules.Scopes, false)]
+    [InlineData("'checkRate > 0.9'", VerdictRules.Scopes, false)]
+    [InlineData("'iterationErrorRate < 0.1'", VerdictRules.Scopes, false)]
+    [InlineData("{ 'condition': 'errorRate < 0.5', 'step': 'pay' }", VerdictRules.Scopes, true)]
+    [InlineData("'errorRate < 0.3'", VerdictRules.Scopes, true)]
+    [InlineData("'checkRate > 0.9'", VerdictRules.Counts, true)]
+    public void A_threshold_allows_only_those_errors_of_a_script_that_it_counts(
+        string threshold, VerdictRules rules, bool passes)
+    {
+        var stats = Steps(("page", 100, 1), ("pay", 100, 40)) with
+        {
+            Checks = [new("", "is ok", 99, 1)],
+            Iterations = new IterationStats(Completed: 100),
+        };
+        var spec = TestJob.ReadValid($$"""
+            { 'name': 'j', 'thresholds': [{{threshold}}], 'workflows': [
+              { 'name': 'w', 'kind': 'k6', 'duration': '10s', 'vus': 1, 'tool': { 'script': 'a.js' } }] }
+            """.Replace('\'', '"'));
+        var status = Status("'thresholds': []", Rate, Slot(Result(stats)));
+
+        Assert.Equal(
+            passes ? JobConclusion.Passed : JobConclusion.Inconclusive,
+            JobReport.Of(status with { Spec = spec, Rules = rules }).Conclusion);
+    }
 
     [Fact]
     public void A_job_that_an_older_release_stored_keeps_its_conclusion()

@@ -17,11 +17,75 @@ public sealed class VerdictTests
     [Theory]
     [InlineData("'p95Ms < 500'", 18)]
     [InlineData("'p95Ms < 2000'", 16)]
-    [InlineData("'p95Ms < 2000', 'run.p95Ms < 30000', 'maxMs < 60000'", 16)]
     [InlineData("'run.p95Ms < 3000'", 14)]
     [InlineData("'p95Ms < 15000'", 0)]
     public void A_hang_is_missing_beyond_twice_the_strictest_threshold(string thresholds, int seconds) =>
         AssertMissing(seconds / 30.0, Run(Users, thresholds, Hang(5, 25)));
+
+    [Fact]
+    public void A_looser_threshold_does_not_excuse_a_hang_of_all_users() => AssertMissing(
+        16 / 30.0, Run(Users, "'p95Ms < 2000', 'run.p95Ms < 30000', 'maxMs < 60000'", Hang(5, 25)));
+
+    [Theory]
+    [InlineData("'p90Ms < 1000'", VerdictRules.Scopes, JobConclusion.Inconclusive)]
+    [InlineData("'p90Ms < 1000', 'p99Ms < 8000'", VerdictRules.Scopes, JobConclusion.Passed)]
+    [InlineData("'p90Ms < 1000', 'p99Ms < 8000'", VerdictRules.Counts, JobConclusion.Inconclusive)]
+    public void A_looser_threshold_allows_a_slow_tail(
+        string thresholds, VerdictRules rules, JobConclusion end)
+    {
+        var requests = 0;
+
+        Assert.Equal(end, Conclude(
+            $"'vus': 20, 'duration': '40s', 'steps': [{A}]", thresholds, rules,
+            (_, _) => (200, ++requests % 25 == 0 ? 5000 : 500)));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void Timeouts_do_not_end_a_silence(int loops)
+    {
+        var report = Run(Users, "'p50Ms < 500', 'errorRate < 0.2'", TimeOutAfter(10), loops);
+
+        // The failed iterations are missing too, although the job allows them.
+        AssertMissing((18 / 30.0) + (44 / 444.0), report);
+        Assert.Contains("no request succeeded for 20 s", report.MissingLoad![0].Text);
+        Assert.Contains("maxMissingLoad", report.MissingLoad[0].Cure, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stored_job_keeps_its_conclusion_despite_a_silence() => Assert.Equal(
+        JobConclusion.Passed,
+        Conclude(Users, "'p50Ms < 500', 'errorRate < 0.2'", VerdictRules.Counts, TimeOutAfter(10)));
+
+    [Fact]
+    public void Without_a_threshold_on_a_time_a_silence_is_a_note()
+    {
+        var report = Run(Users, "'errorRate < 0.2'", TimeOutAfter(10));
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+        Assert.Contains("no request succeeded for 20 s", Assert.Single(report.Notes));
+    }
+
+    [Fact]
+    public void A_long_test_does_not_hide_a_silence_in_its_spike()
+    {
+        const string spike = $$"""
+            'vus': 1, 'steps': [{{A}}], 'stages': [{ 'duration': '250s', 'vus': 1 },
+              { 'duration': 0, 'vus': 2 }, { 'duration': '8s', 'vus': 2 }]
+            """;
+
+        AssertMissing(6 / 8.0, Run(spike, "'p50Ms < 500', 'errorRate < 0.2'", TimeOutAfter(250)));
+    }
+
+    [Fact]
+    public void A_note_tells_of_users_who_mostly_waited_for_longer_than_a_threshold_that_holds()
+    {
+        var report = Run(Users, "'p95Ms < 300'", (_, now) => (200, now < 6000 ? 10 : 1500));
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+        Assert.Contains("p95Ms < 300 holds, but users spent 7", Assert.Single(report.Notes));
+    }
 
     [Fact]
     public void Without_a_threshold_on_a_time_a_hang_is_a_note()
@@ -160,11 +224,85 @@ public sealed class VerdictTests
         Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
     }
 
-    [Fact]
-    public void No_loop_makes_up_for_a_step_that_always_fails() => Assert.Equal(
-        JobConclusion.Inconclusive,
-        Run($"'vus': 2, 'duration': '5m', 'steps': [{Browsing}, {B}]", "'errorRate < 0.05'",
+    [Theory]
+    [InlineData("'errorRate < 0.05'", JobConclusion.Inconclusive)]
+    [InlineData("{ 'condition': 'errorRate < 0.05', 'workflow': 'w' }", JobConclusion.Passed)]
+    [InlineData("{ 'condition': 'errorRate <= 1', 'step': 'b' }", JobConclusion.Passed)]
+    [InlineData("'iterationErrorRate <= 1'", JobConclusion.Passed)]
+    public void Only_a_threshold_on_the_workflow_allows_that_no_iteration_completes(
+        string thresholds, JobConclusion conclusion)
+    {
+        const string images = "{ 'url': 'http://h/', 'repeat': 25 }";
+
+        Assert.Equal(conclusion, Run(
+            $"'vus': 2, 'duration': '10s', 'steps': [{images}, {B}]", thresholds,
             (step, _) => (step == 1 ? 500 : 200, 10)).Conclusion);
+    }
+
+    [Fact]
+    public void A_note_tells_of_many_failed_iterations_behind_few_failed_requests()
+    {
+        const string images = "{ 'url': 'http://h/', 'repeat': 19 }";
+
+        var report = Run(
+            $"'rate': 2, 'duration': '10s', 'steps': [{images}, {B}]", "'errorRate < 0.05'",
+            (step, now) => (step == 1 && now < 5000 ? 500 : 200, 10));
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+        Assert.Contains("50% of the iterations failed, although only 2.5%", Assert.Single(report.Notes));
+    }
+
+    [Theory]
+    [InlineData("{ 'status': 200 }", JobConclusion.Passed)]
+    [InlineData("{ 'status': [200, 500] }", JobConclusion.Inconclusive)]
+    public void A_threshold_on_checks_allows_only_errors_that_fail_a_check(string check, JobConclusion end) =>
+        Assert.Equal(end, Run(
+            $"'rate': 10, 'duration': '10s', 'steps': [{{ 'url': 'http://h/', 'expect': [200], "
+            + $"'check': {{ 'c': {check} }} }}]",
+            "'checkRate > 0.5'", (_, now) => (now < 3000 ? 500 : 200, 10)).Conclusion);
+
+    [Fact]
+    public void The_text_names_no_step_if_all_fail_alike()
+    {
+        var requests = 0;
+
+        var report = Run(
+            $"'vus': 1, 'duration': '30s', 'steps': [{A}, {B}, {{ 'name': 'c', 'url': 'http://h/' }}]",
+            "'p95Ms < 500'", (step, _) => ((requests += step == 0 ? 1 : 0) % 9 == step ? 500 : 200, 10));
+
+        Assert.Contains("iterations failed in several steps", report.MissingLoad![0].Text);
+    }
+
+    [Fact]
+    public void Logins_that_are_still_open_take_nothing_from_iterations_that_are_done()
+    {
+        var logins = 0;
+
+        Assert.Equal(JobConclusion.Passed, Run(
+            $"'vus': 10, 'iterations': 20, 'setup': [{B}], 'steps': [{A}]", "'p95Ms < 2000'",
+            (step, _) => (200, step == 0 ? 500 * ++logins : 400)).Conclusion);
+    }
+
+    [Theory]
+    [InlineData(3, "step 'a' got mostly redirects", true)]
+    [InlineData(25, null, true)]
+    [InlineData(30, null, false)]
+    public void Redirects_that_begin_during_the_load_are_told(int from, string? caveat, bool hasBegun)
+    {
+        var report = Run(Users, "'p95Ms < 500'", (_, now) => (now >= from * 1000 ? 302 : 200, 100));
+
+        Assert.Equal((JobConclusion.Passed, caveat), (report.Conclusion, report.Caveats?.Single()));
+        Assert.Equal(
+            hasBegun, report.Notes.Any(note => note.Contains("began to get", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Redirects_that_come_now_and_then_are_not_told()
+    {
+        var requests = 0;
+
+        Assert.Empty(Run(Users, "'p95Ms < 500'", (_, _) => (++requests % 20 == 0 ? 302 : 200, 100)).Notes);
+    }
 
     [Theory]
     [InlineData(302, "", "workflow 'w' got only redirects")]
@@ -228,6 +366,17 @@ public sealed class VerdictTests
     private static Func<int, long, (int, int)> Hang(int from, int until) =>
         (_, now) => (200, now >= from * 1000 && now < until * 1000 ? (int)((until * 1000) - now) : 100);
 
+    // Each request then fails just before its wait would be long.
+    private static Func<int, long, (int, int)> TimeOutAfter(int second) =>
+        (_, now) => now < second * 1000 ? (200, 100) : (504, 1900);
+
+    private static JobConclusion? Conclude(
+        string workflow, string thresholds, VerdictRules rules, Func<int, long, (int, int)> target)
+    {
+        var job = End(workflow, $"'thresholds': [{thresholds}],", Result(workflow, target));
+        return ReportJson.Of(job with { Rules = rules }).Conclusion;
+    }
+
     private static ReportJson Run(
         string workflow, string thresholds, Func<int, long, (int, int)> target, int loops = 1) =>
         ReportJson.Of(End(workflow, $"'thresholds': [{thresholds}],", Result(workflow, target, loops)));
@@ -244,6 +393,6 @@ public sealed class VerdictTests
         [new(0, "a", SlotPhase.Reported, "", new(SlotState.Completed, "", results), [])])
     {
         MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-        Rules = VerdictRules.Counts,
+        Rules = VerdictRules.Scopes,
     };
 }

@@ -1,43 +1,48 @@
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Sim.Load.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Load.Runs;
 
 public sealed class TwinRunsTests
 {
-    private const int Runs = 5000;
+    private const int Runs = 3000;
+    private const ulong FirstSeed = 4_000_000;
 
-    [Fact(Explicit = true)]
-    public void Under_1_of_200_healthy_runs_fails_and_no_run_passes_that_lost_a_fifth_of_its_work()
+    /// <param name="kind">The remainder of the seeds, as in <see cref="ILoadCase.Draw"/>.</param>
+    [Theory(Explicit = true)]
+    [InlineData(1, "twins")]
+    [InlineData(5, "twins at weak spots")]
+    [InlineData(2, "twins of tools")]
+    public void Under_1_of_200_healthy_runs_fails_and_no_run_passes_that_lost_a_fifth_of_its_work(
+        ulong kind, string name)
     {
-        var (healthy, broken, unjudged, noted) = (0, 0, 0, 0);
-        List<ulong> falseAlarms = [], falsePasses = [];
-        // Many troubles take less than a fifth, so there are more healthy runs than broken ones.
-        for (var first = 2_000_001UL; broken < Runs; first += 200)
-        {
-            var trials = Enumerable.Range(0, 20).AsParallel()
-                .Select(i => (TwinTrial)ILoadCase.Draw(first + (10 * (ulong)i)));
-            foreach (var (seed, twins) in trials.Select(one => (one.Seed, one.RunTwins(new(null)))).ToList())
-            {
-                healthy++;
-                if (!HasPassed(twins.Healthy)) falseAlarms.Add(seed);
-                if (!twins.IsBroken) continue;
-                broken++;
-                if (!HasPassed(twins.Broken)) continue;
-                if (twins.IsUnjudged) unjudged++;
-                else falsePasses.Add(seed);
-                if (twins.Broken.Report.Notes.Count > 0) noted++;
-            }
-        }
+        var all = Enumerable.Range(0, Runs).AsParallel().AsOrdered()
+            .Select(i => Judge(ILoadCase.Draw(FirstSeed + kind + (40 * (ulong)i)))).ToList();
+        List<ulong> falseAlarms = [.. all.Where(one => one.IsFalseAlarm).Select(one => one.Seed)];
+        List<ulong> falsePasses = [.. all.Where(one => one.IsFalsePass).Select(one => one.Seed)];
 
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{falseAlarms.Count} false alarms in {healthy} healthy runs: {string.Join(' ', falseAlarms)}\n"
-            + $"{falsePasses.Count} false passes in {broken} broken runs: {string.Join(' ', falsePasses)}\n"
-            + $"{unjudged} more passed without a threshold on their iterations; {noted} passes had a note");
-        Assert.InRange(falseAlarms.Count, 0, healthy / 200);
+            $"{name}: {falseAlarms.Count} false alarms in {Runs} runs: {string.Join(' ', falseAlarms)}\n"
+            + $"{falsePasses.Count} false passes in {all.Count(one => one.IsBroken)} broken runs: "
+            + string.Join(' ', falsePasses));
+        Assert.InRange(falseAlarms.Count, 0, Runs / 200);
         Assert.Empty(falsePasses);
     }
 
-    private static bool HasPassed(LoadOutcome run) => run.Report.Conclusion == JobConclusion.Passed;
+    private static (ulong Seed, bool IsFalseAlarm, bool IsBroken, bool IsFalsePass) Judge(ILoadCase trial)
+    {
+        if (trial is TwinTrial steps)
+        {
+            var twins = steps.RunTwins(new(null));
+            var isBroken = twins is { IsBroken: true, IsUnjudged: false };
+            return (trial.Seed, !HasPassed(twins.Healthy.Report), isBroken, twins.IsFalsePass);
+        }
+
+        var (healthy, worse, share) = ((ToolTwinTrial)trial).RunTwins(trace: null);
+        var hasLost = share <= 1 - TwinTrial.LossMax;
+        return (trial.Seed, !healthy.TrueForAll(HasPassed), hasLost, hasLost && HasPassed(worse));
+    }
+
+    private static bool HasPassed(JobReport run) => run.Conclusion == JobConclusion.Passed;
 }

@@ -68,6 +68,21 @@ public sealed class GateCollectingTests
         Assert.StartsWith("retries: 1 of", Assert.Single(status.Decisions).Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, 99, JobState.Failed)]
+    [InlineData(true, 137, JobState.Completed)]
+    [InlineData(false, 1, JobState.Completed)]
+    public void It_forgives_a_datacenter_that_broke_but_none_that_judged_the_target(
+        bool isJudged, int exitCode, JobState state)
+    {
+        var attempt = new AttemptOutcome(AttemptState.Failed, "", exitCode, AttemptStats.None, default);
+        var result = new WorkflowResult(0, 1, "worker", attempt with { IsJudged = isJudged });
+
+        _bench.Receive(GateBench.West, new Message.SlotFinished(_slow, new(SlotState.Failed, "", [result])));
+
+        Assert.Equal(state, _bench.Job(_slow.Job).State);
+    }
+
     private void Report(bool hasEndedLoad)
     {
         var ran = _bench.Job(_slow.Job).Spec.Workflows[0].Duration / (hasEndedLoad ? 1 : 2);

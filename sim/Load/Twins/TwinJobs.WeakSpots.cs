@@ -1,0 +1,96 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Log;
+
+namespace Hyperscale.Det.Sim.Load.Twins;
+
+/// <summary>A way in which the thresholds of an ordinary job can mislead.</summary>
+internal enum WeakSpot : byte
+{
+    /// <summary>Many requests that never fail dilute those of the purchase.</summary>
+    Images,
+
+    /// <summary>So do the requests of another workflow.</summary>
+    OtherWorkflow,
+
+    /// <summary>The checks hold for a purchase that fails.</summary>
+    BlindChecks,
+
+    /// <summary>Timeouts end each wait before it is long.</summary>
+    ShortTimeouts,
+
+    /// <summary>A looser threshold allows a slow tail.</summary>
+    AllowedTail,
+
+    /// <summary>The first users do all iterations while the others log in.</summary>
+    LoginQueue,
+
+    /// <summary>Users who do not think send hardly any of the slow requests.</summary>
+    Collapse,
+
+    /// <summary>A redirect to the login is no error.</summary>
+    LostSessions,
+}
+
+/// <content>The jobs that aim at a <see cref="WeakSpot"/>.</content>
+internal static partial class TwinJobs
+{
+    public static LoadJob For(WeakSpot spot, Rng rng)
+    {
+        var (home, pay) = (NewStep(TwinSite.Home, ("think", "400ms")), NewStep(TwinSite.Pay));
+        var workflow = NewWorkflow([home, pay]);
+        (workflow["vus"], workflow["duration"]) = (rng.Between(3, 6), "30s");
+        workflow["workers"] = rng.Between(1, 3);
+        var job = NewJob(workflow, ["p95Ms < 1000", "errorRate < 0.05"]);
+        switch (spot)
+        {
+            case WeakSpot.Images:
+                foreach (var n in Enumerable.Range(1, (int)rng.Between(20, 25)))
+                    workflow["steps"]!.AsArray().Insert(n, NewStep($"{TwinSite.Image}-{n}"));
+                home["think"] = "3s";
+                break;
+            case WeakSpot.OtherWorkflow:
+                home["think"] = "8s";
+                job["workflows"]!.AsArray().Add(NewBrowsing(rate: 20));
+                break;
+            case WeakSpot.BlindChecks:
+                pay["check"] =
+                    JsonNode.Parse("""{ "is JSON": { "header": "Content-Type", "contains": "json" } }""");
+                job["thresholds"]![1] = "checkRate > 0.97";
+                break;
+            case WeakSpot.ShortTimeouts:
+                home["think"] = "10ms";
+                var isLoose = rng.Chance(1, 3);
+                if (isLoose) job["thresholds"]![0] = "p95Ms < 5000";
+                else workflow["http"]!["timeout"] = rng.Pick(["2s", "2500ms"]);
+                job["thresholds"]![1] = "errorRate < 0.1";
+                break;
+            case WeakSpot.AllowedTail:
+                workflow["vus"] = rng.Between(4, 12);
+                job["thresholds"] = new JsonArray("p90Ms < 1000", "p99Ms < 20000", "errorRate < 0.05");
+                workflow["http"]!["timeout"] = "20s";
+                break;
+            case WeakSpot.LoginQueue:
+                (workflow["vus"], workflow["iterations"]) = (10, rng.Between(12, 24));
+                workflow["setup"] = new JsonArray(NewStep(TwinSite.Login));
+                break;
+            case WeakSpot.Collapse:
+                home["think"] = "10ms";
+                job["thresholds"]![0] = "p90Ms < 500";
+                break;
+            case WeakSpot.LostSessions: home.Remove("check"); break;
+            default: throw new UnreachableException($"unhandled {spot}");
+        }
+
+        return Write(job);
+    }
+
+    private static JsonObject NewBrowsing(int rate)
+    {
+        var browsing = NewWorkflow([NewStep(TwinSite.Home)]);
+        (browsing["name"], browsing["rate"], browsing["duration"]) = ("browse", rate, "30s");
+        browsing["steps"]![0]!["headers"]![LoadJob.StepHeader] = $"browse/{TwinSite.Home}";
+        return browsing;
+    }
+}
