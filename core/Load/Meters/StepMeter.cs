@@ -71,8 +71,8 @@ internal sealed class StepMeter(
     /// </summary>
     public NoteCount? FindNewRedirects() => _redirects >= RedirectsMin && !IsSetup && !step.NamesItsStatus
         && (Int128)_beforeRedirects * _redirects >= (Int128)ExpectedRedirectsMin * _sinceRedirects
-            ? new($"step '{step.Name}' began to get redirects during the load, as when sessions are lost. "
-                + "Set expect to say which status is right", _redirects)
+            ? new($"step '{step.Name}' began to get redirects during the load, as when sessions are lost",
+                _redirects)
             : null;
 
     public void Check(ulong failures)

@@ -48,8 +48,15 @@ internal sealed partial class FailedIterations(
     private List<LoadGap> AddFailedRequests(List<LoadGap> gaps, long errors)
     {
         var more = Share(errors, runs.Sum(run => run.Stats.Requests)) - gaps.Sum(gap => gap.Millionths);
-        var gap = new LoadGap(more, MissingCause.FailedRuns, "requests failed") { Cure = Cures.OfErrors };
-        return more > 0 ? [.. gaps, gap] : gaps;
+        if (more <= 0) return gaps;
+        var all = runs.Sum(run => run.Stats.Errors);
+        var worst = runs.SelectMany(run => run.Stats.Steps).GroupBy(step => step.Name, StringComparer.Ordinal)
+            .FirstOrDefault(same => 2 * same.Sum(step => step.Errors) > all);
+        // If most errors are allowed, they may be those of this step.
+        var text = worst is null || 2 * errors <= all
+            ? "requests failed"
+            : $"requests failed, mostly in step '{worst.Key}'";
+        return [.. gaps, new(more, MissingCause.FailedRuns, text) { Cure = Cures.OfErrors }];
     }
 
     // A script does not tell which error is behind a failed check or iteration, so each stands for one.

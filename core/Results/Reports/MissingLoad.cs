@@ -104,7 +104,8 @@ public sealed record MissingLoad(
         var load = main.Exists(gap => gap.IsOfPeak) ? "peak load" : "load";
         var what = largest.Cause switch
         {
-            _ when main.Count > 1 => $"is missing, {LoadGap.Percent(largest.Millionths)} because",
+            _ when main.Count > 1 || share - largest.Millionths > share / 10 =>
+                $"is missing, {LoadGap.Percent(largest.Millionths)} because",
             MissingCause.Unknown => "is unknown:",
             MissingCause.Late => "was not sent on time:",
             MissingCause.Unfinished or MissingCause.FailedRuns => "was not done:",

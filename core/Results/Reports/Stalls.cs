@@ -86,8 +86,8 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         var first = timeline.Start - new WallTime(began) + (workflow.WarmUp ?? Duration.Zero) + (length / 2);
         var atPeak = silence.Lost.Where((_, i) =>
             peak.Exists(stage => stage.From <= first + (length * i) && first + (length * i) < stage.To));
-        var text = $"no request succeeded for {ReportNotes.Seconds(silence.Length)}";
-        return CreateGap(silence.Lost.Sum(), text, atPeak.Sum());
+        var time = ReportNotes.Seconds(Duration.Shorter(silence.Length, workflow.Duration));
+        return CreateGap(silence.Lost.Sum(), $"no request succeeded for {time}", atPeak.Sum());
     }
 
     // Nothing says that a step without a threshold is too slow, as long as it is answered.

@@ -298,6 +298,19 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal("second", Assert.Single(first.SharedWith).Name);
     }
 
+    [Fact]
+    public async Task Data_of_format_18_opens_with_a_silence()
+    {
+        await using var cluster = await OpenAsync("data-format-18.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var report = JobReport.Of(await cluster.EndOf(Assert.Single(jobs).Id));
+
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+        Assert.Contains("no request succeeded for 8", report.Missing[0].Text, StringComparison.Ordinal);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)
