@@ -46,51 +46,76 @@ internal static class Caveats
         group run by run.Index - run.Part.Index into same
         let workflow = job.Spec.Workflows[same.Key]
         where missing.All(one => one.Workflow != workflow.Name || one.IsTolerated)
+        let held = thresholds.Where(one => !one.IsCrossed).Select(one => one.Threshold)
+            .Where(one => (one.Workflow ?? workflow.Name) == workflow.Name).ToList()
         from doubt in (string?[])
         [
-            DescribeFailedIterations([.. same]) ?? DescribeDeadStep(workflow, [.. same]),
-            DescribeSlowTime(workflow, [.. same], thresholds),
+            DescribeFailedIterations([.. same], runs, held) ?? DescribeDeadSteps([.. same]),
+            workflow.Rate is null ? DescribeSlowTime([.. same], held) : null,
         ]
         where doubt is not null
         select $"workflow '{workflow.Name}': {doubt}";
 
-    private static string? DescribeFailedIterations(List<SlotWorkflow> runs)
+    private static string? DescribeFailedIterations(
+        List<SlotWorkflow> own, IReadOnlyList<SlotWorkflow> all, List<Threshold> held)
     {
-        var failed = runs.Sum(run => run.Stats.Iterations?.Failed ?? 0);
-        var share = Share(failed, failed + runs.Sum(run => run.Stats.Iterations?.Completed ?? 0));
-        var ofRequests = Share(runs.Sum(run => run.Stats.Errors), runs.Sum(run => run.Stats.Requests));
+        if (held.Exists(one => one.Metric == ThresholdMetric.IterationErrorRate)) return null;
+        var failed = own.Sum(run => run.Stats.Iterations?.Failed ?? 0);
+        var share = Share(failed, failed + own.Sum(run => run.Stats.Iterations?.Completed ?? 0));
+        var ofRequests = Share(all.Sum(run => run.Stats.Errors), all.Sum(run => run.Stats.Requests));
         return failed >= FailuresMin && share > JobDefaults.MaxMissingLoadMillionths
             && ofRequests > 0 && share > ofRequests * TimesRequests
             ? $"{Percent(share)} of the iterations failed, although only {Percent(ofRequests)} of the "
-                + "requests did. A threshold on iterationErrorRate would judge that"
+                + "job's requests did. A threshold on iterationErrorRate would judge that"
             : null;
     }
 
-    // A script goes on after an error, so its iterations do not show that.
-    private static string? DescribeDeadStep(WorkflowSpec workflow, List<SlotWorkflow> runs) => (
-        from step in runs.SelectMany(run => run.Stats.Steps)
-        where workflow.Tool is not null
-        group step by step.Name into same
-        let errors = same.Sum(one => one.Errors)
-        where errors >= FailuresMin && errors == same.Sum(one => one.Requests)
-        orderby errors descending
-        select $"all {errors} requests of step '{same.Key}' failed").FirstOrDefault();
+    // The step can be rare, or a script goes on after it. Then the iterations do not show it.
+    private static string? DescribeDeadSteps(List<SlotWorkflow> runs)
+    {
+        // A large result can have lost its steps.
+        if (runs.Exists(run => run.Stats.Steps.Sum(step => step.Requests) < run.Stats.Requests)) return null;
+        List<(string Name, long Errors)> dead =
+        [
+            .. from step in runs.SelectMany(run => run.Stats.Steps)
+               group step by step.Name into same
+               let errors = same.Sum(one => one.Errors)
+               where errors >= FailuresMin && errors == same.Sum(one => one.Requests)
+               orderby errors descending
+               select (same.Key, errors),
+        ];
+        return dead is not [var worst, .. var rest] ? null
+            : $"all {worst.Errors} requests of step '{worst.Name}' failed"
+                + (rest is [] ? "" : $", and so did all of {rest.Count} more");
+    }
 
     // Users who wait send few requests, so a percentile can hold although they mostly waited for longer.
-    private static string? DescribeSlowTime(
-        WorkflowSpec workflow, List<SlotWorkflow> runs, IEnumerable<ThresholdVerdict> thresholds) => (
-        from verdict in thresholds
-        let threshold = verdict.Threshold
-        where workflow.Rate is null && !verdict.IsCrossed && threshold is { Phase: null, OwnMetric: null }
-        let limit = ThresholdVerdict.FindTimeLimit(threshold)
-        where limit is not null
-        let slow = ThresholdScope.Of(threshold, runs)
-            .Sum(run => run.Stats.Latency.MillisecondsAbove(limit.Value))
-        let share = Share(slow, runs.Sum(run => run.Stats.Unsent?.UserTime ?? 0))
-        where share > Whole / 2
-        orderby limit descending
-        select $"{threshold.Described} holds, but users spent {Percent(share)} of their time in requests "
-            + "slower than that. Users who wait send few requests; a rate would show it").FirstOrDefault();
+    private static string? DescribeSlowTime(List<SlotWorkflow> runs, List<Threshold> held)
+    {
+        var onRequests = held.FindAll(one =>
+            one is { Phase: null, OwnMetric: null } && ThresholdVerdict.FindTimeLimit(one) is not null);
+        // A job that limits its tail expects that to be slower than the median.
+        var onTail = onRequests.FindAll(one =>
+            one.Metric is not (ThresholdMetric.P50Ms or ThresholdMetric.AvgMs or ThresholdMetric.MinMs));
+        var userTime = runs.Sum(run => run.Stats.Unsent?.UserTime ?? 0);
+        foreach (var threshold in (onTail is [] ? onRequests : onTail).OrderBy(one => -one.LimitMillionths))
+        {
+            var limit = ThresholdVerdict.FindTimeLimit(threshold)!.Value;
+            var slow = ThresholdScope.Of(threshold, runs)
+                .Sum(run => run.Stats.Latency.MillisecondsAbove(limit));
+            if (Share(slow, userTime) <= Whole / 2) continue;
+            var steps = runs.SelectMany(run => run.Stats.Steps).ToLookup(
+                step => step.Name, step => step.Latency.MillisecondsAbove(limit), StringComparer.Ordinal);
+            var worst = steps.FirstOrDefault(same => 2 * same.Sum() > slow);
+            var place = worst is null || steps.Count == 1 || threshold.Step is not null
+                ? ""
+                : $", mostly in step '{worst.Key}'";
+            return $"{threshold.Described} holds, but users spent {Percent(Share(slow, userTime))} of their "
+                + $"time in requests slower than that{place}. Users who wait send few requests; a rate would "
+                + "show it";
+        }
+        return null;
+    }
 
     private static List<Redirected> FindRedirected(JobStatus job, IReadOnlyList<SlotWorkflow> runs) =>
     [

@@ -1,11 +1,16 @@
+using Hyperscale.Det.Jobs;
+
 namespace Hyperscale.Det.Results.Reports;
 
 /// <summary>What a user can do about missing load.</summary>
 internal static class Cures
 {
-    public const string OfErrors = "Mend the errors, or allow them with a threshold on errorRate";
     public const string OfStalls =
-        "Mend the target. To accept such waits, use a rate or raise maxMissingLoad";
+        "Mend the target, or accept such waits with maxMissingLoad. A rate would measure them";
+
+    public static string ForErrorsOf(LoadTool? tool) => tool == LoadTool.K6
+        ? "Mend the errors, name expected ones in http.expectedStatuses, or set errorRate for their step"
+        : "Mend the errors, or allow them with a threshold on errorRate for their step";
 
     /// <summary>The usual cure. A <see cref="LoadGap"/> can have a better one.</summary>
     public static string For(MissingCause cause) => cause switch
@@ -17,7 +22,8 @@ internal static class Cures
         MissingCause.NoConnection => "Add workers, or lift the limit that the errors name",
         MissingCause.HeldBack => "Raise its budget, or add workers",
         MissingCause.Unfinished => "Mend the target, or raise maxMissingLoad",
-        MissingCause.FailedRuns => "Mend the errors, or allow them with a threshold on iterationErrorRate",
+        MissingCause.FailedRuns =>
+            "Mend the errors, or allow them with a threshold on this workflow's iterationErrorRate",
         MissingCause.NeverRan => "Run hyperscale try to see why",
         MissingCause.Unknown or MissingCause.Late or MissingCause.Unexplained =>
             "Run the job again, or raise maxMissingLoad",

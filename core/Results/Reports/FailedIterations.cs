@@ -56,7 +56,8 @@ internal sealed partial class FailedIterations(
         var text = worst is null || 2 * errors <= all
             ? "requests failed"
             : $"requests failed, mostly in step '{worst.Key}'";
-        return [.. gaps, new(more, MissingCause.FailedRuns, text) { Cure = Cures.OfErrors }];
+        var cure = Cures.ForErrorsOf(workflow.Tool?.Tool);
+        return [.. gaps, new(more, MissingCause.FailedRuns, text) { Cure = cure }];
     }
 
     // A script does not tell which error is behind a failed check or iteration, so each stands for one.

@@ -79,9 +79,19 @@ internal sealed partial class LoadBalance
 
     // Whoever allows a few errors in the whole job does not mean a workflow that never gets through.
     private bool MayAllowFailures(Threshold limit) =>
-        _iterations is not { Completed: 0, Failed: >= FailuresMin } all || all.Failed <= all.CutOff
-        || limit is { Workflow: not null } or { Step: not null }
+        !NeverGetsThrough() || limit is { Workflow: not null } or { Step: not null }
         || limit.Metric == ThresholdMetric.IterationErrorRate;
+
+    private bool NeverGetsThrough()
+    {
+        // A script completes its iterations whatever the answers are.
+        var errors = _runs.Sum(run => run.Stats.Errors);
+        if (errors >= FailuresMin && errors == _runs.Sum(run => run.Stats.Requests)) return true;
+        if (_iterations is not { Completed: 0, Failed: >= FailuresMin } all) return false;
+        // If sessions outlast the load, the end would have cut off one for each user.
+        var users = all.CutOff == 0 ? 0 : _unsent.UserTime / Math.Max(1, _workflow.Duration.Milliseconds);
+        return all.Failed > Math.Max(all.CutOff, users);
+    }
 
     // Users who wait send nothing. With a rate or a number of iterations, the plan does not depend on them.
     private bool PlansUserTime => _workflow is { Rate: null, Iterations: null } && _unsent.UserTime > 0;

@@ -24,13 +24,15 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     // A pace counts its own delay, and a stall takes nothing from a number of iterations.
     private bool PlansTime => workflow is { Rate: null, Pace: null, Iterations: null };
 
-    private bool HasThresholdOnResponses => FindThresholdsOnResponses(step: null).Any();
+    // A tool may only guess that users without a step waited, so that needs a threshold on all steps.
+    private bool JudgesSilence => FindThresholdsOnResponses(
+        step: _waits.Any(one => one is { Step: "", Phase: null }) ? "" : null).Any();
 
     /// <summary>The stalls that thresholds are about: long waits or silences, whichever lose more.</summary>
     public LoadGap FindGap()
     {
         var waits = FindLongWaits(allowsTail: true);
-        if (!PlansTime || !HasThresholdOnResponses) return waits;
+        if (!PlansTime || !JudgesSilence) return waits;
         var silences = FindSilences();
         var larger = silences.Millionths > waits.Millionths ? silences : waits;
         return larger with { AtPeak = Math.Max(waits.AtPeak ?? 0, silences.AtPeak ?? 0) };
@@ -78,8 +80,21 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     private LoadGap FindSilences()
     {
         var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
-        var steps = runs.SelectMany(run => run.Stats.Steps).Select(step => step.Name).DefaultIfEmpty("");
-        var silence = new Silence(timeline, steps.Distinct(StringComparer.Ordinal).Max(ComputeSilenceLimit));
+        var limits = runs.SelectMany(run => run.Stats.Steps).Select(step => step.Name).DefaultIfEmpty("")
+            .Distinct(StringComparer.Ordinal).ToLookup(ComputeSilenceLimit);
+        var (least, largest) = (limits.Min(same => same.Key), limits.Max(same => same.Key));
+        // A rare slow step explains no more silence than its own requests took.
+        var explained = runs.SelectMany(run => run.Stats.Steps)
+            .Where(step => !limits[least].Contains(step.Name))
+            .Sum(step => step.Latency.MillisecondsAbove(Duration.Zero));
+        var sure = CreateGap(timeline, largest, explained: 0);
+        var rest = CreateGap(timeline, least, explained);
+        return rest.Millionths > sure.Millionths ? rest : sure;
+    }
+
+    private LoadGap CreateGap(Timeline timeline, Duration limit, long explained)
+    {
+        var silence = new Silence(timeline, limit);
         var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds) ?? timeline.Start.UnixMilliseconds;
         var (length, peak) = (Duration.FromSeconds(timeline.Seconds), PlannedLoad.FindPeak(workflow));
         // The middle of the first interval, in the time of the plan.
@@ -87,7 +102,9 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         var atPeak = silence.Lost.Where((_, i) =>
             peak.Exists(stage => stage.From <= first + (length * i) && first + (length * i) < stage.To));
         var time = ReportNotes.Seconds(Duration.Shorter(silence.Length, workflow.Duration));
-        return CreateGap(silence.Lost.Sum(), $"no request succeeded for {time}", atPeak.Sum());
+        var text = $"no request succeeded for {time}"
+            + (silence.Count > 1 ? $" in {silence.Count} pauses" : "");
+        return CreateGap(silence.Lost.Sum() - explained, text, Math.Max(0, atPeak.Sum() - explained));
     }
 
     // Nothing says that a step without a threshold is too slow, as long as it is answered.
@@ -95,7 +112,7 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     {
         var strictest = FindThresholdsOnResponses(step).Min(ThresholdVerdict.FindTimeLimit);
         var successes = MergeLatencies(new WaitStats(step, null));
-        var stated = strictest * TimesThreshold ?? (HasThresholdOnResponses ? successes.Max : Duration.Zero);
+        var stated = strictest * TimesThreshold ?? (JudgesSilence ? successes.Max : Duration.Zero);
         return Duration.Longer(
             Duration.Longer(WaitStats.StallMin, stated), successes.Quantile(Median) * TimesMedian);
     }
@@ -144,11 +161,10 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
             ? one.Phase == waits.Phase
             : one.OwnMetric == ScriptIterations && waits.Phase == Phase.Run);
 
-    /// <summary>Those on a time that includes the wait for a response.</summary>
+    /// <summary>Those on a time that includes whole requests.</summary>
     private IEnumerable<Threshold> FindThresholdsOnResponses(string? step) =>
         FindTimeLimits(step).Where(one =>
-            one is { OwnMetric: null, Phase: null or Phase.Waiting or Phase.WithRedirects or Phase.Run }
-                or { OwnMetric: ScriptIterations });
+            one is { OwnMetric: null, Phase: null or Phase.Run } or { OwnMetric: ScriptIterations });
 
     private LatencyHistogram MergeLatencies(WaitStats waits)
     {

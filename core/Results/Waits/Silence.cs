@@ -23,7 +23,10 @@ public sealed class Silence
             _lost[index] = Pass(interval, timeline.Seconds * 1000L);
     }
 
-    /// <summary>Of all silences that went beyond the limit.</summary>
+    /// <summary>How many silences went beyond the limit.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>Of all these together.</summary>
     public Duration Length => Duration.FromMilliseconds(_length);
 
     /// <summary>For each interval, the milliseconds that users waited beyond the limit. Those who think
@@ -52,7 +55,8 @@ public sealed class Silence
     {
         var open = Math.Min(time, waiting);
         var beyond = Math.Min(open, _age + open - _limit);
-        if (beyond > 0) _length += _age > _limit ? open : _age + open;
+        if (beyond > 0 && _age <= _limit) (Count, _length) = (Count + 1, _length + _age);
+        if (beyond > 0) _length += open;
         _age += open;
         return beyond > 0 ? Scale(waiting, beyond, open) : 0;
     }

@@ -54,6 +54,48 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void A_rare_slow_step_does_not_hide_a_silence()
+    {
+        const string once = "{ 'name': 'export', 'url': 'http://h/', 'if': '${run} <= 4' }";
+
+        var report = Run(
+            $"'vus': 4, 'duration': '30s', 'steps': [{once}, {A}]", "'p50Ms < 500', 'errorRate < 0.2'",
+            (step, now) => step == 0 ? (200, 3000) : TimeOutAfter(18)(step, now));
+
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+    }
+
+    [Fact]
+    public void A_threshold_on_the_first_byte_says_nothing_about_a_long_download() => Assert.Null(
+        Run(Users, "'waiting.p50Ms < 500', 'errorRate < 0.2'", TimeOutAfter(10)).MissingLoad!
+            .SingleOrDefault(one => !one.IsTolerated));
+
+    [Fact]
+    public void Sessions_that_outlast_the_load_may_have_rare_errors()
+    {
+        const string session = "{ 'url': 'http://h/', 'repeat': 1000, 'think': '50ms' }";
+        var requests = 0;
+
+        Assert.Equal(JobConclusion.Passed, Run(
+            $"'vus': 8, 'duration': '20s', 'steps': [{session}]", "'errorRate < 0.01'",
+            (_, _) => (++requests % 300 == 0 ? 503 : 200, 10)).Conclusion);
+    }
+
+    [Fact]
+    public void A_note_tells_of_a_rare_step_that_always_fails()
+    {
+        const string rarely = $$"""
+            { 'choose': [{ 'weight': 97, 'steps': [{{A}}] }, { 'weight': 3, 'steps': [{{B}}] }] }
+            """;
+
+        var report = Run(
+            $"'rate': 100, 'duration': '8s', 'steps': [{rarely}]", "'errorRate < 0.05'",
+            (step, _) => (step == 1 ? 500 : 200, 10));
+
+        Assert.Contains("requests of step 'b' failed", Assert.Single(report.Notes));
+    }
+
+    [Fact]
     public void A_stored_job_keeps_its_conclusion_despite_a_silence() => Assert.Equal(
         JobConclusion.Passed,
         Conclude(Users, "'p50Ms < 500', 'errorRate < 0.2'", VerdictRules.Counts, TimeOutAfter(10)));
