@@ -112,7 +112,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         // These need further runs, so the seeds take turns.
         var turn = Rng.Draw(Seed, "law") % 6;
         if (turn == 0) CheckWorkers(runner, twins);
-        if (turn == 1 && twins is { IsBroken: true, IsUnjudged: false })
+        if (turn == 1 && twins is { IsBroken: true, IsUnjudged: false } && Trouble.Percent < 95)
             Demand(
                 runner, !HasPassed(RunWith(runner, Job, Trouble with { Percent = 95 })),
                 $"the job is {broken.Report.Conclusion}, but it passes against a worse target");
