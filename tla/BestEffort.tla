@@ -28,7 +28,8 @@ Init == /\ terms \in [effort : Efforts, min : Mins, wait : Waits, merge : Merges
         /\ ends = {} /\ wrote = [s \in Slots |-> 0] /\ cancelled = FALSE /\ told = {} /\ stopped = FALSE
 
 IsEnded(il) == il.st \in {"completed", "failed", "cancelled"}
-Count(co, cv) == Cardinality({cs \in Slots : co[cs] = cv})
+\* A slot whose load ran and failed is "judged". It counts as "bad", and no other slot makes up for it.
+Count(co, cv) == Cardinality({cs \in Slots : co[cs] = cv \/ (cv = "bad" /\ co[cs] = "judged")})
 
 \* ---- check_completion, in the order of its rules: <<reason, success>>
 
@@ -57,7 +58,8 @@ Write(al, ae) ==
     [] ae[1] = "cancel" /\ al.st = "running" -> [al EXCEPT !.st = "cancelling"]
     [] ae[1] = "cancel" /\ IsEnded(al) /\ Bug = "CancelsWhatEnded" -> [al EXCEPT !.st = "cancelled"]
     [] OTHER -> al
-End(nl, nc) == [nl EXCEPT !.st = IF nc[2] THEN "completed" ELSE "failed", !.why = nc[1]]
+End(nl, nc) == [nl EXCEPT !.st = IF nc[2] /\ (Count(nl.out, "judged") = 0 \/ Bug = "ForgivesJudged")
+                                THEN "completed" ELSE "failed", !.why = nc[1]]
 Settle(sl, se) ==
   CASE sl.st = "cancelling" /\ (Count(sl.out, "open") = 0 \/ se[1] = "deadline") /\ Bug # "CancelForgotten" ->
          [sl EXCEPT !.st = "cancelled"]
@@ -92,7 +94,7 @@ Propose(pe) ==
   /\ Len(props) < MaxInFlight /\ \A pi \in 1..Len(props) : props[pi] # pe
   /\ props' = Append(props, pe)
 
-Report == \E s \in Slots : \E o \in {"ok", "bad"} :
+Report == \E s \in Slots : \E o \in {"ok", "bad", "judged"} :
   /\ \A ri \in 1..Len(props) : props[ri][1] # "report" \/ props[ri][2] # s
   /\ led.out[s] = "open" \/ Bug = "ReportsAgain"
   /\ Propose(<<"report", s, o>>)
@@ -144,8 +146,9 @@ Spec == Init /\ [][Next]_vars
 \* A job ends once, and its end and the reason stay.
 OneCompletion == /\ Cardinality(ends) <= 1
                  /\ \A ea \in ends : led.st = ea[1] /\ led.why = ea[2]
-\* Success means enough: the minimum with best effort, all without.
-SuccessIsEnough == \A eb \in ends : eb[1] = "completed" => Count(eb[3], "ok") >= terms.min
+\* Success means enough: the minimum with best effort, all without, and no load that judged the target.
+SuccessIsEnough == \A eb \in ends : eb[1] = "completed" =>
+                     Count(eb[3], "ok") >= terms.min /\ Count(eb[3], "judged") = 0
 \* A slot's outcome is written once.
 OutcomeOnce == \A os \in Slots : wrote[os] <= 1
 \* What was cancelled before it was complete is not completed.
@@ -153,7 +156,8 @@ CancelWins == cancelled => led.st \in {"cancelling", "cancelled"}
 \* Each reason holds where it is given, and none of an earlier rule does.
 Reason(xc) ==
   CASE xc[2] = "all" -> Count(xc[3], "open") = 0
-    [] xc[2] = "min" -> xc[1] = "completed" /\ terms.effort /\ Count(xc[3], "ok") >= terms.min
+    [] xc[2] = "min" -> (xc[1] = "completed" \/ Count(xc[3], "judged") > 0)
+         /\ terms.effort /\ Count(xc[3], "ok") >= terms.min
     [] xc[2] = "unreachable" -> xc[1] = "failed" /\ terms.effort 
          /\ Count(xc[3], "bad") > Cardinality(Slots) - terms.min
     [] xc[2] = "deadline" -> xc[1] = "failed" /\ xc[4]

@@ -40,8 +40,8 @@ public sealed class SpecificationTests
         { Budget, Last, 1_906 },
         { Budget, Cap, 953 },
         { Budget, Grant, 4_728 },
-        { Effort, Race, 3_952 },
-        { Effort, Late, 4_889 },
+        { Effort, Race, 7_984 },
+        { Effort, Late, 13_443 },
         { Total, Part, 1_230 },
     };
 
@@ -98,6 +98,7 @@ public sealed class SpecificationTests
         { Effort, Late, "WaitsForNobody", "ReasonsInOrder", "" },
         { Effort, Late, "WaitsInVain", "ReasonsInOrder", "" },
         { Effort, Race, "DeadlineSucceeds", "SuccessIsEnough", "" },
+        { Effort, Late, "ForgivesJudged", "SuccessIsEnough", "" },
         { Effort, Race, "ReportsAgain", "OutcomeOnce", "" },
         { Effort, Race, "LateCounts", "LateAsAgreed", "" },
         { Effort, Late, "LateDecides", "OneCompletion", "" },

@@ -61,7 +61,8 @@ internal static class Caveats
     {
         if (held.Exists(one => one.Metric == ThresholdMetric.IterationErrorRate)) return null;
         var failed = own.Sum(run => run.Stats.Iterations?.Failed ?? 0);
-        var share = Share(failed, failed + own.Sum(run => run.Stats.Iterations?.Completed ?? 0));
+        var begun = own.Sum(run => run.Stats.Iterations is { } one ? one.Begun - one.Empty : 0);
+        var share = Share(failed, begun);
         var ofRequests = Share(all.Sum(run => run.Stats.Errors), all.Sum(run => run.Stats.Requests));
         return failed >= FailuresMin && share > JobDefaults.MaxMissingLoadMillionths
             && ofRequests > 0 && share > ofRequests * TimesRequests

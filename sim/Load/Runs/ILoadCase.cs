@@ -27,7 +27,7 @@ internal interface ILoadCase
         33 => ShareTrial.Draw(seed, Rng.Stream(seed, "trial")),
         23 => GapTrial.Draw(seed, Rng.Stream(seed, "trial")),
         1 or 11 or 21 or 31 => TwinTrial.Draw(seed, Rng.Stream(seed, "trial")),
-        5 or 25 => TwinTrial.DrawAtWeakSpot(seed, Rng.Stream(seed, "trial")),
+        24 or 28 => TwinTrial.DrawAtWeakSpot(seed, Rng.Stream(seed, "trial")),
         2 or 22 => ToolTwinTrial.Draw(seed, Rng.Stream(seed, "trial")),
         6 when seed % 120 == 46 => LimitTrial.DrawWithExports(seed, Rng.Stream(seed, "trial")),
         6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),

@@ -31,6 +31,7 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
     private Instant? _enoughAt;
     private Instant? _cancelledAt;
     private Instant _repeatsUntil;
+    private bool _isJudged;
     private bool _isOver;
     private bool _isDue;
     private JobState? _end;
@@ -104,7 +105,10 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
             _startedAt[starting.Slot.Slot] = Instant.Zero + Duration.FromMilliseconds(stamp.UnixMilliseconds);
         }
         if (command is JobCommand.SlotReported report)
+        {
             _hasCompleted[report.Slot.Slot] = report.Outcome.State == SlotState.Completed;
+            _isJudged |= report.Outcome.Workflows[0].Outcome.IsJudged;
+        }
         if (Effort is { WaitForAll: false } && _hasCompleted.Count(one => one == true) >= Effort.MinDcs)
             _enoughAt ??= now;
         if (command is JobCommand.CancelRequested) _cancelledAt = now;
@@ -159,6 +163,7 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
             (_hasCompleted.Count(one => one == true), _hasCompleted.Count(one => one is null));
         var (needed, isOver) = (Effort?.MinDcs ?? settings.Datacenters, _isOver || open == 0);
         if (_cancelledAt is not null) return isOver ? JobState.Cancelled : null;
+        if (completed >= needed && _isJudged) return isOver ? JobState.Failed : null;
         if (completed >= needed)
             return isOver || (settings.IsOld && Effort is { WaitForAll: false }) ? JobState.Completed : null;
         return isOver || (Effort is not null && completed + open < needed) ? JobState.Failed : null;

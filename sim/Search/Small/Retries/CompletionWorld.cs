@@ -54,6 +54,9 @@ internal sealed class CompletionWorld : LedgerWorld
                 $"{slot} completes", 4, () => MayReport(slot), _ => Report(slot, SlotState.Completed), slot);
             Offer($"{slot} ends its load", 3, () => MayReport(slot) && !Job.IsEnded, _ => EndLoad(slot));
             Offer($"{slot} fails", 2, () => MayReport(slot), _ => Report(slot, SlotState.Failed), slot);
+            Offer(
+                $"{slot} fails the target", 1, () => MayReport(slot) && !settings.IsOld,
+                _ => Report(slot, SlotState.Failed, isJudged: true), slot);
         }
 
         if (settings.HasPauses || settings.HasBeforeSteps) OfferPauses();
@@ -83,13 +86,17 @@ internal sealed class CompletionWorld : LedgerWorld
 
     public void Start(int slot) => Propose(new JobCommand.SlotStarting(Job.Slots[slot].KeyIn(Id)));
 
-    public void Report(int slot, SlotState state)
+    /// <param name="isJudged">Whether its script has run and crossed its own threshold.</param>
+    public void Report(int slot, SlotState state, bool isJudged = false)
     {
         var stats = AttemptStats.None with { Ran = Wall - Job.Slots[slot].Since };
-        var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
-        var outcome = new SlotOutcome(state, $"{state}", [result]);
+        var attempt = isJudged
+            ? new AttemptOutcome(AttemptState.Failed, "", 99, stats, default) { IsJudged = true }
+            : new AttemptOutcome(AttemptState.Completed, "", 0, stats, default);
+        var outcome = new SlotOutcome(state, $"{state}", [new WorkflowResult(0, 1, "worker", attempt)]);
         Propose(new JobCommand.SlotReported(Job.Slots[slot].KeyIn(Id), outcome));
-        Rules.Spec.Step("Report", slot + 1, x: state == SlotState.Completed ? "ok" : "bad");
+        Rules.Spec.Step(
+            "Report", slot + 1, x: state == SlotState.Completed ? "ok" : isJudged ? "judged" : "bad");
     }
 
     public void Cancel()

@@ -12,7 +12,7 @@ public sealed class TwinRunsTests
     /// <param name="kind">The remainder of the seeds, as in <see cref="ILoadCase.Draw"/>.</param>
     [Theory(Explicit = true)]
     [InlineData(1, "twins")]
-    [InlineData(5, "twins at weak spots")]
+    [InlineData(24, "twins at weak spots")]
     [InlineData(2, "twins of tools")]
     public void Under_1_of_200_healthy_runs_fails_and_no_run_passes_that_lost_a_fifth_of_its_work(
         ulong kind, string name)
