@@ -10,14 +10,16 @@ internal sealed partial class LoadBalance
 {
     private List<LoadGap> FindPastGaps(List<Threshold> shared)
     {
-        var failed = new FailedIterations(_workflow, _runs, _steps, _limits) { SharedLimits = shared };
+        var failed = new FailedIterations(_workflow, _runs, _steps, _limits)
+        {
+            SharedLimits = _job.Rules == VerdictRules.Counts ? shared : [],
+        };
         if (_job.Rules == VerdictRules.Counts)
             return Balance(
             [
                 .. failed.FindUnscoped(_iterations),
                 .. FindUnfinished(stalls => stalls.FindLongWaits(allowsTail: false)),
             ]);
-        failed = new FailedIterations(_workflow, _runs, _steps, _limits);
         if (_job.Rules == VerdictRules.Causes) return FindGapsWithCause(failed);
         List<LoadGap> unfinished = PlansUserTime
             ?
