@@ -25,8 +25,12 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     private bool PlansTime => workflow is { Rate: null, Pace: null, Iterations: null };
 
     // A tool may only guess that users without a step waited, so that needs a threshold on all steps.
-    private bool JudgesSilence => FindThresholdsOnResponses(
-        step: _waits.Any(one => one is { Step: "", Phase: null }) ? "" : null).Any();
+    private bool JudgesSilence =>
+        (_waits.Any(one => one is { Step: "", Phase: null }) ? [""] : StepNames)
+            .Any(step => FindThresholdsOnResponses(step).Any());
+
+    private IEnumerable<string> StepNames => runs.SelectMany(run => run.Stats.Steps).Select(step => step.Name)
+        .DefaultIfEmpty("").Distinct(StringComparer.Ordinal);
 
     /// <summary>The stalls that thresholds are about: long waits or silences, whichever lose more.</summary>
     public LoadGap FindGap()
@@ -80,8 +84,7 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     private LoadGap FindSilences()
     {
         var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
-        var limits = runs.SelectMany(run => run.Stats.Steps).Select(step => step.Name).DefaultIfEmpty("")
-            .Distinct(StringComparer.Ordinal).ToLookup(ComputeSilenceLimit);
+        var limits = StepNames.ToLookup(ComputeSilenceLimit);
         var (least, largest) = (limits.Min(same => same.Key), limits.Max(same => same.Key));
         // A rare slow step explains no more silence than its own requests took.
         var explained = runs.SelectMany(run => run.Stats.Steps)
@@ -151,9 +154,8 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
             : Duration.Longer(stated, MergeLatencies(waits).Quantile(Median) * TimesMedian);
     }
 
-    /// <param name="step">Null for any.</param>
-    private IEnumerable<Threshold> FindTimeLimits(string? step) => job.Thresholds.Where(one =>
-        (one.Workflow ?? workflow.Name) == workflow.Name && (step is null || (one.Step ?? step) == step)
+    private IEnumerable<Threshold> FindTimeLimits(string step) => job.Thresholds.Where(one =>
+        (one.Workflow ?? workflow.Name) == workflow.Name && (one.Step ?? step) == step
         && ThresholdVerdict.FindTimeLimit(one) is not null);
 
     private IEnumerable<Threshold> FindThresholds(WaitStats waits) => FindTimeLimits(waits.Step).Where(one =>
@@ -162,7 +164,7 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
             : one.OwnMetric == ScriptIterations && waits.Phase == Phase.Run);
 
     /// <summary>Those on a time that includes whole requests.</summary>
-    private IEnumerable<Threshold> FindThresholdsOnResponses(string? step) =>
+    private IEnumerable<Threshold> FindThresholdsOnResponses(string step) =>
         FindTimeLimits(step).Where(one =>
             one is { OwnMetric: null, Phase: null or Phase.Run } or { OwnMetric: ScriptIterations });
 

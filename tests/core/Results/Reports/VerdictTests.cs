@@ -96,6 +96,20 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void A_threshold_on_a_step_of_another_workflow_judges_no_silence()
+    {
+        const string other = $"'vus': 1, 'duration': '30s', 'steps': [{B}]";
+
+        var job = End(
+            $"{Users} }}, {{ 'name': 'x', 'kind': 'http', {other}",
+            "'thresholds': [{ 'condition': 'p95Ms < 500', 'step': 'b' }, 'errorRate < 0.2'],",
+            Result(Users, TimeOutAfter(10)), Result(other, Hang(0, 0)) with { Workflow = 1 });
+
+        Assert.Equal(JobConclusion.Passed, ReportJson.Of(job).Conclusion);
+        Assert.Contains("no request succeeded", Assert.Single(ReportJson.Of(job).Notes));
+    }
+
+    [Fact]
     public void A_stored_job_keeps_its_conclusion_despite_a_silence() => Assert.Equal(
         JobConclusion.Passed,
         Conclude(Users, "'p50Ms < 500', 'errorRate < 0.2'", VerdictRules.Counts, TimeOutAfter(10)));
