@@ -64,6 +64,7 @@ internal sealed class ScoreOptions
             table.AddRow(RowOf(folder.Key, [.. folder], kinds));
         AnsiConsole.Write(table.AddRow(RowOf("all", scores, kinds)));
         foreach (var kind in kinds) PrintTimes(scores, kind);
+        if (kinds.Contains(TrialKind.Seeds)) PrintVisible(scores);
         foreach (var broken in scoring.Broken) Console.WriteLine($"fails without a mutant: {broken}");
         Console.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s on {jobs} threads");
         return scoring.Broken.Any() ? SimCommands.Failed : SimCommands.Ok;
@@ -75,6 +76,17 @@ internal sealed class ScoreOptions
             .Select(score => score.Catches[kind].Spent.TotalSeconds).Order().ToList();
         if (caught.Count == 0) return;
         Console.WriteLine($"{NameOf(kind)}: a catch takes {caught[caught.Count / 2]:F3} s in the median");
+    }
+
+    private static void PrintVisible(IReadOnlyList<MutantScore> scores)
+    {
+        var outcomes = scores.ToLookup(score => score.Catches[TrialKind.Seeds].Outcome);
+        var caught = outcomes[Outcome.Caught].Count();
+        var (answers, ends) = (outcomes[Outcome.OtherAnswers].Count(), outcomes[Outcome.OtherEnds].Count());
+        if (caught + answers + ends == 0) return;
+        Console.WriteLine(
+            $"seeds notice {Share(caught, caught + answers + ends)} of the {caught + answers + ends} mutants "
+            + $"that users can see; they miss {answers} other answers and {ends} other ends");
     }
 
     private static string[] RowOf(string folder, IReadOnlyList<MutantScore> scores, TrialKind[] kinds) =>
@@ -99,5 +111,7 @@ internal sealed class ScoreOptions
             Outcome.NotReached => "not reached",
             Outcome.SameRuns => one.Key == TrialKind.Seeds ? "missed; the runs are the same" : "missed",
             Outcome.OtherRuns => "missed; the runs differ",
+            Outcome.OtherEnds => $"missed; a job ends differently in {one.Value.By}",
+            Outcome.OtherAnswers => $"missed; a user gets another answer in {one.Value.By}",
         }));
 }

@@ -52,7 +52,7 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     /// <param name="own">The build of a mutant that can have no switch. Its number is 0.</param>
     private Catch Try(MutatedSimulator simulator, MutatedSimulator? own, int number, TrialKind kind)
     {
-        var (outcome, spent) = (Outcome.NotReached, TimeSpan.Zero);
+        var (outcome, spent, where) = (Outcome.NotReached, TimeSpan.Zero, "");
         foreach (var (trial, usual) in Reaching(number, kind))
         {
             if (spent >= budget) break;
@@ -60,12 +60,21 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
             spent += result.Took;
             if (result.Broken is { } rule && IsToBlame(simulator, trial))
                 return new Catch(Outcome.Caught, spent, $"{trial}: {rule.Split('\n')[0]}");
-            if (result.Hash != usual.Hash) outcome = Outcome.OtherRuns;
-            else if (outcome == Outcome.NotReached) outcome = Outcome.SameRuns;
+            var difference = Compare(usual.Digest, result.Digest);
+            if (difference <= outcome) continue;
+            outcome = difference;
+            where = $"{trial}";
         }
 
-        return new Catch(outcome, spent, "");
+        return new Catch(outcome, spent, where);
     }
+
+    // One more message changes the times of all later ones, and with them every number.
+    private static Outcome Compare(RunDigest usual, RunDigest mutated) =>
+        mutated.Events == usual.Events && mutated.Answers != usual.Answers ? Outcome.OtherAnswers
+        : mutated.Ends != usual.Ends ? Outcome.OtherEnds
+        : mutated.Hash != usual.Hash ? Outcome.OtherRuns
+        : Outcome.SameRuns;
 
     /// <summary>A mutant can damage a test's static data.</summary>
     private static bool IsToBlame(MutatedSimulator simulator, Trial trial) => trial.Kind != TrialKind.Tests
@@ -91,10 +100,18 @@ internal enum Outcome : byte
     /// <summary>Seeds run differently, but break no rule.</summary>
     OtherRuns,
 
+    /// <summary>Seeds run differently, and a job ends differently. A fault may only have hit another job.
+    /// </summary>
+    OtherEnds,
+
+    /// <summary>A seed has its usual events, and a user gets another answer.</summary>
+    OtherAnswers,
+
+
     Caught,
 }
 
-/// <param name="By">The trial and the rule that caught it; empty if none did.</param>
+/// <param name="By">The trial that showed the outcome, and the rule if it was caught.</param>
 internal sealed record Catch(Outcome Outcome, TimeSpan Spent, string By);
 
 internal sealed record MutantScore(Mutant Mutant, IReadOnlyDictionary<TrialKind, Catch> Catches)

@@ -68,12 +68,12 @@ public sealed class MutatedSimulator
             _ => fuel?.SetValue(null, -1L), null, usual?.TimeMax ?? Timeout.InfiniteTimeSpan,
             TimeSpan.FromSeconds(1));
         var started = Stopwatch.GetTimestamp();
-        var (broken, hash) = Judge(trial);
+        var (broken, digest) = Judge(trial);
         watchdog.Dispose();
         var left = (long?)fuel?.GetValue(null) ?? roundsMax;
         fuel?.SetValue(null, long.MaxValue);
         return new TrialResult(
-            left < 0 ? "it does not end" : broken, hash, roundsMax - Math.Max(0, left),
+            left < 0 ? "it does not end" : broken, digest, roundsMax - Math.Max(0, left),
             Stopwatch.GetElapsedTime(started));
     }
 
@@ -108,23 +108,29 @@ public sealed class MutatedSimulator
             .GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
             .Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null);
 
-    private (string? Broken, ulong Hash) Judge(Trial trial)
+    private (string? Broken, RunDigest Digest) RunSeed(Trial trial)
+    {
+        var (broken, hash, events, answers, ends) = ((string?, ulong, long, ulong, ulong))Call(
+            typeof(Trial), nameof(Trial.RunSeed), trial.Name, trial.Seed)!;
+        return (broken, new RunDigest(hash, events, answers, ends));
+    }
+
+    private (string? Broken, RunDigest Digest) Judge(Trial trial)
     {
         try
         {
             return trial.Kind switch
             {
-                TrialKind.Seeds =>
-                    ((string?, ulong))Call(typeof(Trial), nameof(Trial.RunSeed), trial.Name, trial.Seed)!,
+                TrialKind.Seeds => RunSeed(trial),
                 TrialKind.Coyote =>
-                    ((string?)Call(typeof(Trial), nameof(Trial.RunSchedules), trial.Name, trial.Seed), 0),
-                TrialKind.Tests => (MutatedTest.Run(_context.Tests, trial.Name), 0),
+                    ((string?)Call(typeof(Trial), nameof(Trial.RunSchedules), trial.Name, trial.Seed), default),
+                TrialKind.Tests => (MutatedTest.Run(_context.Tests, trial.Name), default),
             };
         }
         catch (Exception e)
         {
             // A mutant can throw anywhere, also while a world is built or judged. That ends a real run too.
-            return ($"{e.GetType().Name}: {e.Message}", 0);
+            return ($"{e.GetType().Name}: {e.Message}", default);
         }
     }
 

@@ -25,12 +25,14 @@ internal sealed record Trial(TrialKind Kind, string Name, ulong Seed = 0)
         suite.Decisions.Select(program => Batch.Complete(program, faults: 1))
             .Concat(SuiteRunner.SearchesInCi(suite)).Concat(SuiteRunner.SamplesInCi(suite)));
 
-    /// <summary>The broken rule and the run's hash. It has only common types, because the caller is another
-    /// copy of the simulator.</summary>
-    public static (string? Broken, ulong Hash) RunSeed(string profile, ulong seed)
+    /// <summary>The broken rule, and the parts of a <see cref="RunDigest"/>. It has only common types,
+    /// because the caller is another copy of the simulator.</summary>
+    public static (string? Broken, ulong Hash, long Events, ulong Answers, ulong Ends) RunSeed(
+        string profile, ulong seed)
     {
-        var result = AllProfiles.Named(profile)!.Draw(seed).Run();
-        return (result.Failure?.Checker, result.Hash);
+        var seen = new SeenAnswers();
+        var result = seen.Watch(AllProfiles.Named(profile)!.Draw(seed));
+        return (result.Failure?.Checker, result.Hash, result.Events, seen.Answers, seen.Ends);
     }
 
     /// <summary>The broken rule; null if there is none.</summary>
@@ -41,10 +43,14 @@ internal sealed record Trial(TrialKind Kind, string Name, ulong Seed = 0)
         Kind == TrialKind.Tests ? Name : string.Create(CultureInfo.InvariantCulture, $"{Name} {Seed}");
 }
 
+/// <summary>What tells two runs of a seed apart.</summary>
+/// <param name="Answers">See <see cref="SeenAnswers"/>, also for the ends.</param>
+internal readonly record struct RunDigest(ulong Hash, long Events, ulong Answers, ulong Ends);
+
 /// <param name="Broken">The rule or assertion that failed; null if none did.</param>
-/// <param name="Hash">Of a seed's run; 0 for other trials.</param>
+/// <param name="Digest">Of a seed's run; empty for other trials.</param>
 /// <param name="Rounds">Of core's loops.</param>
-internal sealed record TrialResult(string? Broken, ulong Hash, long Rounds, TimeSpan Took)
+internal sealed record TrialResult(string? Broken, RunDigest Digest, long Rounds, TimeSpan Took)
 {
     /// <summary>The same trial with a mutant does not end if it takes more rounds.</summary>
     public long RoundsMax => 5_000_000 + (Rounds * 30);

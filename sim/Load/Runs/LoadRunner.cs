@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Checkers;
 using Hyperscale.Det.Sim.Load.Log;
@@ -7,7 +8,7 @@ using Hyperscale.Det.Sim.Load.World;
 namespace Hyperscale.Det.Sim.Load.Runs;
 
 /// <summary>Runs the worlds of one case, lets checkers judge them, and adds up what they did.</summary>
-internal sealed class LoadRunner(TextWriter? trace)
+internal sealed class LoadRunner(TextWriter? trace, Action<JobStatus>? onEnded = null)
 {
     private readonly Dictionary<string, long> _judged = [];
     private readonly List<string> _faults = [];
@@ -19,9 +20,10 @@ internal sealed class LoadRunner(TextWriter? trace)
     /// <summary>For a case without a world; null if nobody watches.</summary>
     public TextWriter? Trace => trace;
 
-    public static LoadResult Run(ILoadCase one, TextWriter? trace = null)
+    /// <param name="onEnded">Gets each job that has run.</param>
+    public static LoadResult Run(ILoadCase one, TextWriter? trace = null, Action<JobStatus>? onEnded = null)
     {
-        var runner = new LoadRunner(trace);
+        var runner = new LoadRunner(trace, onEnded);
         var failure = runner.FailureOf(one);
         if (failure is not null) trace?.Write($"FAILED {failure.Message}\n");
         return new LoadResult(
@@ -38,6 +40,7 @@ internal sealed class LoadRunner(TextWriter? trace)
     {
         if (_events > 0) trace?.Write("the next run begins\n");
         var outcome = LoadWorld.Run(plan, trace, own => site ?? own);
+        onEnded?.Invoke(outcome.Status);
         _hash.Add(outcome.Hash);
         (_events, _simulated) = (_events + outcome.Events, _simulated + outcome.Elapsed);
         _requests += outcome.Log.Count;
