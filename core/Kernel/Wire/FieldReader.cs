@@ -23,6 +23,8 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
     /// <summary>The first fault; null if there is none.</summary>
     public string? Fault { get; private set; }
 
+    public WireCache? Cache { get; init; }
+
     /// <summary>Moves to the next field; false at the end and after a fault.</summary>
     public bool Next(out int field)
     {
@@ -173,7 +175,7 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
     }
 
     /// <summary>A reader for nested fields. Pass it to <see cref="Leave"/> afterwards.</summary>
-    public FieldReader Enter(string name) => new(Bytes(name, int.MaxValue));
+    public FieldReader Enter(string name) => new(Bytes(name, int.MaxValue)) { Cache = Cache };
 
     /// <summary>Takes over a fault from nested fields.</summary>
     public void Leave(in FieldReader inner, string name)

@@ -20,6 +20,8 @@ public sealed class FieldWriter
     private byte[] _buffer = new byte[512];
     private int _length;
 
+    public WireCache? Cache { get; init; }
+
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _length);
 
     public int Length => _length;

@@ -27,9 +27,12 @@ public static class MessageCodec
     /// <summary>Decodes a message from the whole <paramref name="payload"/>; false, with a fault, if it is
     /// invalid.</summary>
     public static bool TryDecode(
-        ReadOnlySpan<byte> payload, [NotNullWhen(true)] out Message? message, out string fault)
+        ReadOnlySpan<byte> payload, [NotNullWhen(true)] out Message? message, out string fault) =>
+        TryRead(new FieldReader(payload), out message, out fault);
+
+    /// <summary>The same with a reader that can have a <see cref="WireCache"/>.</summary>
+    public static bool TryRead(FieldReader reader, [NotNullWhen(true)] out Message? message, out string fault)
     {
-        var reader = new FieldReader(payload);
         var kind = reader.Leading("kind of message");
         message = Message.ReadFields(ref reader, (MessageKind)kind);
         if (message is null) reader.Fail($"message of unknown kind {kind}");

@@ -25,22 +25,30 @@ public static partial class WorkflowSpecFields
         if (workflow.Rate is { IsWhole: true } rate) writer.Number(7, rate.Thousandths / 1000);
     }
 
-    // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23, 29 or 33.
     private static void WriteScenario(FieldWriter writer, WorkflowSpec workflow)
     {
         // Field 7 holds whole rates only, and the others come just before the scenario.
         if (workflow.Rate is { IsWhole: false } rate) writer.Number(13, rate.Thousandths);
+        var known = workflow.Scenario is null ? null : writer.Cache?.FindWritten<ScenarioField>(workflow);
+        if ((known ?? CreateScenarioField(workflow)) is not { } scenario) return;
+        if (known is null) writer.Cache?.Add(workflow, scenario);
+        if (scenario.Number != 14) writer.Bytes(14, ScenarioText.ForOlderNodes);
+        writer.Bytes(scenario.Number, scenario.Text);
+        // Any other seed says so by itself.
+        if (workflow.Scenario is { RepeatsValues: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
+    }
+
+    // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23, 29 or 33.
+    private static ScenarioField? CreateScenarioField(WorkflowSpec workflow)
+    {
         var (scenario, need) = (workflow.Scenario, workflow.ProtocolNeeded());
-        if (scenario is null && !need.Has(5) && need.Minor < 8) return;
+        if (scenario is null && !need.Has(5) && need.Minor < 8) return null;
         var text = scenario is null ? [] : ScenarioText.Of(scenario);
-        var field = need.Minor >= 8 ? 33
+        var number = need.Minor >= 8 ? 33
             : need.Has(5) ? 29
             : need.Has(3) || ScenarioText.NamesTarget(text) ? 23
             : 14;
-        if (field != 14) writer.Bytes(14, ScenarioText.ForOlderNodes);
-        writer.Bytes(field, text);
-        // Any other seed says so by itself.
-        if (scenario is { RepeatsValues: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
+        return new ScenarioField(number, text);
     }
 
     private static void WritePart(FieldWriter writer, WorkflowSpec workflow)
@@ -76,6 +84,8 @@ public static partial class WorkflowSpecFields
         reader.Require(workflow.Kind != kind || isThere, name);
         if (workflow.Kind != kind && isThere) reader.Fail($"{name} is there, but not for this kind");
     }
+
+    private sealed record ScenarioField(int Number, byte[] Text);
 
     private struct OtherFields()
     {
@@ -116,8 +126,11 @@ public static partial class WorkflowSpecFields
             if (field < _scenarioField) return;
             (_scenario, _scenarioField) = (null, field);
             if (field >= 29 && text.IsEmpty) return;
+            _scenario = reader.Cache?.FindRead<ScenarioSpec>(text);
+            if (_scenario is not null) return;
             _scenario = ScenarioText.Read(text, out var fault);
             if (_scenario is null) reader.Fail($"scenario: {fault}");
+            else reader.Cache?.Add(text.ToArray(), _scenario);
         }
     }
 }

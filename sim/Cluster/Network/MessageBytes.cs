@@ -43,12 +43,13 @@ public readonly struct MessageBytes
     /// <summary>Decodes the message; false if the frame is damaged.</summary>
     /// <exception cref="InvariantViolationException">The frame is intact but its message cannot be decoded,
     /// which is a bug.</exception>
-    public bool TryDecode(out Message message)
+    public bool TryDecode(out Message message, WireCache? cache = null)
     {
         message = null!;
         var frame = Frame.Read(_frame);
         if (frame.Verdict != FrameVerdict.Complete) return false;
-        var isReadable = MessageCodec.TryDecode(frame.Payload, out var read, out var fault);
+        var reader = new FieldReader(frame.Payload) { Cache = cache };
+        var isReadable = MessageCodec.TryRead(reader, out var read, out var fault);
         if (!isReadable) throw new InvariantViolationException(fault, nameof(MessageCodec), 0);
         message = read!;
         return true;

@@ -31,7 +31,7 @@ public sealed partial class SimNetwork
     private readonly LinkConfig _linkConfig;
     private readonly LinkConfig _workerLinkConfig;
     private readonly SortedMap<(int From, int To, long Number), DeliveryOverride> _overrides = [];
-    private readonly FieldWriter _writer = new();
+    private readonly FieldWriter _writer = new() { Cache = new WireCache() };
     private readonly int _nodes;
     private readonly Instant _faultsEnd;
     private bool _isHealed;
@@ -242,7 +242,7 @@ public sealed partial class SimNetwork
 
     private bool TryDecode(InFlight item, out Message message)
     {
-        if (item.Bytes.TryDecode(out message!))
+        if (item.Bytes.TryDecode(out message!, _writer.Cache))
         {
             Decoded?.Invoke((item.Path, item.Number), message);
             return true;
