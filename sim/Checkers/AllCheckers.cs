@@ -1,3 +1,5 @@
+using Hyperscale.Det.Sim.Checkers.Answers;
+using Hyperscale.Det.Sim.Checkers.Beliefs;
 using Hyperscale.Det.Sim.Checkers.Coverage;
 using Hyperscale.Det.Sim.Checkers.Lasting;
 using Hyperscale.Det.Sim.Checkers.Turns;
@@ -28,12 +30,9 @@ public static class AllCheckers
         new DisksAgree(),
         .. OfSubmissions(),
         new OneCompletion(),
+        new RightAnswer(),
         .. OfRetries(),
         new StopsWithoutGate(),
-        new BestEffort(),
-        new ResultsConserved(),
-        new TargetCounts(),
-        new TrueConclusion(),
         new CutOffLoad(),
         new LatenciesOnce(),
         .. OfStatus(),
@@ -47,11 +46,10 @@ public static class AllCheckers
         new NodeInvariants(),
         new MembersAgree(),
         new FairSuspicion(),
-        new ViewsAgree(),
+        new RightBeliefs(),
         new HealthAgrees(),
         .. OfTurns(),
         .. OfLastingFaults(),
-        new LatencyBlame(),
         new DetectedStop(),
         new Liveness(),
         new GoodputReturns(),
@@ -75,7 +73,7 @@ public static class AllCheckers
         [new TimelyStops(), new StopHolds(), new ErrorContained(), new TrueSharing()];
 
     private static Checker[] OfStatus() =>
-        [new ProgressRises(), new TrueStatus(), new TrueDecisions(), new SameReport()];
+        [new ProgressRises(), new TrueStatus(), new TrueDecisions()];
 
     private static Checker[] OfResources() =>
         [new ResourceGuards(), new LeaksContained(), new TrueReports(), new TrueStrain()];
@@ -102,7 +100,7 @@ public static class AllCheckers
 
     private static Checker[] OfRetries() =>
     [
-        new RetryBudgets(), new Backoff(), new LoadResumes(), new ValuesOnce(), new QuickHandover(),
+        new Backoff(), new ValuesOnce(), new QuickHandover(),
         new DrainHolds(), new WithinTotal(), new WholeAgain(),
     ];
 
@@ -114,7 +112,7 @@ public static class AllCheckers
 
     private static Checker[] OfLastingFaults() =>
     [
-        new LoadGoesOn(), new UsefulRetries(), new TrueReasons(), new NumbersStay(), new HungDisks(),
+        new LoadGoesOn(), new UsefulRetries(), new TrueReasons(), new HungDisks(),
         new BrokenWorkers(),
     ];
 

@@ -18,6 +18,8 @@ public sealed class LeasedWork() : Checker(
     // Time to stop a workload, rounding of the timer, and a batch before it.
     private static readonly Duration Slack = Duration.FromMilliseconds(200);
 
+    private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
+
     private readonly SortedMap<int, Lease> _leases = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -27,8 +29,11 @@ public sealed class LeasedWork() : Checker(
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (message is Message.AttemptFinished finished) HasExpired(host, finished);
+        if (message is Message.AttemptFinished finished) HasLostTerm(host, finished);
         if (message is not Message.WorkerHeartbeat heartbeat) return;
+        var until = _leases[host.Place.Index].Until;
+        if (World.Now > Formed && !ExcusesNodes(IsHit(Harm.Outages, World.Now, Scope.Around(host))))
+            Require(host.LocalNow <= until, $"{host.Id} has no lease, although its datacenter is well");
         // If a heartbeat was sent several times, the first time counts.
         _leases[host.Place.Index].Sent.TryAdd(heartbeat.Sequence, host.LocalNow);
     }
@@ -61,17 +66,14 @@ public sealed class LeasedWork() : Checker(
         foreach (var (place, lease) in _leases) Check(World.Hosts[place], lease);
     }
 
-    /// <summary>A lease ends only for a reason.</summary>
-    private void HasExpired(SimHost host, Message.AttemptFinished finished)
+    /// <summary>The gates give the lease of a part that may move.</summary>
+    private void HasLostTerm(SimHost host, Message.AttemptFinished finished)
     {
-        var job = finished.Attempt.Slot.Job;
-        // The gates give the lease of a part that may move.
-        var mayMove = World.Processes.Of(job, host.Place.Datacenter)
-            .Any(one => one.Workflow.LoadPart is { MayMove: true });
-        var scope = mayMove ? Scope.WayTo(host) : Scope.Around(host);
-        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), scope))) return;
+        if (World.Processes.Of(finished.Attempt) is not [{ Workflow.LoadPart.MayMove: true } process]) return;
+        if (Excuses(finished.Attempt.Slot.Job, IsHit(Harm.Outages, process.StartedAt, Scope.WayTo(host))))
+            return;
         Require(!finished.Outcome.Reason.StartsWith("lease expired", StringComparison.Ordinal),
-            $"{finished.Attempt} has lost its lease, although its datacenter is well");
+            $"{finished.Attempt} has lost its lease, although its way to the gates is well");
     }
 
     private void Check(SimHost host, Lease lease)

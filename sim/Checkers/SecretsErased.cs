@@ -52,7 +52,8 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
 
     public override void OnProcessEnded(SimProcess process)
     {
-        var requests = (process.Told ?? process.Reported).Failures.Select(sample => sample.Request);
+        var requests = (process.Told ?? process.Reports.LastOrDefault(AttemptStats.None))
+            .Failures.Select(sample => sample.Request);
         var job = process.Attempt.Slot.Job;
         foreach (var text in requests.Append(process.IsCutShort ? SimProcess.LastWords : "").Except([""]))
             (_said.GetValueOrDefault(job) ?? (_said[job] = [])).Add(text);

@@ -74,9 +74,16 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     private bool MayAnswerTwice() =>
         World.Plan.Options.Families.Contains(FaultFamily.Duplication) && Excuse(Probe.ExcusedByFault);
 
-    private bool IsJudged(SimHost host) => World.Now >= Formed && !ExcusesNodes(
+    private bool IsJudged(SimHost host) => World.Now >= Formed && !IsExcused(host,
         IsHit(Harm.Nodes, World.Now, Scope.Around(host).WithOuterPaths()) || HasOlderBuild(World.Now)
         || (host.Place.Role == NodeRole.Gate && World.Now < _gatesDifferUntil));
+
+    // A world with a slow path, short logs or copies of messages may always repeat some of them.
+    private bool IsExcused(SimHost host, bool isHit)
+    {
+        ExcusesNodes(isHit || HasShortLogs || MayBeAnsweredLate(host) || MayAnswerTwice());
+        return isHit;
+    }
 
     private static bool Rises(
         Dictionary<(int, string, int, long), long> newest, (int, string, int, long) path, long first,

@@ -14,7 +14,7 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A stop of many jobs takes all that match and no others. No waiting job starts instead, and the
-/// stop says "stopped" exactly if their load has stopped.</summary>
+/// stop says "stopped" exactly if their load has stopped. So does <c>stop-load</c>, on any node.</summary>
 public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
 {
     private static readonly Duration Within = Duration.FromSeconds(3);
@@ -41,6 +41,24 @@ public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
         var job = process.Attempt.Slot.Job;
         if (_stopped.Count > 0)
             Require(!_stopped.Contains(job) || IsCutOff(process), $"{process.Attempt} starts after its stop");
+    }
+
+    public override void OnLoadStopped(SimHost host, Instant askedAt, string rest)
+    {
+        var load = _loads.Find(load => load.IsRunning && IsMeant(load));
+        Require(rest != "" || load is null, $"{host.Id} says that no load runs, and {load?.Attempt} does");
+        if (ExcusesNodes(IsHitBesides(FaultFamily.StopLoad, askedAt, Scope.Inside(host.Place.Datacenter))))
+            return;
+        Require(rest == "" || World.Faults.Hits.AreEventsHeld, $"all is well, and {host.Id} says: {rest}");
+
+        // Other jobs can still come to a datacenter. A worker that stands still ends no workload.
+        bool IsMeant(SimProcess load) => host.Place.Role == NodeRole.Worker
+            ? load.Host == host
+            : load.Host.Place.Datacenter == host.Place.Datacenter && load.StartedAt < askedAt
+                && !Excuses(load.Attempt.Slot.Job, StandsStill(load));
+
+        bool StandsStill(SimProcess load) =>
+            IsHit(Harm.Stalls | Harm.Clocks, load.StartedAt, Scope.Around(load.Host));
     }
 
     public override void OnStopped(MassCancelRun run)

@@ -27,7 +27,8 @@ public sealed class StopsWithoutGate()
     {
         if (message is not Message.AttemptFinished finished) return;
         var job = finished.Attempt.Slot.Job;
-        if (Excuses(job, IsHit(Harm.Outages, FirstAsked(job), Scope.WayTo(host)))) return;
+        var mayStop = !World.Clients.Accepted.ContainsKey(job) || FindLimit(job) is not null;
+        if (mayStop && Excuses(job, IsHit(Harm.Outages, FirstAsked(job), Scope.WayTo(host)))) return;
         Require(finished.Outcome.Reason != CauseTexts.DescribeNoGate(host.Place.Datacenter),
             $"{finished.Attempt} is stopped for lack of a gate, and all gates are well");
     }
@@ -35,12 +36,16 @@ public sealed class StopsWithoutGate()
     public override void OnProcessEnded(SimProcess process)
     {
         var slot = process.Attempt.Slot;
-        var own = World.Clients.Accepted.GetValueOrDefault(slot.Job)?.Spec.StopWithoutGate;
-        var ofGates = World.Plan.Options.Gate.Capacity.JobStopWithoutGate;
-        if (new[] { own, ofGates }.Min() is not { } limit) return;
+        if (FindLimit(slot.Job) is not { } limit) return;
         if (!_confirmedAt.TryGetValue(slot, out var at)) return;
         // A worker that stands still stops no command.
         Require(World.Now - at <= limit + Slack || World.Now <= process.Host.HamperedUntil + Slack,
             $"{process.Attempt} ends now; a gate last confirmed it at {at}, and {limit} are allowed");
     }
+
+    private Duration? FindLimit(JobId job) => new[]
+    {
+        World.Clients.Accepted.GetValueOrDefault(job)?.Spec.StopWithoutGate,
+        World.Plan.Options.Gate.Capacity.JobStopWithoutGate,
+    }.Min();
 }

@@ -9,17 +9,21 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A workload is stopped soon after a cancel and at its timeout, and never called hung before that.
+/// <summary>A workload is stopped soon after a cancel, after its job's end and at its timeout.
 /// A job gives up its wait for cores at its limit, and not before.</summary>
 public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | CheckerViews.Effects)
 {
     private static readonly Duration Within = Duration.FromSeconds(3);
+
+    // For a new manager to stop what runs.
+    private static readonly Duration EndsWithin = Duration.FromSeconds(20);
 
     // Stamps are in whole milliseconds.
     private static readonly Duration Rounding = Duration.FromMilliseconds(2);
 
     private readonly SortedMap<JobId, Instant> _cancelledAt = [];
     private readonly SortedMap<AttemptKey, Instant> _stoppedAt = [];
+    private readonly SortedMap<JobId, Instant> _endedAt = [];
     private readonly SortedKeys<JobId> _started = [];
 
     public override void OnAnswer(
@@ -33,27 +37,21 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         if (effect is NodeEffect.StopWorkload stop) _stoppedAt.TryAdd(stop.Attempt, World.Now);
-        if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobEnded ended }
-            && !_started.Contains(ended.Job))
-            JudgeWait(host, ended);
+        if (effect is not NodeEffect.Emit { Event: TelemetryEvent.JobEnded ended }) return;
+        _endedAt.TryAdd(ended.Job, World.Now);
+        if (!_started.Contains(ended.Job)) JudgeWait(host, ended);
     }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is Message.StartSlot start) _started.Add(start.Slot.Job);
-        if (message is not Message.AttemptFinished { Attempt: var attempt, Outcome.Reason: var reason })
-            return;
-        if (!reason.StartsWith("hung", StringComparison.Ordinal)) return;
-
-        var process = World.Processes.Of(attempt)[^1];
-        if (Excuses(attempt.Slot.Job, IsHit(Harm.MonotonicClocks, process.StartedAt, Scope.Node(host))))
-            return;
-        Require(_stoppedAt[attempt] + Rounding >= TimeoutOf(process),
-            $"{attempt} is stopped as hung at {_stoppedAt[attempt]}; it had time until {TimeoutOf(process)}");
     }
 
     public override void OnProcessEnded(SimProcess process)
     {
+        if (_endedAt.TryGetValue(process.Attempt.Slot.Job, out var ended))
+            Require(World.Now <= ended + HitFor(Harm.Any, ended, Scope.Cluster) + EndsWithin,
+                $"{process.Attempt} has run until now; its job ended at {ended}");
         if (process.IsDone) return;
 
         var stopped = _stoppedAt.GetValueOrDefault(process.Attempt, World.Now);

@@ -11,7 +11,7 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A result tells when a decision has acted on its job, and only then.</summary>
+/// <summary>A result tells when a guard or the routing has acted on its job, and only then.</summary>
 /// <remarks>It reads the sentences that users get, and compares them with the processes that ran and with
 /// the datacenters that were asked.</remarks>
 public sealed partial class TrueDecisions()
@@ -19,13 +19,10 @@ public sealed partial class TrueDecisions()
 {
     private readonly SortedMap<JobId, List<(SlotKey Slot, string Datacenter)>> _asked = [];
     private readonly SortedMap<AttemptKey, (Instant SampledAt, Duration Time)> _held = [];
-    private readonly SortedKeys<AttemptKey> _handedOver = [];
     private readonly SortedKeys<JobId> _judged = [];
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (message is Message.AttemptFinished { Outcome.IsHandedOver: true } finished)
-            _handedOver.Add(finished.Attempt);
         if (message is not Message.ReserveSlot { Slot: var slot } || !World.TryPlace(to, out var at)) return;
 
         _asked.TryAdd(slot.Job, []);
@@ -57,37 +54,14 @@ public sealed partial class TrueDecisions()
         var told = string.Join('\n', DecisionNotes.Of(job).Select(note => note.Text));
         var processes = job.Slots.Select(slot => slot.Datacenter).Distinct()
             .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter)).ToList();
-        var asked = FirstAsked(job.Spec.Name);
-        var isWhole = job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed);
-        var completed = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
-        Require(
-            job.Slots[^1].Moved is not null || NumberIn(BestEffortLine(), told) == (isWhole ? 0 : completed),
-            $"{job.Id} completed in {completed} of {job.Slots.Count} datacenters, and tells: {told}");
-        if (!Excuses(job.Id, IsHit(Harm.Failures | Harm.Settings, asked, Scope.Cluster)))
-            JudgePlaces(job, told);
-        if (!isWhole) return;
-
-        var mayLoseStarts = job.Slots.Any(
-            slot => IsHit(Harm.Failures, asked, Scope.Inside(slot.Datacenter)));
-        JudgeRetries(job, processes, told, isCalm: !Excuses(job.Id, mayLoseStarts));
-        var mayLoseSamples = processes.Exists(one =>
-            IsHit(Harm.Outages | Harm.MonotonicClocks, one.StartedAt, Scope.Around(one.Host), one.EndedAt));
-        if (!Excuses(job.Id, mayLoseSamples)) JudgeThrottles(job, processes, told);
+        JudgePlaces(job, told);
+        if (job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed))
+            JudgeThrottles(job, processes, told);
     }
 
     private static int NumberIn(Regex line, string told) => line.Matches(told)
         .Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))
         .DefaultIfEmpty().Max();
-
-    // A fault can cost a retry whose process never starts.
-    private void JudgeRetries(JobStatus job, List<SimProcess> processes, string told, bool isCalm)
-    {
-        var started = processes.Select(one => RetryTally.WithoutHandovers(one.Attempt, _handedOver))
-            .GroupBy(one => (one.Slot.Slot, one.Workflow)).Sum(same => same.Max(one => one.Attempt) - 1);
-        var used = NumberIn(RetriesLine(), told);
-        Require(isCalm ? used == started : used >= started,
-            $"{job.Id} has started {started} retries, and tells: {told}");
-    }
 
     // The line has the time of one resource, and a workload can be held for several in turn.
     private void JudgeThrottles(JobStatus job, List<SimProcess> processes, string told)
@@ -96,6 +70,9 @@ public sealed partial class TrueDecisions()
         var held = processes.Select(one => _held.GetValueOrDefault(one.Attempt).Time).DefaultIfEmpty().Max();
         var time = Duration.FromSeconds(NumberIn(ThrottleLine(), told));
         var slack = (interval * 2) + Duration.FromSeconds(1);
+        var mayLoseSamples = processes.Exists(one =>
+            IsHit(Harm.Outages | Harm.MonotonicClocks, one.StartedAt, Scope.Around(one.Host), one.EndedAt));
+        if (processes.Exists(one => one.WasHeld) && Excuses(job.Id, mayLoseSamples)) return;
         Require(
             time <= (held == Duration.Zero ? held : held + slack)
                 && held <= (time * ThrottleLine().Count(told)) + slack,
@@ -106,17 +83,19 @@ public sealed partial class TrueDecisions()
     {
         var asked = _asked[job.Id];
         var first = asked.Where(one => one.Slot.Epoch == 1).Select(one => one.Datacenter).ToList();
+        // A gate that is lost may not have asked the datacenters that it chose, or stored why a job moved.
+        var isHit = () =>
+            Excuses(job.Id, IsHit(Harm.Failures | Harm.Settings, FirstAsked(job.Id), Scope.Cluster));
         foreach (var left in AvoidedLine().Matches(told).Select(match => match.Groups[1].Value))
-            Require(!first.Contains(left), $"{job.Id} went to {left} at once, and tells: {told}");
+            Require(isHit() || !first.Contains(left), $"{job.Id} went to {left} at once, and tells: {told}");
         foreach (var to in MoveLine().Matches(told).SelectMany(match => match.Groups[1].Captures))
-            Require(asked.Exists(one => one.Datacenter == to.Value),
+            Require(isHit() || asked.Exists(one => one.Datacenter == to.Value),
                 $"{job.Id} never went to {to.Value}, and tells: {told}");
         if (job.Slots is not [{ Datacenter: var last }]) return;
-
-        Require(first is [var only] && (only == last || MoveLine().IsMatch(told)),
-            $"{job.Id} went from {first[0]} to {last}, and tells: {told}");
+        if (asked.Exists(one => one.Datacenter != last))
+            Require(isHit() || MoveLine().IsMatch(told), $"{job.Id} has moved to {last}, and tells: {told}");
         if (job.Spec.Datacenters is { Preferred: [var wanted], Only: var allowed } && wanted != last
-            && (allowed.Count == 0 || allowed.Contains(wanted)) && IsFullAllAlong(job, wanted))
+            && (allowed.Count == 0 || allowed.Contains(wanted)) && IsFullAllAlong(job, wanted) && !isHit())
             Require(told.Contains(wanted, StringComparison.Ordinal),
                 $"{job.Id} prefers {wanted}, which was full. It ran in {last}, and tells: {told}");
     }
@@ -131,12 +110,6 @@ public sealed partial class TrueDecisions()
             .Where(one => one.StartedAt <= from && one.EndedAt >= until).Sum(one => one.Workflow.Cores)
             >= World.Plan.Topology.Datacenters.First(one => one.Name == datacenter).WorkerCores.Sum();
     }
-
-    [GeneratedRegex(@"completed with (\d+) of \d+ datacenters, and left out")]
-    private static partial Regex BestEffortLine();
-
-    [GeneratedRegex(@"retries: (\d+) of")]
-    private static partial Regex RetriesLine();
 
     [GeneratedRegex(@"was throttled for (\d+) s")]
     private static partial Regex ThrottleLine();

@@ -72,14 +72,7 @@ public sealed class TrueRefusals()
         if (message is Message.ClientAnswer answer && IsRefusal(answer.Response))
             _calls.GetValueOrDefault((to, answer.CallId))?.Refusal =
                 $"{host.Id} at {World.Now}: {answer.Response}";
-        if (message is Message.ClientAnswer { Response: var response, CallId: var id }
-            && !ExcusesNodes(IsHit(Harm.Failures | Harm.Settings, TakeBeginning(to, id), Scope.Cluster)
-                || HasOlderBuild(World.Now))
-            && response is ClientResponse.Unavailable refusal)
-            Require(
-                World.Now < Formed
-                    || (MayBeFull && IsOverload(refusal.Reason) && Excuse(Probe.ExcusedByFault)),
-                $"nothing is wrong, and {host.Id} turns {to} away: {refusal.Reason}");
+        if (message is Message.ClientAnswer(var call, var response)) JudgeCalm(host, to, call, response);
         if (message is Message.ReserveSlot reserve) Learn(host, reserve.Slot.Job);
         if (message is Message.StartSlot start) _started.Add(start.Slot.Job);
     }
@@ -88,6 +81,17 @@ public sealed class TrueRefusals()
     {
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted })
             Learn(host, accepted.Job);
+    }
+
+    private void JudgeCalm(SimHost gate, NodeId client, long call, ClientResponse response)
+    {
+        var isHit = IsHit(Harm.Failures | Harm.Settings, TakeBeginning(client, call), Scope.Cluster)
+            || HasOlderBuild(World.Now);
+        ExcusesNodes(isHit || MayBeFull);
+        if (!isHit && response is ClientResponse.Unavailable refusal)
+            Require(World.Now < Formed
+                || (MayBeFull && IsOverload(refusal.Reason) && Excuse(Probe.ExcusedByFault)),
+                $"nothing is wrong, and {gate.Id} turns {client} away: {refusal.Reason}");
     }
 
     private static bool IsOverload(string reason) => reason.Contains("too many", StringComparison.Ordinal)

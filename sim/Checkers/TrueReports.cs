@@ -5,23 +5,16 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A result tells the CPU time and the peak memory that the kernel counted. Unless a fault hits it,
-/// a datacenter reports the sums of what its workers report.</summary>
+/// <summary>A worker reports its size, and the CPU time and the peak memory that the kernel counted for each
+/// workload.</summary>
 public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps | CheckerViews.Sent)
 {
-    // Time for a worker's report to reach the gates through any manager.
-    private static readonly Duration Spreading = Duration.FromSeconds(10);
-
     private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak, int Processes)> _used = [];
     private readonly SortedKeys<AttemptKey> _exited = [];
-    private readonly SortedMap<NodeId, Queue<(Instant At, ResourceUsage Used)>> _reports = [];
-
-    public override void OnEnded(SimHost host, CrashExtent extent) => _reports.Remove(host.Id);
 
     public override void OnProcessStarted(SimProcess process) =>
         _used[process.Attempt] = (process.Host.LocalNow, 0, 0, 0);
@@ -51,20 +44,16 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
         if (message is Message.AttemptProgressed progressed && !IsDisturbed(progressed.Attempt)
             && !IsStopped(progressed.Attempt))
             JudgeProgress(progressed.Attempt, progressed.Stats);
-        if (message is Message.WorkerHeartbeat { Resources: { } report } && !IsDisturbed(host, World.Now))
-            Note(host, report);
-        if (message is Message.ManagerHeartbeat { IsPrimary: true } beat && to == World.Topology.Gates[0]
-            && !IsDisturbed(host, World.Now + (Duration.Zero - Spreading)))
-            Judge(host, beat.Resources);
+        if (message is Message.WorkerHeartbeat { Resources: { } report })
+            Require(report.Cores == host.Place.Cores
+                && report.MemoryTotalBytes == ResourceTable.MemoryOf(World.Plan),
+                $"{host.Id} reports {report.Cores} cores and {report.MemoryTotalBytes} bytes");
     }
-
-    private bool IsDisturbed(SimHost host, Instant from) => ExcusesNodes(
-        IsHit(Harm.Failures, from, Scope.Inside(host.Place.Datacenter)) || HasOlderBuild(from));
 
     // A worker needs no other node to measure its workloads.
     private bool IsDisturbed(AttemptKey attempt) => World.Processes.Of(attempt) is not [.., var process]
         || Excuses(attempt.Slot.Job, HasOlderBuild(process.StartedAt)
-            || IsHit(Harm.Failures | Harm.MonotonicClocks, process.StartedAt, Scope.Node(process.Host)));
+            || IsHit(Harm.Stalls | Harm.MonotonicClocks, process.StartedAt, Scope.Node(process.Host)));
 
     // The guard gets no more samples then.
     private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;
@@ -85,42 +74,5 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
         Require(stats.CpuMilliseconds == cpu && (stats.PeakMemoryBytes ?? 0) == peak,
             $"{attempt} used {cpu} ms and {peak} bytes; its result says {stats.CpuMilliseconds} ms and "
             + $"{stats.PeakMemoryBytes} bytes");
-    }
-
-    private void Note(SimHost worker, WorkerResourceReport report)
-    {
-        Require(report.Cores == worker.Place.Cores
-            && report.MemoryTotalBytes == ResourceTable.MemoryOf(World.Plan),
-            $"{worker.Id} reports {report.Cores} cores and {report.MemoryTotalBytes} bytes");
-        _reports.TryAdd(worker.Id, []);
-        var recent = _reports[worker.Id];
-        recent.Enqueue((World.Now, report.Total));
-        while (World.Now - recent.Peek().At > Spreading) recent.Dequeue();
-    }
-
-    private void Judge(SimHost manager, ClusterResources? told)
-    {
-        var workers = World.Places
-            .Where(place => place.Role == NodeRole.Worker && place.Datacenter == manager.Place.Datacenter)
-            .ToList();
-        var isKnown = workers.TrueForAll(worker =>
-            _reports.GetValueOrDefault(worker.Id) is { } recent
-                && World.Now - recent.Peek().At > Spreading / 2);
-        if (!isKnown) return;
-        Require(told?.Workers == workers.Count && told.Cores == workers.Sum(worker => worker.Cores)
-            && told.MemoryTotalBytes == workers.Count * ResourceTable.MemoryOf(World.Plan),
-            $"{manager.Id} tells of {told?.Workers} workers with {told?.Cores} cores");
-        IsSum("CPU", used => used.CpuPercent, slack: 1);
-        IsSum("memory", used => used.MemoryBytes, slack: 1 << 20);
-        IsSum("the variance of CPU", used => used.CpuDeviation * used.CpuDeviation, slack: 10);
-
-        void IsSum(string what, Func<ResourceUsage, double> of, double slack)
-        {
-            var least = workers.Sum(worker => _reports[worker.Id].Min(report => of(report.Used)));
-            var most = workers.Sum(worker => _reports[worker.Id].Max(report => of(report.Used)));
-            Require(of(told!.Used) >= (least * 0.99) - slack && of(told.Used) <= (most * 1.01) + slack,
-                $"{manager.Id} tells {of(told!.Used):F0} for {what}; its workers told {least:F0} to "
-                + $"{most:F0}");
-        }
     }
 }

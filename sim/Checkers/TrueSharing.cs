@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -12,6 +13,12 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
     private static readonly Duration MustTell = Duration.FromSeconds(2);
 
     private readonly SortedMap<JobId, List<SimProcess>> _loads = [];
+    private Instant _gateStartedAt;
+
+    public override void OnStarted(SimHost host, RecoveredLog recovered)
+    {
+        if (host.Place.Role == NodeRole.Gate) _gateStartedAt = World.Now;
+    }
 
     public override void OnProcessStarted(SimProcess process)
     {
@@ -25,18 +32,25 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
     {
         if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
         var asked = FirstAsked(job.Id);
-        if (Excuses(job.Id, IsHit(Harm.Any, asked, Scope.Cluster) || HasOlderBuild(asked))) return;
+        if (Excuses(job.Id, HasOlderBuild(asked))) return;
+        // While nodes are out of order, a gate can miss load, or take it for running after its end.
+        var blind = HitFor(Harm.Nodes | Harm.Settings, asked, Scope.Cluster);
         foreach (var other in job.SharedWith)
-            Require(MeasureOverlap(job.Id, other.Id) > Duration.Zero, $"{job.Id} has never met {other.Id}");
+            Require((MeasureOverlap(job.Id, other.Id, Instant.Zero) ?? Duration.Zero) + blind > Duration.Zero,
+                $"{job.Id} has never met {other.Id}");
         if (job.SharedWith.Count == OtherJob.CountMax || job.Slots.Any(job.IsUnreported)) return;
+        // Until a result stores it, a gate has an overlap only in its memory.
         foreach (var other in _loads.Keys.Where(id => id != job.Id).Except(job.SharedWith.Select(j => j.Id)))
-            Require(MeasureOverlap(job.Id, other) < MustTell, $"{job.Id} does not tell of {other}");
+            Require(!(MeasureOverlap(job.Id, other, _gateStartedAt) >= MustTell + blind),
+                $"{job.Id} does not tell of {other}");
     }
 
-    private Duration MeasureOverlap(JobId job, JobId other) =>
+    /// <summary>Negative for the time between their loads; null if they have no target in common.</summary>
+    private Duration? MeasureOverlap(JobId job, JobId other, Instant since) =>
         (from own in _loads.GetValueOrDefault(job, [])
          from theirs in _loads.GetValueOrDefault(other, [])
          where own.Target is not null && own.Target == theirs.Target
-         let end = Instant.Sooner(World.Now, Instant.Sooner(own.EndedAt, theirs.EndedAt))
-         select end - Instant.Later(own.StartedAt, theirs.StartedAt)).DefaultIfEmpty().Max();
+         let start = Instant.Later(since, Instant.Later(own.StartedAt, theirs.StartedAt))
+         select (Duration?)(Instant.Sooner(World.Now, Instant.Sooner(own.EndedAt, theirs.EndedAt)) - start))
+        .Max();
 }

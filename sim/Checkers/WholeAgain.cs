@@ -1,20 +1,17 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
-using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>The part of a lost datacenter goes on elsewhere, skips none of its load, and costs a retry. Late
-/// numbers count once, where they were sent. If that loss is the only fault, the part goes on within 30 s,
-/// from where it was.</summary>
+/// <summary>The part of a lost datacenter goes on elsewhere, and skips none of its load. If that loss is the
+/// only fault, the part goes on within 30 s, from where it was.</summary>
 public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
 {
     private static readonly Duration Within = Duration.FromSeconds(30);
@@ -23,9 +20,7 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     private static readonly Duration ReportsWithin = Duration.FromSeconds(3);
 
     private readonly List<SimProcess> _processes = [];
-    private readonly SortedMap<SlotKey, long> _finished = [];
     private readonly SortedMap<SlotKey, Instant> _unanswered = [];
-    private readonly SortedKeys<SlotKey> _inOrder = [];
 
     // A world would end with its jobs, before a datacenter has repeated its late numbers.
     public override bool IsAtRest => _unanswered.Values.All(sentAt => sentAt + Within < World.Now);
@@ -35,11 +30,7 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is Message.SlotResultCommitted committed) _unanswered.Remove(committed.Slot);
-        if (message is not Message.SlotFinished(var slot, var outcome)) return;
-        _finished[slot] = RequestsOf(outcome);
-        if (outcome.Workflows.All(
-            one => one.Outcome is not { State: AttemptState.Lost, IsHandedOver: false }))
-            _inOrder.Add(slot);
+        if (message is not Message.SlotFinished(var slot, _)) return;
         if (World.Clients.Accepted.TryGetValue(slot.Job, out var job) && job.Spec.Datacenters.MovesOnLoss)
             _unanswered[slot] = World.Now;
     }
@@ -51,7 +42,6 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
             var own = _processes.FindAll(process => process.Attempt.Slot.Job == job.Id);
             foreach (var same in own.GroupBy(one => (one.Workflow.LoadPart?.Index, one.Attempt.Workflow)))
                 GoesOn(job.Spec.Workflows[same.Key.Workflow], [.. same]);
-            CountsOnce(job);
             // With more faults, load-goes-on judges the time.
             if (Excuses(job.Id, !TotalPlans.HasOneLoss(World.Plan) && Excuse(Probe.ExcusedByFault))) continue;
 
@@ -75,9 +65,6 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
     private static bool Follows(SimProcess next, SimProcess cut) => next.StartedAt > cut.StartedAt
         && (next.Workflow.LoadPart?.Index, next.Attempt.Workflow)
             == (cut.Workflow.LoadPart?.Index, cut.Attempt.Workflow);
-
-    private static long RequestsOf(SlotOutcome? outcome) =>
-        outcome?.Workflows.Sum(result => result.Stats.Requests) ?? 0;
 
     /// <param name="all">Of one worker's share of one part, as they started.</param>
     private void GoesOn(WorkflowSpec workflow, List<SimProcess> all)
@@ -120,32 +107,5 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
 
         var hit = hits.Select(one => one.At).Append(process.EndedAt).Min();
         return Duration.Longer(hit - process.StartedAt - ReportsWithin, Duration.Zero);
-    }
-
-    private void CountsOnce(AcceptedJob accepted)
-    {
-        var copies = World.Hosts.Select(host => host.Node).OfType<GateNode>()
-            .SelectMany(gate => gate.Ledger.All).Where(job => job.Id == accepted.Id);
-        if (copies.MaxBy(copy => copy.ChangedOp) is not { } job) return;
-        var moves = job.Slots.Count - job.Spec.Datacenters.Count;
-        var retries = job.Slots.Sum(slot => slot.Outcome?.RetriesGranted ?? 0);
-        // A part that has stopped in order moves for free.
-        var lost = job.Slots.Except(job.Parts).Where(slot => !_inOrder.Contains(slot.KeyIn(job.Id))).ToList();
-        Require(lost.Count + retries <= job.Terms.RetryBudget,
-            $"{job.Id} had {lost.Count} lost parts and {retries} retries, of {job.Terms.RetryBudget}");
-        foreach (var slot in lost)
-            Require(job.Retries.ShareOf(slot.Slot) > slot.Outcome!.RetriesGranted,
-                $"{slot.KeyIn(job.Id)} did not stop in order, and its move took no retry");
-        foreach (var slot in job.Slots.Where(slot => slot.Outcome is not null))
-        {
-            var (key, counted) = (slot.KeyIn(job.Id), RequestsOf(slot.Outcome));
-            var sent = World.Processes.Of(job.Id, slot.Datacenter).Select(one => one.Attempt).Distinct()
-                .Where(attempt => attempt.Slot == key).Sum(one => World.Targets.CountOf(one).Requests);
-            var told = _finished.GetValueOrDefault(key);
-            Require(told <= counted && counted <= sent,
-                $"{key} counts {counted} requests; {slot.Datacenter} sent {sent} and told {told}");
-            if (moves > 0 && told > 0 && slot.Outcome!.State == SlotState.Cancelled)
-                World.Coverage.Sometimes(Probe.LateNumbersOfMovedPart);
-        }
     }
 }

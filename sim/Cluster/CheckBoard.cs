@@ -131,6 +131,11 @@ public sealed class CheckBoard
         foreach (var checker in _all) checker.OnStopped(run);
     }
 
+    internal void OnLoadStopped(SimHost host, Instant askedAt, string rest)
+    {
+        foreach (var checker in _all) checker.OnLoadStopped(host, askedAt, rest);
+    }
+
     internal void OnStrayReply(SimHost host, long requestId, ClientResponse response) =>
         throw new CheckFailedException(
             "one-answer",

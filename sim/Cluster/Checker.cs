@@ -217,6 +217,10 @@ public abstract class Checker(string name, CheckerViews views)
     {
     }
 
+    /// <summary><c>stop-load</c> has returned on a host.</summary>
+    /// <param name="rest">What may still run; empty if it says that nothing does.</param>
+    public virtual void OnLoadStopped(SimHost host, Instant askedAt, string rest) { }
+
     /// <summary>Called every <see cref="CheckBoard.SampleEvery"/> events.</summary>
     public virtual void OnSample()
     {

@@ -12,9 +12,6 @@ namespace Hyperscale.Det.Sim.Cluster;
 /// <summary>Carries out the faults of timers, reports and identity.</summary>
 public sealed partial class SimHost
 {
-    // Clients number their requests from 1.
-    private const long OperatorRequest = -1;
-
     private static readonly Duration Correction = Duration.FromSeconds(1);
 
     // Null while there are none, so that a healthy node pays one comparison.
@@ -40,7 +37,7 @@ public sealed partial class SimHost
         {
             case PlannedFault.Lasting lasting:
                 (_lasting ??= []).Add(lasting);
-                if (lasting is PlannedFault.StopLoad && IsRunning) StopLoad();
+                if (lasting is PlannedFault.StopLoad && IsRunning) _world.Clients.StopLoad(this);
                 break;
             case PlannedFault.WriteError error:
                 _restartAfterDiskError = error.Restart;
@@ -69,12 +66,6 @@ public sealed partial class SimHost
         if (_lasting.Count == 0) _lasting = null;
         if (fault is PlannedFault.FalseCapacity) _lies.Reset();
         if (fault is PlannedFault.StopLoad) EndLoadStop();
-    }
-
-    private void StopLoad()
-    {
-        Coverage.Fired(FaultFamily.StopLoad);
-        Post(new NodeInput.ClientRequested(OperatorRequest, LoadStop.RequestFor(Id)));
     }
 
     // A worker drains from then on, until its operator restarts it.

@@ -246,7 +246,7 @@ public sealed partial class SimHost : ISimLogOwner
                 _appended = true;
                 break;
             case NodeEffect.Reply(var request, var response, _):
-                if (request != OperatorRequest) _world.Clients.OnReply(this, request, response);
+                _world.Clients.OnReply(this, request, response);
                 break;
             case NodeEffect.StartWorkload start:
                 _world.Processes.Start(this, start.Attempt, start.Workflow, start.MemoryLimit);

@@ -186,7 +186,7 @@ public sealed class World : INetworkEnds
         return retired.Count == 0 || kept.Count == 0 ? Topology : Topology with { Datacenters = kept };
     }
 
-    private PlanOptions OptionsOf(NodePlace place) =>
+    internal PlanOptions OptionsOf(NodePlace place) =>
         _hosts[place.Index].Settings?.AppliedTo(Plan.Options) ?? Plan.Options;
 
     internal void OnProcessEnded(SimHost host, CrashExtent extent)

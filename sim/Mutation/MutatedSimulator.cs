@@ -123,7 +123,8 @@ public sealed class MutatedSimulator
             {
                 TrialKind.Seeds => RunSeed(trial),
                 TrialKind.Coyote =>
-                    ((string?)Call(typeof(Trial), nameof(Trial.RunSchedules), trial.Name, trial.Seed), default),
+                    ((string?)Call(
+                        typeof(Trial), nameof(Trial.RunSchedules), trial.Name, trial.Seed), default),
                 TrialKind.Tests => (MutatedTest.Run(_context.Tests, trial.Name), default),
             };
         }

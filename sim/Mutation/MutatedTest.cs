@@ -25,12 +25,17 @@ internal static class MutatedTest
     /// <param name="test">Type and method, without the common namespace.</param>
     public static string? Run(Assembly tests, string test)
     {
-        var dot = test.LastIndexOf('.');
-        var type = tests.GetType(Namespace + test[..Math.Max(0, dot)]);
-        if (type?.GetMethod(test[(dot + 1)..]) is not { } method) return "core has no such test";
+        if (Find(tests, test) is not { ReflectedType: { } type } method) return "core has no such test";
         foreach (var arguments in CasesOf(method))
             if (FaultOf(type, method, arguments) is { } fault) return fault;
         return null;
+    }
+
+    /// <inheritdoc cref="Run" path="/param"/>
+    public static MethodInfo? Find(Assembly tests, string test)
+    {
+        var dot = test.LastIndexOf('.');
+        return tests.GetType(Namespace + test[..Math.Max(0, dot)])?.GetMethod(test[(dot + 1)..]);
     }
 
     private static string? FaultOf(Type type, MethodInfo method, object?[] arguments)

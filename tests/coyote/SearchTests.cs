@@ -145,7 +145,7 @@ public sealed class SearchTests
     [Fact]
     public void Every_monitor_has_a_planted_bug() => Assert.Equal(
         typeof(Promise).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Promise)))
-            .Select(type => type.Name).Append("true-gossip").Order(),
+            .Select(type => type.Name).Append("right-beliefs").Order(),
         Suite.All.SelectMany(suite => suite.Bugs).Select(bug => bug.Breaks).Distinct().Order());
 
     [Fact]

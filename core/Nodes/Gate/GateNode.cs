@@ -160,6 +160,10 @@ public sealed partial class GateNode : IReplicaNode
         Enumerable.Range(0, topology.LedgerGroups).Select(group => (group, topology.ReplicasOfGroup(group)))
             .Where(group => group.Item2.Contains(id));
 
+    /// <inheritdoc cref="DatacenterRouting.ResourcesOf"/>
+    public ClusterResources? ResourcesOf(string datacenter, Instant now) =>
+        _routing.ResourcesOf(datacenter, now);
+
     /// <inheritdoc/>
     public NodeVerdict Step(NodeInput input, Instant now, Outbox<NodeEffect> outbox)
     {

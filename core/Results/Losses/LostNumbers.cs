@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Results.Losses;
 /// that one cannot change for stored entries.</remarks>
 internal static class LostNumbers
 {
+    // The exit code after SIGKILL, which follows if a stop takes too long.
+    private const int Killed = 137;
+
     /// <summary>At the manager: for how long an attempt that ends now may have made load that its outcome
     /// lacks.</summary>
     /// <remarks>A silent worker may be dead, or cut off and still sending. Nobody can tell, so all the time
@@ -30,7 +33,8 @@ internal static class LostNumbers
                 ? Duration.Shorter(age, order.Duration)
                 : Duration.Zero;
         // A load without numbers has not begun, unless it was killed before its first report.
-        var isKilled = outcome.State == AttemptState.KilledByGuard || outcome.HasCrashed;
+        var isKilled = outcome.State == AttemptState.KilledByGuard || outcome.HasCrashed
+            || outcome.ExitCode == Killed;
         if (isTold && (!isHttp || (stats.Ran == Duration.Zero && !isKilled))) return Duration.Zero;
         // Numbers are up to one interval old when they are sent.
         var unknown = reportInterval + (silence ?? Duration.Zero);

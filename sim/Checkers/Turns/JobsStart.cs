@@ -63,7 +63,10 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         // An earlier release has other rules.
         var isOlder = HasOlderBuild(World.Now);
         var hasExcuse = isOlder || IsHit(Harm.Failures, World.Now, Scope.Cluster);
-        var waiting = Unstarted.Where(job => !Excuses(job.Id, hasExcuse)).ToList();
+        // A younger job cannot have waited for too long.
+        foreach (var job in Unstarted.Where(job => World.Now - job.SeenAt > StartWithin))
+            Excuses(job.Id, hasExcuse);
+        List<QueuedJob> waiting = hasExcuse ? [] : [.. Unstarted];
         if (isOlder || IsHit(Harm.Failures, World.Now, Scope.Gates)) _hasRoomSince = [];
         else Look(waiting);
     }

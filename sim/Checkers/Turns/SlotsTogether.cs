@@ -33,6 +33,7 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove(job);
             var needed = DatacentersFor(job);
+            if (needed == 1) continue;
             if (Excuses(job, IsHit(Harm.Failures | Harm.Settings, beginning.At, Scope.Cluster)
                 || HasOlderBuild(FirstAsked(job)))) continue;
             Require(beginning.Datacenters.Count >= needed || IsOver(job) || HasLostRace(beginning),

@@ -56,16 +56,21 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
             .Where(one => one is { IsStopped: false, Workflow.IsOnce: false } && one.StartedAt <= ShownBy)
             .ToList();
         var since = running.Select(one => FirstAsked(one.Attempt.Slot.Job)).Append(ShownBy).Min();
-        if (cores > total || IsDisturbed(job, Harm.Clocks, since, Scope.WayTo(name))) return;
+        if (cores > total) return;
 
         var freed = FreedAfter(running, total, cores);
         var least = freed == Duration.Zero ? freed : Duration.Longer(freed, QueueTakes(name, running, total));
         var wait = told.EstimatedWait?.ToString() ?? "no known time";
         var what = $"{gate.Id} expects {cores} cores of {name} in {wait}";
-        Require(!(told.EstimatedWait + Slack < least), $"{what}; its work takes {least} at least");
+        // A gate with a recent heartbeat knows what the manager knows.
+        var isRecent = told.Age <= World.Plan.Options.Gate.Capacity.HeartbeatInterval;
+        if (least > Slack
+            && !IsDisturbed(job, Harm.Clocks, since, isRecent ? Scope.Inside(name) : Scope.WayTo(name)))
+            Require(!(told.EstimatedWait + Slack < least), $"{what}; its work takes {least} at least");
         var mayRefuse = workers.Exists(
             worker => World.Processes.GetStrain(World.Hosts[worker.Index]).WasNearLimit(World.Now));
-        if (!mayRefuse && IsAllThereIs(name, running))
+        if (!mayRefuse && IsAllThereIs(name, running)
+            && !IsDisturbed(job, Harm.Clocks, since, Scope.WayTo(name)))
             Require(
                 told.EstimatedWait <= freed + Slack, $"{what}; nothing waits, and they are free in {freed}");
     }

@@ -29,7 +29,7 @@ internal sealed class WorldWatcher(RunRecord record, bool isCompared) : Checker(
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
         World.Network.Encoded = OnEncoded;
-        World.Network.Decoded = (number, message) =>
+        World.Network.Decoded += (number, message) =>
         {
             if (_sent.TryGetValue(number, out var cause)) _arrived[message] = cause;
         };

@@ -25,6 +25,7 @@ public sealed class ClientDriver
     private readonly SortedMap<long, OpenRequest> _open = [];
     private readonly AcceptedJob?[] _jobOf;
     private readonly SortedMap<JobId, AcceptedJob> _jobs = [];
+    private readonly SortedMap<NodeId, LoadStopRun> _loadStops = [];
     private long _lastRequest;
     private bool _isSettling;
 
@@ -71,8 +72,17 @@ public sealed class ClientDriver
     /// <summary>Sends a request that the plan cannot know.</summary>
     internal void Ask(ClientRequest request) => Ask(_hosts[0], request, Purpose.Other, operation: -1);
 
+    /// <summary>An operator runs <c>stop-load</c> on the host of a manager or worker.</summary>
+    internal void StopLoad(SimHost host) => (_loadStops[host.Id] = new LoadStopRun(_world, host)).Start();
+
     internal void OnReply(SimHost host, long requestId, ClientResponse response)
     {
+        if (requestId == LoadStopRun.RequestId)
+        {
+            _loadStops[host.Id].OnAnswer(response);
+            return;
+        }
+
         if (!_open.Remove(requestId, out var open))
         {
             _world.Checks.OnStrayReply(host, requestId, response);

@@ -20,7 +20,7 @@ internal static class OperationGenerator
             var client = (int)rng.Below(topology.Clients);
             var submit = operations.Count;
             var job = WithRaces(seed, i, WithParts(seed, topology, JobOf(i, topology, rng)));
-            job = WithTargets(seed, WithLists(seed, topology, job));
+            job = WithThresholds(seed, WithTargets(seed, WithLists(seed, topology, job)));
             if (profile.HasTools) job = WithTools(seed, job);
             if (profile.HasOnceSteps) job = BeforeAfterPlans.AddTo(job, seed);
             operations.Add(new PlannedOperation.Submit(at, client, job, Watches: rng.Chance(3, 4)));
@@ -134,6 +134,20 @@ internal static class OperationGenerator
         var preferred = names.Where(_ => rng.Chance(1, 2)).ToList();
         while (names.Count > job.Datacenters && rng.Chance(1, 2)) names.Remove(rng.Pick(names));
         return job with { Preferred = preferred, Only = names };
+    }
+
+    /// <summary>Only a job with a threshold can be inconclusive. The first release knows these.</summary>
+    private static PlannedJob WithThresholds(ulong seed, PlannedJob job)
+    {
+        var rng = Rng.Stream(seed, "thresholds", job.Name);
+        if (rng.Chance(1, 3) || job.Workflows.All(workflow => workflow.Kind == WorkflowKind.Exec)) return job;
+        Threshold threshold = rng.Below(3) switch
+        {
+            0 => new(ThresholdMetric.ErrorRate, ThresholdOperator.Below, 50_000, "errorRate < 0.05"),
+            1 => new(ThresholdMetric.P95Ms, ThresholdOperator.AtMost, 20_000_000, "p95Ms <= 20"),
+            _ => new(ThresholdMetric.Requests, ThresholdOperator.AtLeast, 500_000_000, "requests >= 500"),
+        };
+        return job with { Thresholds = [threshold] };
     }
 
     /// <summary>Gives some jobs their own latency targets: some that are never met, some that are met without

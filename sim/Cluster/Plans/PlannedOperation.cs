@@ -81,6 +81,10 @@ public sealed record PlannedJob(
     /// <summary>Its latency targets; null for the default ones.</summary>
     public SloSpec? Slo { get; init; }
 
+    /// <summary>Null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Threshold>? Thresholds { get; init; }
+
     /// <summary>Numbers of the files that it brings.</summary>
     public IReadOnlyList<int> Files { get; init; } = [];
 
@@ -131,7 +135,7 @@ public sealed record PlannedJob(
         RetryBudgetPerWorkflow,
         BestEffort,
         Slo,
-        Thresholds: [],
+        Thresholds ?? [],
         [
             .. WorkflowParts.Spread(
                 [.. Workflows.Select((workflow, index) => WithSteps(workflow.ToSpec(index, Target)))],

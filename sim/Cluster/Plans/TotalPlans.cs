@@ -89,7 +89,8 @@ internal static class TotalPlans
     private static LoadJob Job(List<string> datacenters, Dice dice, Func<Dice, JsonNode> load)
     {
         var job = dice.Json("""
-            {'name':'total','seed':1,'variables':{'serial':{'counter':1},'uuid':{'uuid':true}}}
+            {'name':'total','seed':1,'variables':{'serial':{'counter':1},'uuid':{'uuid':true}},
+             'thresholds':['rate > 0.1']}
             """);
         job["datacenters"] = Places(datacenters, dice);
         var workflows = job["workflows"] = new JsonArray(Workflow("first", dice, load));

@@ -42,6 +42,9 @@ public sealed class ProcessTable(World world)
     /// <summary>The workloads that run on a worker's machine.</summary>
     public IReadOnlyList<SimProcess> RunningOn(int place) => _running[place];
 
+    /// <summary>When a worker's lease ends, by its own clock.</summary>
+    internal Instant GetLeaseEnd(SimHost worker) => _leases[worker.Place.Index];
+
     public int RunningCount => _running.Sum(processes => processes.Count);
 
     public int StartedCount { get; private set; }
@@ -117,6 +120,7 @@ public sealed class ProcessTable(World world)
     {
         if (Find(host, attempt) is not { } process) return;
         process.HeldSince = order is null ? Instant.Never : Instant.Sooner(process.HeldSince, world.Now);
+        process.WasHeld = true;
         process.Tree.Throttle(order);
         // A process that got SIGTERM while it was paused reacts now.
         if (order is null && process.IsStopped)
@@ -126,6 +130,7 @@ public sealed class ProcessTable(World world)
     internal void HoldRamp(SimHost host, AttemptKey attempt, bool isHeld)
     {
         if (Find(host, attempt) is not { } process) return;
+        process.WasHeld = true;
         process.IsRampHeld = isHeld;
         _resources.HoldRamp(process, isHeld);
         if (process.Machine is not { } machine) return;
@@ -160,7 +165,7 @@ public sealed class ProcessTable(World world)
         if (process is { IsRunning: true, IsDone: false, Host.IsPaused: true }) EndIfOutOfLease(process);
         if (!process.IsRunning) return;
         var stats = Measure(process);
-        process.Reported = stats;
+        process.Reports.Add(stats);
         process.Host.Post(
             new NodeInput.WorkloadReported(process.Attempt, stats) { Origins = OriginsOf(process) });
         if (!process.IsRunning) return;
@@ -255,7 +260,8 @@ public sealed class ProcessTable(World world)
         {
             { Behaviour.Fate: WorkloadFate.DoesNotStart } =>
                 (process.IsDone ? null : 143, "command not found: run"),
-            { KilledAtLimit: > 0 } or { Eviction: not null } => (137, null),
+            { KilledAtLimit: > 0 } or { Eviction: not null } or { IsDone: false, IsCutShort: true } =>
+                (137, null),
             { IsDone: false } or { IsOutOfLease: true } => (143, null),
             { IsCutShort: true } =>
                 (134,
@@ -270,7 +276,7 @@ public sealed class ProcessTable(World world)
         if (process.IsCutShort)
         {
             world.Targets.Load(process, world.Now);
-            return process.Reported;
+            return process.Reports.LastOrDefault(AttemptStats.None);
         }
 
         process.Machine?.Stop();

@@ -68,6 +68,9 @@ public sealed class SimProcess(
     /// <summary>Since when the current throttle applies; never if there is none.</summary>
     public Instant HeldSince { get; set; } = Instant.Never;
 
+    /// <summary>Whether it was ever throttled, or its ramp was held.</summary>
+    public bool WasHeld { get; set; }
+
     /// <summary>Whether it may start no more users.</summary>
     public bool IsRampHeld { get; set; }
 
@@ -79,6 +82,9 @@ public sealed class SimProcess(
 
     /// <summary>How many requests its last report included.</summary>
     public long RequestsTold { get; internal set; }
+
+    /// <summary>All numbers that it has reported, oldest first.</summary>
+    internal List<AttemptStats> Reports { get; } = [];
 
     /// <summary>What it extracts if it succeeds: another value in each attempt of <c>before</c>.</summary>
     public IReadOnlyList<GivenValue> Extracted => Workflow is { IsOnce: true, Scenario: { } steps }
@@ -104,8 +110,6 @@ public sealed class SimProcess(
     internal MachineLoad? Machine { get; set; }
 
     internal bool IsOutOfLease { get; set; }
-
-    internal AttemptStats Reported { get; set; } = AttemptStats.None;
 
     public bool IsRunning => EndedAt == Instant.Never;
 

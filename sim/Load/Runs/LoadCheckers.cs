@@ -26,6 +26,6 @@ internal static class LoadCheckers
         new NoSpuriousErrors(),
         new Shape(),
         new Bounds(),
-        new Conclusion(),
+        new RightAnswer(),
     ];
 }

@@ -33,7 +33,7 @@ internal sealed class LoadRunner(TextWriter? trace, Action<JobStatus>? onEnded =
 
     /// <summary>Runs a job against a site, with healthy servers and a healthy network.</summary>
     public LoadOutcome Run(ulong seed, LoadJob job, ISite site) =>
-        Run(LoadPlan.Calm(seed, job), [new Conclusion()], site);
+        Run(LoadPlan.Calm(seed, job), [new RightAnswer()], site);
 
     /// <param name="site">Replaces that of the plan.</param>
     public LoadOutcome Run(LoadPlan plan, IReadOnlyList<ILoadChecker> checkers, ISite? site = null)

@@ -3,6 +3,9 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Sim.Load.Answers;
+using Hyperscale.Det.Sim.Load.Checkers;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Twins;
@@ -51,7 +54,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
 
     public void Run(LoadRunner runner)
     {
-        var (healthy, worse, share) = RunTwins(runner.Trace);
+        var (healthy, worse, share) = RunTwins(runner);
         foreach (var run in healthy)
             runner.Demand(
                 LoadCheckers.Twins, run.Conclusion == JobConclusion.Passed,
@@ -62,11 +65,11 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
     }
 
     /// <returns>Also the share of the healthy run's work that the worse one has done.</returns>
-    public (List<JobReport> Healthy, JobReport Worse, decimal Share) RunTwins(TextWriter? trace)
+    public (List<JobReport> Healthy, JobReport Worse, decimal Share) RunTwins(LoadRunner runner)
     {
-        var (healthy, all) = RunWith(null, trace);
-        List<JobReport> visits = [.. LongVisits.Select(pages => RunWith(null, trace, pages).Report)];
-        var (worse, less) = RunWith(Trouble, trace);
+        var (healthy, all) = RunWith(null, runner);
+        List<JobReport> visits = [.. LongVisits.Select(pages => RunWith(null, runner, pages).Report)];
+        var (worse, less) = RunWith(Trouble, runner);
         return ([healthy, .. visits], worse, less / all);
     }
 
@@ -80,17 +83,17 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
         _ => new JsonObject { ["condition"] = "errorRate < 0.1", ["step"] = "first" },
     };
 
-    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble, TextWriter? trace, int pages = 0)
+    private (JobReport Report, decimal Work) RunWith(ToolTrouble? trouble, LoadRunner runner, int pages = 0)
     {
         var spec = JobRun.Read(Job);
-        var model = new ToolModel(spec.Workflows[0], Seed, trouble, trace)
+        var model = new ToolModel(spec.Workflows[0], Seed, trouble, runner.Trace)
         {
             Pages = pages,
             Timeout = Trouble.Harm == ToolHarm.Dies ? 1500 : 5000,
             IsFlaky = trouble is not null,
         };
         var outcome = model.Run();
-        trace?.Write($"the tool ends: {outcome.Stats.Iterations}; {outcome.Stats.Unsent}\n");
+        runner.Trace?.Write($"the tool ends: {outcome.Stats.Iterations}; {outcome.Stats.Unsent}\n");
         var (job, slot) = outcome.State == AttemptState.Completed
             ? (JobState.Completed, SlotState.Completed)
             : (JobState.Failed, SlotState.Failed);
@@ -102,6 +105,9 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
             Rules = VerdictRules.Scopes,
         };
-        return (JobReport.Of(status), model.Work);
+        var report = JobReport.Of(status);
+        var wrong = new ResultModel(status).Compare(ReportJson.Of(status, report)).First;
+        runner.Demand(RightAnswer.Rule, wrong is null, $"{wrong}");
+        return (report, model.Work);
     }
 }

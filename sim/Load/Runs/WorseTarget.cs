@@ -29,7 +29,7 @@ internal sealed record WorseTarget(ulong Seed, LoadJob Job, Damage Bad, Damage W
         var second = runner.Run(Seed, Job, new TrialSite(Seed, Worse)).Report.Conclusion;
         if (first == JobConclusion.Passed) return;
         runner.Demand(
-            Conclusion.Rule, second != JobConclusion.Passed,
+            RightAnswer.Rule, second != JobConclusion.Passed,
             $"the job's conclusion is {first}, but it passes against a worse target");
     }
 }

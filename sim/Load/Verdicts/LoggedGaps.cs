@@ -25,7 +25,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         select threshold;
 
     /// <summary>Each share is the least that is missing, without what a threshold accepts.</summary>
-    public IEnumerable<(decimal Share, string Cause)> All() =>
+    public IEnumerable<decimal> All() =>
         [.. StepsThatNeverRan(), .. RunsThatNeverBegan(), .. TimeWithoutSession(), .. StepsAfterFailures()];
 
     private static bool IsSameList(StepSpec one, StepSpec other) =>
@@ -34,17 +34,17 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
     private static bool HasLine(StepSpec step) =>
         step is { IsOptional: false, Always: false, WebSocket: null };
 
-    private IEnumerable<(decimal, string)> StepsThatNeverRan()
+    private IEnumerable<decimal> StepsThatNeverRan()
     {
         var counted = workflow.Load.Where(line => line.At >= (_spec.WarmUp ?? Duration.Zero));
         List<StepSpec> ran = [.. counted.Select(line => line.Step).OfType<StepSpec>().Distinct()];
         // The log cannot tell whether a list was begun in the warm-up.
         bool IsBegun(StepSpec step) => _spec.WarmUp is null && ran.Exists(other => IsSameList(step, other));
         return workflow.Steps.Where(step => HasLine(step) && (step.Branch is null || IsBegun(step)))
-            .Select(step => (ran.Contains(step) ? 0m : 1m, $"step '{step.Name}' never ran"));
+            .Select(step => ran.Contains(step) ? 0m : 1m);
     }
 
-    private IEnumerable<(decimal, string)> RunsThatNeverBegan()
+    private IEnumerable<decimal> RunsThatNeverBegan()
     {
         // Otherwise a run can be without a line.
         if (workflow.Steps is [var first, ..] && (!HasLine(first) || first.Branch is not null)) yield break;
@@ -55,9 +55,8 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
             .Select((line, index) => (line.User, line.Line.Request.Header(JobHeaders.Run) ?? $"{index}"))
             .Distinct().Count();
         // Each generator rounds its share. With a rate, a run may still wait for its setup at the end.
-        var share = ((planned - begun - Generators) / planned) - DropsAccepted(planned)
+        yield return ((planned - begun - Generators) / planned) - DropsAccepted(planned)
             - (_spec.Rate is not null && workflow.Setups.Count > 0 ? SetupShare : 0);
-        yield return (share, $"{begun} of {planned:0.#} runs began");
     }
 
     /// <summary>In one datacenter, after the warm-up; null without a rate.</summary>
@@ -86,7 +85,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         .Select(one => one.LimitMillionths / 1e6m / (one.Metric == ThresholdMetric.Dropped ? planned : 1))
         .DefaultIfEmpty().Min();
 
-    private IEnumerable<(decimal, string)> TimeWithoutSession()
+    private IEnumerable<decimal> TimeWithoutSession()
     {
         if (_spec is not { Vus: { } users, Iterations: null, Stages.Count: 0, WarmUp: null }) yield break;
         var loaded = workflow.Load.Select(line => line.User).ToHashSet();
@@ -96,11 +95,9 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
                 .Where(user => !loaded.Contains(user.Key) && user.Last().HasFailed)
                 .Select(user => user.First(line => line.HasFailed).At),
         ];
-        yield return (
-            failedAt.Sum(at => ShareOf(at, _spec.Duration)),
-            $"{failedAt.Count} users never got through their setup");
+        yield return failedAt.Sum(at => ShareOf(at, _spec.Duration));
         var inSetups = workflow.Setups.Sum(line => ShareOf(line.At, line.LatencyMin));
-        yield return (inSetups - SetupShare, $"users spent {inSetups:0%} of their time in setups");
+        yield return inSetups - SetupShare;
 
         // Of the time of all users. What comes after the duration is no part of it.
         decimal ShareOf(Duration from, Duration length) =>
@@ -109,7 +106,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
     }
 
     // An iteration ends at its first failure. Thresholds accept some, with a polling loop as one request.
-    private IEnumerable<(decimal, string)> StepsAfterFailures()
+    private IEnumerable<decimal> StepsAfterFailures()
     {
         if (!workflow.IsLineByLine || workflow.Load.Count == 0) yield break;
         var runs = workflow.Load.GroupBy(line => (line.User, Run: line.Line.Request.Header(JobHeaders.Run)))
@@ -125,9 +122,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         var accepted = Thresholds
             .Where(one => one.Step is null || failed.Exists(step => step.Name == one.Step))
             .Sum(one => ShareAccepted(one, runs.Count));
-        yield return (
-            ((decimal)failed.Count / runs.Count) - accepted,
-            $"{failed.Count} of {runs.Count} iterations failed");
+        yield return ((decimal)failed.Count / runs.Count) - accepted;
     }
 
     private decimal ShareAccepted(Threshold threshold, int iterations)

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
-using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Sim.Search.Monitors;
 

@@ -37,12 +37,13 @@ internal sealed class ClusterTally : ITally
         entry => FormattableString.Invariant($"{entry.Key.Verdict} {entry.Value:N0}"),
         (key, verdicts) => new object[] { key.Role, key.Input, string.Join(", ", verdicts) });
 
-    /// <summary>Each rule that has an excuse, with its jobs and its excused share. The largest is first.
-    /// </summary>
+    /// <summary>Each rule that has an excuse, with its jobs and its excused share. The largest is first,
+    /// and the sum is last.</summary>
     public static IEnumerable<object[]> ListExcuses(IEnumerable<ClusterTally> tallies) => tallies
         .SelectMany(tally => tally._coverage.Excuses)
+        .SelectMany(rule => new[] { rule, new("all rules", rule.Value) })
         .AggregateBy(rule => rule.Key, default(ExcusedShare), (sum, rule) => sum.Add(rule.Value))
-        .OrderByDescending(rule => rule.Value.Share)
+        .OrderBy(rule => rule.Key == "all rules").ThenByDescending(rule => rule.Value.Share)
         .Select(rule => new object[] { rule.Key, rule.Value.Jobs, $"{rule.Value.Share * 100:F0}%" });
 
     public void Add(WorldResult result)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using CsCheck;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
@@ -12,6 +13,21 @@ public sealed class MessageCodecTests
     public void Every_message_comes_back() => MessageGens.Message.Sample(
         message => Assert.Equal(Content.Of(message), Content.Of(Encoded.Read(Encoded.Of(message)))),
         iter: 3000);
+
+    [Fact]
+    public void A_cache_changes_no_byte_and_no_message() => MessageGens.Message.Array[20].Sample(
+        messages =>
+        {
+            var cache = new WireCache();
+            foreach (var message in messages.Concat(messages))
+            {
+                var writer = new FieldWriter { Cache = cache };
+                MessageCodec.Encode(message, writer);
+                Assert.Equal(Encoded.Of(message), writer.Written.ToArray());
+                Assert.True(MessageCodec.TryRead(new(writer.Written) { Cache = cache }, out var read, out _));
+                Assert.Equal(Content.Of(message), Content.Of(read));
+            }
+        });
 
     [Theory]
     [InlineData(typeof(Message))]

@@ -12,10 +12,10 @@ public sealed class AllCheckersTests
             .Where(type => type.IsSubclassOf(typeof(Checker)) && !type.IsAbstract)
             // These have no rule: they only record a run, for its page, planted bugs and monitors.
             .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents" or "PromiseWatcher"))
+            // It only sums up what users see of a mutant.
+            .Where(type => type.Name != "SeenAnswers")
             // It needs an earlier cluster.
-            .Where(type => type.Name != "RebuildKeepsJobs")
-            // It needs a world whose nodes take each message at once.
-            .Where(type => type.Name != "TrueGossip");
+            .Where(type => type.Name != "RebuildKeepsJobs");
 
         Assert.Empty(checkers.Except(AllCheckers.Create().Select(checker => checker.GetType())));
     }

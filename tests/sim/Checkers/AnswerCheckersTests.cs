@@ -1,10 +1,8 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Cluster.Plans;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
@@ -59,60 +57,6 @@ public sealed class AnswerCheckersTests
     }
 
     [Fact]
-    public void A_result_that_counts_more_than_was_done_is_noticed()
-    {
-        var bench = WithOneAttempt(out var told);
-        var outcome = CheckerBench.Completed(told with { Requests = told.Requests + 1 });
-
-        Assert.Contains("counts", Judged(bench, outcome), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_result_that_is_true_is_fine()
-    {
-        var bench = WithOneAttempt(out var told);
-
-        bench.Answer(Status(CheckerBench.Status(
-            JobState.Completed, "because", CheckerBench.Ended(CheckerBench.Completed(told)))));
-
-        Assert.True(told.Requests > 0);
-    }
-
-    [Fact]
-    public void A_result_of_an_attempt_that_was_given_up_is_noticed()
-    {
-        var bench = WithOneAttempt(out var told);
-        var next = CheckerBench.Attempt with { Attempt = 2 };
-        bench.Checker.OnSent(bench.Host(CheckerBench.Manager), default, Start(next));
-
-        Assert.Contains(
-            "counts attempt 1, the newest one is", Judged(bench, CheckerBench.Completed(told)),
-            StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_failed_attempt_that_is_said_to_have_completed_is_noticed()
-    {
-        var failing = CalmPlan.Smallest.With(CalmPlan.Workload with { FailPerThousand = 1000 });
-        var bench = WithOneAttempt(out var told, failing);
-
-        Assert.Contains(
-            "is said to have completed", Judged(bench, CheckerBench.Completed(told)),
-            StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_job_that_completed_without_all_of_its_workflows_is_noticed()
-    {
-        var bench = new CheckerBench(new ResultsConserved());
-        var slot = new SlotStatus(
-            0, "dc-a", SlotPhase.Reported, "", new SlotOutcome(SlotState.Completed, "", []), []);
-
-        Assert.Contains("0 workflows of 1", bench.Breaks(() => bench.Answer(
-            Status(CheckerBench.Status(JobState.Completed, "because", slot)))), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Progress_that_falls_is_noticed()
     {
         var bench = new CheckerBench(new ProgressRises());
@@ -153,25 +97,6 @@ public sealed class AnswerCheckersTests
         Assert.Contains(
             "answers request 1, which is not open", bench.BreaksWhenRun(), StringComparison.Ordinal);
     }
-
-    private static CheckerBench WithOneAttempt(out AttemptStats told, Plan? plan = null)
-    {
-        var bench = new CheckerBench(new ResultsConserved(), plan);
-        bench.Nodes.Answer<NodeInput.Started>(CheckerBench.Worker, CheckerBench.Start());
-        bench.Checker.OnSent(bench.Host(CheckerBench.Manager), default, Start(CheckerBench.Attempt));
-        bench.Run(seconds: 5);
-        told = bench.World.Processes.Of(CheckerBench.Attempt)[0].Told!;
-        return bench;
-    }
-
-    private static string Judged(CheckerBench bench, AttemptOutcome outcome)
-    {
-        var status = CheckerBench.Status(JobState.Completed, "because", CheckerBench.Ended(outcome));
-        return bench.Breaks(() => bench.Answer(Status(status)));
-    }
-
-    private static Message.StartAttempt Start(AttemptKey attempt) =>
-        new(attempt, 1, new BootId(1), CheckerBench.Workflow());
 
     private static SlotStatus Running(long requests) => new(
         0, "dc-a", SlotPhase.Running, "", null,

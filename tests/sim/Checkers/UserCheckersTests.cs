@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -14,16 +13,11 @@ namespace Hyperscale.Det.Tests.Sim.Checkers;
 /// <summary>The checkers of what users wait for notice what they are there for.</summary>
 public sealed class UserCheckersTests
 {
-    private const string Slow = "dc-a";
-    private const string Quick = "dc-b";
-
     private static readonly Plan TwoDatacenters = CheckerPlans.OneSubmission with
     {
         Topology = new PlanTopology(
-            1, 1, [new PlanDatacenter(Slow, 1, [2]), new PlanDatacenter(Quick, 1, [2])], Clients: 1),
+            1, 1, [new PlanDatacenter("dc-a", 1, [2]), new PlanDatacenter("dc-b", 1, [2])], Clients: 1),
     };
-
-    private static readonly JobSpec WithTargets = CheckerBench.Spec() with { Slo = new SloSpec(10, 20, 40) };
 
     [Fact]
     public void A_job_that_waits_beside_free_cores_is_noticed()
@@ -72,54 +66,6 @@ public sealed class UserCheckersTests
     }
 
     [Fact]
-    public void A_datacenter_that_is_blamed_for_a_target_that_is_slow_for_everyone_is_noticed()
-    {
-        var target = PlannedTarget.Standard with { LatencyPerThousand = 100_000 };
-        var (bench, checker) = Loaded(TwoDatacenters with { Targets = [target] });
-        checker.Judge(CheckerBench.Job, WithTargets, []);
-
-        Assert.Contains("never answered it slower", bench.Breaks(() =>
-            checker.Judge(CheckerBench.Job, WithTargets, [Slow])), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_datacenter_that_alone_is_slow_and_not_blamed_is_noticed()
-    {
-        var always = Duration.FromMinutes(10);
-        var (bench, checker) = Loaded(TwoDatacenters.With(
-            new PlannedFault.SlowTarget(Duration.Zero, always, Slow, Times: 5000)));
-        checker.Judge(CheckerBench.Job, WithTargets, [Slow]);
-
-        Assert.Contains("does not find dc-a slow", bench.Breaks(() =>
-            checker.Judge(CheckerBench.Job, WithTargets, [])), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_datacenter_whose_slowest_answers_alone_are_slower_may_be_blamed()
-    {
-        var always = Duration.FromMinutes(10);
-        var far = PlannedTarget.Standard with
-        {
-            Distances = [new TargetDistance(Quick, Duration.FromMilliseconds(100))],
-        };
-        var (_, checker) = Loaded((TwoDatacenters with { Targets = [far] }).With(
-            new PlannedFault.SlowTarget(Duration.Zero, always, Slow, Times: 100)));
-
-        checker.Judge(CheckerBench.Job, WithTargets, [Slow]);
-    }
-
-    [Fact]
-    public void A_datacenter_whose_own_jobs_are_content_need_not_be_blamed()
-    {
-        var always = Duration.FromMinutes(10);
-        var (_, checker) = Loaded(TwoDatacenters.With(
-            new PlannedFault.SlowTarget(Duration.Zero, always, Slow, Times: 5000)));
-        checker.Judge(CheckerBench.Job, WithTargets with { Slo = new SloSpec(5000, 5000, 5000) }, []);
-
-        checker.Judge(new JobId(0, 9), WithTargets, []);
-    }
-
-    [Fact]
     public void A_busy_worker_that_may_stop_is_noticed_unless_the_order_came_just_after_its_start()
     {
         var checker = new DrainHolds();
@@ -135,20 +81,6 @@ public sealed class UserCheckersTests
 
         var message = bench.Breaks(() => checker.OnAnswer(client, order, ready, bench.World.Now));
         Assert.Contains("may stop, and it runs", message, StringComparison.Ordinal);
-    }
-
-    /// <summary>Both datacenters have loaded the target for longer than latencies are judged over.</summary>
-    private static (CheckerBench Bench, LatencyBlame Checker) Loaded(Plan plan)
-    {
-        var checker = new LatencyBlame();
-        var bench = new CheckerBench(checker, plan with { FaultsEnd = Duration.FromMinutes(10) });
-        foreach (var worker in (string[])[CheckerBench.Worker, CheckerBench.OtherWorker])
-        {
-            var slot = CheckerBench.Slot with { Slot = worker == CheckerBench.Worker ? 0 : 1 };
-            bench.Nodes.Answer<NodeInput.Started>(worker, Work(new AttemptKey(slot, 0, 1), cores: 1));
-        }
-
-        return (bench.Run(seconds: 400), checker);
     }
 
     /// <summary>A job was accepted long ago, and the checker has seen that it waits.</summary>

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Load.Runs;
@@ -48,6 +49,18 @@ public sealed class MutantTests
             mutant => Assert.All(mutant.Checkers, checker => Assert.Contains(checker, names)));
     }
 
+    // Otherwise nobody knows whether the rule can fail.
+    [Fact]
+    public void Every_rule_has_a_mutant() => Assert.Empty(
+        AllCheckers.Create().Where(checker => checker.IsRule).Select(checker => checker.Name)
+            .Except(MutantShelf.All.SelectMany(mutant => mutant.Checkers)));
+
+    [Fact]
+    public void Every_mutant_names_a_test_that_exists() => Assert.Empty(
+        from mutant in MutantShelf.All
+        where mutant.Test is not null && MutatedTest.Find(Assembly.LoadFrom(CoreTests), mutant.Test) is null
+        select mutant.Name);
+
     [Fact]
     public void Every_mutant_names_a_profile_that_exists() => Assert.All(
         MutantShelf.All.Select(mutant => mutant.Profile).OfType<string>(),
@@ -90,12 +103,6 @@ public sealed class MutantTests
         Assert.StartsWith("mutant broken does not compile", verdicts[4].Fault, StringComparison.Ordinal);
         Assert.EndsWith("core has no such test", verdicts[3].Fault, StringComparison.Ordinal);
     }
-
-    [Fact]
-    public void Retry_budgets_and_best_effort_have_mutants_of_their_own() => Assert.True(
-        MutantShelf.All.Count(mutant => mutant.File.Contains("Reliability", StringComparison.Ordinal)
-            || mutant.File.Contains("Retries", StringComparison.Ordinal)
-            || mutant.File.Contains("Budgets", StringComparison.Ordinal)) >= 12);
 
     [Fact]
     public void Every_mutant_is_noticed_by_a_checker_or_by_a_test() => Assert.All(

@@ -33,10 +33,8 @@ internal static class LedgerJobEnding
                 Crossed = job.State == JobState.Completed
                     ? judgement.Thresholds.FirstOrDefault(one => one.IsCrossed)?.Threshold.Described
                     : null,
-                IsUnknown = runs.All(run => run.Stats.Requests == 0)
-                    && spec.Workflows.Any(workflow => workflow.MakesLoad)
-                    && (job.IsRestored || job.Slots.Any(job.LacksNumbersOf)
-                        || runs.Any(run => run.IsUnheard)),
+                IsUnknown = runs.TrueForAll(run => run.Stats.Requests == 0)
+                    && new UnknownLoad(status, runs).Exists,
             };
         }
         catch (OverflowException)

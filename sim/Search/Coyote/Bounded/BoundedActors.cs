@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Engine;
@@ -40,12 +41,11 @@ internal sealed class BoundedActors : ActorWorld
     {
         (_program, _stage, _left, _usualFault) = (program, stage, stage.Faults, program.UsualFault);
         var rules = AllCheckers.Create().Where(IsWorthItsTime);
-        if (program.IsAboutGossip) rules = rules.Append(new TrueGossip());
         _world = program.Cluster.CreateWorld(program.CreatePlan(stage.Seed), rules, stage);
         _faultsEnd = Instant.Zero + ClusterProgram.Formed;
         _world.RunUntil(_faultsEnd - (WaitingEvents.Hop / 2));
         _rounds = new Rounds(
-            _world, program.IsAboutGossip ? TrueGossip.IsNews : kind => !RoutineMessages.Has(kind));
+            _world, program.IsAboutGossip ? IsNews : kind => !RoutineMessages.Has(kind));
         Add<UsualOrderActor>("the usual order", () => true, GoOn);
         Add<FailureActor>("a departure", () => _possible.Count > 0, ChooseNext);
         GoToNextChoice();
@@ -89,6 +89,9 @@ internal sealed class BoundedActors : ActorWorld
         .DistinctBy(job => job.Id);
 
     private Place Here => new(_world, _rounds, _rounds.Next!);
+
+    private static bool IsNews(Type kind) => kind == typeof(Message.ResourcesGossiped)
+        || kind == typeof(Message.ManagerHeartbeat) || kind == typeof(Message.DebitsTold);
 
     /// <summary>Some rules wait for seconds after the job's end, or judge bytes that no order changes.
     /// </summary>

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Checkers.Beliefs;
 using Hyperscale.Det.Sim.Search.Monitors;
 using Hyperscale.Det.Sim.Search.Small;
 using Hyperscale.Det.Sim.Search.Small.Ledgers;
@@ -12,8 +12,6 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Decisions;
 /// manager has told manager 0 of itself, and is gone.</summary>
 internal sealed class GossipWorld : LedgerWorld
 {
-    private const string NewsMoveOn = "news-move-on";
-
     // Far fewer than a stale view needs to expire.
     private const int RoundsToAgree = 3;
 
@@ -23,7 +21,9 @@ internal sealed class GossipWorld : LedgerWorld
 
     private readonly ManagerResourceGossip[] _managers = new ManagerResourceGossip[Names.Length];
     private readonly int[] _lives = new int[Names.Length];
+    private readonly KnownViews[] _views = new KnownViews[Names.Length];
     private readonly DatacenterPressure _gate = new();
+    private readonly KnownPressure _pressure = new();
     private readonly LateNews _late;
     private long _heartbeats;
     private bool _isPressed;
@@ -35,6 +35,7 @@ internal sealed class GossipWorld : LedgerWorld
         Restart(0);
         Restart(1);
         Step(0, new GossipInput.Gossiped(Gone, [new(Gone, new StateVersion(1, 1), [], Duration.Zero)]));
+        Report(Names.Length);
         ChangeUse();
     }
 
@@ -55,12 +56,14 @@ internal sealed class GossipWorld : LedgerWorld
     {
         _isPressed = !_isPressed;
         Rules.Promises!.Tell(new GossipConverges.Differs("the worker has news"));
-        Report();
+        // The heartbeat to the other manager is lost.
+        Report(managers: 1);
     }
 
     public void Restart(int manager)
     {
         _managers[manager] = new ManagerResourceGossip(Names[manager], [.. Names, Gone], workersMax: 1);
+        _views[manager] = new KnownViews(Names[manager]);
         Step(manager, new GossipInput.Started(new BootId((ulong)++_lives[manager]), Seed: 1));
     }
 
@@ -99,38 +102,57 @@ internal sealed class GossipWorld : LedgerWorld
     {
         while (Now < end)
         {
-            Report();
+            Report(Names.Length);
             Pass(GossipRounds.Interval);
             DeliverAll();
         }
     }
 
-    private void Report()
+    private void Report(int managers)
     {
         var report = new WorkerResourceReport(1, new ResourceUsage(CpuPercent, 0, 0, 0), 0, null);
-        Step(0, new GossipInput.WorkerReported(Worker, new BootId(1), ++_heartbeats, report));
+        _heartbeats++;
+        for (var manager = 0; manager < managers; manager++)
+        {
+            _views[manager].OnReported(Worker, new BootId(1), _heartbeats, report, Now);
+            Step(manager, new GossipInput.WorkerReported(Worker, new BootId(1), _heartbeats, report));
+        }
     }
 
     private void Step(int manager, GossipInput input)
     {
+        if (input is GossipInput.Gossiped gossiped) _views[manager].OnGossiped(gossiped.Views, Now);
         foreach (var effect in Step(_managers[manager], input, $"manager {manager}").Effects)
         {
             if (effect is GossipEffect.Gossip(_, var views))
             {
+                Judge($"{Names[manager]} tells", _views[manager].FindError(views, Now));
                 Post(
                     LateNews.Gossip, LinkToPeer(manager, _lives[manager]),
-                    string.Join("; ", views.Select(TextOf)), () => OnGossip(manager, views));
+                    string.Join("; ", views.Select(TextOf)),
+                    () => Step(1 - manager, new GossipInput.Gossiped(Names[manager], views)));
             }
 
             if (effect is GossipEffect.TellGates(var known))
             {
+                Judge($"{Names[manager]} tells", _views[manager].FindError(known, Now));
                 Post(
                     LateNews.Heartbeats, LinkToGate(manager),
                     $"{known.Used.CpuPercent}% by {string.Join(", ", known.Versions.Entries)}",
-                    () => Step(_gate, new PressureInput(Names[manager], known)));
+                    () => OnHeartbeat(manager, known));
             }
         }
     }
+
+    private void OnHeartbeat(int from, ClusterResources told)
+    {
+        Step(_gate, new PressureInput(Names[from], told));
+        _pressure.OnHeard(Names[from], told, Now);
+        Judge("the gate sees", _pressure.FindError(_gate.At(Now)?.WorstPressure, _gate.IsPressed, Now));
+    }
+
+    private void Judge(string who, string? error) =>
+        Rules.Require(RightBeliefs.Rule, error is null, () => $"{who} {error}");
 
     private void Post(LateNews kind, string link, string name, Action arrive)
     {
@@ -138,27 +160,14 @@ internal sealed class GossipWorld : LedgerWorld
         else arrive();
     }
 
-    private void OnGossip(int from, IReadOnlyList<ManagerLocalView> views)
-    {
-        var before = Known();
-        Step(1 - from, new GossipInput.Gossiped(Names[from], views));
-        Rules.Require(
-            NewsMoveOn, Known() >= before,
-            () => $"the view of {Names[from]} goes from {before} to {Known()}");
-
-        StateVersion Known() =>
-            _managers[1 - from].Views(Now).FirstOrDefault(view => view.Manager == Names[from])?.Version
-                ?? default;
-    }
-
     private string? Difference()
     {
         foreach (var (own, manager) in _managers.Index())
         {
-            var views = manager.Views(Now).ToList();
-            if (ViewsAgree.Lag(Names[own], views, Names[1 - own], _managers[1 - own].Views(Now)) is { } lag)
-                return lag;
-            if (!views.SelectMany(view => view.Workers).Any(worker => worker.Usage.CpuPercent == CpuPercent))
+            var other = manager.Views(Now).FirstOrDefault(view => view.Manager == Names[1 - own]);
+            if (other?.Version.Life != _lives[1 - own] || other.Age > GossipRounds.Interval * RoundsToAgree)
+                return $"{Names[own]} knows nothing new of {Names[1 - own]}";
+            if (other.Workers is not [var worker] || worker.Usage.CpuPercent != CpuPercent)
                 return $"{Names[own]} does not know that the worker uses {CpuPercent}%";
         }
 

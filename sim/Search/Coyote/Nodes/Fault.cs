@@ -10,6 +10,8 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 internal sealed record Fault(
     string Name, FaultFamily Family, Func<Moment, SimHost>? Victim, Action<Moment> Strike)
 {
+    private static readonly Duration Second = Duration.FromSeconds(1);
+
     public static readonly Fault Loss = new("the message is lost", FaultFamily.Loss, null, at => at.Lose());
 
     public static readonly Fault Delay =
@@ -78,6 +80,19 @@ internal sealed record Fault(
     public static readonly Fault ClockJump = OfNode(
         "the receiver's clock jumps", FaultFamily.ClockStep, Receiver,
         (at, node, length) => new PlannedFault.ClockStep(at.Time, node, length * 4));
+
+    /// <summary>Its ledger may be out of date by then.</summary>
+    public static readonly Fault CutOffAndStopped = new(
+        "the sender is cut off, and later asked to stop the load", FaultFamily.StopLoad, Sender, at =>
+        {
+            var (node, askedAt) = (at.Sender.Id.Name, at.Time + at.Length());
+            at.Inject(new PlannedFault.Partition(
+                at.Time, askedAt + Second, [node], [.. at.Nodes.Except([node])], OneWay: false));
+            at.Inject(new PlannedFault.StopLoad(askedAt, askedAt + Second, node));
+        })
+    {
+        Outages = [0, 500, 5000, 8000],
+    };
 
     public static readonly Fault[] OfMessages = [Loss, Delay, Duplicate];
 

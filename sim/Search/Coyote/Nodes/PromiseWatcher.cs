@@ -5,7 +5,6 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;

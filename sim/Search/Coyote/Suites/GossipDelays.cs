@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Checkers.Beliefs;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
@@ -62,7 +63,7 @@ internal static class GossipDelays
                 : effect);
 
     public static readonly PlantedBug LateCores = PlantedBug.InMessages(
-        "the-last-heartbeat-to-arrive-wins", "true-gossip", Cores, new((to, sent) =>
+        "the-last-heartbeat-to-arrive-wins", RightBeliefs.Rule, Cores, new((to, sent) =>
             sent is Message.ManagerHeartbeat beat
                 ? beat with { Version = beat.Version + to.Host.LocalNow.Nanoseconds }
                 : sent));

@@ -50,6 +50,14 @@ internal static class ViewChanges
         Victims = [NodeRole.Manager],
     };
 
+    public static readonly ClusterProgram LoadStops =
+        new("an operator stops the load", Gates: 1, Managers: [3],
+            [CutOffAndStopped, CutOffAndStopped, SenderCrashes, Pause])
+        {
+            Work = Duration.FromSeconds(8),
+            Victims = [NodeRole.Manager],
+        };
+
     public static readonly ClusterProgram GateLeases =
         new("a gate outlasts its lease", Gates: 3, Managers: [1], [CutOff, PairCutOff, Pause, Delay])
         {
@@ -131,7 +139,7 @@ internal static class ViewChanges
 
     public static readonly Suite Suite = new(
         "view-changes", [Key, Retry],
-        [Gates, GatesWithoutKeys, Managers, GateLeases, WorkerLeases, FiveGates, FiveManagers],
+        [Gates, GatesWithoutKeys, Managers, GateLeases, WorkerLeases, FiveGates, FiveManagers, LoadStops],
         [ForgetfulLeader, SilentLeader],
         [
             Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.BackupCaughtUpByState,

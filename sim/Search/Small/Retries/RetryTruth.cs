@@ -1,7 +1,6 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
-using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Search.Monitors;
 
 namespace Hyperscale.Det.Sim.Search.Small.Retries;

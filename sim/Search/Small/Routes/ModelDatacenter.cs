@@ -6,14 +6,23 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Checkers.Beliefs;
 
 namespace Hyperscale.Det.Sim.Search.Small.Routes;
+
+/// <summary>What the workers of a datacenter really use, in percent.</summary>
+internal sealed record ModelUse(int Cpu, int Memory)
+{
+    public static readonly ModelUse Low = new(10, 10);
+}
 
 /// <summary>A job in a datacenter.</summary>
 /// <param name="Overhead">What the datacenter adds to it.</param>
 internal sealed record ModelJob(
     JobId Id, JobSpec Spec, int Gate, ModelDatacenter Place, Instant Sent, Duration Overhead)
 {
+    public (JobId, int) Slot => (Id, 0);
+
     public WorkflowSpec Work => Spec.Workflows[0];
 
     public Instant Start { get; set; } = Instant.Never;

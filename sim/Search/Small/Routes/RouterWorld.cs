@@ -14,12 +14,13 @@ internal sealed class RouterWorld : SmallWorld
 {
     public static readonly string[] Counted =
     [
-        Eligible, FreeCores, SpillsNear, LearnedOverheads.Rule, LeavesSlow, AvoidsSlowTarget, TrueHealth,
+        Eligible, FreeCores, SpillsNear, RoutingGate.LearnsTheTruth, LeavesSlow, AvoidsSlowTarget, TrueHealth,
         AvoidsPressure, RoutingGate.FairBlame, RoutingGate.TrueCores, RoutingGate.TruePressure,
         RoutingGate.TrueCircuits, RoutingGate.TellsDebits, LearningLasts,
     ];
 
     public static readonly Duration Beat = Duration.FromSeconds(5);
+    public static readonly Duration Staleness = Duration.FromSeconds(30);
 
     private const string Eligible = "eligible-datacenter";
     private const string FreeCores = "goes-to-free-cores";
@@ -178,7 +179,7 @@ internal sealed class RouterWorld : SmallWorld
 
     private void ReplaceDisks(ModelDatacenter datacenter)
     {
-        Pass(KnownCores.Staleness + Second);
+        Pass(Staleness + Second);
         datacenter.ReplaceDisks();
         datacenter.IsSilent = false;
     }

@@ -6,6 +6,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Checkers.Beliefs;
 
 namespace Hyperscale.Det.Sim.Search.Small.Routes;
 
@@ -13,7 +14,7 @@ namespace Hyperscale.Det.Sim.Search.Small.Routes;
 /// <param name="Order">Rises with each letter of the sender.</param>
 internal sealed record DebitLetter(
     NodeId To, (ulong Start, int Number) Order, Message.DebitsTold Message,
-    Dictionary<string, List<ModelDebit>> Truth, List<SharedOverhead> Overheads);
+    Dictionary<string, List<ModelDebit>> Truth, List<SharedDelay> Delays);
 
 /// <summary>The real routing of one gate from its start to its end, beside what it must believe.</summary>
 internal sealed class RoutingGate
@@ -22,12 +23,17 @@ internal sealed class RoutingGate
     public const string TruePressure = "true-pressure";
     public const string TrueCircuits = "true-circuits";
     public const string TellsDebits = "tells-debits";
+    public const string LearnsTheTruth = "learns-the-truth";
     public const string FairBlame = "fair-blame";
 
     public static readonly Duration TellsWithin = Duration.FromMilliseconds(500);
 
+    // As the manual has them.
+    private static readonly AdaptiveRoutingConfig Learning =
+        new(IsEnabled: true, EwmaAlpha: 0.2, MinSamples: 3, Duration.FromMinutes(30), LatencyCapMs: 60_000);
+
     private readonly RouterWorld _world;
-    private readonly LearnedOverheads _learned;
+    private readonly Dictionary<string, KnownDelays> _delays = [];
     private readonly Dictionary<string, KnownCores> _cores = [];
     private readonly Dictionary<string, KnownPressure> _pressures = [];
     private readonly Dictionary<NodeId, KnownErrors> _errors = [];
@@ -40,7 +46,6 @@ internal sealed class RoutingGate
     public RoutingGate(RouterWorld world, NodeId name, ulong starts, ulong seed)
     {
         _world = world;
-        _learned = new LearnedOverheads(world.Rules);
         Name = name;
         Starts = starts;
         var board = new DatacenterBoard(world.Topology, GateConfig.Default.ManagerStaleness);
@@ -49,8 +54,9 @@ internal sealed class RoutingGate
         Routing.Start(name, new BootId(starts), seed, Now);
         foreach (var datacenter in world.Datacenters)
         {
-            _cores.Add(datacenter.Name, new KnownCores(name));
-            _pressures.Add(datacenter.Name, new KnownPressure(datacenter.ManagersGossip));
+            _cores.Add(datacenter.Name, new KnownCores(name, RouterWorld.Staleness));
+            _delays.Add(datacenter.Name, new KnownDelays(Learning));
+            _pressures.Add(datacenter.Name, new KnownPressure());
             foreach (var manager in datacenter.Topology.Managers) _errors.Add(manager, new KnownErrors());
         }
     }
@@ -77,7 +83,7 @@ internal sealed class RoutingGate
     public bool CanUse(ModelDatacenter datacenter) =>
         Hears(datacenter) && CountOpenCircuits(datacenter) < datacenter.Topology.Managers.Count;
 
-    public bool IsPressed(ModelDatacenter datacenter) => _pressures[datacenter.Name].IsHigh;
+    public bool IsPressed(ModelDatacenter datacenter) => _pressures[datacenter.Name].IsHigh != false;
 
     public KnownCores GetCores(ModelDatacenter datacenter) => _cores[datacenter.Name];
 
@@ -86,7 +92,7 @@ internal sealed class RoutingGate
     public void Hear(ModelHeartbeat heartbeat)
     {
         var datacenter = heartbeat.Datacenter;
-        _pressures[datacenter.Name].OnHeard(heartbeat.From, datacenter.Use, Now);
+        _pressures[datacenter.Name].OnHeard(heartbeat.From, heartbeat.Message.Resources!, Now);
         if (heartbeat.Truth is not null)
         {
             _cores[datacenter.Name].OnHeard(heartbeat.Truth);
@@ -108,7 +114,7 @@ internal sealed class RoutingGate
         var (from, turn) = (letter.Message.Debits.Gate, NewTurn());
         Routing.Merge(letter.Message, turn);
         JudgeBlame(turn);
-        _learned.OnTold(letter.Overheads, Now);
+        foreach (var delay in letter.Delays) _delays[delay.Datacenter].OnTold(delay, Now);
         if (letter.Order.CompareTo(_newestLetters.GetValueOrDefault(from)) <= 0) return;
         _newestLetters[from] = letter.Order;
         foreach (var (name, debits) in letter.Truth) _cores[name].OnTold(from, debits);
@@ -142,7 +148,7 @@ internal sealed class RoutingGate
     {
         var shape = JobShape.Of(job.Spec.Workflows);
         Routing.OnDispatched(new(job.Id, 0, shape, Now + Duration.FromMinutes(600)), job.Place.Topology, Now);
-        GetCores(job.Place).OnDispatched(job);
+        GetCores(job.Place).OnDispatched(job.Slot, job.Work.Cores, Now);
         _sent.Add(job.Id);
         _untoldSince ??= Now;
     }
@@ -155,9 +161,9 @@ internal sealed class RoutingGate
         Routing.OnReserved(job.Id, 0, job.Place.Name, hasCores, Now);
         var rttMs = Routing.Preview(new RoutingRequest(1, 1, [], []), Now).View.Datacenters
             .First(one => one.Name.Text == job.Place.Name).RttMs;
-        if (_sent.Contains(job.Id)) _learned.OnReserved(job, rttMs, Now);
-        if (hasCores) GetCores(job.Place).OnAdmitted(job);
-        else GetCores(job.Place).OnReleased(job);
+        if (_sent.Contains(job.Id)) _delays[job.Place.Name].OnReserved(job.Id.Op, Now - job.Sent, rttMs, Now);
+        if (hasCores) GetCores(job.Place).OnAdmitted(job.Slot);
+        else GetCores(job.Place).OnReleased(job.Slot);
     }
 
     public void OnUnanswered(NodeId manager)
@@ -169,14 +175,16 @@ internal sealed class RoutingGate
     public void OnLeft(ModelJob job, Departure why)
     {
         Routing.OnReleased(job.Id, 0, job.Place.Name, why, Now);
-        if (Release(job) && why is Departure.Unconfirmed or Departure.Lost) _learned.OnUnanswered(job, Now);
+        if (Release(job) && why is Departure.Unconfirmed or Departure.Lost)
+            _delays[job.Place.Name].OnUnanswered(job.Id.Op, Now);
     }
 
     /// <summary>A deadline says nothing about a datacenter that is heard.</summary>
     public void OnEndedWithout(ModelJob job, bool isTimeout)
     {
         Routing.OnEndedWithout(job.Id, 0, job.Place.Name, isTimeout, Now);
-        if (Release(job) && isTimeout && !GetCores(job.Place).IsFresh(Now)) _learned.OnUnanswered(job, Now);
+        if (Release(job) && isTimeout && !GetCores(job.Place).IsFresh(Now))
+            _delays[job.Place.Name].OnUnanswered(job.Id.Op, Now);
     }
 
     /// <param name="datacenter">A gate learns only from the datacenter that it has sent the job to.</param>
@@ -186,9 +194,17 @@ internal sealed class RoutingGate
         var held = Duration.Longer(Now - job.Sent - job.Overhead, Duration.Zero);
         Routing.OnFinished(job.Id, 0, datacenter, held, Now);
         Routing.OnReported(job.Id, 0, datacenter, job.Fails ? SlotState.Failed : SlotState.Completed, turn);
-        var told = turn.Outbox.Effects.OfType<NodeEffect.Emit>().Select(emit => emit.Event)
-            .OfType<TelemetryEvent.LatencyObserved>().SingleOrDefault();
-        _learned.OnResult(job, wasSent: Release(job) && datacenter == job.Place.Name, told, Now);
+        var delays = _delays[job.Place.Name];
+        if (Release(job) && datacenter == job.Place.Name && !job.Fails)
+            delays.OnResult(job.Id.Op, job.Overhead, Now);
+        foreach (var effect in turn.Outbox)
+        {
+            if (effect is not NodeEffect.Emit(
+                TelemetryEvent.LatencyObserved(_, var meanMs, _, _, var samples)))
+                continue;
+            var error = delays.FindError(meanMs, samples, Now);
+            Rules.Require(LearnsTheTruth, error is null, () => $"{Name} has learned in {datacenter} {error}");
+        }
     }
 
     /// <summary>Compares all that the router would use for a job with the model.</summary>
@@ -196,34 +212,24 @@ internal sealed class RoutingGate
     {
         Routing.CheckInvariants();
         var decision = Routing.Preview(new RoutingRequest(1, 1, [], []), Now);
-        foreach (var score in decision.Ranking) _learned.Compare(score, decision.View.IsBootstrap, Now);
-        foreach (var datacenter in _world.Datacenters)
+        // Without a coordinate, the gate knows no round trip.
+        foreach (var score in decision.Ranking)
         {
-            var seen = decision.View.Datacenters.First(one => one.Name.Text == datacenter.Name);
-            var free = seen.Capacity.AvailableCores;
-            var (least, most) = GetCores(datacenter).GetFree(Now);
+            var (told, rttMs) =
+                (score.BlendedLatencyMs, decision.View.IsBootstrap ? 1 : score.PredictedRttMs);
             Rules.Require(
-                TrueCores, free >= least && free <= most,
-                () => $"{Name} sees {free} free cores in {datacenter.Name}; right is {least} to {most}");
-            var open = CountOpenCircuits(datacenter);
-            Rules.Require(
-                TrueCircuits, seen.OpenCircuits == open,
-                () => $"{Name} has {seen.OpenCircuits} open circuits in {datacenter.Name}; right is {open}");
-            ComparePressure(datacenter, seen.Signals);
+                LearnsTheTruth,
+                _delays[score.Datacenter].Expects(told, rttMs, Now),
+                () => $"{Name} expects a wrong delay of {told:0.##} ms in {score.Datacenter}");
         }
     }
 
     private void ComparePressure(ModelDatacenter datacenter, HealthSignals signals)
     {
-        var resources = Routing.ResourcesOf(datacenter.Name, Now);
-        int? seen = resources is null ? null : (int)Math.Round(100 * resources.WorstPressure);
-        var right = _pressures[datacenter.Name].GetPercent(Now);
-        var health =
-            right is not null && IsPressed(datacenter) ? DatacenterHealth.Busy : DatacenterHealth.Healthy;
-        Rules.Require(
-            TruePressure, seen == right && signals.Resources.Health == health,
-            () => $"{Name} sees {datacenter.Name} as {signals.Resources.Health} at {seen}%; "
-                + $"right is {health} at {right}%");
+        var seen = Routing.ResourcesOf(datacenter.Name, Now)?.WorstPressure;
+        var error = _pressures[datacenter.Name].FindError(
+            seen, signals.Resources.Health == DatacenterHealth.Busy, Now);
+        Rules.Require(TruePressure, error is null, () => $"{Name} sees in {datacenter.Name} {error}");
     }
 
     private int CountOpenCircuits(ModelDatacenter datacenter) =>
@@ -232,7 +238,7 @@ internal sealed class RoutingGate
     /// <summary>False if the gate has restarted since it sent the job.</summary>
     private bool Release(ModelJob job)
     {
-        GetCores(job.Place).OnReleased(job);
+        GetCores(job.Place).OnReleased(job.Slot);
         return _sent.Remove(job.Id);
     }
 
@@ -251,7 +257,8 @@ internal sealed class RoutingGate
     [
         .. turn.Outbox.Effects.OfType<NodeEffect.Send>().Select(send => new DebitLetter(
             send.To, (Starts, ++_letters), (Message.DebitsTold)send.Message,
-            _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits()), _learned.Share(Now))),
+            _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits()),
+            [.. _delays.Select(one => one.Value.Share(one.Key, Now)).OfType<SharedDelay>()])),
     ];
 
     private void JudgeBlame(Turn turn)

@@ -199,6 +199,7 @@ public sealed class ManagerResumeTests
     [Theory]
     [InlineData(134, 500)]
     [InlineData(-1, 500)]
+    [InlineData(137, 500)]
     [InlineData(1, 0)]
     [InlineData(null, 0)]
     public void Load_before_the_first_report_is_unknown_only_after_a_crash(int? exitCode, int milliseconds)

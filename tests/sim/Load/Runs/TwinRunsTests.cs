@@ -39,7 +39,7 @@ public sealed class TwinRunsTests
             return (trial.Seed, !HasPassed(twins.Healthy.Report), isBroken, twins.IsFalsePass);
         }
 
-        var (healthy, worse, share) = ((ToolTwinTrial)trial).RunTwins(trace: null);
+        var (healthy, worse, share) = ((ToolTwinTrial)trial).RunTwins(new(null));
         var hasLost = share <= 1 - TwinTrial.LossMax;
         return (trial.Seed, !healthy.TrueForAll(HasPassed), hasLost, hasLost && HasPassed(worse));
     }

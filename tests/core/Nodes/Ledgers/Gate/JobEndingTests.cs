@@ -64,6 +64,19 @@ public sealed class JobEndingTests
         iter: 500);
 
     [Fact]
+    public void A_list_does_not_say_0_requests_if_a_worker_was_lost_before_its_first_report()
+    {
+        var lost = new AttemptOutcome(AttemptState.Lost, "", null, AttemptStats.None, default)
+        {
+            Unknown = Duration.FromSeconds(1),
+        };
+
+        End(new SlotOutcome(SlotState.Failed, "", [new WorkflowResult(0, 1, "w", lost)]));
+
+        Assert.True(Listed(_bench)!.IsUnknown);
+    }
+
+    [Fact]
     public void A_job_without_thresholds_whose_requests_all_failed_has_not_passed()
     {
         End(Outcome(Stats(0, 7, 100)));

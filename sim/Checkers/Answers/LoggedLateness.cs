@@ -1,0 +1,45 @@
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Load.Answers;
+
+namespace Hyperscale.Det.Sim.Checkers.Answers;
+
+/// <summary>Measures at the target how much of a rate has not come in its time.</summary>
+internal static class LoggedLateness
+{
+    // Shorter than the pause of a part, and no window ends in a spike.
+    private const long WindowMs = 20_000;
+    private const long PeakMs = 3000;
+
+    // Workers begin at different times.
+    private const double Slack = 0.015;
+
+    /// <summary>The share of the whole load or of its busiest seconds, whichever is larger. Two halves of a
+    /// spike are no spike.</summary>
+    public static double Measure(World world, JobStatus job, string name)
+    {
+        var workflow = job.Spec.Workflows.First(one => one.Name == name);
+        // A load that is late as a whole is not missing, and best effort plans only what has completed.
+        if (job.Spec.Datacenters.Count == 1 || job.Spec.BestEffort is not null) return 0;
+        if (job.Slots[^1].Moved is null || !NumbersModel.IsOneRequest(workflow)) return 0;
+        if (workflow is not { WarmUp: null, DependsOn: [] }) return 0;
+        var processes = job.Slots.Select(slot => slot.Datacenter).Distinct()
+            .SelectMany(datacenter => world.Processes.Of(job.Id, datacenter))
+            .Where(process => process.Workflow.Name == name && process.Machine is not null).ToList();
+        if (processes.Count == 0) return 0;
+        var began = processes.Min(process => process.StartedAt);
+        var times = processes.SelectMany(one => one.Machine!.Runs)
+            .Select(run => (run.At - began).Milliseconds)
+            .Order().ToList();
+        var (plan, copies) = (new LoadPlanned(workflow), job.Spec.Datacenters.Copies);
+        var inTime = times.CountBy(at => at / WindowMs)
+            .Sum(window => Math.Min(window.Value, CountDue(window.Key * WindowMs, WindowMs) + 1));
+        var peak = Enumerable.Range(0, (int)(plan.End / 1000)).Max(second => CountDue(second * 1000, PeakMs));
+        var busiest = times.Index()
+            .Select(first => times.Skip(first.Index).TakeWhile(at => at < first.Item + PeakMs).Count())
+            .DefaultIfEmpty().Max();
+        return Math.Max(1 - (inTime / (plan.All * copies)) - Slack, 0.95 - ((busiest + 1) / peak));
+
+        double CountDue(long from, long length) => copies * plan.Between(from, from + length);
+    }
+}

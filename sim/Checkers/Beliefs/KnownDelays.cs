@@ -1,0 +1,96 @@
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Checkers.Beliefs;
+
+/// <summary>The delay that a gate must have learned for one datacenter (AD-45), by the rules in core's page
+/// on routing.</summary>
+/// <remarks>Where the model cannot tell whether a job counts, it keeps both means until the gate shows one.
+/// </remarks>
+internal sealed class KnownDelays(AdaptiveRoutingConfig settings)
+{
+    private const double UsualMs = 250;
+    private const double RoundingMs = 0.01;
+
+    private List<Learned> _possible = [default];
+
+    /// <summary>What a letter to other gates must carry; null if there is nothing.</summary>
+    public SharedDelay? Share(string datacenter, Instant now) =>
+        _possible[0] is var own && GetTrust(own, now) > 0
+        ? new(datacenter, new Duration((long)(own.MeanMs * 1e6)), own.Samples, now - own.At)
+        : null;
+
+    /// <param name="job">Rises with each dispatch.</param>
+    public void OnResult(long job, Duration overhead, Instant now) =>
+        Change(own => [Add(own, job, overhead.Nanoseconds / 1e6, now)]);
+
+    /// <param name="isSure">False if the model cannot tell whether the datacenter is to blame.</param>
+    public void OnUnanswered(long job, Instant now, bool isSure = true) => Change(own =>
+        isSure
+            ? [Add(own, job, settings.LatencyCapMs, now)]
+            : [own, Add(own, job, settings.LatencyCapMs, now)]);
+
+    /// <summary>A reservation that takes longer than usual counts at once, if it is news.</summary>
+    public void OnReserved(long job, Duration took, double rttMs, Instant now) => Change(own =>
+        took.Milliseconds > rttMs + UsualMs
+            && (took.Nanoseconds / 1e6 > own.MeanMs || GetFreshness(own, now) == 0)
+            ? [Add(own, job, took.Nanoseconds / 1e6, now)]
+            : [own]);
+
+    /// <summary>The gate with more samples is right. With equally many, the longer delay is.</summary>
+    public void OnTold(SharedDelay told, Instant now) => Change(own =>
+    {
+        var meanMs = Math.Min(settings.LatencyCapMs, told.Mean.Nanoseconds / 1e6);
+        var isNewer = (told.Samples, meanMs).CompareTo((own.Samples, own.MeanMs + 0.001)) > 0;
+        return (isNewer || GetTrust(own, now) == 0) && told.Age < settings.MaxStaleness
+            ? [new Learned(meanMs, told.Samples, own.Job, now - told.Age)]
+            : [own];
+    });
+
+    /// <summary>Compares a mean that the gate tells with the model; null if it is right.</summary>
+    /// <param name="meanMs">Null if it tells none.</param>
+    public string? FindError(double? meanMs, long samples, Instant now)
+    {
+        var fitting = _possible.FindAll(own => meanMs is { } told
+            ? Math.Abs(told - own.MeanMs) < RoundingMs && samples == own.Samples
+            : GetTrust(own, now) == 0);
+        if (fitting.Count == 0)
+            return $"a delay of {meanMs:0.##} ms from {samples} jobs; right is "
+                + string.Join(" or ", _possible.Select(own => $"{own.MeanMs:0.##} ms from {own.Samples}"));
+        _possible = fitting;
+        return null;
+    }
+
+    /// <summary>The trust in the mean fades until it is forgotten. The round trip makes up the rest.
+    /// </summary>
+    public bool Expects(double delayMs, double rttMs, Instant now) => _possible.Exists(own =>
+    {
+        var trust = own.MeanMs <= rttMs + UsualMs ? 0 : GetTrust(own, now);
+        return Math.Abs(delayMs - ((trust * own.MeanMs) + ((1 - trust) * rttMs))) < RoundingMs;
+    });
+
+    private void Change(Func<Learned, Learned[]> next) =>
+        _possible = [.. _possible.SelectMany(next).Distinct()];
+
+    private double GetFreshness(Learned own, Instant now) => own.Samples == 0
+        ? 0
+        : Math.Max(0, 1 - ((double)(now - own.At).Nanoseconds / settings.MaxStaleness.Nanoseconds));
+
+    private double GetTrust(Learned own, Instant now) =>
+        settings.IsEnabled
+            ? Math.Min(1, (double)own.Samples / settings.MinSamples) * GetFreshness(own, now)
+            : 0;
+
+    // A job does not count if the result of a later one has come, and it counts as one sample.
+    private Learned Add(Learned own, long job, double ms, Instant now)
+    {
+        if (job < own.Job) return own;
+        var freshness = GetFreshness(own, now);
+        var kept = (1 - settings.EwmaAlpha) * freshness;
+        var samples = freshness == 0 ? 1 : job == own.Job ? own.Samples : own.Samples + 1;
+        return new(
+            (kept * own.MeanMs) + ((1 - kept) * Math.Min(ms, settings.LatencyCapMs)), samples, job, now);
+    }
+
+    private readonly record struct Learned(double MeanMs, long Samples, long Job, Instant At);
+}
