@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Nodes;
 
 /// <summary>How a host has its manager or worker stop the load, without a gate.</summary>
 /// <remarks>Each request stops what runs, and the answer says what is left. The host repeats it until nothing
-/// is, so the node keeps no state for it.</remarks>
+/// is.</remarks>
 public static class LoadStop
 {
     public static ClientRequest RequestFor(NodeId node) => new ClientRequest.GetCluster(LocalOnly: true)
@@ -27,7 +27,9 @@ public static class LoadStop
     /// <summary>For the result of each stopped job.</summary>
     internal static string ReasonOn(NodeId node) => $"an operator ran stop-load on the host of {node}";
 
-    internal static NodeEffect Answer(long requestId, NodeId node, string rest) => new NodeEffect.Reply(
-        requestId, new ClientResponse.Cluster([], []) { Draining = [new DrainingNode(node, rest)] },
-        Barrier.None);
+    internal static ClientResponse Tell(NodeId node, string rest) =>
+        new ClientResponse.Cluster([], []) { Draining = [new DrainingNode(node, rest)] };
+
+    internal static NodeEffect Answer(long requestId, NodeId node, string rest) =>
+        new NodeEffect.Reply(requestId, Tell(node, rest), Barrier.None);
 }

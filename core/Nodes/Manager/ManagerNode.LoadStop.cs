@@ -1,46 +1,78 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <content>Stops the load of the datacenter when this manager's host asks for it.</content>
+/// <content>Stops the load of the datacenter when a manager's host asks for it.</content>
 public sealed partial class ManagerNode
 {
-    // Until when this backup's ledger counts as current, after it last heard the primary.
-    private Instant _followsUntil = Instant.Zero;
+    // A backup's ledger can lack jobs, so it repeats only what the leader has just answered.
+    private (Instant AskedAt, string Left)? _leaderSaid;
 
     private NodeId Leader => _replicas.Groups.Single().Primary;
 
-    private NodeVerdict OnLoadStop(long requestId)
-    {
-        // Waiting slots go first, or they would get the cores. The after steps of a job are no load.
-        var running = Ledger.Reserved.Reverse().Where(slot => !slot.Spec.Workflows[0].IsAfter)
-            .Concat(Ledger.Slots.Where(slot => slot is { IsStarted: true, Outcome: null })).ToList();
-        var reason = LoadStop.ReasonOn(Id);
-        foreach (var slot in running.Where(slot => slot.CancelReason is null).Select(slot => slot.Key))
-        {
-            if (_primary is not null) _primary.Stop(slot, reason);
-            else if (Leader != Id) _turn.Send(Leader, new Message.CancelSlot(slot, 0, reason));
-        }
+    private string NoLeader => $"no leader of {_datacenter} has confirmed the stop";
 
-        var isCurrent = _primary?.Context.HasLease ?? _turn.Now < _followsUntil;
-        var rest = isCurrent
-            ? DrainRest.Of(running.Count, "job").Reason
-            : $"it reaches no leader of {_datacenter}";
+    private NodeVerdict OnLoadStop(NodeInput.ClientRequested asked)
+    {
+        var rest = _primary is null ? PassOnLoadStop(asked.Request) : StopLoad(_primary, Id);
         if (rest != "" && _replicas.FindDiskTrouble(DispatchGroup) is { } trouble)
             rest = $"it cannot confirm the stop, because {trouble}";
-        _turn.Outbox.Emit(LoadStop.Answer(requestId, Id, rest));
+        _turn.Outbox.Emit(LoadStop.Answer(asked.RequestId, Id, rest));
         return NodeVerdict.Accepted;
     }
 
-    /// <summary>A backup passes on what its host has asked for.</summary>
+    /// <summary>Returns what may still run.</summary>
+    /// <param name="host">The manager on whose host the command runs.</param>
+    private string StopLoad(DispatchPrimary primary, NodeId host)
+    {
+        var running = ListLoads();
+        foreach (var slot in running.Where(slot => slot.CancelReason is null))
+            primary.Stop(slot.Key, LoadStop.ReasonOn(host));
+        return primary.Context.HasLease ? DrainRest.Of(running.Count, "job").Reason : NoLeader;
+    }
+
+    private string PassOnLoadStop(ClientRequest request)
+    {
+        var isFresh = _turn.Now - _leaderSaid?.AskedAt < _config.ReplicaTimes.SuspectAfter;
+        var rest = isFresh ? _leaderSaid!.Value.Left : NoLeader;
+        // The next command needs an answer of its own.
+        if (rest == "") _leaderSaid = null;
+        if (rest == "" || Leader == Id) return rest;
+
+        _turn.Send(Leader, new Message.ClientCall(_turn.Now.Nanoseconds, Hops: 1, request));
+        // A leader of release 0.9.0 or older understands only this, and confirms nothing.
+        foreach (var slot in ListLoads().Where(slot => slot.CancelReason is null))
+            _turn.Send(Leader, new Message.CancelSlot(slot.Key, 0, LoadStop.ReasonOn(Id)));
+        return rest;
+    }
+
+    // Waiting slots go first, or they would get the cores. The after steps of a job are no load.
+    private List<SlotRecord> ListLoads() =>
+    [
+        .. Ledger.Reserved.Reverse().Where(slot => !slot.Spec.Workflows[0].IsAfter),
+        .. Ledger.Slots.Where(slot => slot is { IsStarted: true, Outcome: null }),
+    ];
+
+    private NodeVerdict OnPeerLoadStop(NodeId from, Message.ClientCall call)
+    {
+        if (_primary is null) return NodeVerdict.Misdirected;
+        _turn.Send(from, new Message.ClientAnswer(call.CallId, LoadStop.Tell(Id, StopLoad(_primary, from))));
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnLeaderAnswered(Message.ClientAnswer answer)
+    {
+        var askedAt = new Instant(answer.CallId);
+        // An earlier process of this manager had another clock.
+        if (askedAt > _turn.Now || askedAt < _leaderSaid?.AskedAt) return NodeVerdict.Duplicate;
+        _leaderSaid = (askedAt, LoadStop.RestIn(answer.Response));
+        return NodeVerdict.Accepted;
+    }
+
     private NodeVerdict OnPeerStop(Message.CancelSlot cancel) =>
         _primary?.Stop(cancel.Slot, cancel.Reason) ?? NodeVerdict.Misdirected;
 
     private bool IsManager(NodeId node) => _managers.Contains(node);
-
-    private void NoteHeard(NodeId manager)
-    {
-        if (manager == Leader) _followsUntil = _turn.Now + _config.ReplicaTimes.SuspectAfter;
-    }
 }

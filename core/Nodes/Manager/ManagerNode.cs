@@ -145,8 +145,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             NodeInput.Durable durable => _replicas.OnDurable(durable, _turn),
             NodeInput.SnapshotDurable => _replicas.OnSnapshotDurable(),
             NodeInput.DiskSpaceChanged disk => _replicas.OnDiskSpaceChanged(disk, _turn),
-            NodeInput.ClientRequested asked when LoadStop.IsAsked(asked.Request) =>
-                OnLoadStop(asked.RequestId),
+            NodeInput.ClientRequested asked when LoadStop.IsAsked(asked.Request) => OnLoadStop(asked),
             NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId),
             // Timers resend everything important.
             NodeInput.PeerLost or NodeInput.SendFailed => NodeVerdict.Accepted,
@@ -207,6 +206,9 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         var verdict = message switch
         {
             Message.CancelSlot cancel when IsManager(from) => OnPeerStop(cancel),
+            Message.ClientCall call when IsManager(from) && LoadStop.IsAsked(call.Request) =>
+                OnPeerLoadStop(from, call),
+            Message.ClientAnswer answer when IsManager(from) => OnLeaderAnswered(answer),
             ISlotCommand command => OnSlotCommand(from, command),
             Message.WorkerHeartbeat or Message.AttemptAccepted or Message.AttemptRefused
                 or Message.AttemptProgressed or Message.AttemptFinished =>
@@ -237,7 +239,6 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             return verdict;
         _releases.Hear(from, heartbeat.Minor);
         _broken.OnTold(from, heartbeat.Crashes);
-        NoteHeard(from);
         return verdict;
     }
 

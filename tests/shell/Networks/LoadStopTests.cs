@@ -53,11 +53,13 @@ public sealed class LoadStopTests
     }
 
     [Theory(Explicit = true)]
-    [InlineData("dc-a/manager-1")]
-    [InlineData("dc-a/worker-1")]
-    public async Task One_command_on_a_host_of_the_datacenter_stops_the_load(string node)
+    [InlineData("dc-a/manager-1", 1)]
+    [InlineData("dc-a/worker-1", 1)]
+    // The second of three leads first, so this one is a backup.
+    [InlineData("dc-a/manager-1", 3)]
+    public async Task One_command_on_a_host_of_the_datacenter_stops_the_load(string node, int managers)
     {
-        await using var cluster = await NetworkCluster.CreateAsync(gates: 1, managers: 1, "dc-a");
+        await using var cluster = await NetworkCluster.CreateAsync(gates: 1, managers, "dc-a");
         var job = await CutOffAsync(cluster);
 
         await using var stop = cluster[node].Host.Start([], ["stop-load", "--all"]);

@@ -199,7 +199,6 @@ public sealed class ManagerResumeTests
     [Theory]
     [InlineData(134, 500)]
     [InlineData(-1, 500)]
-    [InlineData(137, 500)]
     [InlineData(1, 0)]
     [InlineData(null, 0)]
     public void Load_before_the_first_report_is_unknown_only_after_a_crash(int? exitCode, int milliseconds)
@@ -209,6 +208,22 @@ public sealed class ManagerResumeTests
 
         var failed = Failed with { ExitCode = exitCode, Stats = AttemptStats.None };
         _bench.Finish(Worker2, First with { Attempt = 2 }, failed);
+
+        var workflow = _bench.Node.Ledger.Find(First.Slot)!.Workflows[0];
+        Assert.Equal(milliseconds, (workflow.Failure ?? workflow.Outcome)!.Unknown.Milliseconds);
+    }
+
+    [Theory]
+    [InlineData(137, 500)]
+    [InlineData(143, 0)]
+    public void A_stopped_load_without_a_report_is_unknown_only_if_it_was_killed(
+        int exitCode, int milliseconds)
+    {
+        Run(Rate, Counter);
+        Lose();
+
+        var stopped = new AttemptOutcome(AttemptState.Lost, "", exitCode, AttemptStats.None, default);
+        _bench.Finish(Worker2, First with { Attempt = 2 }, stopped);
 
         var workflow = _bench.Node.Ledger.Find(First.Slot)!.Workflows[0];
         Assert.Equal(milliseconds, (workflow.Failure ?? workflow.Outcome)!.Unknown.Milliseconds);
