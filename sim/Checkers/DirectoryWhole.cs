@@ -28,8 +28,8 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
         // A start may delete the older snapshot to get room.
-        if (input is not NodeInput.SnapshotDurable || ++_lives[host.Place.Index].Snapshots is < 2 or > 4)
-            return;
+        if (input is not NodeInput.SnapshotDurable || !ChecksCopies) return;
+        if (++_lives[host.Place.Index].Snapshots is < 2 or > 4) return;
         var files = host.Directory.Look();
         var snapshots = files.Where(file => WalFiles.TryParseSnapshot(file.Name, out _)).ToList();
         Require(snapshots.Count <= 3, $"{host.Id} keeps {snapshots.Count} snapshots");
@@ -41,7 +41,7 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
     private void FailPower(SimHost host, long lsn)
     {
         var life = _lives[host.Place.Index];
-        if (life.Copies == CopiesMax || !host.Directory.HasUnsynced) return;
+        if (!ChecksCopies || life.Copies == CopiesMax || !host.Directory.HasUnsynced) return;
         life.Copies++;
         var rng = Rng.Stream(World.Plan.Seed, "power of a copy", host.Id.Name, (ulong)lsn);
         Holds(host, host.Directory.Crash(rng, out _).Look(), lsn, "if the power fails");

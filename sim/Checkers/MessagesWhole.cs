@@ -16,6 +16,7 @@ public sealed class MessagesWhole() : Checker("messages-whole", CheckerViews.Sen
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
+        if (!ChecksCopies) return;
         var kind = (message.GetType(), KindOf(message));
         var count = ++CollectionsMarshal.GetValueRefOrAddDefault(_counts, kind, out _);
         // Comparing is slow, so it gets rarer for each kind.

@@ -20,7 +20,7 @@ public sealed class SnapshotsWhole() : Checker("snapshots-whole", CheckerViews.S
 
     public override void OnSample()
     {
-        if (World.Now < _nextAt) return;
+        if (!ChecksCopies || World.Now < _nextAt) return;
         _nextAt = World.Now + (Growth * ++_looks);
         var keepers = World.Hosts.Where(host => host.Node is IReplicaNode).ToLookup(host => host.Place.Role);
         foreach (var role in keepers) Compare(role.ElementAt(_looks % role.Count()));

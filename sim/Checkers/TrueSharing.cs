@@ -36,7 +36,9 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
         // While nodes are out of order, a gate can miss load, or take it for running after its end.
         var blind = HitFor(Harm.Nodes | Harm.Settings, asked, Scope.Cluster);
         foreach (var other in job.SharedWith)
-            Require((MeasureOverlap(job.Id, other.Id, Instant.Zero) ?? Duration.Zero) + blind > Duration.Zero,
+            Require(
+                Excuses(job.Id, blind > Duration.Zero)
+                || MeasureOverlap(job.Id, other.Id, Instant.Zero) > Duration.Zero,
                 $"{job.Id} has never met {other.Id}");
         if (job.SharedWith.Count == OtherJob.CountMax || job.Slots.Any(job.IsUnreported)) return;
         // Until a result stores it, a gate has an overlap only in its memory.

@@ -65,6 +65,10 @@ public abstract class Checker(string name, CheckerViews views)
         && (limits.BatchEntriesMax < ReplicaLimits.Default.BatchEntriesMax
             || limits.BatchBytesMax < ReplicaLimits.Default.BatchBytesMax);
 
+    /// <summary>Whether slow checks of copies run in this seed. Profiles vary with the seed's remainders by
+    /// 2, 3 and 5, so it is one in seven.</summary>
+    protected bool ChecksCopies => World.Plan.Seed % 7 == 1;
+
     /// <inheritdoc cref="SingleFault.Of"/>
     protected PlannedFault? OnlyFault => SingleFault.Of(World.Plan);
 

@@ -79,8 +79,9 @@ internal sealed class SlotHistory
 
     public Instant StartedAt { get; set; } = Instant.Never;
 
-    /// <summary>The requests of each report that a gate has taken, and the gates' term.</summary>
-    public List<(Instant At, long Requests, int Term)> Taken { get; } = [];
+    /// <summary>The requests of each report that a gate has taken, and the gates' term. If the gate
+    /// was busy with an entry, that may have been the job's end.</summary>
+    public List<(Instant At, long Requests, int Term, bool WasBusy)> Taken { get; } = [];
 
     /// <summary>The result that its datacenter has sent.</summary>
     public SlotOutcome? Finished { get; set; }

@@ -68,7 +68,7 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         {
             LoggedLoss = name => LoggedLateness.Measure(World, job, name),
         };
-        result.Compare(told);
+        result.Compare(job, told);
         return told;
     }
 
@@ -115,7 +115,8 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         var taken = History[History.FindKey(job.Id, slot.Slot)].Taken;
         if (job.State != JobState.Completed || !taken.Exists(one => one.Term == rule.GetTerm(""))) return 0;
         var end = HasHeir(slot) ? Instant.Never : job.After is null ? History.EndedAt : Instant.Zero;
-        var last = taken.FindLastIndex(one => one.Term == rule.GetTerm("") && one.At + StoredWithin <= end);
+        var last = taken.FindLastIndex(one =>
+            one.Term == rule.GetTerm("") && !one.WasBusy && one.At + StoredWithin <= end);
         return last < 0 ? 0 : HasHeir(slot)
             ? taken.Where(one => one.Term == rule.GetTerm("")).Max(one => one.Requests)
             : taken[last..].Min(one => one.Requests);

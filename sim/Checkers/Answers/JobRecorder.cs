@@ -133,17 +133,19 @@ public abstract class JobRecorder(string name)
                 break;
             // An entry on its way may be the one that gives the attempt up.
             case Message.AttemptProgressed told when isTaken && host.Node is ManagerNode { Leads: true }
-                && host.Replicas.All(replica => replica.Op == replica.Commit):
+                && !IsBusy(host):
                 Get(told.Attempt).Heard = (told.Stats.Requests, GetTerm(host.Place.Datacenter));
                 break;
             case Message.SlotProgressed told when isTaken:
-                Get(told.Slot)
-                    .Taken.Add((World.Now, told.Workflows.Sum(one => one.Stats.Requests), GetTerm("")));
+                var requests = told.Workflows.Sum(one => one.Stats.Requests);
+                Get(told.Slot).Taken.Add((World.Now, requests, GetTerm(""), IsBusy(host)));
                 break;
             case Message.SlotFinished finished when isTaken: Get(finished.Slot).IsTaken = true; break;
             default: break;
         }
     }
+
+    private static bool IsBusy(SimHost host) => host.Replicas.Any(replica => replica.Op > replica.Commit);
 
     /// <summary>Since when the worker has had no lease; null if it has one.</summary>
     private Instant? FindLapse(SimHost worker) =>

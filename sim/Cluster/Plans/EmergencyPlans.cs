@@ -77,7 +77,7 @@ internal static class EmergencyPlans
         if (fault is not null) plan = plan with { Faults = [.. plan.Faults, fault] };
         if (fault is PlannedFault.StopLoad) return plan;
         if (plan.Seed / 2 % 5 == 3)
-            return plan with { Faults = [.. plan.Faults, .. AskAfterTrouble(plan, at, rng)] };
+            return plan with { Faults = [.. plan.Faults, .. AskAfterTrouble(plan, rng)] };
         var stop = new PlannedOperation.CancelAll(
             at, Client: 0, rng.Chance(1, 3) ? Hosts[0] : null, rng.Chance(1, 3) ? Owners[0] : null);
         return plan with { Operations = [.. plan.Operations, stop] };
@@ -85,7 +85,7 @@ internal static class EmergencyPlans
 
     /// <summary>An operator runs <c>stop-load</c> on a manager that is cut off since before the jobs, or that
     /// has just started again. It may have led, and another one may be with it.</summary>
-    private static IEnumerable<PlannedFault> AskAfterTrouble(Plan plan, Duration at, Rng rng)
+    private static IEnumerable<PlannedFault> AskAfterTrouble(Plan plan, Rng rng)
     {
         var names = WorldNames.Of(plan.Topology).ToList();
         var datacenter = plan.Topology.Datacenters.MaxBy(one => one.Managers)!;
@@ -93,11 +93,13 @@ internal static class EmergencyPlans
             names.FindAll(name => name.StartsWith($"{datacenter.Name}/manager-", StringComparison.Ordinal));
         // The second one leads first.
         var asked = rng.Chance(2, 3) ? managers[1 % managers.Count] : rng.Pick(managers);
-        var from = rng.Between(Second * 2, Second * 5);
+        // A leader that is cut off gives up after some seconds, and the command asks for longer.
+        var at = rng.Between(Second * 7, Second * 9);
+        var (from, until) = (at - rng.Between(Second * 4, Second * 6), at + rng.Between(Second, Second * 15));
         List<string> apart =
             [.. managers.Where(one => one != asked).Take((managers.Count - 3) / 2).Append(asked)];
         yield return rng.Chance(2, 3)
-            ? new PlannedFault.Partition(from, plan.FaultsEnd, apart, [.. names.Except(apart)], OneWay: false)
+            ? new PlannedFault.Partition(from, until, apart, [.. names.Except(apart)], OneWay: false)
             : new PlannedFault.Crash(
                 from, asked, CrashPoint.Anywhere, CrashExtent.Process,
                 at - from - rng.Between(Second / 20, Second));

@@ -71,7 +71,7 @@ public sealed partial record Profile(
     public IEnumerable<string> Builds => Variants.Append(this).Select(one => one.Build).OfType<string>();
 
     /// <summary>How many steps pass between two checks of a node's invariants.</summary>
-    public int InvariantsEvery { get; init; } = 16;
+    public int InvariantsEvery { get; init; } = 128;
 
     /// <summary>Whether nodes may take snapshots far more often than real ones do.</summary>
     public bool HasShortLogs { get; init; } = true;

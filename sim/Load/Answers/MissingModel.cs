@@ -163,7 +163,8 @@ internal sealed class MissingModel
         var least = loss.Unallowed.Least;
         if (_load.Spec.Rate is not null && least >= loss.Share.Least && least > 0)
             least = Math.Max(least, Interval.Share(CountIn(peak, loss.Cause) - 1, due * _load.Copies) * 0.9);
-        var most = loss.Unallowed.Most * _load.Plan.All / Math.Max(due, 1e-9);
+        // The report scales shares that it has rounded up.
+        var most = 1.01 * loss.Unallowed.Most * _load.Plan.All / Math.Max(due, 1e-9);
         return new Loss(loss.Cause, new Interval(
             Math.Max(loss.Share.Least, least), Math.Min(1, loss.Share.Most - loss.Unallowed.Least + most)))
         {

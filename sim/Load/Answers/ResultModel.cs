@@ -16,6 +16,7 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
 
     private readonly List<CountedAttempt> _attempts = CountedAttempt.ListAll(truth);
     private readonly Differences _found = found ?? new();
+    private Interval _unallowed;
 
     /// <summary>The share of a workflow that the target's own log lacks for sure, and that no threshold
     /// allows.</summary>
@@ -23,9 +24,27 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
 
     private double Tolerance => truth.Spec.MaxMissingLoad / 1e6 ?? UsualTolerance;
 
-    public Differences Compare(ReportJson told)
+    /// <param name="status">What the report was made from.</param>
+    public Differences Compare(JobStatus status, ReportJson told)
     {
         new NumbersModel(truth, _attempts, _found).Compare(told);
+        CompareConclusion(told);
+        if (_unallowed.Least == 0) return _found;
+
+        // Few jobs come close to their tolerance. So the same numbers meet the two that are closest.
+        foreach (var share in (double[])[_unallowed.Least - Rounding, _unallowed.Most + (2 * Rounding)])
+        {
+            if (share is < 0 or >= 1) continue;
+            var spec = truth.Spec with { MaxMissingLoad = (int)(share * 1e6) };
+            new ResultModel(truth with { Spec = spec }, _found).CompareConclusion(
+                ReportJson.Of(status with { Spec = spec, MaxMissingLoad = spec.MaxMissingLoad }));
+        }
+
+        return _found;
+    }
+
+    private void CompareConclusion(ReportJson told)
+    {
         var isCrossed = CompareThresholds(told);
         var loads = _attempts.Where(one => one is { IsInPlan: true, Workflow.MakesLoad: true })
             .Where(_ => truth.State == JobState.Completed).GroupBy(one => one.Workflow.Name).ToList();
@@ -45,7 +64,6 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
             JobState.Cancelled => truth.IsAborted ? JobConclusion.ThresholdCrossed : JobConclusion.Cancelled,
             _ => JobConclusion.Failed,
         });
-        return _found;
     }
 
     /// <summary>Returns whether one is crossed.</summary>
@@ -90,6 +108,7 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
         _found.Compare("missing load", told?.Share ?? 0, model.Sum(loss => loss.Share).Widen(Rounding));
 
         var unallowed = model.Sum(loss => loss.Unallowed);
+        if (unallowed.Least > _unallowed.Least) _unallowed = unallowed;
         var isTolerated = told?.IsTolerated != false;
         if (isTolerated ? unallowed.Least > Tolerance + 1e-9 : unallowed.Most + Rounding <= Tolerance)
             _found.Add($"is{(isTolerated ? "" : " not")} tolerated with {unallowed} of {Tolerance}");

@@ -30,7 +30,7 @@ internal sealed class RightAnswer : ILoadChecker
         {
             LoggedLoss = name => SumLoggedLoss(outcome, workflows.Single(one => one.Spec.Name == name)),
         };
-        var found = model.Compare(report);
+        var found = model.Compare(outcome.Status, report);
         Judged += found.Count;
         return found.First
             ?? (isJudged ? FlatteredThreshold(outcome, workflows) ?? PassedByBaseline(report) : null);

@@ -106,7 +106,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             Rules = VerdictRules.Scopes,
         };
         var report = JobReport.Of(status);
-        var wrong = new ResultModel(status).Compare(ReportJson.Of(status, report)).First;
+        var wrong = new ResultModel(status).Compare(status, ReportJson.Of(status, report)).First;
         runner.Demand(RightAnswer.Rule, wrong is null, $"{wrong}");
         return (report, model.Work);
     }

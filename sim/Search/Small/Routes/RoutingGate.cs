@@ -222,6 +222,21 @@ internal sealed class RoutingGate
                 _delays[score.Datacenter].Expects(told, rttMs, Now),
                 () => $"{Name} expects a wrong delay of {told:0.##} ms in {score.Datacenter}");
         }
+
+        foreach (var datacenter in _world.Datacenters)
+        {
+            var seen = decision.View.Datacenters.First(one => one.Name.Text == datacenter.Name);
+            var free = seen.Capacity.AvailableCores;
+            var (least, most) = GetCores(datacenter).GetFree(Now);
+            Rules.Require(
+                TrueCores, free >= least && free <= most,
+                () => $"{Name} sees {free} free cores in {datacenter.Name}; right is {least} to {most}");
+            var open = CountOpenCircuits(datacenter);
+            Rules.Require(
+                TrueCircuits, seen.OpenCircuits == open,
+                () => $"{Name} has {seen.OpenCircuits} open circuits in {datacenter.Name}; right is {open}");
+            ComparePressure(datacenter, seen.Signals);
+        }
     }
 
     private void ComparePressure(ModelDatacenter datacenter, HealthSignals signals)
