@@ -83,6 +83,14 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         return seconds.Widen((onTheWay.Nanoseconds / 1e9) + (2 * told.Attempts));
     }
 
+    /// <summary>A part that has moved away has the iterations of the report with its requests.</summary>
+    public void CompareRuns(WorkflowResult told)
+    {
+        if (Processes is not [var only] || Workflow.Iterations is null) return;
+        var least = only.Reports.Where(one => one.Requests == told.Stats.Requests).Min(one => one.Runs) ?? 0;
+        _found.Compare("iterations", told.Outcome.Stats.Runs ?? 0, new Interval(least, double.MaxValue));
+    }
+
     /// <summary>Load that the numbers lack is unknown.</summary>
     public void CompareUnknown(WorkflowResult told)
     {

@@ -17,6 +17,7 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
 {
     // The gate stores the last numbers of a datacenter just before the job's end.
     private static readonly Duration StoredWithin = Duration.FromMilliseconds(500);
+    private static readonly Duration SavedWithin = Duration.FromSeconds(8);
 
     private readonly List<Interval> _gaps = [];
     private long _lacking;
@@ -92,7 +93,11 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
             var made = models.Sum(model => model.Made);
             Found.Compare("requests", counted, new Interval(HasOlderBuild ? 0 : CountKept(slot), made));
             foreach (var result in HasOlderBuild ? [] : slot.Outcome?.Workflows ?? [])
+            {
+                models[result.Workflow].CompareRuns(result);
                 if (IsInPlan(slot)) models[result.Workflow].CompareUnknown(result);
+            }
+
             return slot;
         }
 
@@ -113,13 +118,18 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
     private long CountKept(SlotStatus slot)
     {
         var taken = History[History.FindKey(job.Id, slot.Slot)].Taken;
-        if (job.State != JobState.Completed || !taken.Exists(one => one.Term == rule.GetTerm(""))) return 0;
-        var end = HasHeir(slot) ? Instant.Never : job.After is null ? History.EndedAt : Instant.Zero;
+        if (job.State != JobState.Completed) return 0;
+        if (HasHeir(slot))
+            return taken.Where(one => one.Term == rule.GetTerm("") || IsSaved(one.At))
+                .Select(one => one.Requests).DefaultIfEmpty().Max();
+        var end = job.After is null ? History.EndedAt : Instant.Zero;
         var last = taken.FindLastIndex(one =>
             one.Term == rule.GetTerm("") && !one.WasBusy && one.At + StoredWithin <= end);
-        return last < 0 ? 0 : HasHeir(slot)
-            ? taken.Where(one => one.Term == rule.GetTerm("")).Max(one => one.Requests)
-            : taken[last..].Min(one => one.Requests);
+        return last < 0 ? 0 : taken[last..].Min(one => one.Requests);
+
+        // A gate saves the last report of a part that has fallen silent.
+        bool IsSaved(Instant at) => !taken.Exists(one => one.At > at && one.At <= at + SavedWithin)
+            && World.Faults.Hits.FindFirst(Harm.Nodes, at, at + SavedWithin, Scope.Gates) is null;
     }
 
     /// <summary>A slot completes with all its workflows. It fails if one gets no further attempt.</summary>

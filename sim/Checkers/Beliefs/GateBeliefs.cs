@@ -135,7 +135,8 @@ internal sealed class GateBeliefs(
         var last = _dispatches.GetValueOrDefault(id);
         if (last is not null && last.Datacenter != name) Release(last);
         var isOfSteps = reserve.Spec.Workflows[0].IsOnce;
-        if (last?.Datacenter != name) _dispatches[id] = new Dispatch(id, name, ++_dispatched, Now, isOfSteps);
+        if (last?.Datacenter != name || !last.IsTimed)
+            _dispatches[id] = new Dispatch(id, name, ++_dispatched, Now, isOfSteps);
         _dispatches[id].Key = reserve.Slot;
         var known = Get(name);
         var isFirst = last?.Datacenter != name && to == known.Leader;
@@ -149,7 +150,7 @@ internal sealed class GateBeliefs(
         var known = Get(dispatch.Datacenter);
         if (reserved.Wait == Duration.Zero) known.Cores.OnAdmitted(dispatch.Id);
         else known.Cores.OnReleased(dispatch.Id);
-        if (!dispatch.IsReserved)
+        if (dispatch is { IsReserved: false, IsTimed: true })
             known.Delays.OnReserved(
                 dispatch.Number, Now - dispatch.At, Gate.LookAt(dispatch.Datacenter, Now).RttMs, Now);
         dispatch.IsReserved = true;
@@ -162,18 +163,23 @@ internal sealed class GateBeliefs(
         {
             case TelemetryEvent.SlotEnded ended when Find(ended.Slot) is { } dispatch:
                 if (Release(dispatch) is var known && ended.State == SlotState.Completed
-                    && dispatch.Overhead is { } overhead)
+                    && dispatch is { IsTimed: true, Overhead: { } overhead })
                     known.Delays.OnResult(dispatch.Number, overhead, Now);
                 break;
             case TelemetryEvent.SlotRefused refused when Find(refused.Slot) is { } dispatch:
                 var isLost =
                     refused.Reason.StartsWith("the datacenter could no longer", StringComparison.Ordinal);
-                if (Release(dispatch) is var left && isLost) left.Delays.OnUnanswered(dispatch.Number, Now);
+                if (Release(dispatch) is var left && isLost && dispatch.IsTimed)
+                    left.Delays.OnUnanswered(dispatch.Number, Now);
                 break;
             case TelemetryEvent.SlotAssigned { Slot: var next }
                 when Find(next with { Epoch = next.Epoch - 1 }) is { } dispatch:
                 // A new leader of the job does not know that the slot was reserved.
                 Release(dispatch).Delays.OnUnanswered(dispatch.Number, Now, isSure: false);
+                break;
+            case TelemetryEvent.GroupLed { IsLed: false, Group: var group }:
+                foreach (var open in _dispatches.Values.Where(one => one.Key.Job.Group == group))
+                    open.IsTimed = false;
                 break;
             case TelemetryEvent.JobEnded ended:
                 foreach (var open in _dispatches.Values.Where(one => one.Key.Job == ended.Job).ToList())
@@ -212,7 +218,7 @@ internal sealed class GateBeliefs(
     private void Abandon(Dispatch dispatch)
     {
         var known = Release(dispatch);
-        if (!(Now - known.Cores.Last?.At <= settings.ManagerStaleness))
+        if (dispatch.IsTimed && !(Now - known.Cores.Last?.At <= settings.ManagerStaleness))
             known.Delays.OnUnanswered(dispatch.Number, Now, isSure: false);
     }
 
@@ -264,6 +270,9 @@ internal sealed class GateBeliefs(
         public SlotKey Key { get; set; }
 
         public bool IsReserved { get; set; }
+
+        /// <summary>False once the gate has lost the lead of its job.</summary>
+        public bool IsTimed { get; set; } = true;
 
         /// <summary>What the datacenter has added to the slot's own time; null before its result.</summary>
         public Duration? Overhead { get; set; }

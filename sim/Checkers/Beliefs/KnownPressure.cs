@@ -44,9 +44,14 @@ internal sealed class KnownPressure
         if (fresh.Count == 0) return null;
         var newest =
             fresh.FindAll(one => !fresh.Exists(other => Includes(other, one) && !Includes(one, other)));
-        var isSure = fresh.Count <= 2
-            || (newest.Count == 1 && fresh.TrueForAll(one => Includes(newest[0], one)));
-        return isSure ? newest.Max(Measure) : new Interval(newest.Min(Measure), fresh.Max(Measure));
+        if (newest.Count == 1 && fresh.TrueForAll(one => Includes(newest[0], one))) return Measure(newest[0]);
+        // Two reports together can include a third one. Nothing includes one with news of its own.
+        var least = newest.Where(HasOwnNews).Select(Measure).Append(newest.Min(Measure)).Max();
+        return new Interval(least, fresh.Max(Measure));
+
+        bool HasOwnNews(ClusterResources told) => told.Versions.Entries.Any(entry =>
+            fresh.Count(one => one.Versions.Entries.Any(
+                other => other.Node == entry.Node && other.Version >= entry.Version)) == 1);
     }
 
     private static double Measure(ClusterResources told) => Math.Max(

@@ -79,12 +79,18 @@ internal sealed class FailedModel(WorkflowLoad load, Func<Threshold, bool> holds
             && (load.HoldsAlone(one) == true || (isLast && holds(one))));
         if (isSure && allows) return 0;
 
+        // A threshold on checks allows only the errors that fail one.
+        var checks = load.Stats.SelectMany(one => one.Checks).Where(one => one.Step == step?.Name);
+        var seen = step is null || limits.Exists(one => one.Metric == ThresholdMetric.ErrorRate)
+            ? 1
+            : Interval.Share(checks.Sum(one => one.Failed), load.SumStep(step, one => one.Errors));
+
         // A threshold that holds only thanks to other workflows allows no failure that costs a request.
         var costsRequest = step is not null && (!load.Steps.All(IsSingle)
             || load.Steps.SkipWhile(one => one != step).Skip(1)
                 .Any(one => one is { Always: false, Branch: null }));
         return limits.Exists(one => load.HoldsAlone(one) != false || (holds(one) && !costsRequest))
-            ? Interval.Open
+            ? new Interval(1 - Math.Min(1, seen), 1)
             : 1;
 
         static bool IsSingle(StepSpec one) => one is { Repeat: 1, Loops: [] };

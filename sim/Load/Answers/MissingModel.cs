@@ -146,11 +146,14 @@ internal sealed class MissingModel
         var unused = _load.Steps.Where(step => _load.SumStep(step, one => one.Requests) == 0).ToList();
         var polls = _load.Steps.Except(unused).Where(step => step.Poll is not null).ToList();
         var pollsInVain = polls.Exists(step => _load.SumStep(step, one => one.Held ?? 1) == 0);
-        if (pollsInVain || unused.Exists(step => !step.Conditions.Any() && step.Branch is null)) return 1;
+        if (pollsInVain || unused.Exists(step => !step.Conditions.Any() && IsChosen(step))) return 1;
         // The choice of a list, or the if of a group, may have left them out. A load without answers to read
         // does not count its polls.
         var isUncounted = polls.Exists(step => _load.SumStep(step, one => one.Held is null ? 1 : 0) > 0);
         return unused.Exists(step => step.Condition is null) || isUncounted ? Interval.Open : 0;
+
+        bool IsChosen(StepSpec step) => step.Branch is not { } list || _load.Steps.Except(unused)
+            .Any(other => (other.Branch?.Choice, other.Branch?.List) == (list.Choice, list.List));
     }
 
     /// <summary>The highest stages are also judged by themselves. At most, they lack all that is missing.

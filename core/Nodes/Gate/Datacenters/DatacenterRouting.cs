@@ -159,6 +159,11 @@ public sealed partial class DatacenterRouting
         Step(new RouteInput.Abandoned(Sent(job, slot, datacenter), isTimeout, isHeard), now);
     }
 
+    /// <summary>Another gate drives the slot. The time until this one leads again is no delay of the
+    /// datacenter.</summary>
+    public void OnLeadLost(JobId job, int slot, Instant now) =>
+        Step(new RouteInput.Abandoned(new SentSlot(job, slot, null), IsTimeout: false, IsHeard: true), now);
+
     public void CheckInvariants()
     {
         _capacity.CheckInvariants();

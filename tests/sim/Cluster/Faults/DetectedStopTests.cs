@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Search.Runs;
 using static Hyperscale.Det.Tests.Sim.Cluster.Faults.FaultWorld;
