@@ -95,6 +95,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         if (processes.Exists(one => IsSurprise(one, from))) return;
         if (!isLate && processes.Exists(one => one.EndedAt <= start && LeftGap(one, start))) return;
         if (!isLate && _stays[slot.Datacenter].Exists(one => WasCutShort(one, from, start))) return;
+        if (!isLate && _processes[slot.Datacenter].Exists(one => MayHaveCaughtGap(slot, one))) return;
         var hasPassed = !isLate && older.Exists(one => one.LeftAt > start);
         if (hasPassed && processes.Exists(one => HasSuccessorAfter(one, start))) return;
         if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
@@ -156,6 +157,11 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     /// it.</summary>
     private static bool MayHaveCaughtGap(SlotStay slot, SlotStay older) =>
         older.LeftAt > slot.LeftAt && older.LeftAt < slot.LeftAt + slot.Job.Length + Slack;
+
+    /// <summary>The same for a workflow that waited although its job had started.</summary>
+    private bool MayHaveCaughtGap(SlotStay slot, SimProcess waiting) =>
+        StayOf(waiting)?.LeftAt < slot.ArrivedAt && waiting.Workflow.DependsOn.Count == 0
+        && waiting.StartedAt > slot.LeftAt && waiting.StartedAt < slot.LeftAt + slot.Job.Length + Slack;
 
     private sealed record Promise(SlotStay Slot, Instant ToldAt, Instant At);
 }

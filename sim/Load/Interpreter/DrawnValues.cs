@@ -98,5 +98,5 @@ internal sealed record Draw(UserLog User, ValueSource Source, string Value, Hold
 /// <param name="ShareMax">The chance of the likeliest value.</param>
 internal sealed record Pick(UserLog User, string Name, string Value, double Share, double ShareMax)
 {
-    public Instant At { get; } = User.Next!.Sent;
+    public Instant At { get; } = User.Next?.Sent ?? User.Ready.From;
 }

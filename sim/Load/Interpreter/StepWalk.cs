@@ -205,6 +205,16 @@ internal sealed class StepWalk(
         var next = user.NextStep;
         var taken = lists.FindIndex(list => list.Steps.Exists(step => WorkflowScript.NameOf(step) == next));
         var name = $"the choice with {lists.SelectMany(list => list.Steps).FirstOrDefault()?["name"]}";
+        // Only if every list shows in the log do the lists that are seen have their true shares.
+        if (lists.Count > 0 && lists.TrueForAll(list => list.Steps is [var first, ..] && first["if"] is null))
+        {
+            double total = lists.Sum(list => list.Weight);
+            // A list whose request never arrives is a draw too, and equals no other one.
+            var (value, share) =
+                taken < 0 ? ($"unseen {found.Picks.Count}", 1) : ($"{taken}", lists[taken].Weight / total);
+            found.Picks.Add(new Pick(user, name, value, share, lists.Max(list => list.Weight) / total));
+        }
+
         if (taken < 0)
         {
             if (lists.Exists(list => list.Steps.Exists(MayFailLast))) return verdicts.DoubtLast();
@@ -216,14 +226,6 @@ internal sealed class StepWalk(
             return lists.Exists(list => list.Steps.TrueForAll(step => MayBeLeftOut(step)))
                 ? Flow.Passed
                 : Flow.Missing;
-        }
-
-        // Only if every list shows in the log do the lists that are seen have their true shares.
-        if (lists.TrueForAll(list => list.Steps is [var first, ..] && first["if"] is null))
-        {
-            double total = lists.Sum(list => list.Weight);
-            found.Picks.Add(new Pick(
-                user, name, $"{taken}", lists[taken].Weight / total, lists.Max(list => list.Weight) / total));
         }
 
         return Walk(lists[taken].Steps);
