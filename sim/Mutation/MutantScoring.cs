@@ -107,7 +107,6 @@ internal enum Outcome : byte
     /// <summary>A seed has its usual events, and a user gets another answer.</summary>
     OtherAnswers,
 
-
     Caught,
 }
 

@@ -173,6 +173,12 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         if (_lacking > 0 && !isSaid) Found.Add($"does not say so: {string.Join("; ", told.Notes)}");
         if (_lacking > 0 && told.Coverage.IsPartlyUnknown && told.Totals is { Requests: 0, IsUnknown: false })
             Found.Add("shows them as 0");
+        var retried = job.Slots.Where(slot => slot is { Moved: null, IsLate: false } && !HasHeir(slot))
+            .SelectMany(slot => slot.Outcome?.Workflows ?? [])
+            .Where(one => one.Attempts > 1 && job.Spec.Workflows[one.Workflow].MakesLoad);
+        if (retried.Any()
+            && !told.Notes.Any(note => note.Contains("attempt", StringComparison.OrdinalIgnoreCase)))
+            Found.Add($"has no note on its retries: {string.Join("; ", told.Notes)}");
         var isWhole = job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed
             && slot.Outcome.Workflows.All(result => result.Attempts == 1));
         if (isWhole && !job.IsRestored && told.Coverage.IsPartlyUnknown) Found.Add("doubts its numbers");
