@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Nodes;
 /// is.</remarks>
 public static class LoadStop
 {
+    /// <summary>The rest of a manager that does not know yet whether load runs.</summary>
+    public const string Unconfirmed = "no leader of its datacenter has confirmed the stop";
+
     public static ClientRequest RequestFor(NodeId node) => new ClientRequest.GetCluster(LocalOnly: true)
     {
         Drain = new DrainOrder(node, IsDraining: true) { StopsLoad = true },

@@ -10,9 +10,10 @@ public sealed partial class ManagerNode
     // A backup's ledger can lack jobs, so it repeats only what the leader has just answered.
     private (Instant AskedAt, string Left)? _leaderSaid;
 
-    private NodeId Leader => _replicas.Groups.Single().Primary;
+    // When the running command first asked the leader. An answer to an earlier one proves nothing.
+    private Instant? _asksSince;
 
-    private string NoLeader => $"no leader of {_datacenter} has confirmed the stop";
+    private NodeId Leader => _replicas.Groups.Single().Primary;
 
     private NodeVerdict OnLoadStop(NodeInput.ClientRequested asked)
     {
@@ -30,17 +31,18 @@ public sealed partial class ManagerNode
         var running = ListLoads();
         foreach (var slot in running.Where(slot => slot.CancelReason is null))
             primary.Stop(slot.Key, LoadStop.ReasonOn(host));
-        return primary.Context.HasLease ? DrainRest.Of(running.Count, "job").Reason : NoLeader;
+        return primary.Context.HasLease ? DrainRest.Of(running.Count, "job").Reason : LoadStop.Unconfirmed;
     }
 
     private string PassOnLoadStop(ClientRequest request)
     {
-        var isFresh = _turn.Now - _leaderSaid?.AskedAt < _config.ReplicaTimes.SuspectAfter;
-        var rest = isFresh ? _leaderSaid!.Value.Left : NoLeader;
-        // The next command needs an answer of its own.
-        if (rest == "") _leaderSaid = null;
+        var rest = _leaderSaid is { } said && _turn.Now - said.AskedAt < _config.ReplicaTimes.SuspectAfter
+            ? said.Left
+            : LoadStop.Unconfirmed;
+        if (rest == "") (_leaderSaid, _asksSince) = (null, null);
         if (rest == "" || Leader == Id) return rest;
 
+        _asksSince ??= _turn.Now;
         _turn.Send(Leader, new Message.ClientCall(_turn.Now.Nanoseconds, Hops: 1, request));
         // A leader of release 0.9.0 or older understands only this, and confirms nothing.
         foreach (var slot in ListLoads().Where(slot => slot.CancelReason is null))
@@ -65,8 +67,8 @@ public sealed partial class ManagerNode
     private NodeVerdict OnLeaderAnswered(Message.ClientAnswer answer)
     {
         var askedAt = new Instant(answer.CallId);
-        // An earlier process of this manager had another clock.
-        if (askedAt > _turn.Now || askedAt < _leaderSaid?.AskedAt) return NodeVerdict.Duplicate;
+        var isNews = askedAt >= (_leaderSaid?.AskedAt ?? _asksSince) && askedAt <= _turn.Now;
+        if (!isNews) return NodeVerdict.Duplicate;
         _leaderSaid = (askedAt, LoadStop.RestIn(answer.Response));
         return NodeVerdict.Accepted;
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Serving;
 using Hyperscale.Det.Shell.Cli.Terminal;
@@ -71,7 +72,7 @@ internal static class StopLoadCommand
     private static async Task<(string Node, bool Stopped, string Left)> StopAsync(
         UnixDomainSocketEndPoint address, CancellationToken cancellation)
     {
-        var (node, rest, lines) = (address.ToString(), "the node does not answer", 0);
+        var (node, rest, hadLoad) = (address.ToString(), "the node does not answer", false);
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         late.CancelAfter(LoadStopSocket.StopMax);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -81,8 +82,11 @@ internal static class StopLoadCommand
             using var reader = new StreamReader(new NetworkStream(socket));
             await OrderAsync(socket, late.Token);
             node = await reader.ReadLineAsync(late.Token) ?? node;
-            for (; rest.Length > 0 && await reader.ReadLineAsync(late.Token) is { } line; lines++)
+            while (rest.Length > 0 && await reader.ReadLineAsync(late.Token) is { } line)
+            {
                 rest = line;
+                hadLoad |= line is not ("" or LoadStop.Unconfirmed);
+            }
         }
         // The node has ended or is too slow, so its last word stands.
         catch (Exception e) when (e is SocketException or IOException
@@ -90,7 +94,7 @@ internal static class StopLoadCommand
         {
         }
 
-        return (node, lines > 1, rest);
+        return (node, hadLoad, rest);
     }
 
     private static async Task OrderAsync(Socket socket, CancellationToken late)
