@@ -51,7 +51,7 @@ public sealed class ErrorContained() : Checker("error-contained", CheckerViews.N
         if (response is not ClientResponse.Status { Job: { IsTerminal: true } job }) return;
         var isBlamed = job.Reason.Contains("internal error", StringComparison.Ordinal);
         Require(!isBlamed || IsBroken(job.Id), $"{job.Id} has stopped no node, and ends with: {job.Reason}");
-        if (!IsOnlyFault) return;
+        if (Error is null || Excuses(job.Id, !IsOnlyFault)) return;
         // A short job can complete while the only node that knows of the error is down.
         var wasTold = CrashTimes.Any(at => job.Ended > host.Clock.WallAt(at + Error!.Restart + TellsWithin));
         if (isBlamed || (IsBroken(job.Id) && wasTold))

@@ -87,7 +87,8 @@ public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
     {
         if (request is ClientRequest.CancelJob { By: { } by }
             && response is ClientResponse.CancelAccepted { Job: { State: JobState.Cancelling } job })
-            Require(job.CancelledBy == by || !IsSteady, $"{job.Id} does not say that {by} has cancelled it");
+            Require(Excuses(job.Id, !IsSteady) || job.CancelledBy == by,
+                $"{job.Id} does not say that {by} has cancelled it");
     }
 
     private void CheckCalm(MassCancelReport report, Instant began)

@@ -109,12 +109,20 @@ internal sealed class EndModel
         .Select(process => process.EndedAt - process.StartedAt).DefaultIfEmpty().Max();
 
     /// <summary>Without a deadline of its own, a job has at least the time of its longest workflow.</summary>
-    private Duration Deadline => IsBestEffort && _job.Spec.BestEffort!.Deadline is { } own
-        ? Duration.Shorter(own, _judge.World.Plan.Options.Gate.BestEffort.DeadlineMax)
-        : IsBestEffort
-            && _judge.World.Plan.Options.Gate.BestEffort.DefaultDeadline is { Nanoseconds: > 0 } usual
-            ? usual
-            : _job.Spec.Workflows.Max(one => one.Duration + one.Timeout) + Duration.FromMinutes(1);
+    private Duration Deadline
+    {
+        get
+        {
+            var gate = _judge.World.Plan.Options.Gate;
+            var longest = _job.Spec.Workflows.Max(one => one.Duration + one.Timeout);
+            if (!IsBestEffort) return longest + gate.DefaultDeadlineAllowance;
+            if (_job.Spec.BestEffort!.Deadline is { } own)
+                return Duration.Shorter(own, gate.BestEffort.DeadlineMax);
+            return gate.BestEffort.DefaultDeadline is { Nanoseconds: > 0 } usual
+                ? usual
+                : longest + Duration.FromMinutes(1);
+        }
+    }
 
     // The steps after the load have a deadline of their own.
     private Instant FindLatestEnd() =>
