@@ -79,6 +79,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
             var found = keys.Look(history.Key);
             if (EndOf(gate.Ledger, found) is { } ended)
             {
+                Require(!(found.Entry?.Ended < ended), $"{history.Key} ages before its job's end at {ended}");
                 // The entry's stamp is older than its commit.
                 var since = host.Clock.WallAt(World.Now).UnixMilliseconds - ended.UnixMilliseconds;
                 history.EndedAt = Instant.Sooner(
@@ -100,9 +101,11 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
             history.EndedAt = history.FirstAskedAt;
     }
 
-    // A new primary may commit the end and the expiry in one step.
+    // The key's own time could be wrong, so it counts only once the job has left the ledger.
     private static WallTime? EndOf(JobLedger ledger, KeyFinding found) =>
-        found.Entry?.Ended ?? (found.Job is { } id && ledger.TryGet(id, out var job) ? job.Ended : null);
+        (found.Entry?.Job ?? found.Job) is { } id && ledger.TryGet(id, out var job)
+            ? job.Ended
+            : found.Entry?.Ended;
 
     /// <summary>After a key is committed, it keeps its only job. Earlier jobs were withdrawn.</summary>
     private void IsOnlyJob(SimHost host, KeyHistory history, IdempotencyEntry entry, JobId job)

@@ -164,6 +164,9 @@ public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
             $"{job.Id} has the budgets {budgets}, and explains {told.Terms}");
         Require(told.RetriesGranted <= used.Most && (!job.IsTerminal || told.RetriesGranted >= used.Least),
             $"{job.Id} has used {used} retries, and explains {told.RetriesGranted}");
+        foreach (var slot in told.Slots.Where(slot => job.Slots[slot.Slot].Outcome is not null))
+            Require(slot.Grants.Count <= slot.RetriesGranted,
+                $"slot {slot.Slot} of {job.Id} has had {slot.RetriesGranted} retries, and lists more");
     }
 
     /// <summary>A list says of a job what its report says.</summary>
