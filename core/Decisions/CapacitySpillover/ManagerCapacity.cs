@@ -23,9 +23,10 @@ public sealed record ManagerCapacity(
         Details is null ? FreeCores : Math.Min(FreeCores, Details.Freeing.FreeNow);
 
     /// <summary>Whether this report is newer than another one of the same manager.</summary>
-    public bool IsNewerThan(ManagerCapacity other) => Incarnation != other.Incarnation
-        ? Incarnation > other.Incarnation
-        : Version > other.Version;
+    /// <remarks>A manager that has lost its disk counts its starts anew, but leads only a higher view.
+    /// </remarks>
+    public bool IsNewerThan(ManagerCapacity other) => View > other.View
+        || (Incarnation != other.Incarnation ? Incarnation > other.Incarnation : Version > other.Version);
 }
 
 public enum CapacityVerdict : byte

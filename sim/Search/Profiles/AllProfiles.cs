@@ -30,6 +30,8 @@ public static class AllProfiles
         ("emergencies", 10_400_000_396),
         // A job may start early in a gap that the plan took for too short.
         ("once", 71_700_019),
+        // A leader that has lost its disk counts its heartbeats anew, and gates must take them.
+        ("ledgers", 5022),
         // An upload must start again if its gate has lost the beginning.
         ("files", 10_400_000_430),
         // A job that fits only one datacenter must start there after the faults.
