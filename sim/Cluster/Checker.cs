@@ -26,7 +26,6 @@ public abstract class Checker(string name, CheckerViews views)
     private protected static readonly NodeClock TrueClock = new();
 
     private readonly SortedMap<JobId, (long All, long Excused)> _checks = [];
-    private bool? _isCalm;
     private bool? _isSteady;
 
     public string Name { get; } = name;
@@ -48,12 +47,9 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>False for a watcher that only counts situations, and never fails a run.</summary>
     public virtual bool IsRule => true;
 
-    /// <summary>Whether slow targets are the only faults. They must not affect the cluster's
-    /// health.</summary>
-    protected bool IsCalm => _isCalm ??= HasOnly([FaultFamily.SlowTarget]);
-
     /// <summary>Whether only targets and workloads misbehave. Nodes, disks and the network work.</summary>
-    protected bool IsSteady => _isSteady ??= HasOnly(FaultFamilies.OfWorkloads);
+    protected bool IsSteady => _isSteady ??= World.Plan.Options.Families
+        .Concat(World.Plan.Faults.Select(fault => fault.Family)).All(FaultFamilies.OfWorkloads.Contains);
 
     /// <summary>Whether logs are so short that a distant backup falls behind them without a fault.</summary>
     protected bool HasShortLogs => World.Plan.Options.Gate.ReplicaLimits is var limits
@@ -263,9 +259,6 @@ public abstract class Checker(string name, CheckerViews views)
         World.Hosts.Any(host => host.Errors.Crashes.Any(crash => crash.Job == job || crash.Root == job));
 
     protected bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;
-
-    private bool HasOnly(FaultFamily[] families) => World.Plan.Options.Families
-        .Concat(World.Plan.Faults.Select(fault => fault.Family)).All(families.Contains);
 }
 
 /// <summary>The events that a checker watches, besides starts, ends, requests and the end of the

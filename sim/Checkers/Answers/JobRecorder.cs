@@ -19,8 +19,6 @@ public abstract class JobRecorder(string name)
     private readonly Dictionary<string, int> _terms = [];
     private readonly HashSet<string> _loadStops = [];
 
-    internal IEnumerable<KeyValuePair<JobId, JobHistory>> Jobs => _jobs;
-
     internal JobHistory GetHistory(JobId job) => _jobs.GetValueOrDefault(job) ?? (_jobs[job] = new());
 
     /// <summary>Counts the leaders that a datacenter has had. The empty name stands for the gates. A new
