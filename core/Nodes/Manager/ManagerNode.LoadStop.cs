@@ -7,21 +7,26 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <content>Stops the load of the datacenter when a manager's host asks for it.</content>
 public sealed partial class ManagerNode
 {
-    // A backup's ledger can lack jobs, so it repeats only what the leader has just answered.
-    private (Instant AskedAt, string Left)? _leaderSaid;
-
-    // When the running command first asked the leader. An answer to an earlier one proves nothing.
-    private Instant? _asksSince;
+    // A backup's ledger can lack jobs, so the leader answers each request. The time names the question.
+    private (long RequestId, Instant At)? _askedLeader;
 
     private NodeId Leader => _replicas.Groups.Single().Primary;
 
+    private Instant LeaderAnswersBy =>
+        _askedLeader is { } asked ? asked.At + _config.ReplicaTimes.HeartbeatInterval * 2 : Instant.Never;
+
     private NodeVerdict OnLoadStop(NodeInput.ClientRequested asked)
     {
-        var rest = _primary is null ? PassOnLoadStop(asked.Request) : StopLoad(_primary, Id);
+        if (_primary is not null) AnswerLoadStop(asked.RequestId, StopLoad(_primary, Id));
+        else AskLeader(asked);
+        return NodeVerdict.Accepted;
+    }
+
+    private void AnswerLoadStop(long requestId, string rest)
+    {
         if (rest != "" && _replicas.FindDiskTrouble(DispatchGroup) is { } trouble)
             rest = $"it cannot confirm the stop, because {trouble}";
-        _turn.Outbox.Emit(LoadStop.Answer(asked.RequestId, Id, rest));
-        return NodeVerdict.Accepted;
+        _turn.Outbox.Emit(LoadStop.Answer(requestId, Id, rest));
     }
 
     /// <summary>Returns what may still run.</summary>
@@ -34,20 +39,21 @@ public sealed partial class ManagerNode
         return primary.Context.HasLease ? DrainRest.Of(running.Count, "job").Reason : LoadStop.Unconfirmed;
     }
 
-    private string PassOnLoadStop(ClientRequest request)
+    private void AskLeader(NodeInput.ClientRequested asked)
     {
-        var rest = _leaderSaid is { } said && _turn.Now - said.AskedAt < _config.ReplicaTimes.SuspectAfter
-            ? said.Left
-            : LoadStop.Unconfirmed;
-        if (rest == "") (_leaderSaid, _asksSince) = (null, null);
-        if (rest == "" || Leader == Id) return rest;
-
-        _asksSince ??= _turn.Now;
-        _turn.Send(Leader, new Message.ClientCall(_turn.Now.Nanoseconds, Hops: 1, request));
+        StopWaitingForLeader(LoadStop.Unconfirmed);
+        _askedLeader = (asked.RequestId, _turn.Now);
+        if (Leader == Id) return;
+        _turn.Send(Leader, new Message.ClientCall(_turn.Now.Nanoseconds, Hops: 1, asked.Request));
         // A leader of release 0.9.0 or older understands only this, and confirms nothing.
         foreach (var slot in ListLoads().Where(slot => slot.CancelReason is null))
             _turn.Send(Leader, new Message.CancelSlot(slot.Key, 0, LoadStop.ReasonOn(Id)));
-        return rest;
+    }
+
+    private void StopWaitingForLeader(string rest)
+    {
+        if (_askedLeader is { } asked) AnswerLoadStop(asked.RequestId, rest);
+        _askedLeader = null;
     }
 
     // Waiting slots go first, or they would get the cores. The after steps of a job are no load.
@@ -66,10 +72,8 @@ public sealed partial class ManagerNode
 
     private NodeVerdict OnLeaderAnswered(Message.ClientAnswer answer)
     {
-        var askedAt = new Instant(answer.CallId);
-        var isNews = askedAt >= (_leaderSaid?.AskedAt ?? _asksSince) && askedAt <= _turn.Now;
-        if (!isNews) return NodeVerdict.Duplicate;
-        _leaderSaid = (askedAt, LoadStop.RestIn(answer.Response));
+        if (answer.CallId != _askedLeader?.At.Nanoseconds) return NodeVerdict.Duplicate;
+        StopWaitingForLeader(LoadStop.RestIn(answer.Response));
         return NodeVerdict.Accepted;
     }
 

@@ -113,6 +113,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             next = Instant.Sooner(next, _membership.NextDeadline);
             next = Instant.Sooner(next, _files.NextDeadline);
             next = Instant.Sooner(next, _drain.NextDeadline);
+            next = Instant.Sooner(next, LeaderAnswersBy);
             return Instant.Sooner(next, _resources.NextDeadline);
         }
     }
@@ -301,6 +302,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         if (_resources.NextDeadline <= _turn.Now) _resources.Tick(Reach, _turn);
         _replicas.Tick(_turn);
         _files.Tick(_turn);
+        if (LeaderAnswersBy <= _turn.Now) StopWaitingForLeader(LoadStop.Unconfirmed);
         _primary?.Tick();
         if (_primary is not null) _reach.GiveWay(_primary, _replicas, _turn);
         return NodeVerdict.Accepted;

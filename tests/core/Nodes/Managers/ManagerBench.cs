@@ -61,6 +61,8 @@ internal sealed class ManagerBench
     public IEnumerable<TelemetryEvent> Told =>
         _history.OfType<NodeEffect.Emit>().Select(emit => emit.Event);
 
+    public IEnumerable<NodeEffect.Reply> Replies => _history.OfType<NodeEffect.Reply>();
+
     public int Appended => _history.OfType<NodeEffect.Append>().Count();
 
     /// <summary>Whether a gate answers the manager's questions about its slots: each is wanted.</summary>

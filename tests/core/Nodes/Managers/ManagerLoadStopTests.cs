@@ -17,37 +17,50 @@ public sealed class ManagerLoadStopTests
         Datacenters = [new DatacenterTopology(Dispatch.Datacenter, Managers)],
     });
 
-    [Fact]
-    public void A_backup_confirms_only_what_its_leader_has_confirmed()
+    private IEnumerable<(long Request, string Left)> Replies => _bench.Replies
+        .Select(reply => (reply.RequestId, LoadStop.RestIn(reply.Response)));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("1 job still runs")]
+    public void A_backup_answers_what_its_leader_says(string rest)
     {
-        Assert.Equal(LoadStop.Unconfirmed, Ask());
+        Ask(1);
+        Answer(LastQuestion(), rest);
+
+        Assert.Equal([(1, rest)], Replies);
+    }
+
+    [Fact]
+    public void An_answer_to_an_earlier_request_confirms_nothing()
+    {
+        Ask(1);
+        var first = LastQuestion();
+        Ask(2);
+
+        Answer(first, "");
         Answer(LastQuestion(), "1 job still runs");
-        Assert.Equal("1 job still runs", Ask());
+
+        Assert.Equal([(1, LoadStop.Unconfirmed), (2, "1 job still runs")], Replies);
+    }
+
+    [Fact]
+    public void A_backup_waits_one_second_for_its_leader()
+    {
+        Ask(1);
+        _bench.Pass(Duration.FromMilliseconds(999));
+        Assert.Empty(Replies);
+
+        _bench.Pass(Duration.FromMilliseconds(1));
         Answer(LastQuestion(), "");
 
-        Assert.Equal("", Ask());
+        Assert.Equal([(1, LoadStop.Unconfirmed)], Replies);
     }
 
-    [Fact]
-    public void A_late_answer_to_an_earlier_command_confirms_nothing()
-    {
-        Ask();
-        var first = LastQuestion();
-        Ask();
-        Answer(first, "");
-        var late = LastQuestion();
-        Assert.Equal("", Ask());
-
-        Answer(late, "");
-
-        Assert.Equal(LoadStop.Unconfirmed, Ask());
-    }
-
-    private string Ask()
+    private void Ask(long request)
     {
         _bench.Pass(Duration.FromMilliseconds(100));
-        var effects = _bench.When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(Managers[0])));
-        return LoadStop.RestIn(effects.OfType<NodeEffect.Reply>().Single().Response);
+        _bench.When(new NodeInput.ClientRequested(request, LoadStop.RequestFor(Managers[0])));
     }
 
     private long LastQuestion() => _bench.SentTo<Message.ClientCall>(Leader)[^1].CallId;
