@@ -161,6 +161,9 @@ public sealed class World : INetworkEnds
 
     bool INetworkEnds.IsListening(int node) => _hosts[node].IsRunning;
 
+    bool INetworkEnds.IsFull(int node) =>
+        _hosts[node].IsPaused && _hosts[node].MailboxCount >= Plan.Options.Host.MailboxMax / 2;
+
     bool INetworkEnds.IsMachineUp(int node) => _hosts[node].IsMachineUp;
 
     int INetworkEnds.Life(int node) => _hosts[node].Life;

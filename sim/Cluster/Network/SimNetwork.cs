@@ -132,7 +132,7 @@ public sealed partial class SimNetwork
 
     internal void OnDatagramArrival(InFlight item)
     {
-        if (item.Path.Blocks > 0 || !_ends.IsListening(item.Path.To)) return;
+        if (item.Path.Blocks > 0 || !_ends.IsListening(item.Path.To) || _ends.IsFull(item.Path.To)) return;
         if (!TryDecode(item, out var message)) return;
         _ends.Post(item.Path.To, new NodeInput.Received(_names[item.Path.From], message));
     }
@@ -159,6 +159,14 @@ public sealed partial class SimNetwork
         }
 
         direction.InFlight--;
+        if (_ends.IsFull(item.Path.To))
+        {
+            // TCP gives up on a peer that reads nothing.
+            _ends.OnStalled(item.Path, _scheduler.Now + _options.StallLimit);
+            LoseFrom(connection, item);
+            return;
+        }
+
         if (direction.IsCut && connection.IsOverAt(item.Path.To))
             _coverage.Sometimes(Probe.StragglerDelivered);
         Arrive(connection, direction, item);
