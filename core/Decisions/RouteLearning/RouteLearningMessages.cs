@@ -30,7 +30,7 @@ public abstract record RouteInput
     /// <summary>The slot has left its datacenter without a result.</summary>
     public sealed record Released(SentSlot Slot, Departure Why) : RouteInput;
 
-    /// <summary>The job has ended without the slot's result.</summary>
+    /// <summary>This gate will see no result of the slot: the job has ended, or another gate leads.</summary>
     /// <param name="IsTimeout">Whether its deadline has ended it.</param>
     /// <param name="IsHeard">Whether the datacenter's heartbeats still arrive.</param>
     public sealed record Abandoned(SentSlot Slot, bool IsTimeout, bool IsHeard) : RouteInput;

@@ -19,7 +19,6 @@ internal sealed partial class GateSlots
     private readonly NodeReplicas _replicas;
 
     [NotInFingerprint("the gate covers it")]
-    private readonly DatacenterRouting _routing;
 
     private readonly JobWithdrawals _withdrawals;
     private readonly JobRetries _retries;
@@ -36,7 +35,6 @@ internal sealed partial class GateSlots
     {
         _jobs = jobs;
         _replicas = replicas;
-        _routing = routing;
         Works = new JobWorks(config, replicas);
         Broken = new BrokenJobs(topology, config, jobs, replicas, Works, releases);
         Targets = new SharedTargets(config, jobs);
@@ -49,7 +47,7 @@ internal sealed partial class GateSlots
         var view =
             new SpilloverView(topology, jobs, replicas, Works, _withdrawals, Eligibility, board, routing);
         _moves = new SlotMoves(view, jobs, Works, Eligibility, board, routing, releases);
-        _led = new LedJobs(config, jobs, Works, Deadlines, _withdrawals, _retries, _moves, Broken);
+        _led = new LedJobs(config, jobs, Works, Deadlines, _withdrawals, _retries, _moves, Broken, routing);
 
         _losses = new SlotLosses(topology, config, jobs, replicas, Works, releases);
         _sender = new SlotSender(topology, config, jobs, replicas, Works, Deadlines, board, routing);
@@ -100,12 +98,7 @@ internal sealed partial class GateSlots
     public void Lead(int group, Instant now) => _led.Inherit(group, now);
 
     /// <inheritdoc cref="LedJobs.Release"/>
-    public List<JobWork> Leave(int group, Turn turn)
-    {
-        foreach (var job in _jobs.In(group).Where(job => Works.Find(job.Id) is not null))
-            foreach (var slot in job.Slots) _routing.OnLeadLost(job.Id, slot.Slot, turn.Now);
-        return _led.Release(group, turn);
-    }
+    public List<JobWork> Leave(int group, Turn turn) => _led.Release(group, turn);
 
     /// <summary>The part that proposed the entry stops waiting for it, whatever its verdict.</summary>
     public void Conclude(AppliedEntry applied, Turn turn)

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
@@ -8,7 +9,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <summary>Begins and ends a gate's work on a job, in all the machines that know the job.</summary>
 internal sealed class LedJobs(
     GateConfig config, JobLedger jobs, JobWorks works, JobDeadlines deadlines, JobWithdrawals withdrawals,
-    JobRetries retries, SlotMoves moves, BrokenJobs broken)
+    JobRetries retries, SlotMoves moves, BrokenJobs broken, DatacenterRouting routing)
 {
     /// <summary>Goes on with the jobs of the group's earlier leader. Jobs that must stop, or that a client
     /// waits for, come first.</summary>
@@ -60,7 +61,9 @@ internal sealed class LedJobs(
         foreach (var id in works.Jobs.Where(id => id.Group == group).ToList())
         {
             LeaveMachines(id, turn.Now);
-            undone.Add(works.Release(id));
+            var work = works.Release(id);
+            for (var slot = 0; slot < work.Slots.Count; slot++) routing.OnLeadLost(id, slot, turn.Now);
+            undone.Add(work);
         }
 
         return undone;

@@ -27,6 +27,15 @@ public sealed class DatacenterCapacityAggregatorTests
     }
 
     [Fact]
+    public void A_manager_that_has_lost_its_disk_counts_at_once_when_it_leads_a_higher_view()
+    {
+        Accept("m", view: 1, incarnation: 4, version: 90, free: 0);
+
+        Assert.Equal(CapacityVerdict.Accepted, Accept("m", view: 4, incarnation: 1, version: 2, free: 8));
+        Assert.Equal(8, View().AvailableCores);
+    }
+
+    [Fact]
     public void Managers_that_share_a_datacenter_are_added_up()
     {
         Accept("a", free: 3, total: 10);
