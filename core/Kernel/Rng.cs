@@ -69,6 +69,16 @@ public sealed class Rng
 
     public T Pick<T>(IReadOnlyList<T> items) => items[(int)Below(items.Count)];
 
+    /// <summary>The items in a random order. A single item draws nothing.</summary>
+    /// <remarks>A key of <c>OrderBy</c> must not draw: a native build computes it more often.</remarks>
+    public List<T> Shuffle<T>(IEnumerable<T> items)
+    {
+        List<T> all = [.. items];
+        if (all.Count < 2) return all;
+        var drawn = all.ConvertAll(item => (Item: item, Key: Next()));
+        return [.. drawn.OrderBy(one => one.Key).Select(one => one.Item)];
+    }
+
     /// <summary>The final step of SplitMix64: a bijection in which every input bit affects all output
     /// bits.</summary>
     public static ulong Mix(ulong z)

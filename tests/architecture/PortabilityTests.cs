@@ -32,6 +32,13 @@ public sealed partial class PortabilityTests
         where file.Text.Contains('\r', StringComparison.Ordinal)
         select $"{file.Path} has CRLF line ends; save it with LF");
 
+    // LINQ does not promise how often it computes a key, and a native build computes more of them.
+    [Fact]
+    public void No_sort_key_draws_a_random_number() => Rule.IsKept(
+        from file in Repository.Files(".cs")
+        where DrawingKey().IsMatch(file.Text)
+        select $"{file.Path} draws in a sort key; use Rng.Shuffle");
+
     private static IEnumerable<string> Violations(byte[] image) => ReferencedMembers.Of(image)
         .Select(reference => reference.ToString())
         .Where(name => Inexact().IsMatch(name) || SystemLineEnd().IsMatch(name));
@@ -46,4 +53,7 @@ public sealed partial class PortabilityTests
 
     [GeneratedRegex(@"\.(get_NewLine|AppendLine|WriteAllLines|AppendAllLines)$")]
     private static partial Regex SystemLineEnd();
+
+    [GeneratedRegex(@"\.(Order|Then|Min|Max)By\w*\(\w+ => [^()]*[rR]ng\.")]
+    private static partial Regex DrawingKey();
 }

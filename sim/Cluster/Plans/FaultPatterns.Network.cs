@@ -11,12 +11,12 @@ internal sealed partial class FaultPatterns
         FaultFamily.NarrowPath =>
             [OnPaths(new PlannedFault.NarrowPath(_at, _until, [], [], _rng.Pick([500, 5000, 100_000])))],
         FaultFamily.Clog => [OnPaths(new PlannedFault.Clog(_at, _until, [], []))],
-        FaultFamily.Swizzle => Shuffled(Servers).Take((int)_rng.Between(2, 4)).SelectMany(Swizzle),
+        FaultFamily.Swizzle => _rng.Shuffle(Servers).Take((int)_rng.Between(2, 4)).SelectMany(Swizzle),
         FaultFamily.LargeLoss =>
             [OnPaths(new PlannedFault.LargeLoss(_at, _until, [], [], _rng.Pick([100, 300, 1400])))],
         FaultFamily.ShortQueue =>
             [OnPaths(new PlannedFault.ShortQueue(_at, _until, [], [], (int)_rng.Between(1, 2)))],
-        FaultFamily.ManyWayPartition => Shuffled(_all).Chunk(_all.Count / 3)
+        FaultFamily.ManyWayPartition => _rng.Shuffle(_all).Chunk(_all.Count / 3)
             .Select(part => Cut(part, _all.Except(part))),
         FaultFamily.Bridge => [Bridge(_rng.Pick(Ledger(copiesMin: 3)))],
         FaultFamily.RolePartition =>
@@ -30,7 +30,7 @@ internal sealed partial class FaultPatterns
     /// <summary>Puts the fault on one path, or on all paths into or out of a node.</summary>
     private PlannedFault.OfPaths OnPaths(PlannedFault.OfPaths fault)
     {
-        var nodes = Shuffled(Disks);
+        var nodes = _rng.Shuffle(Disks);
         return _rng.Below(3) switch
         {
             0 => fault with { From = [nodes[0]], To = [nodes[1]] },

@@ -95,7 +95,7 @@ internal sealed partial class FaultPatterns
         FaultFamily.Reconfiguration => [Reconfigure()],
         FaultFamily.StopLoad =>
             [new PlannedFault.StopLoad(_at, _until, _rng.Pick([.. Managers, .. Workers]))],
-        FaultFamily.WrongIdentity => [MixUp(Shuffled(Disks))],
+        FaultFamily.WrongIdentity => [MixUp(_rng.Shuffle(Disks))],
         _ => [],
     };
 
@@ -146,7 +146,7 @@ internal sealed partial class FaultPatterns
     /// <summary>The new worker is kept from its first start until the old one is gone.</summary>
     private IEnumerable<PlannedFault> ReplaceWorker()
     {
-        var workers = Shuffled(Named(_rng.Pick(_plan.Topology.Datacenters).Name + "/worker-"));
+        var workers = _rng.Shuffle(Named(_rng.Pick(_plan.Topology.Datacenters).Name + "/worker-"));
         if (workers.Count < 2) yield break;
         yield return Crash(Duration.Zero, workers[0]) with { Restart = _at };
         yield return Crash(_at, workers[1]) with { Restart = _plan.FaultsEnd };
@@ -191,9 +191,7 @@ internal sealed partial class FaultPatterns
         _plan.Topology.Datacenters.Select(datacenter => Named(datacenter.Name + "/manager-")).Append(Gates)
             .Where(nodes => nodes.Count >= copiesMin).DefaultIfEmpty(Gates).ToList());
 
-    private List<string> QuorumOf(List<string> nodes) => Shuffled(nodes)[..((nodes.Count / 2) + 1)];
-
-    private List<string> Shuffled(List<string> nodes) => [.. nodes.OrderBy(_ => _rng.Next())];
+    private List<string> QuorumOf(List<string> nodes) => _rng.Shuffle(nodes)[..((nodes.Count / 2) + 1)];
 
     private List<string> Named(string part) =>
         _all.FindAll(name => name.Contains(part, StringComparison.Ordinal));

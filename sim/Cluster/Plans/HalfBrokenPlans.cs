@@ -52,9 +52,8 @@ internal static class HalfBrokenPlans
     private static Plan WithHungDisk(Plan plan, Rng rng)
     {
         var role = rng.Pick(["gate-", "dc-a/manager-"]);
-        var members =
-            WorldNames.Of(plan.Topology).Where(name => name.Contains(role, StringComparison.Ordinal))
-            .OrderBy(_ => rng.Next()).ToList();
+        var members = rng.Shuffle(
+            WorldNames.Of(plan.Topology).Where(name => name.Contains(role, StringComparison.Ordinal)));
         var idle = new PlanDatacenter("dc-b", 1, [2]);
         List<PlannedOperation> operations =
         [

@@ -42,8 +42,7 @@ internal static class SingleFault
         var rng = Rng.Stream(plan.Seed, "single fault");
         var all = WorldNames.Of(plan.Topology).ToList();
         var role = rng.Pick(["gate-", "dc-a/manager-"]);
-        List<string> ledger =
-            [.. all.Where(name => name.StartsWith(role, StringComparison.Ordinal)).OrderBy(_ => rng.Next())];
+        var ledger = rng.Shuffle(all.Where(name => name.StartsWith(role, StringComparison.Ordinal)));
         var (node, at) = (ledger[0], rng.Between(Earliest, Second * 14));
         var length = rng.Pick([Second / 10, Second * 4, Second * 34]);
         var kind = rng.Below(7);

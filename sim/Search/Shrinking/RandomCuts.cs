@@ -45,7 +45,8 @@ internal sealed class RandomCuts(ulong seed)
 
         var cut = new HashSet<Duration>();
         var harmless = 1.0;
-        foreach (var item in items.OrderBy(item => _need[item] * _rng.Between(50, 100)))
+        var drawn = items.Select(item => (Item: item, Key: _need[item] * _rng.Between(50, 100))).ToList();
+        foreach (var (item, _) in drawn.OrderBy(one => one.Key))
         {
             // The cut grows while the expected number of removed items does.
             if ((cut.Count + 1) * (1 - _need[item]) <= cut.Count) break;

@@ -18,7 +18,7 @@ public sealed class ResourceViewTests
         ResourceGens.View.List[0, 12], Gen.Int[0, int.MaxValue]).Sample((views, seed) =>
     {
         var rng = new Rng((ulong)seed);
-        var shuffled = views.Concat(views).OrderBy(_ => rng.Next()).ToList();
+        var shuffled = rng.Shuffle(views.Concat(views));
 
         AssertAlike(Merged(views), Merged(shuffled));
     });
