@@ -10,6 +10,9 @@ namespace Hyperscale.Det.Sim.Mutation;
 /// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
 internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan budget, string? tests, int jobs)
 {
+    // A mutant that users can see is worth more time: one slow seed would use up the usual budget.
+    private const int SeenTimes = 10;
+
     private readonly ConcurrentDictionary<Trial, (TrialResult Result, long[] Hits)> _unmutated = [];
 
     /// <summary>The trials that fail without a mutant. They do not count.</summary>
@@ -55,7 +58,7 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         var (outcome, spent, where) = (Outcome.NotReached, TimeSpan.Zero, "");
         foreach (var (trial, usual) in Reaching(number, kind))
         {
-            if (spent >= budget) break;
+            if (spent >= budget * (outcome >= Outcome.OtherEnds ? SeenTimes : 1)) break;
             var result = (own ?? simulator.SwitchTo(number)).Run(trial, usual);
             spent += result.Took;
             if (result.Broken is { } rule && IsToBlame(simulator, trial))
