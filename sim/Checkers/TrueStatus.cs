@@ -47,6 +47,7 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
             var processes = World.Processes.Of(job.Id, slot.Datacenter)
                 .Where(one => one.Attempt.Slot.Slot == slot.Slot).ToList();
             foreach (var shown in slot.Workflows) IsNotMore(job, shown, processes);
+            BlamesNoHealthyPath(job, slot);
             foreach (var process in processes)
                 if (process is { IsRunning: true, IsStopped: false, IsDone: false })
                     IsShown(job, slot, process, askedAt);
@@ -77,6 +78,15 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
             return;
         Require(job.Submitted + ClockSlack >= first && end <= last + ClockSlack,
             $"{job.Id} says that it lasted from {job.Submitted} to {end}; it lies within {first} and {last}");
+    }
+
+    private void BlamesNoHealthyPath(JobStatus job, SlotStatus slot)
+    {
+        var isBlamed = slot.Reason.Contains("does not answer", StringComparison.Ordinal)
+            || slot.Reason.Contains("waits for a gate", StringComparison.Ordinal);
+        if (!isBlamed) return;
+        var isHit = IsHit(Harm.Nodes | Harm.Settings, FirstAsked(job.Id), Scope.WayTo(slot.Datacenter));
+        Require(isHit, $"{slot.Datacenter} reaches the gates, and {job.Id} says: {slot.Reason}");
     }
 
     private void IsNotMore(JobStatus job, WorkflowProgress shown, List<SimProcess> processes)

@@ -145,7 +145,7 @@ internal sealed class LiveStatuses(
                 ? GetLostContact(new LedSlot(job, slot, life), now)
                 : null,
             Blocker = slot.IsOpen ? routing.FindBlocker(slot.Datacenter, now) : null,
-            IsDatacenterSilent = !view.IsFresh || routing.IsSilent(slot.Datacenter, now),
+            IsDatacenterSilent = routing.IsSilent(slot.Datacenter, now),
             HasNoWorkers = view.HasNoWorkers,
             IsInherited = deadlines.FindClock(slot.KeyIn(job.Id)) is not { IsOwn: true },
             SilentFor = loadEnds.GetSilence(job, slot, life, now),

@@ -147,6 +147,8 @@ public sealed class GateJobFlowTests
     {
         var job = _bench.Submit(Specs.Job());
         var key = new SlotKey(job, 0, 1);
+        AssertSlot(SlotPhase.Reserving, "waiting for east to reserve cores");
+        _bench.Pass(Duration.FromSeconds(11));
         AssertSlot(SlotPhase.Reserving, "waiting for east to reserve cores; it does not answer");
         _bench.Heartbeat("east", East);
         AssertSlot(SlotPhase.Reserving, "waiting for east to reserve cores");
