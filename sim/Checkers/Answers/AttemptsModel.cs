@@ -200,8 +200,8 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
             "latencies", real.Succeeded.Count + real.Failed.Count, counted.Requests - counted.Unanswered);
     }
 
-    /// <summary>It is at most the rest of its load, and at most the time until its manager gave it up.
-    /// </summary>
+    /// <summary>It is at most the rest of its load, and at most the time until its manager gave it up. If its
+    /// worker never told its end, it is at least the time of the load that its numbers lack.</summary>
     private void CompareUnknownOfLost(int attempt, SimProcess process, Duration ran, Duration unknown)
     {
         var end = Instant.Sooner(GetHistory(attempt + 1).OfferedAt, _world.Now);
@@ -209,7 +209,10 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
             ? process.Workflow.Duration
             : end - judge.AskedAt - ran + Duration.FromSeconds(1);
         var most = Duration.Shorter(silence, process.Workflow.Duration - ran);
-        _found.Compare("unknown time", unknown.Milliseconds, new Interval(0, Math.Max(0, most.Milliseconds)));
+        var isUntold = GetHistory(attempt).Finished is null && !judge.HasOlderBuild && !judge.HasWrongClock;
+        var least = isUntold ? (MeasureLoadSeconds(process) * 900) - ran.Milliseconds : 0;
+        _found.Compare(
+            "unknown time", unknown.Milliseconds, new Interval(least, Math.Max(0, most.Milliseconds)));
     }
 
     private bool IsPossible(AttemptState state, int attempt, SimHost worker)
