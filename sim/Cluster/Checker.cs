@@ -72,10 +72,6 @@ public abstract class Checker(string name, CheckerViews views)
     protected bool HasGateClockJumped => World.Plan.Faults.OfType<PlannedFault.WallJump>()
         .Any(jump => Instant.Zero + jump.At <= World.Now && IsGate(jump.Node));
 
-    /// <summary>Whether a gate's monotonic clock has jumped so far. Its timers then fire early.</summary>
-    protected bool HasGateClockStepped => World.Plan.Faults.OfType<PlannedFault.ClockStep>()
-        .Any(step => Instant.Zero + step.At <= World.Now && IsGate(step.Node));
-
     /// <summary>The shortest real time in which gates can count so much.</summary>
     protected Duration ByFastestGate(Duration time) =>
         World.Plan.Faults.OfType<PlannedFault.ClockRate>().Any(rate => IsGate(rate.Node))

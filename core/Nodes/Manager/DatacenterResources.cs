@@ -13,9 +13,6 @@ internal sealed partial class DatacenterResources(NodeId self, IReadOnlyList<Nod
 
     public Instant NextDeadline => _machine.NextDeadline;
 
-    /// <inheritdoc cref="ManagerResourceGossip.Views"/>
-    public IEnumerable<ManagerLocalView> Views(Instant now) => _machine.Views(now);
-
     public void Start(NodeInput.Started started, Instant now) =>
         Step(new GossipInput.Started(started.Boot, started.Seed), now);
 

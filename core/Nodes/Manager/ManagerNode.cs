@@ -125,9 +125,6 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         .SelectMany(slot => slot.Spec.Workflows).SelectMany(workflow => workflow.Files)
         .Select(file => file.Id).Distinct();
 
-    /// <summary>The resources of the datacenter as this manager knows them.</summary>
-    public IEnumerable<ManagerLocalView> ResourceViews(Instant now) => _resources.Views(now);
-
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => Ledger.Encode();
 

@@ -181,7 +181,7 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
             Found.Add($"has no note on its retries: {string.Join("; ", told.Notes)}");
         var isWhole = job.Slots.All(slot => slot.Outcome?.State == SlotState.Completed
             && slot.Outcome.Workflows.All(result => result.Attempts == 1));
-        if (isWhole && !job.IsRestored && told.Coverage.IsPartlyUnknown) Found.Add("doubts its numbers");
+        if (isWhole && told.Coverage.IsPartlyUnknown) Found.Add("doubts its numbers");
     }
 
     private void CompareDecisions(ReportJson told)

@@ -125,8 +125,9 @@ public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
         {
             AskedAt = askedAt,
             IsBroken = IsBroken(job.Id),
-            HasOlderBuild = Excuses(job.Id, host.IsOtherBuild || HasOlderBuild(askedAt)),
+            HasOlderBuild = host.IsOtherBuild || HasOlderBuild(askedAt),
         };
+        Excuses(job.Id, judge.HasOlderBuild || judge.IsBroken || judge.HasWrongClock);
         if (first?.Report is { } before && !judge.HasOlderBuild)
         {
             var difference = StateDifference.Of(before, ReportJson.Of(job));

@@ -71,6 +71,8 @@ public sealed class RightBeliefs() : Checker(Rule, CheckerViews.Steps)
         Require(beliefs.Error is null || HasOlderBuild(Instant.Zero), $"{beliefs.Error}");
     }
 
+    public override void OnEnd() => ExcusesNodes(HasOlderBuild(Instant.Zero));
+
     private void OnArrived((NetworkPath Path, long Number) id, Message message)
     {
         if (message is not Message.ManagerHeartbeat heartbeat) return;

@@ -16,7 +16,6 @@ public sealed class SystemUnderTest(PlannedTarget plan)
 
     private readonly SortedMap<AttemptKey, TargetCount> _counts = [];
     private readonly SortedMap<string, List<SeenLatency>> _seen = [];
-    private readonly SortedKeys<string> _failed = [];
     private readonly SortedMap<string, long> _answered = [];
     private readonly SortedMap<string, int> _slowFrom = [];
 
@@ -34,10 +33,6 @@ public sealed class SystemUnderTest(PlannedTarget plan)
     /// <summary>Latencies of each batch for a datacenter, oldest first.</summary>
     public IReadOnlyList<SeenLatency> SeenFrom(string datacenter) =>
         _seen.TryGetValue(datacenter, out var seen) ? seen : [];
-
-    /// <summary>Whether a datacenter has ever met more than the usual errors. Timeouts do not count:
-    /// its latencies show them.</summary>
-    public bool HasFailedFor(string datacenter) => _failed.Contains(datacenter);
 
     /// <summary>How many times slower it answers a datacenter now.</summary>
     public long TimesFor(string datacenter, Instant now)
@@ -102,8 +97,6 @@ public sealed class SystemUnderTest(PlannedTarget plan)
         }
 
         var inTime = responses.TakeWhile(response => response.Microseconds < most).ToList();
-        var isTroubled = !isReached || errors + unanswered > Plan.ErrorsPerThousand;
-        if (requests > 0 && isTroubled) _failed.Add(datacenter);
         return new TargetResponses(
             inTime,
             // Errors take no time to compute.

@@ -23,7 +23,7 @@ internal sealed class MissingModel
     public MissingModel(JobStatus job, WorkflowLoad load, Func<Threshold, bool> holds)
     {
         _load = load;
-        var unknown = job.IsRestored ? 0.5 : ShareUnknown(_ => true);
+        var unknown = ShareUnknown(_ => true);
         var undone = FindUndone();
         var skipped = load.Spec.Iterations is null ? 0 : undone;
         List<Loss> own =

@@ -8,9 +8,11 @@ namespace Hyperscale.Det.Sim.Load.Answers;
 /// <summary>Each row of a result is the sum of its attempts.</summary>
 internal sealed class NumbersModel(JobStatus job, List<CountedAttempt> attempts, Differences found)
 {
+    private const string Total = "the total";
+
     public void Compare(ReportJson told)
     {
-        CompareRow("the total", told.Totals, attempts);
+        CompareRow(Total, told.Totals, attempts);
         CompareTimeline(told.Timeline, attempts);
         var names = job.Spec.Workflows.Select(workflow => workflow.Name).Distinct();
         found.CompareExactly("workflows", Join(told.Workflows.Select(row => row.Name)), Join(names));
@@ -24,6 +26,7 @@ internal sealed class NumbersModel(JobStatus job, List<CountedAttempt> attempts,
             attempt => $"{attempt.Workflow.Name} in {attempt.Slot.Datacenter}");
         foreach (var row in told.Workflows) CompareSteps(row);
         CompareCoverage(told.Coverage);
+        if (job.Spec.Datacenters.IsTotal) found.Compare("shares", told.Shares?.Count ?? 0, job.Slots.Count);
         foreach (var (share, slot) in (told.Shares ?? []).Zip(job.Slots)) CompareShare(share, slot);
     }
 
@@ -80,7 +83,8 @@ internal sealed class NumbersModel(JobStatus job, List<CountedAttempt> attempts,
             "seconds of load", told.LoadSeconds, all.Sum(one => one.Ran.Nanoseconds) / 1_000_000 / 1e3);
         found.Compare("CPU seconds", told.CpuSeconds ?? 0, all.Sum(one => one.CpuMilliseconds) / 1e3);
         found.Compare("peak memory", told.PeakMemoryBytes, all.Max(one => one.PeakMemoryBytes));
-        if (told.Rate is not null)
+        var isShared = name == Total && requests > 0 && own.Exists(one => one.Workflow.Part.Index > 0);
+        if (told.Rate is not null || isShared)
             found.Compare("rate", told.Rate, Widen(ComputeRate(job.Spec, own, one => one.Requests)));
         found.CompareExactly(
             "errors",

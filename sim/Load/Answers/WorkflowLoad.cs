@@ -7,8 +7,6 @@ namespace Hyperscale.Det.Sim.Load.Answers;
 /// <summary>The attempts of one workflow, from all its workers and datacenters, beside its plan.</summary>
 internal sealed class WorkflowLoad(JobSpec job, List<CountedAttempt> attempts)
 {
-    public JobSpec Job => job;
-
     public List<CountedAttempt> Attempts => attempts;
 
     public WorkflowSpec Spec { get; } = attempts[0].Workflow;
