@@ -19,6 +19,14 @@ public static class JobHosts
     public static IEnumerable<string?> List(JobSpec job) =>
         job.Workflows.Where(workflow => workflow.Part.Index == 0).SelectMany(List);
 
+    /// <summary>Whether a value, a redirect or a tool can lead to hosts that the job file does not name.
+    /// </summary>
+    public static bool MayGoAnywhere(WorkflowSpec workflow) => List(workflow).Contains(null)
+        || workflow.Scenario?.Steps.Any(step => step.Request.Redirects > 0) == true
+        // Of the tools without a script, hey and siege follow redirects.
+        || workflow.Tool is { Script: not null } or { Arguments.Count: > 0 }
+            or { Tool: LoadTool.Hey or LoadTool.Siege };
+
     public static string? Find(string? url)
     {
         if (WorkflowUrls.FindOrigin(url)?.ToLowerInvariant().Split("://") is not [var scheme, var host])

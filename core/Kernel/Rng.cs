@@ -75,7 +75,7 @@ public sealed class Rng
     {
         List<T> all = [.. items];
         if (all.Count < 2) return all;
-        var drawn = all.ConvertAll(item => (Item: item, Key: Next()));
+        var drawn = all.Select(item => (Item: item, Key: Next())).ToList();
         return [.. drawn.OrderBy(one => one.Key).Select(one => one.Item)];
     }
 

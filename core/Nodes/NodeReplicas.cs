@@ -26,6 +26,14 @@ internal interface IReplicatedState
 
     /// <summary>This node no longer leads the group. Entries that it proposed may be lost.</summary>
     void StopLeading(int group, Turn turn);
+
+    /// <summary>The last entry of the group that has changed its files of ended jobs.</summary>
+    long GetFilesOp(int group) => 0;
+
+    /// <summary>Whether this node lacks a file of the group that the peer may have.</summary>
+    bool LacksFiles(int group, NodeId peer) => false;
+
+    MissingFiles CountMissingFiles(Instant now) => default;
 }
 
 /// <summary>A node's part in its ledger groups: it proposes entries, hands over committed ones, and knows
@@ -43,6 +51,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     // The groups that this node leads, with the view. The view is the fence of its commands.
     private readonly SortedMap<int, long> _led = [];
     private readonly DiskWatch _disk = new();
+    private readonly Substitutes _substitutes = new(replicas);
+    private readonly CatchUp _catchUp = new(replicas);
     private bool _lacksRoom;
     private bool _isSnapshotStoring;
     private bool _isLeadershipNews;
@@ -165,6 +175,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
             Clock.Hear(from, wall, askedAt.Value, turn.Now);
         }
 
+        if (verdict == NodeVerdict.Accepted && IsDraining) _substitutes.OnAnswered(from, answered.Holdings);
         // The answer may have renewed the lease that reads wait for.
         _isLeadershipNews = true;
         if (_replicas.IsInQuorum(turn.Now)) _inQuorumAt = turn.Now;
@@ -175,12 +186,21 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     public string? WhyNoQuorum(Instant now)
     {
         if (Fault is not null) return Fault;
-        if (HasNoPeers || now - _inQuorumAt < QuorumGrace) return null;
+        if (IsInQuorum(now)) return null;
         var silent = string.Join(", ", _replicas.Peers.Where(peer => !_replicas.Answers(peer, now)));
         return silent.Length > 0
             ? $"no answer from {silent}"
             : "its ledger has no leader, or it still fetches its data";
     }
+
+    /// <summary>A node is ready with a quorum, once it has copied what the others have for it.</summary>
+    public string? WhyNotReady(NodeId self, Instant now) =>
+        WhyNoQuorum(now) is { } why ? $"{self} reaches no quorum: {why}"
+        : _catchUp.FirstCopy is { } lack ? $"{self} is catching up: {lack}"
+        : null;
+
+    /// <inheritdoc cref="CatchUp.FindLack"/>
+    public string? FindLack(Instant now) => _catchUp.FindLack(now);
 
     /// <inheritdoc cref="LedgerReplicas.Answers"/>
     public bool Answers(NodeId node, Instant now) => _replicas.Answers(node, now);
@@ -210,7 +230,11 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     }
 
     /// <summary>The node wants to lead nothing, or takes that back.</summary>
-    public void Drain(bool isDraining, Turn turn) => Step(new ReplicaInput.DrainChanged(isDraining), turn);
+    public void Drain(bool isDraining, Turn turn)
+    {
+        if (isDraining && !IsDraining) _substitutes.Begin();
+        Step(new ReplicaInput.DrainChanged(isDraining), turn);
+    }
 
     /// <inheritdoc cref="LedgerReplicas.SuccessorsIn"/>
     public IEnumerable<NodeId> SuccessorsIn(int group, Instant now) => _replicas.SuccessorsIn(group, now);
@@ -220,13 +244,16 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     /// <summary>What keeps a draining node from stopping.</summary>
     /// <param name="work">The jobs or slots that are open here.</param>
-    public DrainRest RestOf(DrainRest work)
+    public DrainRest RestOf(DrainRest work, IReplicatedState state, Instant now)
     {
         if (!_replicas.HasSubstitutes) return work;
         var awaited = _replicas.Awaited;
         if (awaited.Count > 0)
             return new($"the others cannot work without it until {string.Join(", ", awaited)} is up", false);
-        return _led.Count > 0 ? new("it still hands over what it leads", IsWork: true) : DrainRest.None;
+        if (_led.Count > 0) return new("it still hands over what it leads", IsWork: true);
+        return _substitutes.ListAwaited(state, now) is [_, ..] lacking
+            ? new($"it waits until {string.Join(", ", lacking)} has all of its data", IsWork: false)
+            : DrainRest.None;
     }
 
     /// <summary>Another member seems to be dead, or is alive after all.</summary>
@@ -264,10 +291,11 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
         Settle(state, turn);
     }
 
-    /// <summary>Saves the state, if enough was written since the last time. The log before that is no longer
-    /// needed.</summary>
-    public void TakeSnapshot(IReplicatedState state, Turn turn)
+    /// <summary>Ends a step. It saves the state, if enough was written since the last time. The log before
+    /// that is no longer needed.</summary>
+    public void EndStep(IReplicatedState state, Turn turn)
     {
+        _catchUp.Look(state, IsInQuorum(turn.Now), turn.Now);
         if (_isSnapshotStoring || !_replicas.IsSnapshotDue(snapshotEveryRecords)) return;
         var states = new SortedMap<int, FrozenState>();
         foreach (var replica in _replicas.Groups) states.Add(replica.Group, state.Freeze(replica.Group));
@@ -283,6 +311,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
             Invariant.Holds(_replicas.Leads(group) && _replicas.ViewOf(group) == view);
     }
 
+    private bool IsInQuorum(Instant now) => HasNoPeers || now - _inQuorumAt < QuorumGrace;
+
     private ReplicaVerdict Step(ReplicaInput input, Turn turn) => _replicas.Step(input, turn.Now, _effects);
 
     private ReplicaVerdict ReportDisk(Turn turn) =>
@@ -290,7 +320,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {
-        var carried = ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now), Misses, Crashes.List(turn.Now));
+        var held = effect is ReplicaEffect.AnswerHeartbeat one ? _substitutes.Tell(one.To, state) : null;
+        var carried =
+            ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now), Misses, Crashes.List(turn.Now), held);
         if (carried is not null)
         {
             turn.Outbox.Emit(carried);
@@ -346,6 +378,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     {
         _isLeadershipNews = true;
         if (!_led.Remove(group, out var view)) return;
+        if (IsDraining) _substitutes.OnLeadLost(group);
         turn.Tell(new TelemetryEvent.GroupLed(group, view, IsLed: false));
         state.StopLeading(group, turn);
     }

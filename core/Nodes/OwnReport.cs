@@ -28,6 +28,8 @@ internal sealed class OwnReport(
             : health?.WorstPressure >= Pressure.High ? (NodeState.Pressed, null)
             : (NodeState.Up, (string?)null);
         var (trouble, detail) = replicas.DiskHangs ? (NodeReport.DiskHangs, note)
+            : state < NodeState.DiskFull && replicas.FindLack(now) is { } lack
+                ? (NodeReport.CatchingUp, lack)
             : state > NodeState.Pressed ? default
             : cutOff is not null ? (NodeReport.CutOff, cutOff)
             : replicas.Clock.ErrorAt(now) is { } error ? (NodeReport.WrongClock, Told(error))
@@ -44,6 +46,11 @@ internal sealed class OwnReport(
             Age = Duration.Zero,
         };
     }
+
+    /// <summary>The node itself, if it drains.</summary>
+    public IEnumerable<DrainingNode> Draining => drain.Told is { } rest
+        ? [new DrainingNode(self, rest) { IsIrreplaceable = !replicas.HasSubstitutes }]
+        : [];
 
     private static string Told(Duration error) =>
         $"its clock is {Duration.FromSeconds((Math.Abs(error.Milliseconds) + 500) / 1000)} "

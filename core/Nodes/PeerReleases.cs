@@ -50,6 +50,9 @@ internal sealed partial class PeerReleases
     // The one that finds silences, and lets a threshold allow only what it counts.
     private const int ScopedVerdicts = 17;
 
+    // The one that stores a cancellation of an ended trial.
+    private const int Searches = 18;
+
     // Longer than a restart, or an outage that running jobs survive.
     private static readonly Duration GoneAfter = Duration.FromMinutes(10);
 
@@ -99,6 +102,11 @@ internal sealed partial class PeerReleases
     /// new, because an emergency cannot wait for it.</summary>
     public bool KnowEmergencies(IEnumerable<NodeId> gates) =>
         gates.All(gate => _minors.GetValueOrDefault(gate, Emergencies) >= Emergencies);
+
+    /// <summary>Whether the gates store who has cancelled a search. One that was not heard yet counts as new.
+    /// </summary>
+    public bool KnowSearches(IEnumerable<NodeId> gates) =>
+        gates.All(gate => _minors.GetValueOrDefault(gate, Searches) >= Searches);
 
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>

@@ -31,7 +31,7 @@ internal static class ReplicaTraffic
     /// <summary>Translates a replica's effect for the host; null if the node handles it itself.</summary>
     public static NodeEffect? EffectOf(
         ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses,
-        IReadOnlyList<NodeCrash> crashes) =>
+        IReadOnlyList<NodeCrash> crashes, Holdings? holdings) =>
         effect switch
         {
             ReplicaEffect.Append append =>
@@ -54,7 +54,11 @@ internal static class ReplicaTraffic
                 Barrier.None),
             ReplicaEffect.AnswerHeartbeat answer => new NodeEffect.Send(
                 answer.To,
-                new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following) { Wall = wall },
+                new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following)
+                {
+                    Wall = wall,
+                    Holdings = holdings,
+                },
                 Barrier.None),
             _ => null,
         };

@@ -217,6 +217,10 @@ public abstract partial record ClientResponse
         /// filtered list. Null if the list lacks none.</summary>
         [Field(5, Max = JobLimits.WallTimeMax)]
         public WallTime? UnsearchedUntil { get; init; }
+
+        /// <summary>Why load may run that a list of open jobs lacks.</summary>
+        [Field(6, CountMax = JobLimits.DatacentersMax, Max = NodeReport.NoteLengthMax, IsClipped = true)]
+        public IReadOnlyList<string> Doubts { get; init; } = [];
     }
 
     /// <summary>The state of each gate. The states may be from slightly different times.</summary>
@@ -234,6 +238,10 @@ public abstract partial record ClientResponse
         /// itself.</summary>
         [Field(4, CountMax = NodeReport.CountMax, IsClipped = true)]
         public IReadOnlyList<NodeReport> Nodes { get; init; } = [];
+
+        /// <summary>Problems of jobs and their files, which belong to no single node.</summary>
+        [Field(5, CountMax = JobLimits.DatacentersMax, Max = NodeReport.NoteLengthMax, IsClipped = true)]
+        public IReadOnlyList<string> Findings { get; init; } = [];
     }
 
     /// <summary>The cancellation is committed, or the job had already ended.</summary>

@@ -20,6 +20,11 @@ public sealed partial record DrainingNode(
     [Field(1)] NodeId Node,
     [Field(2, Presence.Optional, Max = DrainingNode.RestLengthMax, IsClipped = true)] string Rest)
 {
+    /// <summary>Whether the other gates or managers are too few to work without it. Its data must stay.
+    /// </summary>
+    [Field(3)]
+    public bool IsIrreplaceable { get; init; }
+
     /// <summary>Longest <see cref="Rest"/>.</summary>
     public const int RestLengthMax = 512;
 

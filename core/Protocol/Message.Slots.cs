@@ -280,5 +280,10 @@ public abstract partial record Message
 
         [Field(26, CountMax = RunningLoad.CountMax)]
         public IReadOnlyList<RunningLoad> Loads { get; init; } = [];
+
+        /// <summary>The jobs that run, and have no known host for <see cref="Loads"/>; none before protocol
+        /// 4.18.</summary>
+        [Field(27, CountMax = RunningLoad.CountMax)]
+        public IReadOnlyList<OtherJob> JobsWithoutHost { get; init; } = [];
     }
 }

@@ -72,6 +72,10 @@ public abstract partial record Message
         /// <summary>The sender's own wall clock; null before protocol 4.7.</summary>
         [Field(3)]
         public WallTime? Wall { get; init; }
+
+        /// <summary>Only for a node that drains; null before protocol 4.18.</summary>
+        [Field(4)]
+        public Holdings? Holdings { get; init; }
     }
 
     // Between the managers of a datacenter.

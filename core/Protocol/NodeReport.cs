@@ -21,6 +21,12 @@ public sealed partial record NodeReport(
     /// <summary>Work fails on a worker, and succeeds on others.</summary>
     public const string Failing = "failing";
 
+    /// <summary>A gate or manager lacks data that it should have.</summary>
+    public const string CatchingUp = "catchingUp";
+
+    /// <summary>A worker has obeyed a newer leader than its managers have ever had.</summary>
+    public const string Refusing = "refusing";
+
     public const int ReleaseLengthMax = 64;
 
     public const int NoteLengthMax = 256;
@@ -107,7 +113,7 @@ public enum NodeState : byte
     Silent,
 
     /// <summary>A worker whose managers tell nothing new about it, or a manager that a gate has not heard
-    /// in the first moments after its own start.</summary>
+    /// since its own start or since their connection broke.</summary>
     Unknown,
 }
 

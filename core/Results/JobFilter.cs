@@ -12,7 +12,8 @@ public sealed partial record JobFilter(
     [Field(3, Max = JobLimits.NameLengthMax)] string? Owner = null)
 {
     /// <summary>Whether only jobs count that have not ended. An ended job counts as cancelling while its
-    /// load may still run. The two fields below need this one.</summary>
+    /// load may still run, and a trial counts while its search may go on. The two
+    /// fields below need this one.</summary>
     [Field(4)]
     public bool IsOpen { get; init; }
 
@@ -26,7 +27,8 @@ public sealed partial record JobFilter(
     public JobSummary? After { get; init; }
 
     public bool Matches(JobSummary job) => Matches(job.Name, job.State, job.Owner)
-        && !(IsOpen && job.IsTerminal) && IsOnPage(job.Submitted, job.Id);
+        && !(IsOpen && job is { IsTerminal: true, MayBeFollowed: false })
+        && IsOnPage(job.Submitted, job.Id);
 
     public bool IsOnPage(WallTime submitted, JobId job) =>
         After is null || submitted < After.Submitted || (submitted == After.Submitted && job < After.Id);

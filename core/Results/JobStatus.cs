@@ -256,6 +256,11 @@ public sealed partial record JobSummary(
     [Field(9)]
     public bool IsOnTarget { get; init; }
 
+    /// <summary>Whether it is a trial of <c>limit</c> that has its verdict, so that another one may follow.
+    /// Only a list of open jobs tells that.</summary>
+    [Field(10)]
+    public bool MayBeFollowed { get; init; }
+
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 }
 

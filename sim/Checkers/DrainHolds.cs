@@ -1,5 +1,7 @@
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -7,11 +9,15 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A worker that <c>drain</c> has called ready to stop runs nothing, until it restarts or the drain
-/// is undone.</summary>
-public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
+/// is undone. The cluster lets an operator wipe a gate or manager only if nothing is lost, and soon after
+/// all data is copied.</summary>
+public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
 {
     // For so long after a restart, the gates may still tell of the process before.
     private static readonly Duration HeardWithin = Duration.FromSeconds(1);
+
+    // A change of leaders, and a few heartbeats.
+    private static readonly Duration AllowedWithin = Duration.FromSeconds(10);
 
     private readonly Dictionary<NodeId, Instant> _startedAt = [];
 
@@ -19,6 +25,7 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
     private readonly Dictionary<NodeId, int> _lives = [];
     private readonly HashSet<NodeId> _undone = [];
     private readonly HashSet<NodeId> _ready = [];
+    private Instant? _wholeSince;
 
     public override void OnStarted(SimHost host, RecoveredLog recovered) => _startedAt[host.Id] = World.Now;
 
@@ -43,6 +50,47 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
     }
 
     public override void OnProcessStarted(SimProcess process) => RunsNothing(process.Host);
+
+    // Pieces that were asked for twice still fill a narrow link.
+    public override void OnReceived(SimHost host, NodeId from, Message message)
+    {
+        if (message is Message.OfFile { Told.Word: FileWord.Sent }) _wholeSince = null;
+    }
+
+    public override void OnWipeAsked(SimHost host, string? whyNot)
+    {
+        var members = World.Hosts
+            .Where(one => (one.Place.Role, one.Place.Datacenter) == (host.Place.Role, host.Place.Datacenter))
+            .ToList();
+        var isWhole = members.TrueForAll(one => one.IsRunning && !one.IsDiskLost && !ListLacking(one).Any());
+        _wholeSince = isWhole && whyNot is not null ? _wholeSince ?? World.Now : null;
+        if (whyNot is null) LosesNothing(host, members.FindAll(one => one != host));
+        else if (!ExcusesNodes(World.Plan.Options.Families.Count > 0))
+            Require(!(World.Now - _wholeSince > AllowedWithin),
+                $"all data is copied, and {host.Id} is kept: {whyNot}");
+    }
+
+    /// <summary>The files that the entries of a gate name.</summary>
+    private static IEnumerable<FileId> ListFiles(SimHost host) => host.Node is GateNode { Ledger: var jobs }
+        ? jobs.LiveFiles.Concat(host.Replicas.SelectMany(one => jobs.ArchiveOf(one.Group)?.Files ?? []))
+        : [];
+
+    private static IEnumerable<FileId> ListLacking(SimHost host) =>
+        ListFiles(host).Where(file => !host.Files.IsWhole(file));
+
+    private void LosesNothing(SimHost host, List<SimHost> others)
+    {
+        foreach (var file in others.Append(host).SelectMany(ListFiles).Where(host.Files.IsWhole))
+            Require(others.Exists(other => other.Files.IsWhole(file)),
+                $"{host.Id} may be wiped, and has the only copy of {file.Name}");
+        foreach (var replica in host.Replicas)
+        {
+            var intact = others.Count(other => other.Replicas.Length == 0
+                || other.Replicas.Any(one => one.Group == replica.Group && !one.IsDiskLost));
+            Require(intact >= replica.Quorum,
+                $"{host.Id} may be wiped, and only {intact} others have group {replica.Group}");
+        }
+    }
 
     private void RunsNothing(SimHost host)
     {

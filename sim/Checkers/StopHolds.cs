@@ -2,9 +2,11 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Client;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Coverage;
@@ -77,6 +79,8 @@ public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
         {
             if (report.IsConfirmed && Matches(run.Order, job.Spec.Name))
                 Require(_stopped.Contains(job.Id) || IsOver(job.Id), $"the stop misses {job.Id}");
+            if (report.IsConfirmed && Matches(run.Order, job.Spec.Name) && TrialNames.IsTrial(job.Spec.Name))
+                Require(!MayBeFollowed(job.Id), $"the stop is confirmed, and a trial may follow {job.Id}");
         }
 
         if (!ExcusesNodes(IsHit(Harm.Any, Instant.Zero, Scope.Cluster))) CheckCalm(report, began);
@@ -89,6 +93,17 @@ public sealed class StopHolds() : Checker("stop-holds", CheckerViews.Steps)
             && response is ClientResponse.CancelAccepted { Job: { State: JobState.Cancelling } job })
             Require(Excuses(job.Id, !IsSteady) || job.CancelledBy == by,
                 $"{job.Id} does not say that {by} has cancelled it");
+    }
+
+    /// <summary>A search goes on after a trial that has completed, unless it finds a cancellation there.
+    /// </summary>
+    private bool MayBeFollowed(JobId trial)
+    {
+        var copies = World.Hosts
+            .Select(host => (host.Node as GateNode)?.FindEndedStatus(trial, host.LocalNow))
+            .OfType<JobStatus>().ToList();
+        return copies.Exists(one => one.State == JobState.Completed)
+            && copies.TrueForAll(one => one.CancelledBy is null);
     }
 
     private void CheckCalm(MassCancelReport report, Instant began)

@@ -4,6 +4,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -44,15 +45,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     {
         if (response is not ClientResponse.Cluster told) return;
         if (request is not ClientRequest.GetCluster { Drain: null }) return;
-        var gates = World.Topology.Gates.Select(gate => gate.Name).ToList();
-        var cluster = ClusterProblems.Add(
-            new ClusterJson(
-                "", told.Gates[0].Gate.Name, gates,
-                [.. World.Topology.Datacenters.Select(one => new DatacenterJson(one.Name, [], null, null))],
-                ClusterReplicas.Of(told.Gates), [.. told.Missing])
-            {
-                Nodes = NodeJson.ListOf(told.Nodes),
-            });
+        var cluster = ClusterAnswer.Of(told, World);
         foreach (var datacenter in cluster.Datacenters.Where(one => HasNoQuorum(one.Name, askedAt)))
         {
             // Under other faults, the gate may still have the last word of a leader that had its quorum.
@@ -66,15 +59,31 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
             JudgeBlame(cluster, fault, askedAt);
         JudgeCertificates(cluster, askedAt);
         JudgeCuts(cluster, askedAt);
-        JudgeCalm(cluster, askedAt);
+        JudgeCalm(cluster, told.Findings, askedAt);
+        if (cluster.Problems is []) JudgeAllClear(cluster, askedAt);
+    }
+
+    /// <summary>"No problems" is false while a gate or manager has been down for long.</summary>
+    private void JudgeAllClear(ClusterJson cluster, Instant askedAt)
+    {
+        foreach (var (host, since) in _downSince.Where(one => one.Key.Place.HasDisk))
+        {
+            // A heartbeat that was held up looks new.
+            var mayBeLate = IsHitBesides(FaultFamily.Crash, since, Scope.WayTo(host)) || HasOlderBuild(since);
+            Require(askedAt - since < NamedWithin || mayBeLate,
+                $"{cluster.Gate} has no problems, and {host.Id} is down since {since}");
+        }
     }
 
     /// <summary>No node is blamed if it and its way to the gates have no fault.</summary>
-    private void JudgeCalm(ClusterJson cluster, Instant askedAt)
+    private void JudgeCalm(ClusterJson cluster, IReadOnlyList<string> findings, Instant askedAt)
     {
         if (askedAt < Instant.Zero + NamedWithin) return;
 
         var blamed = BlamedIn(cluster);
+        var isCalm = !IsHit(Harm.Failures | Harm.Clocks, askedAt, Scope.Cluster) && !HasOlderBuild(askedAt);
+        var doubts = cluster.Unknown.Concat(findings).ToList();
+        Require(!isCalm || doubts is [], $"nothing is wrong, and {cluster.Gate} says: {doubts[0]}");
         foreach (var node in cluster.Nodes!)
         {
             var scope = Scope.WayTo(World.HostOf(node.Id)).WithOuterPaths();
@@ -105,8 +114,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
                 sides.Item1.Select(World.HostOf).Any(MayLeadJobs)
                 && World.Topology.Datacenters.Any(
                     one => one.Managers.All(id => sides.Item2.Contains(id.Name))));
-            Require(!isWhole || cluster.Problems!.Count > 0
-                || cluster.Nodes!.Any(one => one.State == NodeJson.Unknown),
+            Require(!isWhole || cluster.Problems!.Count > 0,
                 $"{cluster.Gate} names no problem: {PlanFile.Line(cut)}");
         }
     }

@@ -136,6 +136,11 @@ public sealed class CheckBoard
         foreach (var checker in _all) checker.OnLoadStopped(host, askedAt, rest);
     }
 
+    internal void OnWipeAsked(SimHost host, string? whyNot)
+    {
+        foreach (var checker in _all) checker.OnWipeAsked(host, whyNot);
+    }
+
     internal void OnStrayReply(SimHost host, long requestId, ClientResponse response) =>
         throw new CheckFailedException(
             "one-answer",

@@ -217,6 +217,10 @@ public abstract class Checker(string name, CheckerViews views)
     /// <param name="rest">What may still run; empty if it says that nothing does.</param>
     public virtual void OnLoadStopped(SimHost host, Instant askedAt, string rest) { }
 
+    /// <summary>An operator who wants to wipe this node's disk has asked the cluster.</summary>
+    /// <param name="whyNot">Null if the cluster allows it.</param>
+    public virtual void OnWipeAsked(SimHost host, string? whyNot) { }
+
     /// <summary>Called every <see cref="CheckBoard.SampleEvery"/> events.</summary>
     public virtual void OnSample()
     {

@@ -195,7 +195,7 @@ public sealed class FaultDriver
     private void LoseDisk(PlannedFault.DiskLoss loss)
     {
         var host = HostOf(loss.Node);
-        if (loss.Family == FaultFamily.QuorumLoss || IsSpare(host))
+        if (loss.Family == FaultFamily.QuorumLoss || loss.IsAllowed || IsSpare(host))
             host.LoseDisk(loss);
     }
 

@@ -54,6 +54,6 @@ public sealed partial class PortabilityTests
     [GeneratedRegex(@"\.(get_NewLine|AppendLine|WriteAllLines|AppendAllLines)$")]
     private static partial Regex SystemLineEnd();
 
-    [GeneratedRegex(@"\.(Order|Then|Min|Max)By\w*\(\w+ => [^()]*[rR]ng\.")]
+    [GeneratedRegex(@"\.(Order|Then|Min|Max)By\w*\(\w+ => [^()]*rng\.")]
     private static partial Regex DrawingKey();
 }

@@ -16,11 +16,16 @@ public sealed partial class LedgerReplicas
     /// group.</summary>
     public IReadOnlyList<NodeId> Awaited =>
     [
-        .. _replicas.Values.Where(replica => replica.Quorum
-                > _members[replica.Group].Count(member => member != _self && _peers.IsUp(member)))
-            .SelectMany(replica => _members[replica.Group])
-            .Where(member => member != _self && !_peers.IsUp(member)).Distinct().Order(),
+        .. _replicas.Values.Where(replica => ListOthers(replica.Group).Count(IsUp) < replica.Quorum)
+            .SelectMany(replica => ListOthers(replica.Group)).Distinct().Where(one => !IsUp(one)).Order(),
     ];
+
+    public bool Drains(NodeId peer) => _peers.IsDraining(peer);
+
+    public IEnumerable<NodeId> ListOthers(int group) => _members[group].Where(member => member != _self);
+
+    /// <summary>Whether the peer answers, has room, and does not drain.</summary>
+    public bool IsUp(NodeId peer) => _peers.IsUp(peer);
 
     /// <summary>A member that drains and that the group cannot work without; null if there is none. The group
     /// accepts nothing new then, so that its work can end.</summary>
@@ -34,8 +39,8 @@ public sealed partial class LedgerReplicas
 
     /// <summary>The members that could lead the group in place of this node: they follow it, and have no
     /// trouble.</summary>
-    public IEnumerable<NodeId> SuccessorsIn(int group, Instant now) => _members[group]
-        .Where(member => member != _self && _peers.MayLead(member, group, ViewOf(group), now));
+    public IEnumerable<NodeId> SuccessorsIn(int group, Instant now) =>
+        ListOthers(group).Where(member => _peers.MayLead(member, group, ViewOf(group), now));
 
     private ReplicaVerdict OnResigned(int group, Instant now, Outbox<ReplicaEffect> outbox) =>
         Leads(group) && StepGroup(group, new VsrInput.Resigned(), now, outbox) == VsrVerdict.Accepted
@@ -70,6 +75,5 @@ public sealed partial class LedgerReplicas
     private bool IsPassedOver(NodeId peer) =>
         (_peers.IsDiskFull(peer) && !IsDiskFull) || (_peers.IsDraining(peer) && !IsDraining);
 
-    private bool HasSubstitutesIn(VsrReplica replica) =>
-        _members[replica.Group].Count - 1 >= replica.Quorum;
+    private bool HasSubstitutesIn(VsrReplica replica) => _members[replica.Group].Count - 1 >= replica.Quorum;
 }

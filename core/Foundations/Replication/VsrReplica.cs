@@ -51,6 +51,11 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
 
     public long Op => _log.Op;
 
+    /// <summary>The last committed entry that is on this disk; null until the log of its view is.</summary>
+    public long? DurableCommit => Status == VsrStatus.Normal && (_ownDurable > 0 || _appends.Count == 0)
+        ? Math.Min(Commit, _ownDurable)
+        : null;
+
     public VsrLog Log => _log;
 
     /// <summary>The incarnation of this replica; 0 at first.</summary>

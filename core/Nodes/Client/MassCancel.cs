@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.LoadLimits;
 
 namespace Hyperscale.Det.Nodes.Client;
 
@@ -36,6 +37,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
     private Instant _listAt = start;
     private Instant _progressAt = start;
     private string? _unreached = "no gate has listed the jobs";
+    private IReadOnlyList<string> _doubts = [];
     private int _waitingLeft;
     private int _asking;
 
@@ -46,7 +48,9 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         : Instant.Sooner(
             Instant.Sooner(PhaseEnd, _listAt), _asking < RequestsMax ? _askAt.NextDeadline : Instant.Never);
 
-    public MassCancelReport Report => new([.. _jobs.Values], [.. _skipped.Values], _unreached);
+    public MassCancelReport Report => new([.. _jobs.Values], [.. _skipped.Values], Unreached);
+
+    private string? Unreached => _unreached ?? (_doubts.Count > 0 ? string.Join("; ", _doubts) : null);
 
     private Instant PhaseEnd => Instant.Sooner(
         _giveUpAt, _progressAt + (Phase == MassCancelPhase.RunningJobs ? LastPatience : Patience));
@@ -55,7 +59,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
     {
         MassCancelPhase.List => _unreached is null,
         MassCancelPhase.WaitingJobs => _waitingLeft == 0,
-        _ => _unreached is null && _asking + _askAt.Count == 0,
+        _ => Unreached is null && _asking + _askAt.Count == 0,
     };
 
     public MassCancelPhase Step(MassCancelInput input, Instant now, Outbox<ClientRequest> outbox)
@@ -80,7 +84,14 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
     }
 
     private static MassCancelPhase GetTurn(JobSummary job) =>
-        job.State == JobState.Accepted ? MassCancelPhase.WaitingJobs : MassCancelPhase.RunningJobs;
+        job.State == JobState.Accepted || job.MayBeFollowed
+            ? MassCancelPhase.WaitingJobs
+            : MassCancelPhase.RunningJobs;
+
+    // A trial can also get its verdict while its cancellation is on the way.
+    private static bool MayBeFollowed(JobSummary job, JobStatus? status) => status?.CancelledBy is null
+        && TrialNames.IsTrial(job.Name)
+        && (job.MayBeFollowed || status is { State: JobState.Completed } or { IsAborted: true });
 
     private static string Describe(ClientResponse refusal) => refusal switch
     {
@@ -91,7 +102,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
 
     private void OnListed(ClientRequest.ListJobs asked, ClientResponse response, Instant now)
     {
-        if (_unreached is null || asked.Filter?.After?.Id != _pageEnd?.Id) return;
+        if (Unreached is null || asked.Filter?.After?.Id != _pageEnd?.Id) return;
         if (response is not ClientResponse.Jobs page)
         {
             _unreached = Describe(response);
@@ -107,10 +118,12 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         }
 
         var isLast = page.List.Count < asked.Limit;
+        // A datacenter in doubt holds up no cancellation, and asking about it again is no progress.
+        if (_unreached is not null && _doubts.Count == 0) _progressAt = now;
         _unreached = isLast ? null : "not all jobs were listed in time";
+        _doubts = isLast ? page.Doubts : _doubts;
         _pageEnd = isLast ? null : page.List[^1];
-        _listAt = isLast ? Instant.Never : now;
-        _progressAt = now;
+        _listAt = !isLast ? now : _doubts.Count > 0 ? now + AskInterval : Instant.Never;
     }
 
     private void Add(JobSummary job, Instant now)
@@ -125,7 +138,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         _skipped.Remove(job.Id);
         _jobs.Add(job.Id, new CancelledJob(job, "no gate has confirmed its cancellation"));
         // A second cancellation could end its after steps.
-        if (job.State == JobState.Cancelling) _cancelled.Add(job.Id);
+        if (job is { State: JobState.Cancelling, MayBeFollowed: false }) _cancelled.Add(job.Id);
         if (GetTurn(job) == MassCancelPhase.WaitingJobs) _waitingLeft++;
         if (GetTurn(job) <= Phase) _askAt.Set(job.Id, now);
     }
@@ -151,10 +164,12 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         var isNews = _cancelled.Add(job.Id);
         if (isNews && GetTurn(job) == MassCancelPhase.WaitingJobs) _waitingLeft--;
         var open = slots.Where(slot => slot.LoadUntil is not null).Select(slot => slot.Datacenter).ToList();
-        var doubt = open.Count == 0 ? null : $"{string.Join(", ", open)} did not confirm the stop";
+        var doubt = open.Count > 0 ? $"{string.Join(", ", open)} did not confirm the stop"
+            : MayBeFollowed(job, status) ? "its search may go on; stop its command"
+            : null;
         _jobs[job.Id] = new CancelledJob(job, doubt)
         {
-            IsCancelled = status?.State is JobState.Cancelling or JobState.Cancelled,
+            IsCancelled = !job.MayBeFollowed && status?.State is JobState.Cancelling or JobState.Cancelled,
         };
         if (isNews || doubt is null) _progressAt = now;
     }
@@ -165,6 +180,11 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         _progressAt = now;
         foreach (var (job, _) in _jobs.Values.Where(one => GetTurn(one.Job) == Phase))
             _askAt.Set(job.Id, now);
+        if (Phase != MassCancelPhase.RunningJobs || !_jobs.Values.Any(one => one.Job.MayBeFollowed)) return;
+
+        // A search may have submitted its next trial before its cancellation was stored.
+        _unreached ??= "no gate has listed the jobs again";
+        _listAt = Instant.Sooner(_listAt, now + AskInterval);
     }
 
     private void AskDue(Instant now, Outbox<ClientRequest> outbox)

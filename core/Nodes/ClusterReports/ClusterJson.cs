@@ -30,11 +30,18 @@ public sealed record ClusterJson(
 
     /// <summary>What is wrong, in words, the worst first; null from an older gate.</summary>
     public IReadOnlyList<string>? Problems { get; init; }
+
+    /// <summary>Those of the problems that only say what the gate does not know yet.</summary>
+    public IReadOnlyList<string> Unknown { get => field ?? []; init; }
 }
 
 /// <summary>A node that gets no new work.</summary>
 /// <param name="Rest">What it still has to do or to wait for; empty if it may stop.</param>
-public sealed record DrainingJson(string Node, string Rest);
+public sealed record DrainingJson(string Node, string Rest)
+{
+    /// <inheritdoc cref="Protocol.DrainingNode.IsIrreplaceable"/>
+    public bool IsIrreplaceable { get; init; }
+}
 
 /// <summary>A configured datacenter.</summary>
 /// <param name="Managers">Configured managers in order of succession.</param>

@@ -17,7 +17,8 @@ public static class ClusterProblems
         [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
 
     /// <summary>Also completes the answer of an older gate, as far as it can.</summary>
-    public static ClusterJson Add(ClusterJson cluster)
+    /// <param name="findings">The gates' problems with jobs and files.</param>
+    public static ClusterJson Add(ClusterJson cluster, IReadOnlyList<string>? findings = null)
     {
         var nodes = cluster.Nodes is { Count: > 0 } told ? told : GatesOf(cluster);
         var managers = nodes.Where(node => node.Role == "manager").ToLookup(node => node.Datacenter);
@@ -27,7 +28,12 @@ public static class ClusterProblems
             Nodes = nodes,
             Datacenters = [.. cluster.Datacenters.Select(one => WithState(one, [.. managers[one.Name]]))],
         };
-        return cluster with { Problems = [.. ProblemsOf(cluster, nodes)] };
+        List<string> unknown = [.. ListUnknown(cluster, nodes)];
+        return cluster with
+        {
+            Problems = [.. ProblemsOf(cluster, nodes), .. findings ?? [], .. unknown],
+            Unknown = unknown,
+        };
     }
 
     /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
@@ -124,13 +130,31 @@ public static class ClusterProblems
         }
     }
 
+    /// <summary>A script must not take what the gate has not heard for a healthy cluster.</summary>
+    private static IEnumerable<string> ListUnknown(ClusterJson cluster, IReadOnlyList<NodeJson> nodes)
+    {
+        var byDatacenter = nodes.ToLookup(node => node.Datacenter);
+        var open = cluster.Datacenters.Where(one => !one.IsProblem).ToList();
+        var unheard = open.SelectMany(one => byDatacenter[one.Name])
+            .Where(node => node.State == NodeJson.Unknown).Select(node => node.Id).ToList();
+        unheard.AddRange(
+            from datacenter in open
+            let own = byDatacenter[datacenter.Name]
+            where own.Any(node => node is { Leads: true, Version: not NodeJson.Older })
+            where datacenter.Heard?.Workers > 0 && own.All(node => node.Role != "worker")
+            select $"the workers of {datacenter.Name}");
+        if (unheard.Count > 0) yield return $"{cluster.Gate} has no news of {Join(unheard)}";
+    }
+
+    private static string Join(IReadOnlyList<string> names) => string.Join(", ", names.Take(NamedMax))
+        + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "");
+
     private static string DescribeCrashes(List<NodeJson> nodes)
     {
         var jobs = nodes.SelectMany(node => node.Crashes ?? []).Select(crash => crash.Job).OfType<JobId>()
             .Distinct().Select(job => $"job {job}").ToList();
-        var more = jobs.Count > NamedMax ? $" and {jobs.Count - NamedMax} more" : "";
         return Sentence("", "nodes", [.. nodes.Select(node => node.Id)], NodeJson.Crashed)
-            + (jobs.Count > 0 ? $" while driving {string.Join(", ", jobs.Take(NamedMax))}{more}" : "")
+            + (jobs.Count > 0 ? $" while driving {Join(jobs)}" : "")
             + ": the log names the crash report";
     }
 
@@ -145,6 +169,8 @@ public static class ClusterProblems
             "diskFull" => ("has a full disk", "have a full disk"),
             NodeReport.DiskHangs => ("has a disk that hangs", "have a disk that hangs"),
             NodeReport.Failing => ("fails work that others can run", "fail work that others can run"),
+            NodeReport.CatchingUp => ("is catching up", "are catching up"),
+            NodeReport.Refusing => ("refuses its managers", "refuse their managers"),
             NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
             NodeReport.CutOff when many == "gates" =>
                 ("is cut off from datacenters", "are cut off from datacenters"),
@@ -157,8 +183,8 @@ public static class ClusterProblems
             "pressed" => ("is short of CPU or memory", "are short of CPU or memory"),
             _ => ($"is {state}", $"are {state}"),
         };
-        if (names.Count == 1) return $"{one}{names[0]} {singular}";
-        var more = names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "";
-        return $"{names.Count} {many} {plural} ({string.Join(", ", names.Take(NamedMax))}{more})";
+        return names.Count == 1
+            ? $"{one}{names[0]} {singular}"
+            : $"{names.Count} {many} {plural} ({Join(names)})";
     }
 }

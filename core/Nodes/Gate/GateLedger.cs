@@ -19,6 +19,7 @@ internal sealed class GateLedger(
     GateSlots slots,
     JobRequests requests,
     GateArchive archive,
+    SubmissionFiles files,
     JobEnds ends) : IReplicatedState
 {
     /// <inheritdoc/>
@@ -73,6 +74,18 @@ internal sealed class GateLedger(
         archive.Moves.Forget(group);
         foreach (var work in slots.Leave(group, turn)) requests.Leave(work, turn);
         requests.Leave(group, turn);
+    }
+
+    /// <inheritdoc/>
+    public long GetFilesOp(int group) => jobs.ArchiveOf(group)?.ChangedOp ?? 0;
+
+    /// <inheritdoc/>
+    public bool LacksFiles(int group, NodeId peer) => archive.LacksFiles(group, peer) || files.Missing.Any();
+
+    public MissingFiles CountMissingFiles(Instant now)
+    {
+        var ended = archive.CountMissing(now);
+        return ended with { OfOpenJobs = files.Missing.Count(), CanFetch = ended.CanFetch || files.CanFetch };
     }
 
     private void ApplyToJob(LogEntry entry, JobCommand command, Turn turn)

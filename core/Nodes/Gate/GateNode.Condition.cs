@@ -39,10 +39,9 @@ public sealed partial class GateNode : IServingNode
     public bool DiskHangs => _replicas.DiskHangs;
 
     /// <inheritdoc/>
-    public string? WhyNotReady(Instant now) =>
-        (Replicas.Count > 0 ? _replicas.WhyNoQuorum(now) : WhyAlone) is { } why
-            ? $"{Id} reaches no quorum: {why}"
-            : null;
+    public string? WhyNotReady(Instant now) => Replicas.Count > 0
+        ? _replicas.WhyNotReady(Id, now)
+        : WhyAlone is { } why ? $"{Id} reaches no quorum: {why}" : null;
 
     // A gate that keeps no group only forwards, and gets no heartbeats of replicas.
     private string? WhyAlone

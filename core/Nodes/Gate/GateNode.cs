@@ -83,11 +83,12 @@ public sealed partial class GateNode : IReplicaNode
         var ofCluster = new ClusterRequests(
             id, topology, Ledger, _replicas, _load, _forwarding, _routing, placement, _board, _drain, _reach,
             new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain), _slots.Targets,
-            _slots.LoadEnds);
+            _slots.LoadEnds, new(topology, Ledger, _replicas, _board, _routing, works, _archive));
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
         var ends = new JobEnds(id, topology, Ledger, _replicas, _routing);
-        _ledger = new GateLedger(Ledger, _replicas, _submissions, _slots, _ofJobs, _archive, ends);
+        _ledger = new GateLedger(
+            Ledger, _replicas, _submissions, _slots, _ofJobs, _archive, _files.OfJobs, ends);
     }
 
     public NodeId Id { get; }
@@ -225,12 +226,13 @@ public sealed partial class GateNode : IReplicaNode
         _slots.Broken.OnTold(Id, started.Crashes, turn.Now);
         _submissions.Start(started.Seed);
         _forwarding.Start(started.Seed, started.Boot);
+        // First, so that the ledger finds its files.
+        _archive.Start(started);
         if (_replicas.Start(started, _ledger, turn) != NodeVerdict.Accepted) return NodeVerdict.Refused;
         _membership.Start(started, turn);
         _board.Start(turn.Now);
         _routing.Start(Id, started.Boot, started.Seed, turn.Now);
         _files.Start(started, turn);
-        _archive.Start(started);
         return NodeVerdict.Accepted;
     }
 
@@ -299,6 +301,7 @@ public sealed partial class GateNode : IReplicaNode
 
     private NodeVerdict OnPeerLost(NodeId peer, Turn turn)
     {
+        _board.OnPeerLost(peer);
         _slots.OnPeerLost(peer, turn);
         _forwarding.OnPeerLost(peer, turn);
         _replicas.OnPeerLost(peer, turn);
@@ -347,8 +350,8 @@ public sealed partial class GateNode : IReplicaNode
         _requests.TakeUpPostponed(turn);
         _replicas.Settle(_ledger, turn);
         _ofJobs.AnswerWatches(turn);
-        _drain.Settle(() => _replicas.RestOf(DrainRest.Of(Ledger.LiveCount, "job")), turn);
-        _replicas.TakeSnapshot(_ledger, turn);
+        _drain.Settle(() => _replicas.RestOf(DrainRest.Of(Ledger.LiveCount, "job"), _ledger, turn.Now), turn);
+        _replicas.EndStep(_ledger, turn);
     }
 
     /// <summary>A gate that cannot read its log does not know its jobs, so it refuses everything.</summary>

@@ -59,6 +59,13 @@ internal sealed partial class AttemptLives(DispatchContext context)
             .Concat(live.Value.ListHosts(workflow)).OfType<string>()
         select new RunningLoad(job, host);
 
+    /// <summary>The jobs of live attempts, with repeats. The steps before and after a load do not count.
+    /// </summary>
+    public IEnumerable<OtherJob> ListJobs() =>
+        from attempt in _lives.Keys
+        where !context.Ledger.SpecOf(attempt).IsOnce
+        select new OtherJob(attempt.Slot.Job, context.Ledger[attempt.Slot].Spec.Name);
+
     /// <summary>Whether the gates have a bound for the attempt, if they answered the question of that time.
     /// </summary>
     public bool IsCovered(AttemptKey attempt, Instant? askedAt) =>

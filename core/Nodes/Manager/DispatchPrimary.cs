@@ -215,12 +215,15 @@ internal sealed partial class DispatchPrimary
     {
         var kept = _placement.CoresKept();
         var free = _placement.Left.Workers.Select(worker => worker.Unkept).ToList();
+        List<RunningLoad> loads = [.. _lives.ListLoads().Distinct().Take(RunningLoad.CountMax)];
         return new Message.ManagerHeartbeat(
             Context.Datacenter, Context.Boot, Version: 0, IsPrimary: true, Context.Fence,
             _workers.Count, _workers.CoresTotal, free.Sum(), _workers.LargestCores, _waits.Queued)
         {
             Held = kept,
-            Loads = [.. _lives.ListLoads().Distinct().Take(RunningLoad.CountMax)],
+            Loads = loads,
+            JobsWithoutHost =
+                [.. _lives.ListJobs().Except(loads.Select(load => load.Job)).Take(RunningLoad.CountMax)],
             DiskTrouble = Context.DiskTrouble,
             Offered = [.. _placement.Offered().Take(CoreBid.CountMax)],
             LargestFree = free.DefaultIfEmpty(0).Max(),

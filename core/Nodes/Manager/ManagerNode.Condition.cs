@@ -9,6 +9,5 @@ public sealed partial class ManagerNode : IServingNode
     public bool DiskHangs => _replicas.DiskHangs;
 
     /// <inheritdoc/>
-    public string? WhyNotReady(Instant now) =>
-        _replicas.WhyNoQuorum(now) is { } why ? $"{Id} reaches no quorum: {why}" : null;
+    public string? WhyNotReady(Instant now) => _replicas.WhyNotReady(Id, now);
 }

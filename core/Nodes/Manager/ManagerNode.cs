@@ -167,7 +167,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         }
 
         if (_primary is { } primary) _heartbeat.NoteFreeCores(primary.CoresFree(), now);
-        _replicas.TakeSnapshot(this, _turn);
+        _replicas.EndStep(this, _turn);
         return verdict;
     }
 
@@ -217,8 +217,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Message.HeartbeatEchoed echoed => _heartbeat.OnEchoed(from, echoed, _turn.Now),
             Message.OfFile file => _files.Receive(from, file, _turn),
             Message.ResourcesGossiped gossiped => OnGossiped(from, gossiped),
-            Message.ClientCall { Request: ClientRequest.GetCluster { Drain: { } order } } call =>
-                OnOrder(from, order, call),
+            Message.ClientCall { Request: ClientRequest.GetCluster asked } call =>
+                OnOrder(from, asked.Drain, call),
             _ => NodeVerdict.Misdirected,
         };
         // Not worth a log line: workers contact every manager although only one answers, late heartbeat
@@ -258,9 +258,17 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         return _primary.OnSlotCommand(from, command);
     }
 
-    private NodeVerdict OnOrder(NodeId from, DrainOrder order, Message.ClientCall call)
+    /// <param name="order">Null if the gate only wants news.</param>
+    private NodeVerdict OnOrder(NodeId from, DrainOrder? order, Message.ClientCall call)
     {
         if (!_topology.Gates.Contains(from)) return NodeVerdict.Misdirected;
+        if (order is null)
+        {
+            _roster.ListSoon(_turn.Now);
+            _heartbeat.SendSoon(_turn.Now);
+            return NodeVerdict.Accepted;
+        }
+
         if (order.Node == Id) return Drained(_drain.Order(order.IsDraining));
         if (_primary?.IsRegistered(order.Node) != true) return NodeVerdict.Duplicate;
         _turn.Send(order.Node, call);
@@ -289,7 +297,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     }
 
     private DrainRest RestOfWork() =>
-        _replicas.RestOf(DrainRest.Of(Ledger.Slots.Count(slot => slot.Outcome is null), "job"));
+        _replicas.RestOf(
+            DrainRest.Of(Ledger.Slots.Count(slot => slot.Outcome is null), "job"), this, _turn.Now);
 
     private NodeVerdict OnTick(WallTime wall)
     {
@@ -327,12 +336,11 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private void SendHeartbeat()
     {
         var message = _primary?.Heartbeat() ?? ManagerHeartbeat.OfBackup(_datacenter, _replicas.Boot, Ledger);
-        IEnumerable<DrainingNode> own = _drain.Told is { } rest ? [new DrainingNode(Id, rest)] : [];
         var report = _report.At(_turn.Now, _reach.LackAt(_turn.Now)) with { Leads = Leads };
         message = message with
         {
             Resources = _resources.Now(_turn.Now),
-            Draining = [.. own, .. _primary?.Draining ?? []],
+            Draining = [.. _report.Draining, .. _primary?.Draining ?? []],
             Minor = ProtocolVersion.Current.Minor,
             Report = _roster.Take(report, AddWork, _turn.Now),
         };
@@ -340,8 +348,13 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         if (_primary?.Context.GatheredAt is { } end && _turn.Now < end) _heartbeat.SendBy(end);
     }
 
-    private NodeReport AddWork(NodeReport worker) =>
-        (_primary?.AddFailures(worker) ?? worker) with { CoresUsed = Ledger.CoresOn(worker.Node) };
+    private NodeReport AddWork(NodeReport worker, long obeyed)
+    {
+        // While this manager has the lease, no newer leader of its ledger exists.
+        if (obeyed > Fence && _replicas.HasLease(DispatchGroup, _turn.Now))
+            return worker with { Trouble = NodeReport.Refusing, Note = WorkerRoster.ObeysOthers };
+        return (_primary?.AddFailures(worker) ?? worker) with { CoresUsed = Ledger.CoresOn(worker.Node) };
+    }
 
     /// <inheritdoc/>
     string? IReplicatedState.Restore(int group, ReadOnlyMemory<byte> state)

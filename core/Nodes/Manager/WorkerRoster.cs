@@ -11,6 +11,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class WorkerRoster(ManagerConfig config)
 {
+    public const string ObeysOthers = "it obeys earlier managers, whose data is gone; restart it";
+
     // Of each worker, so that the report on all workers fits into a message.
     private const int CrashesMax = 4;
 
@@ -18,7 +20,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
     /// knows whether it should come back.</summary>
     public static readonly Duration ListedFor = Duration.FromMinutes(10);
 
-    private readonly SortedMap<NodeId, (NodeReport Report, Instant At)> _heard = [];
+    private readonly SortedMap<NodeId, (NodeReport Report, Instant At, long Fence)> _heard = [];
     private Instant _listAt = Instant.Zero;
 
     public void OnHeartbeat(NodeId worker, Message.WorkerHeartbeat heartbeat, Instant now)
@@ -38,8 +40,10 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         };
         if (!isKnown || IsSilent(known.At, now) || known.Report.State != report.State) _listAt = now;
         else if (report.Crashes.Count > 0) _listAt = now;
-        _heard[worker] = (report, now);
+        _heard[worker] = (report, now, heartbeat.Fence ?? 0);
     }
+
+    public void ListSoon(Instant now) => _listAt = now;
 
     public int CountHeard(Instant now) => _heard.Values.Count(one => !IsSilent(one.At, now));
 
@@ -54,8 +58,9 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
 
     /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
     /// workers only from time to time, and when one has changed its state.</summary>
-    /// <param name="addWork">Adds what the leader knows of a worker's attempts.</param>
-    public ManagerReport Take(NodeReport self, Func<NodeReport, NodeReport> addWork, Instant now)
+    /// <param name="addWork">Adds what the leader knows of a worker. It gets the fence that the worker
+    /// obeys.</param>
+    public ManagerReport Take(NodeReport self, Func<NodeReport, long, NodeReport> addWork, Instant now)
     {
         if (now < _listAt) return new ManagerReport(self);
         foreach (var old in _heard.Where(one => now - one.Value.At > ListedFor).ToList())
@@ -65,7 +70,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         _listAt = now + (config.HeartbeatInterval / 2);
         var workers = _heard.Values.Select(one => IsSilent(one.At, now)
             ? Gone(one.Report) with { Age = now - one.At }
-            : addWork(one.Report) with { Age = now - one.At });
+            : addWork(one.Report, one.Fence) with { Age = now - one.At });
         return new ManagerReport(self)
         {
             ListsWorkers = true,

@@ -142,10 +142,7 @@ public sealed class TrialJobs
         using var writer = new Utf8JsonWriter(buffer);
         var job = document.RootElement;
         writer.WriteStartObject();
-        // Trials must not count among the usual runs of the job.
-        const string suffix = " (limit)";
-        var name = _spec.Name + suffix;
-        writer.WriteString("name", name.Length <= JobLimits.NameLengthMax ? name : _spec.Name);
+        writer.WriteString("name", TrialNames.Of(_spec.Name));
         foreach (var field in job.EnumerateObject())
             if (field.Name is not ("name" or "thresholds" or "workflows" or "maxMissingLoad" or "scale"))
                 field.WriteTo(writer);

@@ -96,10 +96,11 @@ internal sealed partial class GateClient : IDisposable
             ApiJson.Compact.SeriesJson, cancellation);
 
     /// <summary>What a job waits for, and why.</summary>
-    public Task<ExplanationJson> ExplainAsync(JobId job, CancellationToken cancellation) =>
+    public Task<ExplanationJson> ExplainAsync(
+        JobId job, CancellationToken cancellation, bool isPatient = false) =>
         AskAsync(
             () => new HttpRequestMessage(HttpMethod.Get, $"v1/jobs/{job}/explain"),
-            ApiJson.Compact.ExplanationJson, cancellation);
+            ApiJson.Compact.ExplanationJson, cancellation, isPatient: isPatient);
 
     public Task<JobListJson> ListAsync(int limit, CancellationToken cancellation) =>
         ListAsync(limit, filter: null, cancellation);

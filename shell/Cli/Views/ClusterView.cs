@@ -14,7 +14,7 @@ internal static class ClusterView
     {
         var isOlder = cluster.Problems is null;
         if (isOlder) cluster = ClusterProblems.Add(cluster);
-        context.Out.WriteLine(Figures.Clean($"cluster {cluster.ClusterId}: {Headline(cluster.Problems!)}"));
+        context.Out.WriteLine(Figures.Clean($"cluster {cluster.ClusterId}: {Headline(cluster)}"));
         context.Out.WriteLine(Figures.Clean(Summary(cluster)));
         context.Out.WriteLine();
         Screen.Draw(NodeSheets.OfDatacenters(cluster), context);
@@ -46,13 +46,18 @@ internal static class ClusterView
             .Select(target => $"{target} responds slower in {datacenter.Name} than elsewhere");
 
     /// <summary>Whether a draining node may stop, or why not.</summary>
-    public static string Of(DrainingJson node) => node.Rest.Length == 0
-        ? $"{node.Node} drains: it may stop now"
-        : $"{node.Node} drains: {node.Rest}";
-
-    private static string Headline(IReadOnlyList<string> problems)
+    public static string Of(DrainingJson node) => $"{node.Node} drains: " + node switch
     {
+        { Rest: not "" } => node.Rest,
+        { IsIrreplaceable: true } => "it may stop now, but keep its data: no other node can take its place",
+        _ => "it may stop now",
+    };
+
+    private static string Headline(ClusterJson cluster)
+    {
+        var problems = cluster.Problems!;
         if (problems.Count == 0) return "no problems";
+        if (problems.Count == cluster.Unknown.Count) return $"not known yet: {string.Join("; ", problems)}";
         var more = problems.Count - HeadlineProblemsMax;
         return string.Join("; ", problems.Take(HeadlineProblemsMax))
             + (more > 0 ? $"; and {Figures.Counted(more, "more problem")}" : "");

@@ -121,10 +121,10 @@ public static partial class ShellLog
     public static partial void TokensUnusable(ILogger logger, string fault);
 
     [LoggerMessage(44, LogLevel.Information,
-        "{Node}: audit change={Change} by={Name} from={Address} of={Subject} result={Result}")]
+        "{Node}: audit change={Change} by={Name} from={Address} of={Subject} result={Result}{Jobs}")]
     public static partial void Changed(
         ILogger logger, NodeId node, string change, string name, string address, string subject,
-        string result);
+        string result, string jobs);
 
     [LoggerMessage(45, LogLevel.Warning,
         "{Node}: jobs can run every command as the user of this worker; set commands in its node file to "

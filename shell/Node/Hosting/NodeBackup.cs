@@ -41,6 +41,10 @@ public static class NodeBackup
 
         var ledgers = new LedgerCopies();
         AddCopy(into, ledgers);
+        if (Enumerable.Range(0, gate.Topology.LedgerGroups).Count(ledgers.IsLost) is var lost and > 0)
+            throw new DataDirectoryException(
+                $"{into} is incomplete: {gate.Id} has lost its disk, and still lacks {lost} ledger "
+                + $"{(lost == 1 ? "group" : "groups")}. Back it up again when it is ready");
         var archive = CopiedArchive.FilesOf(ledgers, () => LedgerOf(gate.Topology)) ?? throw Unreadable(into);
         return [.. FaultsIn(into, archive)];
     }

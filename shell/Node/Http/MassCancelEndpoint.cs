@@ -50,6 +50,8 @@ internal sealed class MassCancelEndpoint(GateCalls gate, ApiOptions options)
         var machine = new MassCancel(filter, RequestAccess.DescribeCaller(context), Instant.Zero);
         await RunAsync(machine, context.RequestAborted);
         var answer = CancelledJobsJson.From(machine.Report);
+        RequestAccess.TellOutcome(
+            context, answer.IsStopped, [.. answer.Jobs.Where(job => job.IsCancelled).Select(job => job.Id)]);
         if (!answer.IsStopped) context.Response.StatusCode = StatusCodes.Status202Accepted;
         await _json.WriteAsync(context, answer, ApiJson.Compact.CancelledJobsJson);
     }

@@ -74,10 +74,17 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
             ClusterReplicas.Of(told.Gates), told.Missing)
         {
             AllowedTargets = options.AllowedTargets?.Written,
-            Draining = [.. told.Draining.Select(node => new DrainingJson(node.Node.Name, node.Rest))],
+            Draining =
+            [
+                .. told.Draining.Select(node =>
+                    new DrainingJson(node.Node.Name, node.Rest) { IsIrreplaceable = node.IsIrreplaceable }),
+            ],
             Nodes = NodeJson.ListOf(told.Nodes),
         };
-        await _json.WriteAsync(context, ClusterProblems.Add(cluster), ApiJson.Compact.ClusterJson);
+        if (order is not null && told.Draining.Any(node => node.Node == order.Node) != order.IsDraining)
+            RequestAccess.TellOutcome(context, isConfirmed: false);
+        await _json.WriteAsync(
+            context, ClusterProblems.Add(cluster, told.Findings), ApiJson.Compact.ClusterJson);
     }
 
     private async Task RoutingAsync(HttpContext context)

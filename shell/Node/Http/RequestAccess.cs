@@ -1,4 +1,5 @@
 using System.Net;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
@@ -11,6 +12,9 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
 {
     private const string Scheme = "Bearer ";
     private const string Nothing = "-";
+
+    // The journal of systemd splits longer lines.
+    private const int JobsMax = 2000;
 
     /// <summary>Whose request it is; null without tokens.</summary>
     public static AccessToken? CallerOf(HttpContext context) => context.Features.Get<AccessToken>();
@@ -29,6 +33,11 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
 
     /// <summary>Tells the audit log why nothing came of the request.</summary>
     public static void Tell(HttpContext context, ProblemJson problem) => context.Features.Set(problem);
+
+    /// <summary>Tells the audit log what came of a request that got no error.</summary>
+    /// <param name="jobs">Those that a cancellation of many jobs has cancelled.</param>
+    public static void TellOutcome(HttpContext context, bool isConfirmed, List<JobId>? jobs = null) =>
+        context.Features.Set(new Outcome(isConfirmed, jobs));
 
     /// <summary>Why the request is refused; null if it may go on.</summary>
     public ProblemJson? Refuse(HttpContext context, ApiRoute route)
@@ -56,7 +65,8 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
         if (route?.Change is not { } change) return;
         ShellLog.Changed(
             logger, node.Id, change, CallerOf(context)?.Name ?? Nothing, AddressOf(context.Connection),
-            context.Features.Get<Subject>()?.Text ?? Nothing, ResultOf(context));
+            context.Features.Get<Subject>()?.Text ?? Nothing, ResultOf(context),
+            context.Features.Get<Outcome>()?.Jobs is { } jobs ? $" jobs={Join(jobs)}" : "");
     }
 
     // The scheme's case does not count (RFC 9110, 11.1).
@@ -76,8 +86,15 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
     {
         if (context.Features.Get<ProblemJson>() is { } problem)
             return problem.Type[Problems.TypePrefix.Length..];
+        if (context.Features.Get<Outcome>() is { IsConfirmed: false }) return "unconfirmed";
         return context.RequestAborted.IsCancellationRequested ? "client-gone" : "ok";
     }
 
+    private static string Join(List<JobId> jobs) => jobs.Count == 0
+        ? Nothing
+        : string.Join(',', jobs.Take(JobsMax)) + (jobs.Count > JobsMax ? $",+{jobs.Count - JobsMax}" : "");
+
     private sealed record Subject(string Text);
+
+    private sealed record Outcome(bool IsConfirmed, List<JobId>? Jobs);
 }

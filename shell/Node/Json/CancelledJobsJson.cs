@@ -12,18 +12,29 @@ public sealed record CancelledJobsJson(
     bool IsStopped, IReadOnlyList<CancelledJobJson> Jobs, IReadOnlyList<SummaryJson> Skipped,
     string? Unreached)
 {
+    /// <summary>The names of the trials of <c>limit</c> that no further trial will follow.</summary>
+    public IReadOnlyList<string> Searches { get => field ?? []; init; }
+
     public static CancelledJobsJson From(MassCancelReport report) => new(
         report.IsStopped,
         [
             .. from one in report.Jobs
                let job = one.Job
+               where !job.MayBeFollowed || one.Doubt is not null
                select new CancelledJobJson(job.Id, job.Name, job.Owner, job.State, one.Doubt)
                {
                    IsCancelled = one.IsCancelled,
                },
         ],
         [.. report.Skipped.Select(SummaryJson.Of)],
-        report.Unreached);
+        report.Unreached)
+    {
+        Searches =
+        [
+            .. report.Jobs.Where(one => one.Job.MayBeFollowed).GroupBy(one => one.Job.Name)
+                .Where(trials => trials.All(one => one.Doubt is null)).Select(trials => trials.Key),
+        ],
+    };
 }
 
 /// <param name="Was">Its state before.</param>

@@ -206,8 +206,10 @@ public sealed class ClientDriver
                 Ask(host, job.RequestFor(get.Asks), Purpose.Other, index);
                 break;
             case PlannedOperation.CancelAll all:
-                new MassCancelRun(_world, all, (asked, then) => Ask(host, asked, Purpose.Continued, -1, then))
-                    .Step(new MassCancelInput.Tick());
+                new MassCancelRun(_world, all, AskAndGoOn).Step(new MassCancelInput.Tick());
+                break;
+            case PlannedOperation.Replace all:
+                new ReplacementRun(_world, all, AskAndGoOn).Ask();
                 break;
             case PlannedOperation.Drain drain:
                 var order = new DrainOrder(_world.HostOf(drain.Node).Id, drain.IsDraining);
@@ -226,6 +228,9 @@ public sealed class ClientDriver
         }
 
         if (operation.PartOf is { } family && _lastRequest > lastBefore) _world.Coverage.Fired(family);
+
+        void AskAndGoOn(ClientRequest asked, Action<ClientResponse> then) =>
+            Ask(host, asked, Purpose.Continued, operation: -1, then);
     }
 
     private void OnAccepted(OpenRequest open, JobId id)

@@ -179,6 +179,7 @@ public enum Probe : byte
     LedgerStoppedForGood,
     ClusterRestored,
     ClusterResized,
+    AllNodesReplaced,
     ManyJobsCancelled,
     NodeStartedAfterPlantedError,
 

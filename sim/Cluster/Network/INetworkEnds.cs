@@ -9,7 +9,8 @@ public interface INetworkEnds
     /// <summary>Whether the node's process accepts connections and messages.</summary>
     bool IsListening(int node);
 
-    /// <summary>Whether the node's process is paused, and its sockets hold all that they can.</summary>
+    /// <summary>Whether the node's process is paused, and its sockets hold all that they can. TCP gives up on
+    /// such a peer.</summary>
     bool IsFull(int node);
 
     /// <summary>Whether the node's machine is running. It refuses connections while the process is

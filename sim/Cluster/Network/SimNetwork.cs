@@ -159,17 +159,10 @@ public sealed partial class SimNetwork
         }
 
         direction.InFlight--;
-        if (_ends.IsFull(item.Path.To))
-        {
-            // TCP gives up on a peer that reads nothing.
-            _ends.OnStalled(item.Path, _scheduler.Now + _options.StallLimit);
-            LoseFrom(connection, item);
-            return;
-        }
-
         if (direction.IsCut && connection.IsOverAt(item.Path.To))
             _coverage.Sometimes(Probe.StragglerDelivered);
-        Arrive(connection, direction, item);
+        if (_ends.IsFull(item.Path.To)) LoseFrom(connection, item);
+        else Arrive(connection, direction, item);
     }
 
     internal void Launch(Connection connection, InFlight item)

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
@@ -80,7 +81,11 @@ internal static class EmergencyPlans
             return plan with { Faults = [.. plan.Faults, .. AskAfterTrouble(plan, rng)] };
         var stop = new PlannedOperation.CancelAll(
             at, Client: 0, rng.Chance(1, 3) ? Hosts[0] : null, rng.Chance(1, 3) ? Owners[0] : null);
-        return plan with { Operations = [.. plan.Operations, stop] };
+        // A search pauses after this trial.
+        var trial = Submit(plan, index: 0, Second, rng);
+        var name = TrialNames.Of("search");
+        trial = trial with { At = Second * 3, Job = trial.Job with { Name = name }, Key = null };
+        return plan with { Operations = [.. plan.Operations, trial, stop] };
     }
 
     /// <summary>An operator runs <c>stop-load</c> on a manager that is cut off since before the jobs, or that

@@ -53,6 +53,7 @@ public static class PlanCheck
     {
         var named = plan.Faults.SelectMany(NodesOf)
             .Concat(plan.Operations.OfType<PlannedOperation.Drain>().Select(drain => drain.Node))
+            .Concat(plan.Operations.OfType<PlannedOperation.Replace>().SelectMany(replace => replace.Nodes))
             .Concat(plan.Overrides.SelectMany(change => new[] { change.From, change.To }));
         return named.FirstOrDefault(name => !names.Contains(name)) is { } unknown
             ? $"'{unknown}' is no node of the plan's topology"

@@ -114,6 +114,10 @@ public abstract partial record PlannedFault(Duration At)
     public sealed record DiskLoss(Duration At, string Node, DiskLossKind Kind, Duration Restart)
         : PlannedFault(At)
     {
+        /// <summary>Whether the cluster has allowed it. Then it is never skipped either.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsAllowed { get; init; }
+
         protected override FaultFamily OwnFamily => FaultFamily.DiskLoss;
     }
 

@@ -18,6 +18,7 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 [JsonDerivedType(typeof(CancelAll), "cancelAll")]
 [JsonDerivedType(typeof(Get), "get")]
 [JsonDerivedType(typeof(Drain), "drain")]
+[JsonDerivedType(typeof(Replace), "replace")]
 [JsonDerivedType(typeof(List), "list")]
 [JsonDerivedType(typeof(ClusterStatus), "clusterStatus")]
 public abstract record PlannedOperation(Duration At, int Client)
@@ -55,12 +56,20 @@ public abstract record PlannedOperation(Duration At, int Client)
     public sealed record Drain(Duration At, int Client, string Node, bool IsDraining)
         : PlannedOperation(At, Client);
 
+    /// <summary>Wipes the disks of these nodes in turn, each at the moment when the cluster allows it.
+    /// </summary>
+    public sealed record Replace(Duration At, int Client, IReadOnlyList<string> Nodes, AllClear Obeys)
+        : PlannedOperation(At, Client);
+
     /// <summary>Asks what <c>status --cluster</c> asks.</summary>
     public sealed record ClusterStatus(Duration At, int Client) : PlannedOperation(At, Client);
 
     public sealed record List(Duration At, int Client, int Limit, bool LocalOnly)
         : PlannedOperation(At, Client);
 }
+
+/// <summary>What an operator waits for: <c>drain</c>, "no problems", or the probes of all nodes.</summary>
+public enum AllClear : byte { Drain, Status, Probes }
 
 /// <summary>What a user asks about a job.</summary>
 public enum JobQuestion : byte { Status, Explain, Resume, Route, File, ListByName }

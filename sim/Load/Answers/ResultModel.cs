@@ -73,7 +73,7 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
         {
             _found.Subject = $"threshold {threshold.Described}";
             var model = new ThresholdModel(truth.Spec, threshold, _attempts, truth.After?.Stats);
-            if (verdict.IsUnknown && !told.Coverage.IsPartlyUnknown) _found.Add("is unknown without a reason");
+            if (verdict.IsUnknown && !told.Coverage.IsPartlyUnknown) _found.Add("is unknown for no reason");
             if (!verdict.IsUnknown && threshold.OwnMetric is null)
                 _found.Compare("the value", verdict.Value, model.Value);
             var holds = model.Holds ?? (verdict.Value is { } value ? Decide(model, (double)value) : false);
@@ -106,7 +106,7 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
         var told = report.MissingLoad?.FirstOrDefault(one => one.Workflow == load.Spec.Name);
         var losses = model.Losses.FindAll(loss => loss.Share.Most > 0);
         var causes =
-            string.Join(", ", losses.Select(loss => $"{loss.Cause} {loss.Share} ({loss.Unallowed} unallowed)"));
+            string.Join(", ", losses.Select(one => $"{one.Cause} {one.Share} ({one.Unallowed} unallowed)"));
         _found.Subject =
             $"workflow '{load.Spec.Name}' ({told?.Text}; shares of the plan by the model: {causes})";
         _found.Compare("missing load", told?.Share ?? 0, model.Sum(loss => loss.Share).Widen(Rounding));

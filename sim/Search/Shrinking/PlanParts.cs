@@ -101,6 +101,7 @@ internal static class PlanParts
         {
             PlannedOperation.Submit submit => topology.Fits(submit.Job.ToSpec()),
             PlannedOperation.Drain drain => names.Contains(drain.Node),
+            PlannedOperation.Replace replace => replace.Nodes.All(names.Contains),
             _ => true,
         };
         return WithOperations(smaller, [.. smaller.Operations.Where(Fits)]);

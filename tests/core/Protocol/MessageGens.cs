@@ -41,7 +41,8 @@ internal static class MessageGens
             .Select(NodeId.Of);
 
     private static readonly Gen<DrainingNode> Draining =
-        Gen.Select(Node, JobGens.Text, (node, rest) => new DrainingNode(node, rest));
+        Gen.Select(Node, JobGens.Text, Gen.Bool)
+            .Select((node, rest, isNeeded) => new DrainingNode(node, rest) { IsIrreplaceable = isNeeded });
 
     public static readonly Gen<ClientRequest> Request = Gen.OneOf<ClientRequest>(
         JobGens.JobSpec.Select(spec => new ClientRequest.SubmitJob(spec)),
@@ -112,14 +113,20 @@ internal static class MessageGens
                 Led = led,
                 IsFiltered = isFiltered,
                 UnsearchedUntil = until,
+                Doubts = [.. missing.Skip(1)],
             }),
         Gen.Select(
             Gen.Select(Node, Replica.List[0, 4], (gate, groups) => new GateReplicas(gate, groups)).List[0, 3],
             JobGens.Text.List[0, 3],
             Draining.List[0, 3],
             NodeReportGens.Any.List[0, 3],
-            (gates, missing, draining, nodes) =>
-                new ClientResponse.Cluster(gates, missing) { Draining = draining, Nodes = nodes }),
+            JobGens.Text.List[0, 3],
+            (gates, missing, draining, nodes, findings) => new ClientResponse.Cluster(gates, missing)
+            {
+                Draining = draining,
+                Nodes = nodes,
+                Findings = findings,
+            }),
         JobGens.JobStatus.Select(job => new ClientResponse.CancelAccepted(job)),
         JobGens.JobFault.List[0, 5].Select(faults => new ClientResponse.Invalid(faults)),
         JobGens.JobId.Select(job => new ClientResponse.NotFound(job)),
@@ -336,7 +343,10 @@ internal static class MessageGens
                 Gen.Int[0, 1023], Counter, Counter, Gen.Bool,
                 (group, view, committed, wantsExit) =>
                     new FollowedView(group, view, committed, wantsExit)).List[0, 5],
-            (sequence, following) => new Message.ReplicaHeartbeatAnswered(sequence, following)));
+            Gen.Select(Gen.Int[0, 1023], Counter, (group, op) => new HeldGroup(group, op)).List[0, 3]
+                .Select(groups => new Holdings(groups)).Null(),
+            (sequence, following, held) =>
+                new Message.ReplicaHeartbeatAnswered(sequence, following) { Holdings = held }));
 
     private static readonly Gen<Message> OfMembers =
         SwimGens.Message.Select(told => (Message)new Message.Membership(told));

@@ -114,6 +114,24 @@ public sealed class LimitTests : IDisposable
         Assert.Empty(browser.Errors);
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_cancellation_of_all_jobs_between_two_trials_ends_the_search()
+    {
+        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        await using var cluster = await ProcessCluster.StartAsync();
+        await using var search = CliProcess.StartWith(
+            ("XDG_STATE_HOME", _folder),
+            "limit", Job(Errors, "rate: 5"), "--min", "10", "--max", "40", "--step", "1s", "--pause", "5s",
+            "--gate", cluster.Url, "--target", target.Url, "--report", Path.Combine(_folder, "limit.json"));
+        await search.LineAsync("held");
+
+        var stop = await CliCall.RunAsync("cancel", "--all", "--gate", cluster.Url);
+        var served = target.Served;
+
+        Assert.Contains("no further trial of 'shop (limit)' will start", $"{stop}", StringComparison.Ordinal);
+        Assert.Equal((4, served), ((await search.EndAsync()).Code, target.Served));
+    }
+
     private SearchBookmark Open(string command, string text, int hoursLater = 0)
     {
         Assert.True(IdempotencyKey.TryParse(text, out var key));

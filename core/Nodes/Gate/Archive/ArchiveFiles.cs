@@ -35,6 +35,9 @@ internal sealed partial class ArchiveFiles(
     // Files on their way to disk, with the gate that they came from.
     private readonly SortedMap<FileId, NodeId> _writes = [];
 
+    // Files whose last load has failed, with the gates that gave no answer.
+    private readonly SortedMap<FileId, List<NodeId>> _unfound = [];
+
     // Who last sent or offered a file. Asking it first avoids waiting for a dead gate again and again.
     private NodeId _helper;
     private int _reads;
@@ -50,8 +53,20 @@ internal sealed partial class ArchiveFiles(
 
     public bool IsBusy(FileId file) => _loads.ContainsKey(file) || _writes.ContainsKey(file);
 
-    /// <summary>The file was on disk at the start.</summary>
+    /// <summary>Whether one of these gates may have the file: it has not said that it lacks a good copy.
+    /// </summary>
+    public bool MayBeAt(FileId file, Predicate<NodeId> gates) =>
+        _unfound.GetValueOrDefault(file)?.Exists(gates) ?? true;
+
+    /// <summary>The file is on disk.</summary>
     public void Find(FileId file) => CopiesOf(file.Group)[file] = true;
+
+    /// <summary>Forgets why files did not come, unless they are still missing.</summary>
+    public void KeepFailures(int group, List<FileId> missing)
+    {
+        foreach (var file in _unfound.Keys.Where(file => file.Group == group).Except(missing).ToList())
+            _unfound.Remove(file);
+    }
 
     /// <summary>False if too many files are being loaded.</summary>
     public bool TryLoad(FileId file, Turn turn)
@@ -132,7 +147,11 @@ internal sealed partial class ArchiveFiles(
 
     public void FireDue(Turn turn)
     {
-        while (_deadlines.TryPop(turn.Now, out var file)) AskNext(file, turn);
+        while (_deadlines.TryPop(turn.Now, out var file))
+        {
+            _loads[file].Silent.Add(_loads[file].Sources.Peek());
+            AskNext(file, turn);
+        }
     }
 
     public void CheckInvariants()
@@ -195,6 +214,8 @@ internal sealed partial class ArchiveFiles(
 
     private void Finish(FileId file, byte[]? content, Turn turn)
     {
+        if (content is null) _unfound[file] = _loads[file].Silent;
+        else _unfound.Remove(file);
         _loads.Remove(file);
         _deadlines.Remove(file);
         onLoaded(file, content, turn);
@@ -222,5 +243,7 @@ internal sealed partial class ArchiveFiles(
     private sealed record Load(Queue<NodeId> Sources, byte[] Content)
     {
         public int Next { get; set; }
+
+        public List<NodeId> Silent { get; } = [];
     }
 }

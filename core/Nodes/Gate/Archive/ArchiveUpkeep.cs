@@ -24,16 +24,22 @@ internal sealed partial class ArchiveUpkeep(Topology topology, JobLedger jobs, A
     private readonly Queue<FileId> _inTurn = new();
     private readonly SortedKeys<int> _incomplete = [];
 
-    // By group: how many files had no good copy here at the last comparison.
-    private readonly SortedMap<int, int> _missing = [];
+    // By group: the files of the ledger that have no good copy here.
+    private readonly SortedMap<int, List<FileId>> _missing = [];
     private Instant _checkAt = Instant.Never;
     private long _checks;
 
     public Instant NextDeadline => Instant.Sooner(_compareAt.NextDeadline, _checkAt);
 
+    public IEnumerable<FileId> Missing => _missing.Values.SelectMany(missing => missing);
+
+    public List<FileId> ListMissing(int group) => _missing.GetValueOrDefault(group, []);
+
     /// <summary>The group's files have changed, in the ledger or on disk.</summary>
     public void Follow(int group, Instant now)
     {
+        _missing[group] = [.. (jobs.ArchiveOf(group)?.Files ?? []).Where(file => !files.IsGood(file))];
+        files.KeepFailures(group, _missing[group]);
         // Each group has its own time, so that one step does not compare them all.
         if (!_compareAt.TryGet(group, out _))
             _compareAt.Set(group, now + Soon + Duration.FromMilliseconds(group));
@@ -63,9 +69,8 @@ internal sealed partial class ArchiveUpkeep(Topology topology, JobLedger jobs, A
             if (file.SealedOp < archive.ChangedOp) files.Delete(file, turn);
         if (listed.Count > 0) _checkAt = Instant.Sooner(_checkAt, turn.Now + CheckEvery);
 
-        var lacking = listed.Where(file => !files.IsGood(file)).ToList();
-        _missing[group] = lacking.Count;
-        turn.Tell(new TelemetryEvent.ArchiveMeasured(jobs.Archive.Bytes, _missing.Values.Sum()));
+        var lacking = _missing[group].Order().ToList();
+        turn.Tell(new TelemetryEvent.ArchiveMeasured(jobs.Archive.Bytes, Missing.Count()));
         if (lacking.Count == 0)
         {
             if (_incomplete.Remove(group) && _incomplete.Count == 0)

@@ -47,6 +47,19 @@ internal sealed partial class GateArchive
         if (started.Files.Count > 0) _upkeep.StartChecksAt(started.Seed);
     }
 
+    /// <summary>How many files every gate of their group has said to lack.</summary>
+    public int CountLost() => _upkeep.Missing.Count(file => !_files.MayBeAt(file, _ => true));
+
+    /// <inheritdoc cref="IReplicatedState.LacksFiles"/>
+    public bool LacksFiles(int group, NodeId peer) =>
+        _upkeep.ListMissing(group).Exists(file => _files.MayBeAt(file, gate => gate == peer));
+
+    public MissingFiles CountMissing(Instant now) => !_upkeep.Missing.Any() ? default : new(
+        _upkeep.Missing.Count() - CountLost(),
+        _replicas.Groups.Sum(replica => _jobs.ArchiveOf(replica.Group)?.OldestFirst.Count ?? 0),
+        OfOpenJobs: 0,
+        _upkeep.Missing.Any(file => _files.MayBeAt(file, gate => _replicas.Answers(gate, now))));
+
     /// <summary>The group's state came from a snapshot or from another gate.</summary>
     public void OnRestored(int group)
     {

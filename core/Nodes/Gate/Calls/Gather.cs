@@ -55,6 +55,7 @@ internal sealed partial class ClusterGather(
     private readonly SortedMap<NodeId, GateReplicas> _gates = new() { [own.Gates[0].Gate] = own.Gates[0] };
     private readonly List<DrainingNode> _draining = [.. own.Draining];
     private readonly List<NodeReport> _nodes = [.. own.Nodes];
+    private readonly List<string> _findings = [.. own.Findings];
 
     public override bool IsFinal => true;
 
@@ -63,6 +64,7 @@ internal sealed partial class ClusterGather(
         {
             Draining = [.. _draining.OrderBy(node => node.Node)],
             Nodes = [.. _nodes],
+            Findings = [.. _findings.Distinct()],
         };
 
     protected override bool TryAdd(ClientResponse response)
@@ -75,6 +77,7 @@ internal sealed partial class ClusterGather(
                 _nodes[place] = ReportOf(gate.Gate, cluster);
         }
 
+        _findings.AddRange(cluster.Findings);
         // Of managers and workers this gate has heard itself.
         _draining.AddRange(cluster.Draining.Where(node => _gates.ContainsKey(node.Node)
             && _draining.All(known => known.Node != node.Node)));
@@ -131,6 +134,7 @@ internal sealed partial class ListGather(
 
     // While a group changes its leader, two gates may report the same job. An ended state wins.
     private readonly SortedMap<JobId, JobSummary> _jobs = ById(own.List);
+    private readonly List<string> _doubts = [.. own.Doubts];
     private WallTime? _unsearchedUntil = own.UnsearchedUntil;
 
     public override bool IsComplete => base.IsComplete || HasAllOpenJobs;
@@ -154,6 +158,7 @@ internal sealed partial class ListGather(
                 Led = groups == 0 ? [.. _led] : [],
                 IsFiltered = part.Filter is not null,
                 UnsearchedUntil = isFullOfNewer ? null : _unsearchedUntil,
+                Doubts = [.. _doubts.Distinct()],
             };
         }
     }
@@ -181,6 +186,7 @@ internal sealed partial class ListGather(
         var lacksOpenJobs = part.Filter is { IsOpen: true } filter && jobs.List.Count == part.Limit
             && !jobs.List.All(filter.Matches);
         if (!lacksOpenJobs) _led.UnionWith(jobs.Led);
+        _doubts.AddRange(jobs.Doubts);
         foreach (var job in jobs.List)
             if (!_jobs.TryGetValue(job.Id, out var known) || !known.IsTerminal) _jobs[job.Id] = job;
         if (_unsearchedUntil is null || jobs.UnsearchedUntil > _unsearchedUntil)

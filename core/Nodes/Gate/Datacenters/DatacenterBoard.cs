@@ -56,6 +56,14 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     /// <inheritdoc cref="DatacenterNodes.All"/>
     public IEnumerable<NodeReport> Nodes(Duration silenceMax, Instant now) => _nodes.All(silenceMax, now);
 
+    /// <inheritdoc cref="DatacenterNodes.ListUnsettled"/>
+    public IEnumerable<NodeId> ListUnsettled(Duration silenceMax, Instant now) =>
+        _nodes.ListUnsettled(silenceMax, now);
+
+    /// <summary>The last heartbeat of the datacenter's leader; null if it is too old.</summary>
+    public Message.ManagerHeartbeat? FindLeaderWord(string name, Duration silenceMax, Instant now) =>
+        _heard.TryGetValue(name, out var heard) && now - heard.At <= silenceMax ? heard.Heartbeat : null;
+
     /// <summary>The managers and workers that drain.</summary>
     public IEnumerable<DrainingNode> Draining(Instant now) =>
         _draining.Where(told => now - _aliveAt[told.Key] <= staleness).SelectMany(told => told.Value);
@@ -69,6 +77,9 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
 
     /// <summary>When the manager was last heard; null if never.</summary>
     public Instant? HeardAt(NodeId manager) => _aliveAt.TryGetValue(manager, out var at) ? at : null;
+
+    /// <inheritdoc cref="DatacenterNodes.OnPeerLost"/>
+    public void OnPeerLost(NodeId peer) => _nodes.OnPeerLost(peer);
 
     /// <summary>A manager answered, so it is alive.</summary>
     public void OnAlive(NodeId manager, Instant now) => _aliveAt[manager] = now;

@@ -16,6 +16,13 @@ internal sealed partial class DatacenterNodes(Topology topology)
     public void OnManagerHeard(NodeId manager, Message.ManagerHeartbeat heartbeat, Instant now) =>
         _managers[manager] = (heartbeat.Report?.Self ?? OfOlderRelease(manager, heartbeat), now);
 
+    /// <summary>The manager's process may have ended, so its last word no longer counts.</summary>
+    public void OnPeerLost(NodeId peer)
+    {
+        if (_managers.TryGetValue(peer, out var told))
+            _managers[peer] = (told.Report with { State = NodeState.Unknown, Trouble = null }, told.At);
+    }
+
     /// <summary>Takes the newest heartbeat of a datacenter's leader.</summary>
     public void OnLeaderHeard(Message.ManagerHeartbeat heartbeat, Instant now)
     {
@@ -36,6 +43,17 @@ internal sealed partial class DatacenterNodes(Topology topology)
            let aged = worker with { Datacenter = told.Key, Age = worker.Age + since }
            select since > silenceMax ? aged.Outdated(NodeState.Unknown) : aged,
     ];
+
+    /// <summary>The managers whose next heartbeat may end a doubt: this gate has not heard them or their
+    /// workers yet, or they were not ready.</summary>
+    public IEnumerable<NodeId> ListUnsettled(Duration silenceMax, Instant now) =>
+        from datacenter in topology.Datacenters
+        from manager in datacenter.Managers
+        let report = ManagerAt(manager, silenceMax, now)
+        where report.State is NodeState.Unknown or NodeState.NoQuorum
+            || report.Trouble == NodeReport.CatchingUp
+            || (report is { Leads: true, Release: not null } && !_workers.ContainsKey(datacenter.Name))
+        select manager;
 
     private NodeReport ManagerAt(NodeId manager, Duration silenceMax, Instant now)
     {

@@ -51,11 +51,10 @@ internal sealed partial class SharedTargets(GateConfig config, JobLedger jobs)
     /// <summary>Whether the job goes to the target; null if neither its file nor its load tells.</summary>
     public bool? IsOnTarget(LedgerJob job, string target, Instant now)
     {
-        List<string?> written = [.. JobHosts.List(job.Spec)];
         var heard = ListLoads(Duration.Zero, now).Where(load => load.Job.Id == job.Id);
-        var hosts = written.OfType<string>().Concat(heard.Select(load => load.Host));
+        var hosts = JobHosts.List(job.Spec).OfType<string>().Concat(heard.Select(load => load.Host));
         if (hosts.Any(host => JobHosts.Matches(target, host))) return true;
-        return written.Contains(null) ? null : false;
+        return job.Spec.Workflows.Any(JobHosts.MayGoAnywhere) ? null : false;
     }
 
     private static IEnumerable<OtherJob> FindOthers(

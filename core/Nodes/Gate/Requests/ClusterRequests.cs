@@ -28,8 +28,12 @@ internal sealed class ClusterRequests(
     GateReach reach,
     OwnReport report,
     SharedTargets targets,
-    LoadEnds loadEnds)
+    LoadEnds loadEnds,
+    Discrepancies discrepancies)
 {
+    /// <summary>Longer than a search pauses between two trials.</summary>
+    private static readonly Duration FollowedWithin = Duration.FromMinutes(60);
+
     public NodeVerdict OnListJobs(Asked asked, ClientRequest.ListJobs list, Turn turn)
     {
         // This gate may be about to lead a group whose jobs it does not know yet, or may have lost the lead.
@@ -38,7 +42,7 @@ internal sealed class ClusterRequests(
         if (isUnsure && list.Filter is not { IsOpen: true }) return forwarding.Postpone(asked, turn);
         var limit = Math.Clamp(list.Limit, 1, ProtocolLimits.JobsListMax);
         var own = list.Filter is { IsOpen: true }
-            ? ListOpen(list.Filter, limit, turn.Now)
+            ? ListOpen(list.Filter, limit, turn)
             : new ClientResponse.Jobs(jobs.Newest(replicas.Led, limit, list.Filter), [])
             {
                 Led = [.. replicas.Led],
@@ -53,20 +57,40 @@ internal sealed class ClusterRequests(
     }
 
     /// <summary>A group without a quorum must not keep the jobs of the others from being stopped.</summary>
-    private ClientResponse.Jobs ListOpen(JobFilter filter, int limit, Instant now)
+    private ClientResponse.Jobs ListOpen(JobFilter filter, int limit, Turn turn)
     {
+        var now = turn.Now;
+        AskForNews(turn);
         List<int> led = [.. replicas.Led.Where(group => replicas.HasLease(group, now))];
         var open =
             from job in led.SelectMany(jobs.In)
             where job.Parent is null && filter.IsOnPage(job.Submitted, job.Id)
-            where !job.IsEnded || loadEnds.MayStillRun(job, now)
+            let mayBeFollowed = job.MayBeFollowed && !(replicas.Clock.At(now) - job.Ended > FollowedWithin)
+            let mayRun = job.IsEnded && loadEnds.MayStillRun(job, now)
+            where !job.IsEnded || mayRun || mayBeFollowed
             orderby job.Submitted descending, job.Id descending
             where filter.Matches(job.Spec.Name, job.ShownState, job.Owner)
             let isOnTarget = filter.Target is null ? null : targets.IsOnTarget(job, filter.Target, now)
             where isOnTarget != false
-            let state = job.IsEnded ? JobState.Cancelling : job.ShownState
-            select job.ToSummary() with { State = state, IsOnTarget = isOnTarget == true };
-        return new ClientResponse.Jobs([.. open.Take(limit)], []) { Led = led };
+            let state = mayRun ? JobState.Cancelling : job.ShownState
+            select job.ToSummary() with
+            {
+                State = state,
+                IsOnTarget = isOnTarget == true,
+                MayBeFollowed = mayBeFollowed,
+            };
+        return new ClientResponse.Jobs([.. open.Take(limit)], [])
+        {
+            Led = led,
+            Doubts = led.Count == 0 ? [] : [.. discrepancies.ListDoubts(now)],
+        };
+    }
+
+    /// <summary>Whoever asks again then need not wait for the next regular heartbeat.</summary>
+    private void AskForNews(Turn turn)
+    {
+        foreach (var manager in board.ListUnsettled(routing.SilenceMax, turn.Now))
+            turn.Send(manager, new Message.ClientCall(0, Hops: 1, new ClientRequest.GetCluster(true)));
     }
 
     public NodeVerdict OnGetCluster(Asked asked, ClientRequest.GetCluster cluster, Turn turn)
@@ -75,11 +99,12 @@ internal sealed class ClusterRequests(
         if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         if (cluster.Drain is { } order) Carry(asked, order, cluster.LocalOnly, turn);
+        if (!cluster.LocalOnly) AskForNews(turn);
         var own = new GateReplicas(self, [.. replicas.Groups.Select(replica => StateOf(replica, turn.Now))]);
-        IEnumerable<DrainingNode> draining = drain.Told is { } rest ? [new DrainingNode(self, rest)] : [];
         var known = new ClientResponse.Cluster([own], [])
         {
-            Draining = [.. draining, .. board.Draining(turn.Now)],
+            Draining = [.. report.Draining, .. board.Draining(turn.Now)],
+            Findings = [.. discrepancies.ListProblems(turn.Now)],
             Nodes =
             [
                 report.At(turn.Now, reach.LackAt(turn.Now)),

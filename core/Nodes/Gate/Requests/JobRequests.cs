@@ -8,6 +8,7 @@ using Hyperscale.Det.Nodes.Gate.Statuses;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.LoadLimits;
 
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 
@@ -174,7 +175,10 @@ internal sealed partial class JobRequests(
     private NodeVerdict OnCancelJob(Asked asked, ClientRequest.CancelJob request, LedgerJob job, Turn turn)
     {
         var after = statuses.FindAfterWithoutWorker(job, turn.Now);
-        if (after is null && (job.IsEnded || job.IsCancelling))
+        // A job in a file cannot change.
+        var endsSearch = after is null && TrialNames.IsTrial(job.Spec.Name) && job.CancelledBy is null
+            && request.By is not null && jobs.TryGet(job.Id, out _) && releases.KnowSearches(topology.Gates);
+        if (after is null && !endsSearch && (job.IsEnded || job.IsCancelling))
         {
             turn.Answer(asked, new ClientResponse.CancelAccepted(statuses.GetStatus(job, turn.Now)));
             return NodeVerdict.Duplicate;
@@ -188,6 +192,7 @@ internal sealed partial class JobRequests(
             SkipsAfter = job is { IsHeld: true, OwesAfter: true }
                 && releases.KnowLastingFaults(topology.ReplicasOfGroup(id.Group), ifUnheard: true),
             By = releases.KnowEmergencies(topology.Gates) ? request.By : null,
+            EndsSearch = endsSearch,
         };
         if (!deadlines.TryCancel(target, cancel, turn)) return turn.TurnAway(asked, Refusals.SlowDisk);
         works.GetOrAdd(target).AddCancelCaller(asked.Caller, request);

@@ -12,10 +12,15 @@ namespace Hyperscale.Det.Nodes.Gate.Submissions;
 internal sealed partial class SubmissionFiles(
     GateConfig config, JobLedger jobs, GateLoad load, NodeFiles files)
 {
+    private static readonly Duration RetryAfter = Duration.FromSeconds(10);
+
     private readonly PostponedRequests _waiting = new(config.ResendInterval);
 
     // Why files did not come, until the submissions that wait for them are answered.
     private readonly SortedMap<FileId, FileEffect.Settle> _faults = [];
+
+    // Files of open jobs whose last fetch has failed.
+    private readonly SortedKeys<FileId> _unfound = [];
     private bool _isNews;
     private Instant _reviewAt = Instant.Never;
 
@@ -23,6 +28,12 @@ internal sealed partial class SubmissionFiles(
     public int Waiting => _waiting.Count;
 
     public Instant NextDeadline => Instant.Sooner(_waiting.NextDeadline, _reviewAt);
+
+    /// <summary>The files of open jobs that this gate lacks.</summary>
+    public IEnumerable<FileId> Missing => jobs.LiveFiles.Where(file => !files.Kept.Contains(file));
+
+    /// <summary>Whether it lacks a file that it has not searched in vain.</summary>
+    public bool CanFetch => Missing.Any(file => !_unfound.Contains(file));
 
     /// <summary>Null if this gate has the job's files, or has seen them at another one. Otherwise the
     /// submission waits for them, or is refused.</summary>
@@ -54,6 +65,7 @@ internal sealed partial class SubmissionFiles(
         _isNews = true;
         if (settled.Fault is not null) _faults[settled.File] = settled;
         else _faults.Remove(settled.File);
+        if (settled.Fault is not null && Missing.Contains(settled.File)) _unfound.Add(settled.File);
     }
 
     /// <summary>Takes the submissions whose files may be there.</summary>
@@ -80,7 +92,8 @@ internal sealed partial class SubmissionFiles(
         while (_waiting.TryPop(turn.Now, out var asked))
             turn.TurnAway(asked, $"the job's files did not arrive within {config.ForwardDeadline}");
         if (_reviewAt > turn.Now) return;
-        _reviewAt = Instant.Never;
+        foreach (var file in _unfound.Except(Missing).ToList()) _unfound.Remove(file);
+        _reviewAt = Missing.Any() ? turn.Now + RetryAfter : Instant.Never;
         foreach (var file in jobs.LiveFiles) files.Want(file, turn);
     }
 

@@ -158,6 +158,11 @@ public abstract partial record JobCommand
         /// <inheritdoc cref="JobStatus.CancelledBy"/>
         [Field(4, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
         public string? By { get; init; }
+
+        /// <summary>Whether a trial of <c>limit</c> keeps <see cref="By"/> although its load has ended. Its
+        /// search reads that before the next trial. Older entries change no such job.</summary>
+        [Field(5)]
+        public bool EndsSearch { get; init; }
     }
 
     /// <summary>The job comes from a backup, so no datacenter has its slots. It gets none until

@@ -11,8 +11,14 @@ internal sealed class JobCompletion(SpecCache specs)
     public JobVerdict OnCancelRequested(JobCommand.CancelRequested cancel, GroupEntry entry)
     {
         if (!entry.Group.TryGet(cancel.Job, out var job)) return JobVerdict.UnknownJob;
-        if (job.CancelledAt is not null) return JobVerdict.Duplicate;
-        if (job.IsEnded || job.Once?.Verdict is not null) return JobVerdict.Late;
+        var isOver = job.IsEnded || job.CancelledAt is not null || job.Once?.Verdict is not null;
+        if (isOver && cancel.EndsSearch && job.CancelledBy is null)
+        {
+            entry.Group.Put(job with { CancelledBy = cancel.By, ChangedOp = entry.Op });
+            return JobVerdict.Applied;
+        }
+
+        if (isOver) return job.CancelledAt is null ? JobVerdict.Late : JobVerdict.Duplicate;
 
         // The earlier cluster may have ended the job and cleaned up.
         if (cancel.SkipsAfter && job is { IsHeld: true, OwesAfter: true })

@@ -6,6 +6,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.LoadLimits;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 
@@ -64,6 +65,11 @@ public sealed record LedgerJob(
 
     /// <inheritdoc cref="JobStatus.CancelledBy"/>
     public string? CancelledBy { get; init; }
+
+    /// <summary>Whether it is a trial of <c>limit</c> that has its verdict, and nobody has cancelled its
+    /// search.</summary>
+    public bool MayBeFollowed => CancelledBy is null && TrialNames.IsTrial(Spec.Name)
+        && (State == JobState.Completed || Crossed is not null);
 
     /// <inheritdoc cref="JobStatus.SharedWith"/>
     public IReadOnlyList<OtherJob> SharedWith { get; init; } = [];

@@ -36,6 +36,11 @@ internal sealed class ClusterStatus
         Description = "With --cluster: also show the gates' ledger groups",
     };
 
+    private readonly Option<bool> _check = new("--check")
+    {
+        Description = "With --cluster: exit with 6 if there is a problem, and 7 if that is not known yet",
+    };
+
     public Option<bool> Option { get; } = new("--cluster")
     {
         Description = "Show the cluster's datacenters and nodes, instead of a job",
@@ -44,7 +49,7 @@ internal sealed class ClusterStatus
     /// <summary>Adds the options that only count beside <see cref="Option"/>.</summary>
     public void AddDetailsTo(Command command)
     {
-        foreach (var detail in new[] { _all, _ledger })
+        foreach (var detail in new[] { _all, _ledger, _check })
         {
             command.Options.Add(detail);
             command.Validators.Add(result =>
@@ -55,9 +60,16 @@ internal sealed class ClusterStatus
         }
     }
 
-    public void Show(ClusterJson cluster, ParseResult parsed, bool isJson, CliContext context)
+    public ExitCode Show(ClusterJson cluster, ParseResult parsed, bool isJson, CliContext context)
     {
         if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(cluster, ApiJson.Indented.ClusterJson));
         else ClusterView.Draw(cluster, parsed.GetValue(_all), parsed.GetValue(_ledger), context);
+        if (!parsed.GetValue(_check)) return ExitCode.Ok;
+
+        // An older gate knows nothing of its managers and workers.
+        if (cluster.Problems is not { } problems) return ExitCode.Inconclusive;
+        return problems.Count == 0 ? ExitCode.Ok
+            : problems.Count == cluster.Unknown.Count ? ExitCode.Inconclusive
+            : ExitCode.ThresholdCrossed;
     }
 }

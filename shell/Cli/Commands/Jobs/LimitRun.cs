@@ -27,6 +27,9 @@ internal sealed partial class LimitRun(
     private readonly LimitNotes _notes = new();
     private readonly NextIterations _nextRuns = new();
 
+    // A cancellation between two trials is stored with the earlier one.
+    private JobId? _lastTrial;
+
     /// <summary>Whether another command may run the same search: the user gave the key and the gates.
     /// </summary>
     public bool IsKeyShared { get; init; }
@@ -89,6 +92,7 @@ internal sealed partial class LimitRun(
     private async Task<LimitInput> RunAsync(LimitEffect.RunJob job)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"{job.Number}-{job.Level}");
+        if (await IsCancelledAsync(_lastTrial)) return new LimitInput.Interrupted();
         StatusJson first;
         bool isKnown;
         try
@@ -103,6 +107,11 @@ internal sealed partial class LimitRun(
             return new LimitInput.Interrupted();
         }
 
+        // The cancellation may have missed this trial while it was submitted.
+        if (!first.IsTerminal && await IsCancelledAsync(_lastTrial))
+            first = await client.CancelAsync(first.Id, CancellationToken.None);
+        // Whoever repeats the command after a cancellation wants to go on.
+        _lastTrial = isKnown && await IsCancelledAsync(first.Id) ? null : first.Id;
         var load = plan.Jobs.LoadOf(job.Level);
         var step = job.Purpose == StepPurpose.Recovery
             ? (int?)null
@@ -122,6 +131,21 @@ internal sealed partial class LimitRun(
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);
+    }
+
+    private async Task<bool> IsCancelledAsync(JobId? trial)
+    {
+        if (trial is not { } id) return false;
+        try
+        {
+            var explained = await client.ExplainAsync(id, CancellationToken.None, isPatient: true);
+            return explained.CancelledBy is not null;
+        }
+        // The trial has expired, so no cancellation has found it.
+        catch (CliException e) when (e.Code == ExitCode.Usage)
+        {
+            return false;
+        }
     }
 
     private async Task<StatusJson?> RememberedAsync(string name)

@@ -49,10 +49,13 @@ internal sealed class MassCancelOptions
             context.Out.WriteLine(Figures.Clean(Describe(job.Id, job.Name, job.Owner) + end));
         }
 
+        foreach (var name in done.Searches)
+            context.Out.WriteLine(Figures.Clean($"no further trial of '{name}' will start"));
         if (!done.IsStopped) throw new CliException(ExitCode.Unreachable, [.. ListDoubts(done)]);
 
         var all = done.Jobs.Count(job => job.IsCancelled);
         var waiting = done.Jobs.Count(job => job is { IsCancelled: true, Was: JobState.Accepted });
+        if (all == 0 && done.Searches.Count > 0) return;
         context.Out.WriteLine(all == 0
             ? "no such job runs or waits; nothing was cancelled. 'hyperscale jobs' lists all jobs"
             : $"cancelled {all - waiting} running and {waiting} waiting; their load has stopped");
@@ -75,8 +78,8 @@ internal sealed class MassCancelOptions
     private static IEnumerable<string> ListDoubts(CancelledJobsJson done)
     {
         foreach (var job in done.Skipped)
-            yield return $"{Describe(job.Id, job.Name, job.Owner)} goes on: its file does not name all its "
-                + "hosts; if it loads this one, cancel it by its id";
+            yield return $"{Describe(job.Id, job.Name, job.Owner)} goes on: a script, a redirect or a value "
+                + "can lead it to any host; if it loads this one, cancel it by its id";
         var unsure = done.Jobs.Where(job => job.Doubt is not null).ToList();
         foreach (var job in unsure)
             yield return $"{Describe(job.Id, job.Name, job.Owner)} may still run: {job.Doubt}";

@@ -47,8 +47,8 @@ internal static class StatusCommand
             using var client = parsed.Client(gates, context);
             if (parsed.GetValue(cluster.Option))
             {
-                cluster.Show(await client.ClusterAsync(cancellation), parsed, parsed.GetValue(json), context);
-                return (int)ExitCode.Ok;
+                var told = await client.ClusterAsync(cancellation);
+                return (int)cluster.Show(told, parsed, parsed.GetValue(json), context);
             }
 
             var status = await client.GetAsync(parsed.GetValue(id), cancellation);

@@ -111,6 +111,59 @@ public sealed class MassCancelTests
         Assert.Equal("east did not confirm the stop", Assert.Single(_stop.Report.Jobs).Doubt);
     }
 
+    [Fact]
+    public void A_datacenter_in_doubt_delays_no_cancellation_and_keeps_the_stop_unconfirmed()
+    {
+        var doubted = new ClientResponse.Jobs([], []) { Doubts = ["west has not told what it runs"] };
+        Answer(doubted with { List = [Running] });
+        Assert.Equal([Running.Id], Cancelled);
+        Answer(new ClientResponse.NotFound(Running.Id));
+
+        for (Tick(); _stop.Phase != MassCancelPhase.Done; Tick()) Answer(doubted);
+
+        Assert.Equal((Instant.Zero + Duration.FromSeconds(10), false), (_now, _stop.Report.IsStopped));
+        Assert.Equal("west has not told what it runs", _stop.Report.Unreached);
+    }
+
+    [Fact]
+    public void A_doubt_ends_with_a_list_that_has_none()
+    {
+        Answer(new ClientResponse.Jobs([], []) { Doubts = ["west has not told what it runs"] });
+        Tick();
+
+        Answer(new ClientResponse.Jobs([], []));
+
+        Assert.Equal((MassCancelPhase.Done, true), (_stop.Phase, _stop.Report.IsStopped));
+    }
+
+    [Theory]
+    [InlineData("ann", null)]
+    [InlineData(null, "its search may go on; stop its command")]
+    public void A_search_has_ended_once_its_trial_names_who_cancelled(string? by, string? doubt)
+    {
+        var trial = Job(3, JobState.Completed) with { Name = "j (limit)", MayBeFollowed = true };
+        var status = new JobStatus(trial.Id, Specs.Job(), JobState.Completed, "", 1, default, null, []);
+        Answer(new ClientResponse.Jobs([trial], []));
+
+        Answer(new ClientResponse.CancelAccepted(status with { CancelledBy = by }));
+
+        Assert.Equal(doubt, Assert.Single(_stop.Report.Jobs).Doubt);
+    }
+
+    [Fact]
+    public void A_trial_that_was_submitted_while_its_search_was_cancelled_is_cancelled_too()
+    {
+        var trial = Job(3, JobState.Completed) with { Name = "j (limit)", MayBeFollowed = true };
+        var status = new JobStatus(trial.Id, Specs.Job(), JobState.Completed, "", 1, default, null, []);
+        Answer(new ClientResponse.Jobs([trial], []));
+        Answer(new ClientResponse.CancelAccepted(status with { CancelledBy = "ann" }));
+        Tick();
+
+        Answer(new ClientResponse.Jobs([Waiting], []));
+
+        Assert.Equal([trial.Id, Waiting.Id], Cancelled);
+    }
+
     private static JobSummary Job(int op, JobState state) => new(new JobId(0, op), "j", state, "", default);
 
     private void Answer(ClientResponse response) =>

@@ -44,7 +44,7 @@ public sealed class ClusterProblemsTests
 
         var problems = string.Join("; ", ClusterSamples.Of(_small).Problems!);
 
-        Assert.Equal(!leads, problems.Contains("dc-a/worker-1", StringComparison.Ordinal));
+        Assert.Equal(!leads, problems.Contains("dc-a/worker-1 is silent", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -119,6 +119,19 @@ public sealed class ClusterProblemsTests
         var json = LatenciesJson.Of(new SloView(summary, null, [.. targets], default), "a");
 
         Assert.Equal((health, rule, 1.5), (json.Health, json.Rule, json.AgeSeconds));
+    }
+
+    [Theory]
+    [InlineData(1, "gate-1 has no news of dc-a/manager-1")]
+    [InlineData(3, "gate-1 has no news of dc-a/worker-1")]
+    public void A_node_without_news_is_no_all_clear(int node, string unknown)
+    {
+        _small[node] = _small[node].Outdated(NodeState.Unknown);
+
+        var cluster = ClusterSamples.Of(_small);
+
+        Assert.Equal([unknown], cluster.Problems);
+        Assert.Equal([unknown], cluster.Unknown);
     }
 
     [Fact]

@@ -76,7 +76,7 @@ public sealed class GateClusterTests
         bench.Forget();
         var effects = bench.Ask(new ClientRequest.GetCluster(LocalOnly: false), requestId: 5);
         var (to, message) = Assert.Single(
-            GateBench.SentIn(effects), sent => sent.Message is Message.ClientCall);
+            GateBench.SentIn(effects), sent => sent.Message is Message.ClientCall { CallId: not 0 });
         Assert.Equal(GateBench.GateB, to);
         return Assert.IsType<Message.ClientCall>(message);
     }

@@ -356,6 +356,7 @@ public sealed class ManagerSlotTests
         {
             Minor = ProtocolVersion.Current.Minor,
             MissesEcho = true,
+            JobsWithoutHost = [new OtherJob(new JobId(0, 1), Job(Workflow()).Name)],
             LargestFree = 2,
             Sizes = CoresByWorker.Of([4, 2]),
             // The workflow that waits keeps no core that it does not need.

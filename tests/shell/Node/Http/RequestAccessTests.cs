@@ -1,6 +1,7 @@
 using System.Net;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Tests.Shell.Node.Access;
 using Hyperscale.Det.Tests.Shell.Node.Json;
@@ -122,6 +123,27 @@ public sealed class RequestAccessTests : IDisposable
                 $"gate-1: audit change=cancel by=- {From} of=- result=token-needed",
             ],
             _log.Lines.Where(line => line.Contains("audit", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(null, "result=ok")]
+    [InlineData("shop.test", "result=unconfirmed")]
+    public async Task The_log_of_a_mass_cancel_has_its_result_and_its_jobs(string? target, string result)
+    {
+        var sure = new JobSummary(JobSamples.Id, "a", JobState.Running, "", default) { IsOnTarget = true };
+        var script = sure with { Id = new(1, 1), IsOnTarget = false };
+        await using (var api = await StartAsync("submit"))
+        {
+            api.Gate.Answer = (request, _) => Task.FromResult<ClientResponse>(
+                request is ClientRequest.ListJobs
+                    ? new ClientResponse.Jobs(target is null ? [sure] : [sure, script], [])
+                    : new ClientResponse.CancelAccepted(JobSamples.Status(JobState.Cancelled, 2)));
+            var query = target is null ? "all=true" : $"target={target}";
+            using var response = await api.SendAsync("DELETE", $"/v1/jobs?{query}");
+        }
+
+        var line = Assert.Single(_log.Lines, line => line.Contains("audit", StringComparison.Ordinal));
+        Assert.EndsWith($"{result} jobs={JobSamples.Id}", line, StringComparison.Ordinal);
     }
 
     private async Task<Api> StartAsync(string? token = null)
