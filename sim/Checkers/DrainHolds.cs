@@ -27,6 +27,9 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
     private readonly HashSet<NodeId> _ready = [];
     private Instant? _wholeSince;
 
+    // The files of ended jobs at the last wipe. Newer ones may still be on their way.
+    private List<FileId> _earlier = [];
+
     public override void OnStarted(SimHost host, RecoveredLog recovered) => _startedAt[host.Id] = World.Now;
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
@@ -83,6 +86,11 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
         foreach (var file in others.Append(host).SelectMany(ListFiles).Where(host.Files.IsWhole))
             Require(others.Exists(other => other.Files.IsWhole(file)),
                 $"{host.Id} may be wiped, and has the only copy of {file.Name}");
+        var own = ListFiles(host).Where(file => file.IsArchive && host.Files.IsWhole(file)).ToList();
+        foreach (var file in own.Intersect(_earlier))
+            Require(others.Count(other => other.Files.IsWhole(file)) >= host.Replicas[0].Quorum,
+                $"{host.Id} may be wiped, and too few others have {file.Name}");
+        _earlier = own;
         foreach (var replica in host.Replicas)
         {
             var intact = others.Count(other => other.Replicas.Length == 0
