@@ -159,10 +159,8 @@ public sealed class World : INetworkEnds
     public bool IsDestroyed(JobId job) =>
         _hosts.Any(host => (host.Node as GateNode)?.Ledger.FileOf(job) is { } file && !HasCopyOf(file));
 
-    bool INetworkEnds.IsListening(int node) => _hosts[node].IsRunning;
-
-    bool INetworkEnds.IsFull(int node) =>
-        _hosts[node].IsPaused && _hosts[node].MailboxCount >= Plan.Options.Host.MailboxMax / 2;
+    bool INetworkEnds.IsListening(int node) => _hosts[node] is { IsRunning: true } host
+        && !(host.IsPaused && host.MailboxCount >= Plan.Options.Host.MailboxMax / 2);
 
     bool INetworkEnds.IsMachineUp(int node) => _hosts[node].IsMachineUp;
 

@@ -6,12 +6,9 @@ namespace Hyperscale.Det.Sim.Cluster.Network;
 /// <summary>The processes that the network connects.</summary>
 public interface INetworkEnds
 {
-    /// <summary>Whether the node's process accepts connections and messages.</summary>
+    /// <summary>Whether the node's process accepts connections and messages. A paused one does until its
+    /// sockets are full.</summary>
     bool IsListening(int node);
-
-    /// <summary>Whether the node's process is paused, and its sockets hold all that they can. TCP gives up on
-    /// such a peer.</summary>
-    bool IsFull(int node);
 
     /// <summary>Whether the node's machine is running. It refuses connections while the process is
     /// down.</summary>

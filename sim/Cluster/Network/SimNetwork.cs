@@ -132,7 +132,7 @@ public sealed partial class SimNetwork
 
     internal void OnDatagramArrival(InFlight item)
     {
-        if (item.Path.Blocks > 0 || !_ends.IsListening(item.Path.To) || _ends.IsFull(item.Path.To)) return;
+        if (item.Path.Blocks > 0 || !_ends.IsListening(item.Path.To)) return;
         if (!TryDecode(item, out var message)) return;
         _ends.Post(item.Path.To, new NodeInput.Received(_names[item.Path.From], message));
     }
@@ -161,8 +161,7 @@ public sealed partial class SimNetwork
         direction.InFlight--;
         if (direction.IsCut && connection.IsOverAt(item.Path.To))
             _coverage.Sometimes(Probe.StragglerDelivered);
-        if (_ends.IsFull(item.Path.To)) LoseFrom(connection, item);
-        else Arrive(connection, direction, item);
+        Arrive(connection, direction, item);
     }
 
     internal void Launch(Connection connection, InFlight item)

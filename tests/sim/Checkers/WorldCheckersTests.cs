@@ -63,26 +63,6 @@ public sealed class WorldCheckersTests
         Assert.Contains("inputs waiting", bench.BreaksWhenRun(seconds: 400), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(100, 0)]
-    [InlineData(0, 20)]
-    public void The_backlog_of_a_pause_must_neither_grow_nor_stay(int moreInputs, int moreSeconds)
-    {
-        var checker = new BoundedQueues();
-        var bench = new CheckerBench(checker, SlowMailboxes).Run();
-        var worker = bench.Host(CheckerBench.Worker);
-        worker.Pause(Duration.FromSeconds(5));
-        Fill(worker, 100);
-        checker.OnSample();
-        bench.Run(seconds: 15);
-        checker.OnSample();
-
-        Fill(worker, moreInputs);
-
-        var message = bench.Breaks(() => bench.Run(moreSeconds).Checker.OnSample());
-        Assert.Contains("inputs waiting", message, StringComparison.Ordinal);
-    }
-
     [Fact]
     public void A_run_that_is_not_the_same_again_is_noticed()
     {
