@@ -16,6 +16,8 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
 {
     public const int RequestsMax = 256;
 
+    private const string SearchGoesOn = "its search may go on; stop its command";
+
     /// <summary>After this time without progress, the next phase begins. It covers a change of leaders.
     /// </summary>
     public static readonly Duration Patience = Duration.FromSeconds(4);
@@ -88,10 +90,11 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
             ? MassCancelPhase.WaitingJobs
             : MassCancelPhase.RunningJobs;
 
-    // A trial can also get its verdict while its cancellation is on the way.
+    // A trial can also get its verdict while its cancellation is on the way, or run its after steps.
     private static bool MayBeFollowed(JobSummary job, JobStatus? status) => status?.CancelledBy is null
         && TrialNames.IsTrial(job.Name)
-        && (job.MayBeFollowed || status is { State: JobState.Completed } or { IsAborted: true });
+        && (job.MayBeFollowed || status
+            is { State: JobState.Completed or JobState.Running } or { IsAborted: true });
 
     private static string Describe(ClientResponse refusal) => refusal switch
     {
@@ -165,7 +168,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         if (isNews && GetTurn(job) == MassCancelPhase.WaitingJobs) _waitingLeft--;
         var open = slots.Where(slot => slot.LoadUntil is not null).Select(slot => slot.Datacenter).ToList();
         var doubt = open.Count > 0 ? $"{string.Join(", ", open)} did not confirm the stop"
-            : MayBeFollowed(job, status) ? "its search may go on; stop its command"
+            : MayBeFollowed(job, status) ? SearchGoesOn
             : null;
         _jobs[job.Id] = new CancelledJob(job, doubt)
         {
@@ -201,7 +204,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
 
         for (; _asking < RequestsMax && _askAt.TryPop(now, out var job); _asking++)
         {
-            outbox.Emit(_cancelled.Contains(job)
+            outbox.Emit(_cancelled.Contains(job) && _jobs[job].Doubt != SearchGoesOn
                 ? new ClientRequest.GetJob(job)
                 : new ClientRequest.CancelJob(job) { By = by });
         }

@@ -27,6 +27,8 @@ public static class AllProfiles
 
     public static IReadOnlyList<(string Profile, ulong Seed)> RareSeeds =>
     [
+        // The cancellation of a trial ends only its after steps, which have no worker.
+        ("emergencies", 9132),
         // A promised wait must not count on the core of 'after' steps.
         ("emergencies", 10_400_000_396),
         // A job may start early in a gap that the plan took for too short.
