@@ -18,8 +18,8 @@ internal static class ExplanationView
         Screen.Line(
             Figures.Clean($"{job.Id} {Figures.WithReason(state, job.Reason)}"), state, context);
         context.Out.WriteLine($"{state} since {Since(job.Since, now)}");
-        var whose = job.State == JobState.Completed ? "its search was " : "";
-        if (job.CancelledBy is { } by) context.Out.WriteLine(Figures.Clean($"{whose}cancelled by {by}"));
+        var deed = job.State is JobState.Completed or JobState.Failed ? "its search was ended" : "cancelled";
+        if (job.CancelledBy is { } by) context.Out.WriteLine(Figures.Clean($"{deed} by {by}"));
         context.Out.WriteLine(Figures.Clean(Completion(job.Completion)));
         // The note on retries says the same.
         if (job is not { RetryBudget: { Granted: > 0, Unheard: 0 }, Decisions: not null })

@@ -132,6 +132,27 @@ public sealed class LimitTests : IDisposable
         Assert.Equal((4, served), ((await search.EndAsync()).Code, target.Served));
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_search_that_has_ended_is_no_doubt_of_a_mass_cancel()
+    {
+        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        await using var cluster = await ProcessCluster.StartAsync();
+        var job = Job(Errors, "rate: 5", request: ", redirects: 1");
+        await using var search = CliProcess.StartWith(
+            ("XDG_STATE_HOME", _folder),
+            "limit", job, "--min", "10", "--max", "20", "--step", "1s", "--pause", "4s",
+            "--gate", cluster.Url, "--target", target.Url);
+        string[] cancel = ["cancel", "--target", "other.test", "--gate", cluster.Url];
+
+        await search.LineAsync("held");
+        var pausing = await CliCall.RunAsync(cancel);
+        Assert.Equal(0, (await search.EndAsync()).Code);
+        var ended = await CliCall.RunAsync(cancel);
+
+        Assert.Equal((5, 0), (pausing.Code, ended.Code));
+        Assert.Contains("the search of 'shop (limit)' may go on", pausing.Error, StringComparison.Ordinal);
+    }
+
     private SearchBookmark Open(string command, string text, int hoursLater = 0)
     {
         Assert.True(IdempotencyKey.TryParse(text, out var key));
@@ -139,13 +160,14 @@ public sealed class LimitTests : IDisposable
             _folder, command, key, TimeProvider.System.GetUtcNow().AddHours(hoursLater), Assert.Fail);
     }
 
-    private string Job(string thresholds, string load)
+    private string Job(string thresholds, string load, string request = "")
     {
         var path = Path.Combine(_folder, "job.yaml");
         File.WriteAllText(path, $$"""
             name: shop
             thresholds: {{thresholds}}
-            workflows: [{ name: get, kind: http, duration: 1m, {{load}}, http: { url: "${TARGET}/" } }]
+            workflows:
+              - { name: get, kind: http, duration: 1m, {{load}}, http: { url: "${TARGET}/"{{request}} } }
             """);
         return path;
     }

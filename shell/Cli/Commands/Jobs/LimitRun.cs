@@ -70,6 +70,8 @@ internal sealed partial class LimitRun(
             switch (outbox.Effects)
             {
                 case [LimitEffect.Finish finish]:
+                    // Another command with the same key may go on after an interrupt.
+                    if (!IsKeyShared || finish.Outcome != LimitOutcome.Cancelled) await TellEndAsync();
                     return ResultOf(finish);
                 case [LimitEffect.RunJob job]:
                     input = await RunAsync(job);
@@ -131,6 +133,19 @@ internal sealed partial class LimitRun(
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);
+    }
+
+    /// <summary>Otherwise a mass cancel must reckon with a further trial for an hour.</summary>
+    private async Task TellEndAsync()
+    {
+        try
+        {
+            foreach (var job in _jobs) await client.CancelAsync(job.Id, CancellationToken.None);
+        }
+        catch (CliException e)
+        {
+            context.WriteNews($"the gates may not know that this search has ended: {e.Messages[0]}");
+        }
     }
 
     private async Task<bool> IsCancelledAsync(JobId? trial)

@@ -77,9 +77,12 @@ internal sealed class MassCancelOptions
 
     private static IEnumerable<string> ListDoubts(CancelledJobsJson done)
     {
-        foreach (var job in done.Skipped)
-            yield return $"{Describe(job.Id, job.Name, job.Owner)} goes on: a script, a redirect or a value "
-                + "can lead it to any host; if it loads this one, cancel it by its id";
+        const string where = "a script, a redirect or a value can lead it to any host; if it loads this one";
+        var ended = done.Skipped.Where(job => job.State is JobState.Completed or JobState.Failed).ToList();
+        foreach (var job in done.Skipped.Except(ended))
+            yield return $"{Describe(job.Id, job.Name, job.Owner)} goes on: {where}, cancel it by its id";
+        foreach (var name in ended.Select(trial => trial.Name).Distinct())
+            yield return $"the search of '{name}' may go on: {where}, stop its command";
         var unsure = done.Jobs.Where(job => job.Doubt is not null).ToList();
         foreach (var job in unsure)
             yield return $"{Describe(job.Id, job.Name, job.Owner)} may still run: {job.Doubt}";
