@@ -45,9 +45,11 @@ public static class DiskIdentity
 
     /// <summary>Whether the directory is as <see cref="Init"/> left it: its node has never started.</summary>
     public static bool IsUnused(IReadOnlyList<DiskFile> files) =>
-        files.FirstOrDefault(file => file.Name == WalFiles.Identity) is { } file
-        && IdentityFile.OwnerOf(file) is { } owner
-        && IdentityFile.Decode(file, owner, out _) is { Incarnation: 1, HasLog: false };
+        FindLife(files) is { Incarnation: 1, HasLog: false };
+
+    /// <summary>Whether the directory is as <see cref="Recover"/> left it: it has none of its data.</summary>
+    public static bool IsEmptied(IReadOnlyList<DiskFile> files) =>
+        FindLife(files) is { Incarnation: > 1, HasLog: false };
 
     /// <summary>Starts a new incarnation and sets all existing files aside.</summary>
     /// <param name="asked">The incarnation to start, if the operator knows a better number than the disk and
@@ -106,4 +108,10 @@ public static class DiskIdentity
         IdentityFile.Replace(identity, life, plan);
         return damaged is not null;
     }
+
+    private static DiskLife? FindLife(IReadOnlyList<DiskFile> files) =>
+        files.FirstOrDefault(file => file.Name == WalFiles.Identity) is { } file
+        && IdentityFile.OwnerOf(file) is { } owner
+            ? IdentityFile.Decode(file, owner, out _)
+            : null;
 }

@@ -40,11 +40,11 @@ public static class NodeBackup
         CopyJobFiles(from, into, file => !early.Contains(file));
 
         var ledgers = new LedgerCopies();
-        AddCopy(into, ledgers);
-        if (Enumerable.Range(0, gate.Topology.LedgerGroups).Count(ledgers.IsLost) is var lost and > 0)
+        if (DiskIdentity.IsEmptied(AddCopy(into, ledgers))
+            || Enumerable.Range(0, gate.Topology.LedgerGroups).Any(ledgers.IsLost))
             throw new DataDirectoryException(
-                $"{into} is incomplete: {gate.Id} has lost its disk, and still lacks {lost} ledger "
-                + $"{(lost == 1 ? "group" : "groups")}. Back it up again when it is ready");
+                $"{into} is incomplete: {gate.Id} has lost its disk, and has not fetched all its jobs yet. "
+                + "Back it up again when it is ready");
         var archive = CopiedArchive.FilesOf(ledgers, () => LedgerOf(gate.Topology)) ?? throw Unreadable(into);
         return [.. FaultsIn(into, archive)];
     }
@@ -102,15 +102,17 @@ public static class NodeBackup
         }
     }
 
-    private static void AddCopy(string copy, LedgerCopies ledgers, LayoutCopies? layouts = null)
+    private static IReadOnlyList<DiskFile> AddCopy(
+        string copy, LedgerCopies ledgers, LayoutCopies? layouts = null)
     {
-        var files = Directory.Exists(copy) ? DataDirectory.ReadUnlocked(copy) : null;
-        var opened = DiskCopy.Open(files ?? [], out var fault);
+        var files = (Directory.Exists(copy) ? DataDirectory.ReadUnlocked(copy) : null) ?? [];
+        var opened = DiskCopy.Open(files, out var fault);
         if (opened is not var (owner, log) || fault is not null)
             throw new DataDirectoryException($"{copy} is not a copy of a data directory: {fault?.Message}");
         if (!ledgers.TryAdd(log.Snapshot, log.Records.Select(record => record.Payload)))
             throw new DataDirectoryException($"this release cannot read {copy}");
-        layouts?.Add(owner, files!);
+        layouts?.Add(owner, files);
+        return files;
     }
 
     /// <summary>An empty ledger with a gate's limits.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
@@ -8,8 +9,12 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Io.Transport;
 using Hyperscale.Det.Shell.Node.Cluster;
 using Hyperscale.Det.Shell.Node.Hosting;
+using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Tests.Shell.Io.Transport;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Cluster;
 
@@ -77,6 +82,26 @@ public sealed class ArchiveTests : IDisposable
         Assert.Equal([missing, missing, missing], Restore(gates).OfBackup);
         await using var second = await TestCluster.StartAsync(options);
         Assert.Equal(job.Id, Assert.IsType<ClientResponse.Accepted>(await second.AskAsync(Submit)).Job);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_gate_that_has_lost_its_disk_gives_no_backup_before_it_has_its_jobs_again()
+    {
+        var options = Options with { DataDirectory = Path.Combine(_folder, "data") };
+        var gate = (await ArchiveAndStopAsync(options)).Item1[0];
+
+        NodeDisk.Recover(gate, incarnation: null);
+        AssertRefused("before its start");
+        using var metrics = new MetricsRegistry();
+        var services = new NodeServices(metrics, TimeProvider.System, new LogLines());
+        var alone = RunningNode.Start(gate, services, PeerListener.BindLasting(IPAddress.Loopback));
+        await alone.CrashAsync();
+        AssertRefused("without peers");
+
+        void AssertRefused(string copy) => Assert.Contains(
+            "has not fetched all its jobs yet",
+            Assert.Throws<DataDirectoryException>(() => NodeBackup.Copy(gate, $"{_folder}/{copy}")).Message,
+            StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
