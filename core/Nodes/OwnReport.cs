@@ -16,8 +16,6 @@ internal sealed class OwnReport(
     /// <summary>Less leaves no room for the files of a job, although the log may still have some.</summary>
     private const long DiskFreeBytesMin = 16 * 1024 * 1024;
 
-    private const string KeepData = "it may stop now, but keep its data";
-
     /// <param name="cutOff">Which workers a manager misses, or which datacenters a gate; null if
     /// none.</param>
     public NodeReport At(Instant now, string? cutOff = null)
@@ -26,7 +24,7 @@ internal sealed class OwnReport(
         var (state, note) = replicas.WhyNoQuorum(now) is { } why ? (NodeState.NoQuorum, why)
             : replicas.FullDisks.Contains(self) || membership.DiskFreeBytes < DiskFreeBytesMin
                 ? (NodeState.DiskFull, null)
-            : drain.Told is "" && !replicas.HasSubstitutes ? (NodeState.Draining, KeepData)
+            : drain.Told is "" && !replicas.HasSubstitutes ? (NodeState.Draining, DrainingNode.KeepData)
             : drain.Told is { } rest ? (NodeState.Draining, rest)
             : health?.WorstPressure >= Pressure.High ? (NodeState.Pressed, null)
             : (NodeState.Up, (string?)null);

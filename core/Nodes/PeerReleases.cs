@@ -96,17 +96,15 @@ internal sealed partial class PeerReleases
     /// <summary>Whether the gates know the rules of protocol 4.12 for faults that last.</summary>
     /// <param name="ifUnheard">The answer for one that has told nothing.</param>
     public bool KnowLastingFaults(IEnumerable<NodeId> gates, bool ifUnheard) =>
-        gates.All(gate => _minors.TryGetValue(gate, out var minor) ? minor >= LastingFaults : ifUnheard);
+        AllKnow(gates, LastingFaults, ifUnheard);
 
     /// <summary>Whether the gates know the fields of protocol 4.16. One that was not heard yet counts as
     /// new, because an emergency cannot wait for it.</summary>
-    public bool KnowEmergencies(IEnumerable<NodeId> gates) =>
-        gates.All(gate => _minors.GetValueOrDefault(gate, Emergencies) >= Emergencies);
+    public bool KnowEmergencies(IEnumerable<NodeId> gates) => AllKnow(gates, Emergencies, ifUnheard: true);
 
     /// <summary>Whether the gates store who has cancelled a search. One that was not heard yet counts as new.
     /// </summary>
-    public bool KnowSearches(IEnumerable<NodeId> gates) =>
-        gates.All(gate => _minors.GetValueOrDefault(gate, Searches) >= Searches);
+    public bool KnowSearches(IEnumerable<NodeId> gates) => AllKnow(gates, Searches, ifUnheard: true);
 
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>
@@ -173,4 +171,7 @@ internal sealed partial class PeerReleases
             if (told < minor) return node;
         return null;
     }
+
+    private bool AllKnow(IEnumerable<NodeId> nodes, int needed, bool ifUnheard) =>
+        nodes.All(node => _minors.TryGetValue(node, out var minor) ? minor >= needed : ifUnheard);
 }

@@ -25,6 +25,8 @@ public sealed partial record DrainingNode(
     [Field(3)]
     public bool IsIrreplaceable { get; init; }
 
+    public const string KeepData = "it may stop now, but keep its data";
+
     /// <summary>Longest <see cref="Rest"/>.</summary>
     public const int RestLengthMax = 512;
 

@@ -82,7 +82,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
 
         var blamed = BlamedIn(cluster);
         var isCalm = !IsHit(Harm.Failures | Harm.Clocks, askedAt, Scope.Cluster) && !HasOlderBuild(askedAt);
-        var doubts = cluster.Unknown.Concat(findings).ToList();
+        var doubts = cluster.Unknown!.Concat(findings).ToList();
         Require(!isCalm || doubts is [], $"nothing is wrong, and {cluster.Gate} says: {doubts[0]}");
         foreach (var node in cluster.Nodes!)
         {

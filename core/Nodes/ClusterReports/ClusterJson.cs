@@ -31,8 +31,9 @@ public sealed record ClusterJson(
     /// <summary>What is wrong, in words, the worst first; null from an older gate.</summary>
     public IReadOnlyList<string>? Problems { get; init; }
 
-    /// <summary>Those of the problems that only say what the gate does not know yet.</summary>
-    public IReadOnlyList<string> Unknown { get => field ?? []; init; }
+    /// <summary>Those of the problems that only say what the gate does not know yet; null from an older
+    /// gate.</summary>
+    public IReadOnlyList<string>? Unknown { get; init; }
 }
 
 /// <summary>A node that gets no new work.</summary>

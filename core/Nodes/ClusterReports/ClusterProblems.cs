@@ -5,6 +5,8 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.ClusterReports;
 
+public enum ClusterVerdict : byte { Fine, NotKnown, Problem }
+
 /// <summary>Sums a cluster up for operators: the state of each datacenter, and what is wrong.</summary>
 public static class ClusterProblems
 {
@@ -35,6 +37,12 @@ public static class ClusterProblems
             Unknown = unknown,
         };
     }
+
+    /// <summary>An older gate takes what it has not heard for fine, so only its problems count.</summary>
+    public static ClusterVerdict Judge(ClusterJson cluster) =>
+        (cluster.Problems ?? Add(cluster).Problems)?.Count > (cluster.Unknown?.Count ?? 0)
+            ? ClusterVerdict.Problem
+            : cluster.Unknown is [] ? ClusterVerdict.Fine : ClusterVerdict.NotKnown;
 
     /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
     public static IEnumerable<DatacenterJson> InOrder(ClusterJson cluster) => cluster.Datacenters

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
@@ -13,7 +14,7 @@ internal static class ClusterView
     public static void Draw(ClusterJson cluster, bool hasAll, bool hasLedger, CliContext context)
     {
         var isOlder = cluster.Problems is null;
-        if (isOlder) cluster = ClusterProblems.Add(cluster);
+        if (isOlder) cluster = ClusterProblems.Add(cluster) with { Unknown = null };
         context.Out.WriteLine(Figures.Clean($"cluster {cluster.ClusterId}: {Headline(cluster)}"));
         context.Out.WriteLine(Figures.Clean(Summary(cluster)));
         context.Out.WriteLine();
@@ -49,15 +50,19 @@ internal static class ClusterView
     public static string Of(DrainingJson node) => $"{node.Node} drains: " + node switch
     {
         { Rest: not "" } => node.Rest,
-        { IsIrreplaceable: true } => "it may stop now, but keep its data: no other node can take its place",
+        { IsIrreplaceable: true } => $"{DrainingNode.KeepData}: no other node can take its place",
         _ => "it may stop now",
     };
 
     private static string Headline(ClusterJson cluster)
     {
         var problems = cluster.Problems!;
-        if (problems.Count == 0) return "no problems";
-        if (problems.Count == cluster.Unknown.Count) return $"not known yet: {string.Join("; ", problems)}";
+        var verdict = ClusterProblems.Judge(cluster);
+        if (verdict == ClusterVerdict.Fine) return "no problems";
+        if (verdict == ClusterVerdict.NotKnown)
+            return problems.Count == 0
+                ? $"{cluster.Gate} knows of no problem, but its older release can miss some"
+                : $"not known yet: {string.Join("; ", problems)}";
         var more = problems.Count - HeadlineProblemsMax;
         return string.Join("; ", problems.Take(HeadlineProblemsMax))
             + (more > 0 ? $"; and {Figures.Counted(more, "more problem")}" : "");

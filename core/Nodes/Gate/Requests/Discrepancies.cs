@@ -19,10 +19,11 @@ internal sealed class Discrepancies(
         var lost = archive.CountLost();
         var files = lost == 1 ? "1 file of ended jobs is" : $"{lost} files of ended jobs are";
         if (lost > 0) yield return $"{files} on no gate";
+        var silent = ListSilent(now);
         foreach (var datacenter in topology.Datacenters.Select(one => one.Name))
         {
             if (FindUnknownJobs(datacenter, now) is { } unknown) yield return unknown;
-            if (IsHeard(datacenter, now) && ListForgotten(datacenter, now) is [_, ..] forgotten)
+            if (IsHeard(datacenter, now) && OtherJob.Merge([], silent[datacenter]) is [_, ..] forgotten)
                 yield return $"{datacenter} answers, but not about {OtherJob.Describe(forgotten)}";
         }
     }
@@ -52,12 +53,13 @@ internal sealed class Discrepancies(
         replicas.HasLease(job.Id.Group % topology.LedgerGroups, now)
         && (jobs.TryGet(job.Id, out var known) ? known.Spec.Name != job.Name : jobs.FileOf(job.Id) is null);
 
-    private IReadOnlyList<OtherJob> ListForgotten(string datacenter, Instant now) => OtherJob.Merge(
-        [],
+    /// <summary>By datacenter: the running jobs that it tells nothing about.</summary>
+    private ILookup<string, OtherJob> ListSilent(Instant now) => (
         from id in works.Jobs
         let job = jobs.TryGet(id, out var found) ? found : null
-        where job is { IsEnded: false, Parent: null } && works.GetSlots(job).Any(slot =>
-            slot.Stored.Datacenter == datacenter && slot.Life.Phase is LifePhase.Running
-            && slot.Life.IsSilent(now))
-        select new OtherJob(id, job.Spec.Name));
+        where job is { IsEnded: false, Parent: null }
+        from slot in works.GetSlots(job)
+        where slot.Life.Phase is LifePhase.Running && slot.Life.IsSilent(now)
+        select (slot.Stored.Datacenter, Job: new OtherJob(id, job.Spec.Name)))
+        .ToLookup(one => one.Datacenter, one => one.Job);
 }

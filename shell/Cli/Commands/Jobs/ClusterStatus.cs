@@ -64,12 +64,11 @@ internal sealed class ClusterStatus
     {
         if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(cluster, ApiJson.Indented.ClusterJson));
         else ClusterView.Draw(cluster, parsed.GetValue(_all), parsed.GetValue(_ledger), context);
-        if (!parsed.GetValue(_check)) return ExitCode.Ok;
-
-        // An older gate knows nothing of its managers and workers.
-        if (cluster.Problems is not { } problems) return ExitCode.Inconclusive;
-        return problems.Count == 0 ? ExitCode.Ok
-            : problems.Count == cluster.Unknown.Count ? ExitCode.Inconclusive
-            : ExitCode.ThresholdCrossed;
+        return !parsed.GetValue(_check) ? ExitCode.Ok : ClusterProblems.Judge(cluster) switch
+        {
+            ClusterVerdict.Fine => ExitCode.Ok,
+            ClusterVerdict.NotKnown => ExitCode.Inconclusive,
+            ClusterVerdict.Problem => ExitCode.ThresholdCrossed,
+        };
     }
 }

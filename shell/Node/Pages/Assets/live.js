@@ -123,7 +123,8 @@ class ClusterView {
   show(cluster, routing) {
     this.#cluster = cluster;
     this.problems.replaceChildren(cluster.problems.length === 0 ? el('p', { class: 'good' }, 'No problems.')
-      : el('ul', { class: 'bad' }, cluster.problems.map(problem => el('li', {}, problem))));
+      : el('ul', {}, cluster.problems.map(problem => cluster.unknown.includes(problem)
+        ? el('li', { class: 'warn' }, `Not known yet: ${problem}`) : el('li', { class: 'bad' }, problem))));
     const waits = new Map(routing.datacenters.map(each => [each.datacenter, each.wait]));
     const rank = ({ state }) => ['degraded', 'unhealthy', 'noWorkers', 'noLeader', 'gone'].indexOf(state);
     this.datacenters.replaceChildren(...[...cluster.datacenters].sort((a, b) => rank(b) - rank(a))

@@ -132,6 +132,19 @@ public sealed class ClusterProblemsTests
 
         Assert.Equal([unknown], cluster.Problems);
         Assert.Equal([unknown], cluster.Unknown);
+        Assert.Equal(ClusterVerdict.NotKnown, ClusterProblems.Judge(cluster));
+    }
+
+    [Fact]
+    public void An_older_gate_can_tell_a_problem_but_no_all_clear()
+    {
+        var well = ClusterSamples.Of(_small);
+        var ill = ClusterSamples.Of(ClusterSamples.Without("dc-a", _small));
+
+        Assert.Equal(
+            [ClusterVerdict.Fine, ClusterVerdict.NotKnown, ClusterVerdict.Problem, ClusterVerdict.Problem],
+            new[] { well, well with { Unknown = null }, ill, ill with { Unknown = null } }
+                .Select(ClusterProblems.Judge));
     }
 
     [Fact]
