@@ -94,6 +94,11 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
     /// <summary>Load that the numbers lack is unknown.</summary>
     public void CompareUnknown(WorkflowResult told)
     {
+        _found.Subject = $"{CreateKey(told.Attempts)} with its earlier attempts";
+        // After a restart, a manager knows the age of an attempt only from its clock.
+        var isUntold = Processes.Any(process => GetHistory(process.Attempt.Attempt).Finished is null
+            || GetHistory(process.Attempt.Attempt).Heard.Term != judge.Recorder.GetTerm(slot.Datacenter));
+        if (isUntold && judge.HasWrongClock) return;
         var parts = told.Earlier.Select(one => (one.Stats.Ran, one.Unknown))
             .Append((told.Outcome.Stats.Ran, told.Outcome.Unknown)).ToList();
         var made = Processes.Where(process => process.Load.Requests > 0).Sum(MeasureLoadSeconds);
