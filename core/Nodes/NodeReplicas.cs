@@ -248,6 +248,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     {
         if (!_replicas.HasSubstitutes) return work;
         var awaited = _replicas.Awaited;
+        if (awaited.FirstOrDefault(_replicas.Drains) is var twin && twin != default)
+            return new($"{twin} drains too, and the others are too few; undo one drain", IsWork: false);
         if (awaited.Count > 0)
             return new($"the others cannot work without it until {string.Join(", ", awaited)} is up", false);
         if (_led.Count > 0) return new("it still hands over what it leads", IsWork: true);

@@ -145,8 +145,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             NodeInput.DiskSpaceChanged disk => _replicas.OnDiskSpaceChanged(disk, _turn),
             NodeInput.ClientRequested asked when LoadStop.IsAsked(asked.Request) => OnLoadStop(asked),
             NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId),
-            // Timers resend everything important.
-            NodeInput.PeerLost or NodeInput.SendFailed => NodeVerdict.Accepted,
+            NodeInput.PeerLost lost => OnPeerLost(lost.Peer),
+            NodeInput.SendFailed => NodeVerdict.Accepted,
             NodeInput.Shutdown => OnShutdown(),
             NodeInput.StopAsked asked => Drained(_drain.AskToStop(now + asked.Within)),
             NodeInput.FileUsed used => _files.OnUsed(used, _turn),
@@ -228,6 +228,13 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             || message is Message.ReplicaHeartbeatAnswered or Message.Membership or Message.HeartbeatEchoed
                 or Message.ResourcesGossiped or Message.OfFile;
         return isExpected ? verdict : _turn.Ignore(from, message, verdict);
+    }
+
+    // Timers resend everything important.
+    private NodeVerdict OnPeerLost(NodeId peer)
+    {
+        if (_roster.OnPeerLost(peer, _turn.Now) && Leads) _heartbeat.SendSoon(_turn.Now);
+        return NodeVerdict.Accepted;
     }
 
     private NodeVerdict OnReplication(NodeId from, Message message)

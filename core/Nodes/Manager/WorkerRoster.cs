@@ -43,6 +43,17 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         _heard[worker] = (report, now, heartbeat.Fence ?? 0);
     }
 
+    /// <summary>The worker's process may have ended, so its last word no longer counts. False if that is no
+    /// news.</summary>
+    public bool OnPeerLost(NodeId peer, Instant now)
+    {
+        if (!_heard.TryGetValue(peer, out var known)) return false;
+        if (known.Report.State is NodeState.Draining or NodeState.Unknown) return false;
+        _heard[peer] = known with { Report = known.Report with { State = NodeState.Unknown } };
+        _listAt = now;
+        return true;
+    }
+
     public void ListSoon(Instant now) => _listAt = now;
 
     public int CountHeard(Instant now) => _heard.Values.Count(one => !IsSilent(one.At, now));

@@ -52,8 +52,11 @@ internal sealed partial class DatacenterNodes(Topology topology)
         let report = ManagerAt(manager, silenceMax, now)
         where report.State is NodeState.Unknown or NodeState.NoQuorum
             || report.Trouble == NodeReport.CatchingUp
-            || (report is { Leads: true, Release: not null } && !_workers.ContainsKey(datacenter.Name))
+            || (report is { Leads: true, Release: not null } && LacksNewsOfWorkers(datacenter.Name))
         select manager;
+
+    private bool LacksNewsOfWorkers(string datacenter) => !_workers.TryGetValue(datacenter, out var told)
+        || told.Reports.Any(worker => worker.State == NodeState.Unknown);
 
     private NodeReport ManagerAt(NodeId manager, Duration silenceMax, Instant now)
     {

@@ -47,7 +47,7 @@ public sealed class GateDrainTests
         _trio.Pass(Duration.FromSeconds(2));
 
         Assert.Contains(
-            new DrainingNode(second, "the others cannot work without it until gate-a is up"),
+            new DrainingNode(second, "gate-a drains too, and the others are too few; undo one drain"),
             Draining(second));
     }
 

@@ -45,6 +45,19 @@ public sealed class WorkerRosterTests
     }
 
     [Fact]
+    public void A_worker_is_unknown_from_the_end_of_its_connection_until_its_next_heartbeat()
+    {
+        _bench.Join(Worker1);
+
+        _bench.When(new NodeInput.PeerLost(Worker1));
+        _bench.Pass(Seconds(1));
+        Assert.Equal(NodeState.Unknown, Assert.Single(Listed).State);
+
+        _bench.Pass(Seconds(6), Worker1);
+        Assert.Equal(NodeState.Up, Assert.Single(Listed).State);
+    }
+
+    [Fact]
     public void A_worker_tells_its_release()
     {
         _bench.Receive(Worker1, new Message.WorkerHeartbeat(new BootId(1), 1, 1, []) { Release = "2.0.0" });
