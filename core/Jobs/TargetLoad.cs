@@ -27,7 +27,7 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
             || moments.Any(running => units.All(unit => unit.SumOf(running) > 0));
         var count = spec.Datacenters.Copies;
         var targets = known.Select(workflow => workflow.Http?.Url ?? workflow.Tool?.Url).OfType<string>()
-            .Select(OriginOf).Distinct(StringComparer.OrdinalIgnoreCase).Count();
+            .Select(WorkflowUrls.FindOrigin).Distinct(StringComparer.OrdinalIgnoreCase).Count();
 
         var numbers = string.Join(" and ", units.Zip(each, (unit, level) => unit.Number(level)));
         var text = (isSteady ? "" : "at most ")
@@ -71,13 +71,6 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
                 .Where((workflow, i) => starts[i] <= now && now < ends[i] && workflow.Part.Index == 0)
                 .ToList()),
         ];
-    }
-
-    private static string OriginOf(string url)
-    {
-        var host = url.IndexOf("://", StringComparison.Ordinal) + 3;
-        var length = url.AsSpan(host).IndexOfAny('/', '?');
-        return length < 0 ? url : url[..(host + length)];
     }
 
     /// <summary>What a load is counted in: requests, runs through some steps, or virtual users.</summary>

@@ -56,6 +56,10 @@ public sealed class TargetLoadTests
         datacenters: 1, Open(1_000), Open(1_000) with { Http = To("https://other.example:1") });
 
     [Fact]
+    public void A_value_can_be_the_whole_url() =>
+        AssertTold("1 request/s on the target", datacenters: 1, Open(1_000) with { Http = To("*") });
+
+    [Fact]
     public void A_workflow_on_several_workers_counts_once() => AssertTold(
         "20 requests/s and 4 virtual users on the target",
         datacenters: 1, [.. WorkflowParts.Spread([Open(20_000), Closed(4)], [3, 2])]);
