@@ -19,13 +19,14 @@ public static class JobHosts
     public static IEnumerable<string?> List(JobSpec job) =>
         job.Workflows.Where(workflow => workflow.Part.Index == 0).SelectMany(List);
 
-    /// <summary>Whether a value, a redirect or a tool can lead to hosts that the job file does not name.
+    /// <summary>Whether any request of the job can go to the target, also one before or after its load.
     /// </summary>
-    public static bool MayGoAnywhere(WorkflowSpec workflow) => List(workflow).Contains(null)
+    public static bool MayReach(JobSpec job, string target) => job.AllWorkflows.Any(workflow =>
+        List(workflow).Concat(ListProxy(workflow)).Any(host => host is null || Matches(target, host))
         || workflow.Scenario?.Steps.Any(step => step.Request.Redirects > 0) == true
         // Of the tools without a script, hey and siege follow redirects.
         || workflow.Tool is { Script: not null } or { Arguments.Count: > 0 }
-            or { Tool: LoadTool.Hey or LoadTool.Siege };
+            or { Tool: LoadTool.Hey or LoadTool.Siege });
 
     public static string? Find(string? url)
     {
@@ -50,6 +51,11 @@ public static class JobHosts
     /// <param name="target">From <see cref="ParseTarget"/>. Without a port, it stands for all ports.</param>
     public static bool Matches(string target, string host) =>
         host == target || host.StartsWith($"{target}:", StringComparison.Ordinal);
+
+    private static IEnumerable<string?> ListProxy(WorkflowSpec workflow) =>
+        workflow.Scenario is { Proxy: { } proxy } scenario
+            ? [Find(WorkflowUrls.Fill(scenario, proxy, isInner: false))]
+            : [];
 
     private static bool HasPort(string host) => host.LastIndexOf(':') > host.LastIndexOf(']');
 }

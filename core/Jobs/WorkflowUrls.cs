@@ -29,7 +29,7 @@ public static class WorkflowUrls
             .Distinct(StringComparer.OrdinalIgnoreCase).Count();
 
     // One level is enough for a base such as ${host}/api, and keeps the text short.
-    private static string Fill(ScenarioSpec scenario, TextTemplate text, bool isInner) => text.Fill(name =>
+    internal static string Fill(ScenarioSpec scenario, TextTemplate text, bool isInner) => text.Fill(name =>
         scenario.Variables.FirstOrDefault(variable => variable.Name == name)?.Source switch
         {
             VariableSource.Constant constant => constant.Value,

@@ -173,6 +173,7 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         _jobs[job.Id] = new CancelledJob(job, doubt)
         {
             IsCancelled = !job.MayBeFollowed && status?.State is JobState.Cancelling or JobState.Cancelled,
+            RunsAfter = status is { IsTerminal: false, After.IsOpen: true },
         };
         if (isNews || doubt is null) _progressAt = now;
     }

@@ -36,4 +36,7 @@ public sealed record CancelledJob(JobSummary Job, string? Doubt)
 {
     /// <summary>False if no gate has confirmed it, or if the job's load had ended in another way.</summary>
     public bool IsCancelled { get; init; }
+
+    /// <summary>Whether its <c>after</c> steps run or are still to come.</summary>
+    public bool RunsAfter { get; init; }
 }

@@ -51,6 +51,21 @@ public sealed class DataDirectory : IDisk, IDisposable
             $"'hyperscale resize' has not finished with the directory {path}; run the same command again");
     }
 
+    /// <summary>Whether a process has the directory open.</summary>
+    public static bool IsInUse(string path)
+    {
+        try
+        {
+            Lock(path).Dispose();
+            return false;
+        }
+        // Also if this user may only read it.
+        catch (DataDirectoryException)
+        {
+            return true;
+        }
+    }
+
     /// <summary>Opens a directory also in the middle of a resize.</summary>
     internal static DataDirectory Lock(string path)
     {

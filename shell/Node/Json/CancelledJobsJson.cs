@@ -24,6 +24,7 @@ public sealed record CancelledJobsJson(
                select new CancelledJobJson(job.Id, job.Name, job.Owner, job.State, one.Doubt)
                {
                    IsCancelled = one.IsCancelled,
+                   RunsAfter = one.RunsAfter,
                },
         ],
         [.. report.Skipped.Select(SummaryJson.Of)],
@@ -43,4 +44,7 @@ public sealed record CancelledJobJson(JobId Id, string Name, string? Owner, JobS
 {
     /// <inheritdoc cref="CancelledJob.IsCancelled"/>
     public bool IsCancelled { get; init; }
+
+    /// <inheritdoc cref="CancelledJob.RunsAfter"/>
+    public bool RunsAfter { get; init; }
 }

@@ -54,7 +54,7 @@ internal sealed partial class SharedTargets(GateConfig config, JobLedger jobs)
         var heard = ListLoads(Duration.Zero, now).Where(load => load.Job.Id == job.Id);
         var hosts = JobHosts.List(job.Spec).OfType<string>().Concat(heard.Select(load => load.Host));
         if (hosts.Any(host => JobHosts.Matches(target, host))) return true;
-        return job.Spec.Workflows.Any(JobHosts.MayGoAnywhere) ? null : false;
+        return JobHosts.MayReach(job.Spec, target) ? null : false;
     }
 
     private static IEnumerable<OtherJob> FindOthers(

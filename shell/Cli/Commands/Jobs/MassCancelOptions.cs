@@ -46,6 +46,7 @@ internal sealed class MassCancelOptions
         foreach (var job in done.Jobs.Where(job => job.Doubt is null))
         {
             var end = job.IsCancelled ? " cancelled" : ": its load had already ended";
+            if (job.RunsAfter) end += "; its after steps still send requests";
             context.Out.WriteLine(Figures.Clean(Describe(job.Id, job.Name, job.Owner) + end));
         }
 
@@ -77,7 +78,8 @@ internal sealed class MassCancelOptions
 
     private static IEnumerable<string> ListDoubts(CancelledJobsJson done)
     {
-        const string where = "a script, a redirect or a value can lead it to any host; if it loads this one";
+        const string where = "it can reach this host through a script, a redirect, a value, a proxy or its "
+            + "before and after steps; if it does";
         var ended = done.Skipped.Where(job => job.State is JobState.Completed or JobState.Failed).ToList();
         foreach (var job in done.Skipped.Except(ended))
             yield return $"{Describe(job.Id, job.Name, job.Owner)} goes on: {where}, cancel it by its id";

@@ -4,6 +4,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
@@ -42,6 +43,8 @@ internal static class BackupCommands
                     ExitCode.Usage,
                     $"{copy} is complete except for these files of ended jobs. Keep it, and back up the "
                     + $"other gates: a restore takes each file from any copy. Check the disk of {gate.Id}");
+            if (!DataDirectory.IsInUse(gate.DataDirectory))
+                context.WriteNews($"{gate.Id} does not run, so the copy lacks what the others did since");
             context.Out.WriteLine($"{gate.Id}: copied {gate.DataDirectory} to {copy}");
             return (int)ExitCode.Ok;
         });

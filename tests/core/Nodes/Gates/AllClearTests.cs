@@ -99,6 +99,7 @@ public sealed class AllClearTests
     [Theory]
     [InlineData("""http", "rate": 1, "http": { "url": "http://a.test/" }""", false)]
     [InlineData("""http", "rate": 1, "http": { "url": "http://a.test/", "redirects": 1 }""", true)]
+    [InlineData("""http", "rate": 1, "http": { "url": "http://a/", "proxy": "http://b.test:1" }""", true)]
     [InlineData("""wrk", "vus": 1, "tool": { "url": "http://a.test/" }""", false)]
     [InlineData("""wrk", "vus": 1, "tool": { "url": "http://a.test/", "arguments": ["-L"] }""", true)]
     [InlineData("""hey", "vus": 1, "tool": { "url": "http://a.test/" }""", true)]
@@ -110,6 +111,21 @@ public sealed class AllClearTests
             """));
 
         Assert.Equal(isListed, ListOpen("b.test").List is [{ IsOnTarget: false }]);
+    }
+
+    [Theory]
+    [InlineData("before", "a", false)]
+    [InlineData("before", "b", true)]
+    [InlineData("after", "b", true)]
+    public void A_job_is_named_if_only_its_other_steps_reach_a_target(string steps, string host, bool isNamed)
+    {
+        _bench.Submit(TestJob.ReadValid($$"""
+            { "name": "j", "{{steps}}": [{ "url": "http://{{host}}.test/" }], "workflows": [
+              { "name": "w", "duration": "60s", "kind": "http", "rate": 1,
+                "http": { "url": "http://a.test/" } }] }
+            """));
+
+        Assert.Equal(isNamed, ListOpen("b.test").List is [{ IsOnTarget: false }]);
     }
 
     private ClientResponse.Jobs ListOpen(string? target = null)
