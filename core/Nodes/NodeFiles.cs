@@ -17,6 +17,10 @@ internal sealed partial class NodeFiles(
 {
     private readonly FileStore _store = new(config, sources, needed);
 
+    /// <summary>Null at a node that sends files to no other member.</summary>
+    [field: NotInFingerprint("the replicas cover it")]
+    public BulkPacer? Bulk { get; init; }
+
     public Instant NextDeadline => _store.NextDeadline;
 
     /// <summary>The files on disk.</summary>
@@ -57,7 +61,8 @@ internal sealed partial class NodeFiles(
         var verdict = _store.Step(input, turn.Now, outbox);
         foreach (var effect in outbox)
         {
-            if (effect is FileEffect.Send send) turn.Send(send.To, new Message.OfFile(send.Message));
+            if (effect is FileEffect.Send paced && Bulk is not null) Bulk.Send(paced.To, paced.Message, turn);
+            else if (effect is FileEffect.Send send) turn.Send(send.To, new Message.OfFile(send.Message));
             else if (effect is FileEffect.Settle settled) onSettled(settled, turn);
             else turn.Outbox.Emit(new NodeEffect.UseFile(effect));
         }

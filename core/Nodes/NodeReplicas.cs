@@ -39,7 +39,8 @@ internal interface IReplicatedState
 /// <summary>A node's part in its ledger groups: it proposes entries, hands over committed ones, and knows
 /// which groups this node leads.</summary>
 [Fingerprinted]
-internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRecords)
+internal sealed partial class NodeReplicas(
+    NodeId id, IReadOnlyList<NodeId> members, LedgerReplicas replicas, int snapshotEveryRecords)
 {
     /// <summary>How long a node stays ready without a quorum. A change of leaders takes less.</summary>
     private static readonly Duration QuorumGrace = Duration.FromSeconds(5);
@@ -53,6 +54,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     private readonly DiskWatch _disk = new();
     private readonly Substitutes _substitutes = new(replicas);
     private readonly CatchUp _catchUp = new(replicas);
+    private readonly LostQuorum _lostQuorum = new(id, replicas);
     private bool _lacksRoom;
     private bool _isSnapshotStoring;
     private bool _isLeadershipNews;
@@ -72,6 +74,13 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     public IReadOnlyList<string> Misses { get; set; } = [];
 
     public OwnCrashes Crashes { get; } = new();
+
+    public NodeHistory History => field ??= new(id, members, _replicas, _effects);
+
+    public BulkPacer Bulk { get; } = new(replicas);
+
+    /// <inheritdoc cref="NodeReport.NeedsRepair"/>
+    public string? Repair { get; private set; }
 
     public Instant NextDeadline => Instant.Sooner(_replicas.NextDeadline, _disk.NextDeadline);
 
@@ -155,6 +164,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
                 started.Seed,
                 log.NewLife),
             turn);
+        if (verdict == ReplicaVerdict.Accepted) History.Start(started);
         Settle(state, turn);
         if (verdict == ReplicaVerdict.Unreadable) Fault ??= "this release cannot read the log";
         if (Fault is not null) return NodeVerdict.Refused;
@@ -166,16 +176,18 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     public NodeVerdict Receive(NodeId from, Message message, Turn turn)
     {
+        if (!History.Admit(from, message, turn)) return NodeVerdict.Refused;
+        Bulk.OnReceived(from, message, turn.Now);
+        if (message is Message.Replication told) _lostQuorum.OnReceived(from, told, turn.Now);
         var verdict = ReplicaTraffic.VerdictOf(Step(ReplicaTraffic.InputOf(from, message), turn));
         if (message is not Message.ReplicaHeartbeatAnswered answered) return verdict;
-        if (verdict == NodeVerdict.Accepted && answered.Wall is { } wall)
+        if (verdict == NodeVerdict.Accepted && _replicas.AnsweredAt(from) is { } askedAt)
         {
-            var askedAt = _replicas.AnsweredAt(from);
-            Invariant.Holds(askedAt is not null);
-            Clock.Hear(from, wall, askedAt.Value, turn.Now);
+            if (answered.Wall is { } wall) Clock.Hear(from, wall, askedAt, turn.Now);
+            if (IsDraining) _substitutes.OnAnswered(from, answered.Holdings);
+            Bulk.OnAnswered(from, answered.Sequence, turn.Now - askedAt, turn);
         }
 
-        if (verdict == NodeVerdict.Accepted && IsDraining) _substitutes.OnAnswered(from, answered.Holdings);
         // The answer may have renewed the lease that reads wait for.
         _isLeadershipNews = true;
         if (_replicas.IsInQuorum(turn.Now)) _inQuorumAt = turn.Now;
@@ -187,6 +199,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     {
         if (Fault is not null) return Fault;
         if (IsInQuorum(now)) return null;
+        if (Repair is not null) return Repair;
         var silent = string.Join(", ", _replicas.Peers.Where(peer => !_replicas.Answers(peer, now)));
         return silent.Length > 0
             ? $"no answer from {silent}"
@@ -194,9 +207,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     }
 
     /// <summary>A node is ready with a quorum, once it has copied what the others have for it.</summary>
-    public string? WhyNotReady(NodeId self, Instant now) =>
-        WhyNoQuorum(now) is { } why ? $"{self} reaches no quorum: {why}"
-        : _catchUp.FirstCopy is { } lack ? $"{self} is catching up: {lack}"
+    public string? WhyNotReady(Instant now) =>
+        WhyNoQuorum(now) is { } why ? $"{id} reaches no quorum: {why}"
+        : _catchUp.FirstCopy is { } lack ? $"{id} is catching up: {lack}"
         : null;
 
     /// <inheritdoc cref="CatchUp.FindLack"/>
@@ -208,7 +221,14 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <inheritdoc cref="LedgerReplicas.AnsweredAt"/>
     public Instant? AnsweredAt(NodeId peer) => _replicas.AnsweredAt(peer);
 
-    public void Tick(Turn turn) => Step(new ReplicaInput.Tick(), turn);
+    public void Tick(Turn turn)
+    {
+        Step(new ReplicaInput.Tick(), turn);
+        _lostQuorum.Look(turn.Now);
+        var advice = History.FindAdvice(turn.Now) ?? _lostQuorum.Advice;
+        if (advice is not null && advice != Repair) turn.Tell(new TelemetryEvent.RepairNeeded(advice));
+        Repair = advice;
+    }
 
     public NodeVerdict OnDurable(NodeInput.Durable durable, Turn turn)
     {
@@ -322,17 +342,18 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {
-        var held = effect is ReplicaEffect.AnswerHeartbeat one ? _substitutes.Tell(one.To, state) : null;
-        var carried =
-            ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now), Misses, Crashes.List(turn.Now), held);
-        if (carried is not null)
-        {
-            turn.Outbox.Emit(carried);
-            return;
-        }
-
         switch (effect)
         {
+            case ReplicaEffect.Append or ReplicaEffect.Send or ReplicaEffect.SendHeartbeat:
+                ReplicaTraffic.CarryOut(effect, this, turn);
+                break;
+            case ReplicaEffect.AnswerHeartbeat answer:
+                turn.Send(answer.To, new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following)
+                {
+                    Wall = Clock.OwnAt(turn.Now),
+                    Holdings = _substitutes.Tell(answer.To, state),
+                });
+                break;
             case ReplicaEffect.Apply apply:
                 Fault ??= state.Apply(apply.Entry, turn);
                 break;

@@ -28,7 +28,8 @@ internal sealed class OwnReport(
             : drain.Told is { } rest ? (NodeState.Draining, rest)
             : health?.WorstPressure >= Pressure.High ? (NodeState.Pressed, null)
             : (NodeState.Up, (string?)null);
-        var (trouble, detail) = replicas.DiskHangs ? (NodeReport.DiskHangs, note)
+        var (trouble, detail) = replicas.Repair is { } advice ? (NodeReport.NeedsRepair, advice)
+            : replicas.DiskHangs ? (NodeReport.DiskHangs, note)
             : state < NodeState.DiskFull && replicas.FindLack(now) is { } lack
                 ? (NodeReport.CatchingUp, lack)
             : state > NodeState.Pressed ? default

@@ -53,6 +53,9 @@ internal sealed partial class PeerReleases
     // The one that stores a cancellation of an ended trial.
     private const int Searches = 18;
 
+    // The one that lets the part of any job go on under new managers.
+    private const int Histories = 19;
+
     // Longer than a restart, or an outage that running jobs survive.
     private static readonly Duration GoneAfter = Duration.FromMinutes(10);
 
@@ -105,6 +108,8 @@ internal sealed partial class PeerReleases
     /// <summary>Whether the gates store who has cancelled a search. One that was not heard yet counts as new.
     /// </summary>
     public bool KnowSearches(IEnumerable<NodeId> gates) => AllKnow(gates, Searches, ifUnheard: true);
+
+    public bool KnowForgottenSlots(IEnumerable<NodeId> gates) => AllKnow(gates, Histories, ifUnheard: false);
 
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>

@@ -28,38 +28,34 @@ internal static class ReplicaTraffic
         _ => NodeVerdict.Stale,
     };
 
-    /// <summary>Translates a replica's effect for the host; null if the node handles it itself.</summary>
-    public static NodeEffect? EffectOf(
-        ReplicaEffect effect, WallTime wall, IReadOnlyList<string> misses,
-        IReadOnlyList<NodeCrash> crashes, Holdings? holdings) =>
-        effect switch
+    /// <summary>Passes a record or a message of the replicas on to the host.</summary>
+    public static void CarryOut(ReplicaEffect effect, NodeReplicas node, Turn turn)
+    {
+        switch (effect)
         {
-            ReplicaEffect.Append append =>
-                new NodeEffect.Append(new WalRecord(WalRecordKind.LogEntry, append.Record)),
-            ReplicaEffect.Send send => new NodeEffect.Send(
-                send.To,
-                new Message.Replication(send.Messages),
-                send.AfterPersist ? Barrier.Durable : Barrier.None),
-            ReplicaEffect.SendHeartbeat heartbeat => new NodeEffect.Send(
-                heartbeat.To,
-                new Message.ReplicaHeartbeat(heartbeat.Sequence)
+            case ReplicaEffect.Append append:
+                turn.Outbox.Emit(new NodeEffect.Append(new WalRecord(WalRecordKind.LogEntry, append.Record)));
+                break;
+            case ReplicaEffect.Send send:
+                var history = send.AfterPersist ? node.History.Own : node.History.Durable;
+                var message = new Message.Replication(send.Messages) { History = history };
+                node.Bulk.Send(send.To, message, send.AfterPersist ? Barrier.Durable : Barrier.None, turn);
+                break;
+            case ReplicaEffect.SendHeartbeat heartbeat:
+                node.Bulk.OnHeartbeatSent(heartbeat.To, heartbeat.Sequence);
+                turn.Send(heartbeat.To, new Message.ReplicaHeartbeat(heartbeat.Sequence)
                 {
                     IsDiskFull = heartbeat.IsDiskFull,
                     IsDraining = heartbeat.IsDraining,
                     Lease = heartbeat.Lease,
-                    Misses = misses,
-                    Crashes = crashes,
+                    Misses = node.Misses,
+                    Crashes = node.Crashes.List(turn.Now),
                     Minor = ProtocolVersion.Current.Minor,
-                },
-                Barrier.None),
-            ReplicaEffect.AnswerHeartbeat answer => new NodeEffect.Send(
-                answer.To,
-                new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following)
-                {
-                    Wall = wall,
-                    Holdings = holdings,
-                },
-                Barrier.None),
-            _ => null,
-        };
+                    History = node.History.Durable,
+                });
+                break;
+            default:
+                throw new UnreachableException($"unhandled {effect}");
+        }
+    }
 }

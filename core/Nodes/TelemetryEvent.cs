@@ -143,6 +143,12 @@ public abstract record TelemetryEvent
     /// <summary>The node's disk has stopped confirming records, or goes on.</summary>
     public sealed record DiskHangChanged(bool Hangs) : TelemetryEvent;
 
+    /// <inheritdoc cref="Protocol.NodeReport.NeedsRepair"/>
+    public sealed record RepairNeeded(string Advice) : TelemetryEvent;
+
+    /// <summary>The node was made anew, and the others knew an earlier one. It fetches their data.</summary>
+    public sealed record LossNoticed : TelemetryEvent;
+
     /// <summary>A guard's level changed for one resource.</summary>
     public sealed record GuardLevelChanged(
         AttemptKey Attempt, GuardDimension Dimension, GuardLevel From, GuardLevel To, ResourceMetrics Metrics)

@@ -40,14 +40,17 @@ public sealed class Handshake(Hello own, IReadOnlyList<ClusterMember> members)
             return $"{name} uses the id of this node; give each node its own id";
         if (expected is { } dialed && peer.Node != dialed)
             return $"{name} answered at the address of '{dialed}'; correct the address";
-        if (peer.IdTakenAt is { } address) return IdTaken(own.Node, address);
+        if (peer.IdTakenAt is { } address) return IdTaken(own, address);
         return RoleRefusal(peer, name) ?? MembershipRefusal(peer, name) ?? DatacenterRefusal(peer, name)
             ?? LayoutRefusal(peer, name);
     }
 
-    /// <summary>Why a second worker with an id is refused. Both sides log it.</summary>
-    public static string IdTaken(NodeId worker, string address) =>
-        $"another worker with the id '{worker}' runs at {address}; give each worker its own id";
+    /// <summary>Why a second process with an id is refused. Both sides log it.</summary>
+    public static string IdTaken(Hello second, string address) =>
+        $"another {second.Role.Word()} with the id '{second.Node}' runs at {address}; "
+        + (second.Role == NodeRole.Worker
+            ? "give each worker its own id"
+            : "it keeps the id. Shut down the host that was replaced or cloned");
 
     private string? RoleRefusal(Hello peer, string name)
     {

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Protocol;
 /// adds fields, which older nodes skip, and things that are held back from older nodes.</summary>
 public readonly record struct ProtocolVersion(int Major, int Minor)
 {
-    public static readonly ProtocolVersion Current = new(4, 18);
+    public static readonly ProtocolVersion Current = new(4, 19);
 
     /// <summary>Largest major or minor number.</summary>
     public const int NumberMax = 1_000_000;
@@ -38,13 +38,18 @@ public sealed record Hello(
     /// <summary>Null from workers and clients, and before protocol 4.3.</summary>
     public LayoutDigest? Layout { get; init; }
 
-    /// <summary>From a manager that refuses a worker: the address of the running worker that has the same
-    /// id. Since protocol 4.4.</summary>
+    /// <summary>Random. Copies of a data directory count the same boots. 0 before protocol 4.19.</summary>
+    public ulong Process { get; init; }
+
+    /// <summary>From a node that refuses a peer: the address of the running process that has the same id.
+    /// Since protocol 4.4.</summary>
     public string? IdTakenAt { get; init; }
 
     /// <summary>Whether the sender only tries the connection, perhaps beside the running node of this id.
     /// Since protocol 4.4.</summary>
     public bool IsProbe { get; init; }
+
+    public bool IsOfProcess(Hello other) => Boot == other.Boot && Process == other.Process;
 
     /// <summary>Adds to a message of this sender what its release leaves out.</summary>
     public Message Complete(Message message) => message is Message.WorkerHeartbeat { Minor: null } heartbeat
@@ -67,6 +72,7 @@ public sealed record Hello(
         if (Layout is not null) writer.Nested(8, Layout, LayoutDigest.Write);
         if (IdTakenAt is not null) writer.Text(9, IdTakenAt);
         if (IsProbe) writer.Number(10, (long)Role);
+        if (Process != 0) writer.Bits(11, Process);
         return writer.ToArray();
     }
 
@@ -99,6 +105,7 @@ public sealed record Hello(
         LayoutDigest? layout = null;
         string? takenAt = null;
         NodeRole? probing = null;
+        ulong process = 0;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -113,6 +120,7 @@ public sealed record Hello(
                 case 8: layout = reader.Nested("layout", LayoutDigest.Read); break;
                 case 9: takenAt = reader.Text("address", AddressLengthMax); break;
                 case 10: probing = reader.Choice("role of a probe", NodeRole.Client); break;
+                case 11: process = reader.Bits("process"); break;
                 default: break;
             }
         }
@@ -129,8 +137,13 @@ public sealed record Hello(
             reader.Fail(
                 $"'{node}' is not a node id; use 1 to {NodeId.LengthMax} characters of a-z 0-9 - _ . /");
         if (reader.Fault is not null) return null;
-        var hello = new Hello(version, cluster, probing ?? role, datacenter, NodeId.Of(node), boot);
-        return hello with { Layout = layout, IdTakenAt = takenAt, IsProbe = probing is not null };
+        return new Hello(version, cluster, probing ?? role, datacenter, NodeId.Of(node), boot)
+        {
+            Layout = layout,
+            IdTakenAt = takenAt,
+            IsProbe = probing is not null,
+            Process = process,
+        };
     }
 
     private static string Foreign(ProtocolVersion version) =>

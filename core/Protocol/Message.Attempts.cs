@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -42,6 +43,10 @@ public abstract partial record Message
         /// <summary>Whether all managers of the datacenter know handovers.</summary>
         [Field(5)]
         public bool TakesHandovers { get; init; }
+
+        /// <summary>Fences count only within it. Null before protocol 4.19.</summary>
+        [Field(6)]
+        public ClusterHistory? History { get; init; }
     }
 
     // Worker to manager.
@@ -83,6 +88,10 @@ public abstract partial record Message
         /// <inheritdoc cref="NodeReport.Crashes"/>
         [Field(12, CountMax = NodeCrash.CountMax)]
         public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
+
+        /// <summary>Of the managers that it obeys; null if they have told none.</summary>
+        [Field(13)]
+        public ClusterHistory? History { get; init; }
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

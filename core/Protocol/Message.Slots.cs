@@ -5,6 +5,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -31,6 +32,10 @@ public abstract partial record Message
         /// <summary>When the job was submitted. Slots queue in that order.</summary>
         [Field(6, Min = long.MinValue)]
         public WallTime? Submitted { get; init; }
+
+        /// <inheritdoc cref="Replication.History"/>
+        [Field(7)]
+        public ClusterHistory? History { get; init; }
     }
 
     public sealed record StartSlot([Field(1)] SlotKey Slot, [Field(2)] long Fence) : Message, ISlotCommand;
@@ -285,5 +290,9 @@ public abstract partial record Message
         /// 4.18.</summary>
         [Field(27, CountMax = RunningLoad.CountMax)]
         public IReadOnlyList<OtherJob> JobsWithoutHost { get; init; } = [];
+
+        /// <inheritdoc cref="Replication.History"/>
+        [Field(28)]
+        public ClusterHistory? History { get; init; }
     }
 }

@@ -33,6 +33,10 @@ public abstract partial record Message
     public sealed record Replication(
         [Field(1, CountMax = GroupMessage.CountMax)] IReadOnlyList<GroupMessage> Messages) : Message
     {
+        /// <summary>The sender's; null before protocol 4.19.</summary>
+        [Field(2)]
+        public ClusterHistory? History { get; init; }
+
         public override string ToString() => $"Replication {string.Join("; ", Messages)}";
     }
 
@@ -62,6 +66,10 @@ public abstract partial record Message
         /// <inheritdoc cref="NodeReport.Crashes"/>
         [Field(7, CountMax = NodeCrash.CountMax)]
         public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
+
+        /// <inheritdoc cref="Replication.History"/>
+        [Field(8)]
+        public ClusterHistory? History { get; init; }
     }
 
     /// <param name="Following">The groups in which the sender follows the receiver.</param>

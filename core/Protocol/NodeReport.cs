@@ -27,6 +27,10 @@ public sealed partial record NodeReport(
     /// <summary>A worker has obeyed a newer leader than its managers have ever had.</summary>
     public const string Refusing = "refusing";
 
+    /// <summary>Only an operator can go on: the node meets another history, or its ledger has lost most
+    /// copies. Its note names the command.</summary>
+    public const string NeedsRepair = "needsRepair";
+
     public const int ReleaseLengthMax = 64;
 
     public const int NoteLengthMax = 256;

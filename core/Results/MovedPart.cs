@@ -17,10 +17,15 @@ public sealed partial record MovedPart(
     /// <summary>The workflows that a slot runs: its part of each, and after a move only the rest.</summary>
     public static IReadOnlyList<WorkflowSpec> WorkflowsOf(JobSpec job, int slot, MovedPart? moved)
     {
-        if (job.Datacenters.PartOf(moved?.Part ?? slot) is not { } part) return job.Workflows;
+        if (!job.Datacenters.HasParts && moved is null) return job.Workflows;
+        var part = moved?.Part ?? slot;
         var whole = job.Workflows.Select(workflow => workflow with
         {
-            LoadPart = job.Datacenters.PartOf(part.Index, workflow)! with { HasMoved = moved is not null },
+            // Any job's part goes on in a new slot if its datacenter has new managers.
+            LoadPart = (job.Datacenters.PartOf(part, workflow) ?? new LoadPart(part, [])) with
+            {
+                HasMoved = moved is not null,
+            },
         });
         return [.. whole.Select((workflow, index) => moved?.RestOf(workflow, index) ?? workflow)];
     }

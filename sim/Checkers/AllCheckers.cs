@@ -4,6 +4,7 @@ using Hyperscale.Det.Sim.Checkers.Coverage;
 using Hyperscale.Det.Sim.Checkers.Lasting;
 using Hyperscale.Det.Sim.Checkers.Turns;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -50,6 +51,7 @@ public static class AllCheckers
         new HealthAgrees(),
         .. OfTurns(),
         .. OfLastingFaults(),
+        new HostsReturn(),
         new DetectedStop(),
         new Liveness(),
         new GoodputReturns(),
@@ -65,6 +67,21 @@ public static class AllCheckers
         new MessagesWhole(), new MovesToLiving(), new BoundedQueues(), new OneAnswer(), new NodeInvariants(),
         new Liveness(), new Convergence(),
     ];
+
+    /// <summary>Most rules take a ledger for one history. They are left out if the plan ends one.</summary>
+    /// <param name="checkers">Null for all.</param>
+    internal static IReadOnlyList<Checker> Fit(IReadOnlyList<Checker>? checkers, Plan plan)
+    {
+        checkers ??= Create();
+        if (plan.Story is not >= HostStory.AllManagersMadeAnew) return checkers;
+        var leftOut = Create().Where(one => one is not (HostsReturn or AttemptOnce or ValuesOnce or LeasedWork
+            or OneDatacenter or SnapshotsWhole or MessagesWhole or BoundedQueues or OneAnswer
+            or NodeInvariants or Liveness)).Select(one => one.Name).ToHashSet();
+        // Gates that were all made anew give the same job ids again.
+        if (plan.Story == HostStory.AllGatesMadeAnew)
+            leftOut.UnionWith([new AttemptOnce().Name, new OneDatacenter().Name]);
+        return [.. checkers.Where(one => !leftOut.Contains(one.Name))];
+    }
 
     private static Checker[] OfSubmissions() =>
         [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals(), new WorkersFound()];

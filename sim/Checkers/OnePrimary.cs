@@ -38,7 +38,9 @@ public sealed class ReplicasRise() : ReplicaChecker("replicas-rise", CheckerView
     {
         if (!host.Place.HasDisk) return;
         var place = host.Place.Index;
-        var isNewLife = recovered.NewLife != _lives.GetValueOrDefault(place);
+        // A node that was made anew does not know that it had a disk.
+        var isNewLife = recovered.NewLife != _lives.GetValueOrDefault(place)
+            || (host.DiskLosses > 0 && recovered.LastLsn == 0);
         _lives[place] = recovered.NewLife;
         _durable[place] = recovered.LastLsn;
         foreach (var (key, floor) in _floors.Where(entry => entry.Key.Place == place).ToList())

@@ -59,7 +59,8 @@ internal sealed class ReplicaDisk
     /// <summary>Whether the disk lost data of the group and has not restored it.</summary>
     public bool IsLost(int group) => !_groups.TryGetValue(group, out var durable)
         ? _life > 0 || _outdatedLives is not null
-        : durable.IsDiskLost || durable.DiskLife != _life || durable.Incarnation <= _outdatedLives?[group];
+        : durable.IsDiskLost || durable.DiskLife != _life
+            || durable.Incarnation <= _outdatedLives?.GetValueOrDefault(group);
 
     private GroupRecord? Read(WalRecord record) =>
         _reader.TryTake(record.Payload.Span, out var whole) ? whole : null;

@@ -27,7 +27,8 @@ internal sealed class ClusterRebuild(World old, PlannedRebuild planned)
     public void RunAndStop()
     {
         var stopAt = old.Plan.FaultsEnd - Second;
-        if (planned.BackupAt is { } at) BackUp(Instant.Zero + Duration.Shorter(at, stopAt));
+        if (planned is { BackupAt: { } at, Survivor: null })
+            BackUp(Instant.Zero + Duration.Shorter(at, stopAt));
         old.RunUntil(Instant.Later(old.Now, Instant.Zero + stopAt));
         var nodes = old.Hosts.Where(host => host.Place.Role != NodeRole.Client).ToList();
         var giveUpAt = old.Now + NodeProcess.FlushWithin + (Second * 5);
@@ -39,6 +40,8 @@ internal sealed class ClusterRebuild(World old, PlannedRebuild planned)
                 old.Faults.Inject(new PlannedFault.Stop(stopAt, host.Id.Name, Second, Restart: default));
             old.RunUntil(old.Now + (Second * 2));
         }
+
+        if (planned.Survivor is not null) BackUp(old.Now);
     }
 
     /// <summary>The new cluster has no faults. Its users submit their jobs again, with the same keys.
@@ -62,6 +65,7 @@ internal sealed class ClusterRebuild(World old, PlannedRebuild planned)
             Operations = [.. again],
             Overrides = [],
             Rebuild = null,
+            Story = null,
         };
     }
 
@@ -72,6 +76,24 @@ internal sealed class ClusterRebuild(World old, PlannedRebuild planned)
         if (planned.BackupAt is not null) return Restore(next);
         Resize(next);
         return [];
+    }
+
+    /// <summary>Backs the survivor up, and gives all managers of its datacenter new directories.</summary>
+    public static void RestoreManagers(World world, SimHost survivor)
+    {
+        var ledgers = new LedgerCopies();
+        var log = DiskCopy.Open(survivor.Directory.Read(), out var fault)?.Log
+            ?? throw Fail($"no backup: {fault?.Message}");
+        if (!ledgers.TryAdd(log.Snapshot, log.Records.Select(record => record.Payload)))
+            throw Fail($"the backup of {survivor.Id} cannot be read");
+        foreach (var (place, id) in world.Topology.ReplicasOf(survivor.Id, group: 0).Index())
+        {
+            var host = world.HostOf(id.Name);
+            host.LoseDisk(new(world.Now - Instant.Zero, id.Name, DiskLossKind.MadeAnew, Second));
+            var nonce = Rng.Draw(world.Plan.Seed, "restore", id.Name);
+            var mark = StartDecision.DrawLife(host.Clock.WallAt(world.Now), nonce);
+            host.WriteLog(ledgers.RecordsOfManager(ClusterHistory.Of(place, mark)));
+        }
     }
 
     private static CheckFailedException Fail(string message) => new(Rule, message);
@@ -91,6 +113,7 @@ internal sealed class ClusterRebuild(World old, PlannedRebuild planned)
     {
         foreach (var gate in old.Hosts.Where(host => host.Place.Role == NodeRole.Gate))
         {
+            if (planned.Survivor is { } only && gate.Id.Name != only) continue;
             old.RunUntil(Instant.Later(at, old.Now + Second));
             var plan = DiskCopy.Write(ReadWithLayout(gate));
             if (plan.Fault is { } fault) throw Fail($"{gate.Id} cannot be copied: {fault.Message}");

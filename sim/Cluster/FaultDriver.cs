@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Network;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
 
@@ -41,6 +42,8 @@ public sealed class FaultDriver
     internal LastingFaults Lasting { get; }
 
     internal FaultHits Hits { get; }
+
+    internal SecondProcess? Clone { get; private set; }
 
     /// <summary>Adds a fault to the plan, and begins it before the next event.</summary>
     internal void Inject(PlannedFault fault)
@@ -84,6 +87,12 @@ public sealed class FaultDriver
         switch (fault)
         {
             case PlannedFault.StaysDown or PlannedFault.HalfBroken:
+                break;
+            case PlannedFault.Cloned cloned:
+                Clone = new SecondProcess(_world, HostOf(cloned.Node));
+                break;
+            case PlannedFault.Restored restored:
+                ClusterRebuild.RestoreManagers(_world, HostOf(restored.Node));
                 break;
             case PlannedFault.Partition partition:
                 _world.Coverage.Fired(fault.Family);

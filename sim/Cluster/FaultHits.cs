@@ -269,6 +269,7 @@ internal sealed class FaultHits(World world)
         return Instant.Zero + Duration.Shorter(healed, fault switch
         {
             PlannedFault.Crash crash => crash.At + crash.Restart,
+            PlannedFault.DiskLoss { IsAllowed: true } when world.Plan.Story is not null => healed,
             PlannedFault.DiskLoss loss => loss.At + loss.Restart,
             PlannedFault.Pause pause => pause.At + pause.Length,
             PlannedFault.Stop stop => stop.At + stop.Within + stop.Restart,

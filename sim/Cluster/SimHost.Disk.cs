@@ -34,8 +34,8 @@ public sealed partial class SimHost
         && _log is not null && Gate!.DurableLsn == Gate.AppendedLsn;
 
     /// <summary>Whether lost data was not restored yet.</summary>
-    public bool IsDiskLost => Replicas.Any(replica =>
-        replica.IsDiskLost || replica.Incarnation <= LivesBeforeOlderDisk?[replica.Group]);
+    public bool IsDiskLost => Replicas.Any(replica => replica.IsDiskLost
+        || replica.Incarnation <= LivesBeforeOlderDisk?.GetValueOrDefault(replica.Group));
 
     /// <summary>Whether other programs have filled its disk.</summary>
     public bool IsDiskFull { get; private set; }
@@ -104,12 +104,13 @@ public sealed partial class SimHost
         // An empty directory does not say whose it is.
         _wrongId = null;
         IsBeyondBudget |= loss.Family == FaultFamily.QuorumLoss;
-        if (loss.Kind == DiskLossKind.OlderDisk) LivesBeforeOlderDisk = lives;
+        if (loss.Kind >= DiskLossKind.OlderDisk) LivesBeforeOlderDisk = lives;
+        _hasDiskEver = loss.Kind != DiskLossKind.MadeAnew;
     }
 
     private bool Damage(DiskLossKind kind)
     {
-        if (kind is DiskLossKind.Everything or DiskLossKind.OlderDisk)
+        if (kind is DiskLossKind.Everything or >= DiskLossKind.OlderDisk)
         {
             (_directory, _replaced) =
                 kind == DiskLossKind.OlderDisk ? (_replaced!, null) : (new SimDirectory(), _directory);

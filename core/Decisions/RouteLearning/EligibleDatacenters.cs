@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 /// <summary>The datacenters that a slot may go to, best first. The first choice, fallback, spillover, moves
 /// and previews all pick from this list.</summary>
 /// <remarks>The order is the router's ranking. But those that are not ready come later, then those that have
-/// refused the slot, and last those without the workers for it.</remarks>
+/// refused the slot, and then those without the workers for it. Last, for a job with its own
+/// <c>maxWait</c>, come those that have scaled to no workers.</remarks>
 public sealed class EligibleDatacenters
 {
     /// <param name="taken">Datacenters that the slot must keep out of.</param>
@@ -26,6 +27,13 @@ public sealed class EligibleDatacenters
                into there
                orderby there.IsTooSmall, refusers.IndexOf(there.Name), !there.IsReady
                select there,
+            .. from empty in decision.Excluded
+               where decision.Request.WaitsForWorkers && !taken.Contains(empty.Datacenter)
+               where empty is { Reason: ExclusionReason.Unhealthy, Health: HealthReason.NoWorker }
+               orderby !decision.Request.Preferred.Contains(empty.Datacenter)
+               select new Destination(
+                   empty.Datacenter, DatacenterHealth.Unhealthy, IsReady: false,
+                   refusers.Contains(empty.Datacenter), IsTooSmall: false),
         ];
     }
 

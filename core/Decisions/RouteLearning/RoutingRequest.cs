@@ -88,6 +88,9 @@ public sealed partial class RoutingRequest
     /// </summary>
     public bool IsPlaced { get; init; }
 
+    /// <summary>Whether the job would wait in a datacenter that has no workers yet.</summary>
+    public bool WaitsForWorkers { get; init; }
+
     public JobClass Class { get; }
 
     public bool Prefers(in DatacenterName datacenter) => Contains(_preferred, datacenter);

@@ -83,11 +83,14 @@ public abstract record StartDecision
     /// clock's seconds and random bits, so that it is new.</summary>
     /// <remarks>If the clock was set back, the number may be lower than an earlier one. Then peers report
     /// that, and each replica starts a higher incarnation. The random bits prevent equal numbers.</remarks>
-    public static long NextLife(long newest, DiskStart start)
+    public static long NextLife(long newest, DiskStart start) =>
+        newest > 0 ? newest + 1 : DrawLife(start.Wall, start.Nonce);
+
+    /// <summary>A number that rises with the clock, and is new even if the clock is wrong.</summary>
+    public static long DrawLife(WallTime wall, ulong nonce)
     {
-        if (newest > 0) return newest + 1;
-        var seconds = Math.Clamp(start.Wall.UnixMilliseconds / 1000, 1, SecondsMax);
-        return (seconds << RandomBits) | (long)(start.Nonce >> (64 - RandomBits));
+        var seconds = Math.Clamp(wall.UnixMilliseconds / 1000, 1, SecondsMax);
+        return (seconds << RandomBits) | (long)(nonce >> (64 - RandomBits));
     }
 
     private static StartDecision OfEmpty(DiskStart start) => start.Empty switch

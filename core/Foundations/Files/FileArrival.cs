@@ -23,6 +23,9 @@ internal sealed partial class FileArrival
 
     public Instant GiveUpAt { get; set; }
 
+    /// <summary>How long a piece may take. It grows, or a narrow link would fill with copies.</summary>
+    public Duration Patience { get; set; } = FileConfig.SilenceMax;
+
     /// <summary>Nodes that said that they do not have it.</summary>
     public SortedKeys<NodeId> MissingAt { get; } = [];
 
@@ -43,6 +46,6 @@ internal sealed partial class FileArrival
     public Instant NextLook(Instant now)
     {
         if (IsWhole) return Instant.Never;
-        return IsFetched ? Instant.Sooner(now + FileConfig.SilenceMax, GiveUpAt) : GiveUpAt;
+        return IsFetched ? Instant.Sooner(now + Patience, GiveUpAt) : GiveUpAt;
     }
 }

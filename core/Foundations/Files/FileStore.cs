@@ -17,6 +17,9 @@ public sealed partial class FileStore(
     private readonly SortedMap<FileId, Instant> _kept = [];
     private readonly SortedMap<FileId, FileArrival> _arriving = [];
     private readonly DeadlineQueue<FileId> _deadlines = new();
+
+    // When each node last sent a piece of any file.
+    private readonly SortedMap<NodeId, Instant> _sentAt = [];
     private long _bytes;
     private int _reads;
 
@@ -119,6 +122,7 @@ public sealed partial class FileStore(
     private FileVerdict OnReceived(NodeId from, FileMessage told, Instant now, Outbox<FileEffect> outbox)
     {
         var file = told.File;
+        if (told.Word == FileWord.Sent && sources.Contains(from)) _sentAt[from] = now;
         switch (told.Word)
         {
             case FileWord.Asked:
@@ -239,6 +243,15 @@ public sealed partial class FileStore(
         while (_deadlines.TryPop(now, out var file))
         {
             var arrival = _arriving[file];
+            // The piece waits behind those of other files.
+            if (arrival.IsFetched && _sentAt.TryGetValue(sources[arrival.Source], out var sentAt)
+                && sentAt + arrival.Patience > now)
+            {
+                arrival.GiveUpAt = sentAt + FileConfig.GiveUpAfter;
+                _deadlines.Set(file, arrival.NextLook(sentAt));
+                continue;
+            }
+
             if (arrival.GiveUpAt <= now)
             {
                 var from = arrival.IsFetched ? $"{sources[arrival.Source]}" : "the client";
@@ -247,6 +260,7 @@ public sealed partial class FileStore(
             }
 
             if (arrival.IsFetched) arrival.FetchFrom((arrival.Source + 1) % sources.Count);
+            arrival.Patience = Duration.Shorter(arrival.Patience * 2, FileConfig.GiveUpAfter / 4);
             Ask(file, arrival, now, outbox);
         }
 

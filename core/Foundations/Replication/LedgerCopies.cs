@@ -45,8 +45,20 @@ public sealed class LedgerCopies
         replica.Log.Append(VsrEntry.After(replica.Log.End, replica.View, replica.Log.LastStamp, command));
     }
 
+    /// <summary>The records of a manager's new log. It begins a new history, so that managers with newer data
+    /// stay apart. Its views lie above any that gates and workers have seen.</summary>
+    /// <param name="own">The manager's own mark.</param>
+    public IEnumerable<ReadOnlyMemory<byte>> RecordsOfManager(ClusterHistory own)
+    {
+        const int viewsAhead = 4096;
+        var history = own with { Gates = _newest[0].History?.Gates ?? [] };
+        var writer = new FieldWriter();
+        GroupRecord.Write(writer, new GroupRecord(0, new VsrRecord.HistoryKnown(history)));
+        return RecordsOf([0], viewsAhead).Append(writer.ToArray());
+    }
+
     /// <summary>The records of a new log that begins with these groups.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> RecordsOf(IEnumerable<int> groups)
+    public IEnumerable<ReadOnlyMemory<byte>> RecordsOf(IEnumerable<int> groups, int viewsAhead = 1)
     {
         var writer = new FieldWriter();
         foreach (var group in groups)
@@ -55,7 +67,7 @@ public sealed class LedgerCopies
             var log = replica.Log;
             writer.Clear();
             GroupRecord.Write(writer, new GroupRecord(group, new VsrRecord.LogInstalled(
-                replica.View + 1,
+                replica.View + viewsAhead,
                 log.Base,
                 log.BaseStamp,
                 log.Base == LogPosition.Start ? null : replica.State,

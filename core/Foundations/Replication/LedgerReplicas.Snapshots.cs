@@ -72,7 +72,7 @@ public sealed partial class LedgerReplicas
         // If the state is too large, try again after the usual number of bytes.
         (_snapshotLsn, _bytesSinceSnapshot, _snapshotBytes) = (AppendedLsn, 0, SnapshotEveryBytesMin);
         _draft = new SnapshotDraft(AppendedLsn);
-        foreach (var (group, replica) in _replicas) _draft.Add(replica, captured.States[group]);
+        foreach (var (group, replica) in _replicas) _draft.Add(replica, captured.States[group], History);
         ContinueSnapshot(_draft, now, outbox);
         return ReplicaVerdict.Accepted;
     }

@@ -33,7 +33,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     private readonly DeadlineQueue<int> _deadlines = new();
     private readonly Outbox<VsrEffect> _fromGroup = new();
     [NotInFingerprint("only used within a step")]
-    private readonly SortedMap<(NodeId To, bool AfterPersist), List<GroupMessage>> _sends = [];
+    private readonly ReplicaSends _sends = new();
     [NotInFingerprint("only used within a step")]
     private readonly FieldWriter _writer = new();
 
@@ -65,6 +65,9 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     }
 
     public IReadOnlyCollection<VsrReplica> Groups => _replicas.Values;
+
+    /// <summary>Null if the log has none yet.</summary>
+    public ClusterHistory? History { get; private set; }
 
     /// <summary>LSN of the newest appended record.</summary>
     public long AppendedLsn { get; private set; }
@@ -129,9 +132,19 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             ReplicaInput.Tick => OnTick(now, outbox),
             _ => throw new UnreachableException($"unhandled {input}"),
         };
-        SendBatches(outbox);
+        _sends.Flush(_limits.BatchBytesMax, IsDiskFull, outbox);
         return verdict;
     }
+
+    /// <summary>Appends the history, so that it is on disk before any later promise.</summary>
+    public void Store(ClusterHistory history, Outbox<ReplicaEffect> outbox)
+    {
+        History = history;
+        Append(_replicas.KeyMin, new VsrRecord.HistoryKnown(history), outbox);
+    }
+
+    /// <summary>Sends the next heartbeats at this time, or earlier.</summary>
+    public void SendHeartbeatsBy(Instant at) => _peers.HeartbeatAt(at);
 
     /// <inheritdoc/>
     public void CheckInvariants()
@@ -150,6 +163,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         (_snapshotLsn, _snapshotBytes) = (recovered.SnapshotLsn, recovered.Snapshot.Length);
         _bytesSinceSnapshot = recovered.Records.Sum(record => (long)record.Length);
         _logBytes = _bytesSinceSnapshot;
+        History = durables.Values.FirstOrDefault()?.History;
         _peers.Begin((long)(Rng.Draw(recovered.Seed, "replica-heartbeats", _self.Name) >> 2), now);
         foreach (var group in _replicas.Keys)
         {
@@ -252,9 +266,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
                 Append(group, persist.Record, outbox);
                 break;
             case VsrEffect.Send send:
-                var key = (send.To, send.AfterPersist);
-                if (!_sends.TryGetValue(key, out var messages)) _sends.Add(key, messages = []);
-                messages.Add(new GroupMessage(group, send.Message));
+                _sends.Add(group, send);
                 break;
             case VsrEffect.Apply { Entry: { IsNoop: false } e }:
                 outbox.Emit(new ReplicaEffect.Apply(new LogEntry(group, e.Op, e.View, e.Stamp, e.Command)));
@@ -284,32 +296,6 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         }
     }
 
-    /// <summary>Sends all messages of a step to a node together, or in several parts if they are large. Drops
-    /// messages that would wait for a full disk; they are sent again later.</summary>
-    private void SendBatches(Outbox<ReplicaEffect> outbox)
-    {
-        foreach (var ((to, afterPersist), messages) in _sends)
-        {
-            if (afterPersist && IsDiskFull) continue;
-            var (first, bytes) = (0, 0L);
-            for (var i = 0; i < messages.Count; i++)
-            {
-                var more = messages[i].CommandBytes;
-                if (bytes > 0 && bytes + more > _limits.BatchBytesMax)
-                {
-                    outbox.Emit(new ReplicaEffect.Send(to, messages[first..i], afterPersist));
-                    (first, bytes) = (i, 0);
-                }
-
-                bytes += more;
-            }
-
-            outbox.Emit(new ReplicaEffect.Send(to, first == 0 ? messages : messages[first..], afterPersist));
-        }
-
-        _sends.Clear();
-    }
-
     private void Append(int group, VsrRecord record, Outbox<ReplicaEffect> outbox)
     {
         _writer.Clear();
@@ -320,7 +306,8 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         for (var i = 0; i < pieces.Count; i++)
         {
             AppendedLsn++;
-            _inFlight.Enqueue((AppendedLsn, i == pieces.Count - 1 ? group : PartOfRecord));
+            var isAwaited = i == pieces.Count - 1 && record is not VsrRecord.HistoryKnown;
+            _inFlight.Enqueue((AppendedLsn, isAwaited ? group : PartOfRecord));
             outbox.Emit(new ReplicaEffect.Append(pieces[i]));
         }
     }

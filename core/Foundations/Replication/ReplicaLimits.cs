@@ -27,7 +27,7 @@ public sealed record ReplicaLimits(
 
     public static readonly ReplicaLimits Default = new(
         BatchEntriesMax: 256,
-        BatchBytesMax: VsrFields.PieceBytesMax,
+        BatchBytesMax: 128 * 1024,
         WindowMax: 4,
         InFlightMax: 4096,
         InFlightBytesMax: 8 * 1024 * 1024,

@@ -31,9 +31,10 @@ internal sealed partial class SnapshotDraft(long lsn)
     public bool IsTooLarge =>
         StateBytes > LedgerReplicas.SnapshotBytesMax || _bytes > LedgerReplicas.SnapshotFileBytesMax;
 
-    public void Add(VsrReplica replica, FrozenState state)
+    public void Add(VsrReplica replica, FrozenState state, ClusterHistory? history)
     {
         var (head, tail) = replica.Capture();
+        if (_frozen.Count == 0) head = head with { History = history };
         _frozen.Enqueue(new Frozen(replica.Group, head, state, [.. tail]));
     }
 

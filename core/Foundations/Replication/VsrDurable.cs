@@ -34,6 +34,10 @@ public abstract partial record VsrRecord
     public sealed record PeerIncarnation(
         [Field(8)] int Replica, [Field(3, After = 8)] long Incarnation) : VsrRecord;
 
+    /// <summary>What the node knows of its cluster's identity. Only its first group has such records.
+    /// </summary>
+    public sealed record HistoryKnown([Field(12)] ClusterHistory History) : VsrRecord;
+
     /// <summary>This replica started anew after its disk lost data.</summary>
     /// <param name="Incarnation">The replica's incarnation, above every known one.</param>
     /// <param name="DiskLife">The incarnation of the disk.</param>
@@ -69,6 +73,9 @@ public sealed class VsrDurable
     public VsrLog Log { get; private set; } = new(LogPosition.Start, new WallTime(0));
 
     public SortedMap<int, long> PeerIncarnations { get; } = [];
+
+    /// <summary>Null unless this is the node's first group.</summary>
+    public ClusterHistory? History { get; internal set; }
 
     public VsrDurable()
     {
@@ -115,6 +122,9 @@ public sealed class VsrDurable
                 return true;
             case VsrRecord.PeerIncarnation peer:
                 PeerIncarnations[peer.Replica] = peer.Incarnation;
+                return true;
+            case VsrRecord.HistoryKnown known:
+                History = known.History;
                 return true;
             case VsrRecord.DiskLost lost:
                 if (lost.Incarnation <= Incarnation) return false;

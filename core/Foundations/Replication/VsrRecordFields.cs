@@ -21,6 +21,7 @@ public static class VsrRecordFields
     private const int LastNormal = 9;
     private const int IsLost = 10;
     private const int DiskLife = 11;
+    private const int History = 12;
 
     public static void Write(FieldWriter writer, VsrRecord record)
     {
@@ -30,7 +31,7 @@ public static class VsrRecordFields
     }
 
     public static VsrRecord? ReadRecord(ref FieldReader reader) =>
-        VsrRecord.ReadFields(ref reader, reader.Kind(1, VsrRecordKind.DiskLost));
+        VsrRecord.ReadFields(ref reader, reader.Kind(1, VsrRecordKind.HistoryKnown));
 
     /// <summary>Writes a replica with its group's state.</summary>
     public static void WriteSnapshot(
@@ -52,6 +53,7 @@ public static class VsrRecordFields
             writer.End(mark);
         }
 
+        if (head.History is { } history) writer.Nested(History, history, ClusterHistory.Write);
         foreach (var entry in tail) writer.Nested(Entry, entry, VsrEntry.Write);
     }
 
@@ -61,6 +63,7 @@ public static class VsrRecordFields
         long? diskLife = null;
         var isLost = false;
         LogPosition position = default;
+        ClusterHistory? history = null;
         byte[] state = [];
         var tail = new List<VsrEntry>();
         var peers = ImmutableSortedDictionary.CreateBuilder<int, long>();
@@ -77,6 +80,7 @@ public static class VsrRecordFields
                 case Stamp: stamp = reader.Number("stamp"); break;
                 case State: state = reader.Bytes("state", StateBytesMax).ToArray(); break;
                 case Entry: reader.Element("entries", tail, TailMax, VsrEntry.Read); break;
+                case History: history = reader.Nested("history", ClusterHistory.Read); break;
                 case Peer:
                     var (replica, known) = reader.Nested("peer", ReadPeer);
                     peers[replica] = known;
@@ -87,8 +91,16 @@ public static class VsrRecordFields
 
         for (var field = View; field <= State; field++)
             reader.Require(field, $"field {field} of a snapshot");
-        if (reader.Fault is not null) return null;
-        var log = new VsrLog(position, new WallTime(stamp));
+        if (reader.Fault is not null || ToLog(position, stamp, tail, ref reader) is not { } log) return null;
+        return new(view, lastNormal, life, diskLife ?? life, isLost, state, log, peers.ToImmutable())
+        {
+            History = history,
+        };
+    }
+
+    private static VsrLog? ToLog(LogPosition from, long stamp, List<VsrEntry> tail, ref FieldReader reader)
+    {
+        var log = new VsrLog(from, new WallTime(stamp));
         foreach (var entry in tail)
         {
             if (!entry.Follows(log.End) || entry.Stamp < log.LastStamp)
@@ -100,8 +112,7 @@ public static class VsrRecordFields
             log.Append(entry);
         }
 
-        return new VsrDurable(
-            view, lastNormal, life, diskLife ?? life, isLost, state, log, peers.ToImmutable());
+        return log;
     }
 
     internal static (int Replica, long Life) ReadPeer(ref FieldReader reader)
@@ -125,5 +136,5 @@ public static class VsrRecordFields
 /// <summary>The encoded numbers of <see cref="VsrRecord"/>. Add new ones at the end.</summary>
 internal enum VsrRecordKind : byte
 {
-    Appended, ViewJoined, LogInstalled, Committed, PeerIncarnation, DiskLost,
+    Appended, ViewJoined, LogInstalled, Committed, PeerIncarnation, DiskLost, HistoryKnown,
 }

@@ -81,8 +81,7 @@ public sealed partial class VsrReplica
         Send(transfer.Source, get, afterPersist: true, outbox);
     }
 
-    private VsrVerdict OnGetState(
-        int from, VsrMessage.GetState get, Instant now, Outbox<VsrEffect> outbox)
+    private VsrVerdict OnGetState(int from, VsrMessage.GetState get, Instant now, Outbox<VsrEffect> outbox)
     {
         if (TellNewerView(from, get, outbox)) return VsrVerdict.StaleView;
         if (get.View > View)
@@ -94,7 +93,9 @@ public sealed partial class VsrReplica
         var mayAnswer = Status == VsrStatus.Normal
             || (Status == VsrStatus.ViewChange && from == config.PrimaryOf(View));
         if (!mayAnswer) return VsrVerdict.NotNormal;
-        if (get.Part > 0 && _captures.TryGetValue(from, out var capture) && get.Part < PiecesOf(capture))
+        // On a slow link, the first piece is still on its way when it is asked for again.
+        if (_captures.TryGetValue(from, out var capture) && get.Part < PiecesOf(capture)
+            && (get.Part > 0 || (capture.Position.Op > get.From.Op && _log.Holds(capture.Position))))
         {
             SendPiece(from, capture, get.Part, outbox);
             return VsrVerdict.Accepted;
@@ -140,8 +141,8 @@ public sealed partial class VsrReplica
         Invariant.Holds(capture.Position.Op <= Commit);
         var offset = part * Limits.BatchBytesMax;
         var length = Math.Min(Limits.BatchBytesMax, capture.Bytes.Length - offset);
-        // The log may have moved on since the capture; the rest is asked for separately.
         var hasMore = part < PiecesOf(capture) - 1;
+        // The log may have moved on since the capture; the rest is asked for separately.
         var isWhole = !hasMore && capture.Position == _log.End;
         var state = new VsrMessage.NewState(
             View, _incarnation, part, LastNormalView, Commit, capture.Position, capture.Stamp,
@@ -161,8 +162,7 @@ public sealed partial class VsrReplica
     private int PiecesOf(StateAt capture) =>
         Math.Max(1, ((capture.Bytes.Length - 1) / Limits.BatchBytesMax) + 1);
 
-    private VsrVerdict OnNewState(
-        int from, VsrMessage.NewState state, Instant now, Outbox<VsrEffect> outbox)
+    private VsrVerdict OnNewState(int from, VsrMessage.NewState state, Instant now, Outbox<VsrEffect> outbox)
     {
         if (TellNewerView(from, state, outbox)) return VsrVerdict.StaleView;
         // An answer for an earlier incarnation may lack later promises.

@@ -353,4 +353,8 @@ public sealed record VsrSnapshotHead(
     bool IsDiskLost,
     LogPosition Position,
     WallTime Stamp,
-    IReadOnlyList<KeyValuePair<int, long>> PeerIncarnations);
+    IReadOnlyList<KeyValuePair<int, long>> PeerIncarnations)
+{
+    /// <inheritdoc cref="VsrDurable.History"/>
+    public ClusterHistory? History { get; init; }
+}

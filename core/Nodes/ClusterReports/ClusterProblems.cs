@@ -108,7 +108,10 @@ public static class ClusterProblems
 
     private static IEnumerable<string> ProblemsOf(ClusterJson cluster, IReadOnlyList<NodeJson> nodes)
     {
-        // First, because then the other problems may only be what this gate cannot see.
+        var stuck = nodes.Where(node => node.State == NodeReport.NeedsRepair).ToList();
+        foreach (var advice in stuck.Select(node => node.Note).OfType<string>().Distinct())
+            yield return advice;
+        // Early, because then the other problems may only be what this gate cannot see.
         var alone = nodes.FirstOrDefault(node => node.Id == cluster.Gate && node.State == NodeJson.NoQuorum);
         if (alone is not null) yield return Sentence("", "", [alone.Id], alone.State);
         foreach (var same in InOrder(cluster).Where(one => one.IsProblem).GroupBy(one => one.State))
@@ -119,7 +122,7 @@ public static class ClusterProblems
 
         // The managers of a datacenter that is gone are no news.
         var gone = cluster.Datacenters.Where(one => one.State == Gone).Select(one => one.Name).ToList();
-        var troubled = nodes.Where(node => node.IsProblem && node != alone)
+        var troubled = nodes.Except(stuck).Where(node => node.IsProblem && node != alone)
             .Where(node => node.Datacenter is null || !gone.Contains(node.Datacenter))
             .Where(node => node.State != node.Certificate?.Problem && node.State != NodeJson.Crashed);
         foreach (var same in troubled.GroupBy(node => (node.Role, node.State)))

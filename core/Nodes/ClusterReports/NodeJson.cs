@@ -14,6 +14,8 @@ public sealed record NodeJson(string Id, string Role, string State)
 
     public const string Silent = "silent";
 
+    public const string Stopped = "stopped";
+
     public const string Unknown = "unknown";
 
     public const string NoQuorum = "noQuorum";

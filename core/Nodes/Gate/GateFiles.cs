@@ -16,11 +16,15 @@ internal sealed partial class GateFiles
     private readonly Topology _topology;
     private readonly NodeFiles _kept;
 
-    public GateFiles(NodeId id, Topology topology, GateConfig config, JobLedger ledger, GateLoad load)
+    public GateFiles(
+        NodeId id, Topology topology, GateConfig config, JobLedger ledger, GateLoad load, BulkPacer bulk)
     {
         _topology = topology;
         _kept = new NodeFiles(
-            config.Files, [.. topology.Gates.Where(gate => gate != id)], () => ledger.LiveFiles, OnSettled);
+            config.Files, [.. topology.Gates.Where(gate => gate != id)], () => ledger.LiveFiles, OnSettled)
+        {
+            Bulk = bulk,
+        };
         Uploads = new FileUploads(id, topology, config, load, _kept);
         OfJobs = new SubmissionFiles(config, ledger, load, _kept);
     }

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -11,6 +12,23 @@ public sealed partial class GateNode : IServingNode
 {
     /// <summary>Jobs that wait for their start, in the groups that this gate leads.</summary>
     public int WaitingJobs => LedGroups.SelectMany(Ledger.In).Count(job => job.State == JobState.Accepted);
+
+    /// <summary>For each datacenter, the cores that the open jobs of this gate's groups use or wait for.
+    /// </summary>
+    public IReadOnlyList<(string Datacenter, int Cores)> CountWantedCores()
+    {
+        var wanted = (from job in LedGroups.SelectMany(Ledger.In)
+                      where !job.IsEnded && !job.IsHeld
+                      from slot in job.Slots
+                      where slot.IsOpen
+                      select (slot.Datacenter, Cores: _slots.Works.Find(job.Id)?.GetShape(job).CoresAtOnce ?? 0))
+            .ToList();
+        return
+        [
+            .. _topology.Datacenters.Select(one =>
+                (one.Name, wanted.Where(slot => slot.Datacenter == one.Name).Sum(slot => slot.Cores))),
+        ];
+    }
 
     /// <summary>The jobs with load that run or have just ended. Only the gate with the lease of their group
     /// has them, so no number counts twice.</summary>
@@ -35,12 +53,14 @@ public sealed partial class GateNode : IServingNode
     public IReadOnlyList<NodeCrash> ListCrashes(Instant now) =>
         [.. _replicas.Crashes.List(now), .. HeardNodes(now).SelectMany(node => node.Crashes)];
 
+    public ClusterHistory History => _replicas.History.Own;
+
     /// <inheritdoc/>
     public bool DiskHangs => _replicas.DiskHangs;
 
     /// <inheritdoc/>
     public string? WhyNotReady(Instant now) => Replicas.Count > 0
-        ? _replicas.WhyNotReady(Id, now)
+        ? _strangers.WhyNotServing(now) ?? _replicas.WhyNotReady(now)
         : WhyAlone is { } why ? $"{Id} reaches no quorum: {why}" : null;
 
     // A gate that keeps no group only forwards, and gets no heartbeats of replicas.

@@ -41,6 +41,7 @@ public sealed partial class GateNode : IReplicaNode
     private readonly GateReach _reach;
     private readonly GateFiles _files;
     private readonly GateArchive _archive;
+    private readonly OtherHistories _strangers;
     private readonly NodeDrain _drain = new();
     private readonly PeerReleases _releases = new();
 
@@ -58,9 +59,10 @@ public sealed partial class GateNode : IReplicaNode
             LogBytesMax = config.LogBytesMax,
             SnapshotStepBytes = config.SnapshotStepBytes,
         };
-        _replicas = new NodeReplicas(replicas, config.SnapshotEveryRecords);
+        _replicas = new NodeReplicas(id, topology.Gates, replicas, config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
+        _strangers = new OtherHistories(topology, Ledger, _replicas, _board);
         _routing = new DatacenterRouting(topology, config, _board);
         _slots = new GateSlots(topology, config, Ledger, _replicas, _board, _routing, _releases);
         _releases.Hear(id, ProtocolVersion.Current.Minor);
@@ -68,7 +70,7 @@ public sealed partial class GateNode : IReplicaNode
         _archive = new GateArchive(id, topology, config, Ledger, _replicas, _releases);
         _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
-        _files = new GateFiles(id, topology, config, Ledger, _load);
+        _files = new GateFiles(id, topology, config, Ledger, _load, _replicas.Bulk);
         var (works, deadlines) = (_slots.Works, _slots.Deadlines);
         var statuses = new LiveStatuses(
             Ledger, _replicas, works, deadlines, _slots.LoadEnds, _board, _routing, _slots.Targets);
@@ -85,7 +87,8 @@ public sealed partial class GateNode : IReplicaNode
             new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain), _slots.Targets,
             _slots.LoadEnds, new(topology, Ledger, _replicas, _board, _routing, works, _archive));
         _requests = new ClientRequests(
-            config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
+            config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases,
+            _strangers);
         var ends = new JobEnds(id, topology, Ledger, _replicas, _routing);
         _ledger = new GateLedger(
             Ledger, _replicas, _submissions, _slots, _ofJobs, _archive, _files.OfJobs, ends);
@@ -175,7 +178,8 @@ public sealed partial class GateNode : IReplicaNode
             NodeInput.Started started => OnStarted(started, turn),
             NodeInput.Received(var from, var message) => JobScope.Run(
                 Subjects.FindSlot(message)?.Job,
-                () => _slots.Broken.Intercept(from, message, turn) ?? OnReceived(from, message, turn)),
+                () => _strangers.Intercept(from, message, turn)
+                    ?? _slots.Broken.Intercept(from, message, turn) ?? OnReceived(from, message, turn)),
             NodeInput.Tick tick => OnTick(tick, turn),
             NodeInput.Durable durable => _replicas.OnDurable(durable, turn),
             NodeInput.SnapshotDurable => _replicas.OnSnapshotDurable(),
@@ -215,8 +219,7 @@ public sealed partial class GateNode : IReplicaNode
         Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
             OnReplication(from, message, turn),
         Message.Membership membership => OnMembership(from, membership, turn),
-        Message.OfFile { Told.File.IsArchive: true } told => _archive.Receive(from, told, turn),
-        Message.OfFile told => _files.Receive(from, told, turn),
+        Message.OfFile told => OnFile(from, told, turn),
         _ => turn.Ignore(from, message, NodeVerdict.Misdirected),
     };
 
@@ -252,12 +255,21 @@ public sealed partial class GateNode : IReplicaNode
     {
         var verdict = _replicas.Receive(from, message, turn);
         if (verdict == NodeVerdict.Unknown) return turn.Ignore(from, message, verdict);
-        if (message is not Message.ReplicaHeartbeat heartbeat) return verdict;
+        if (verdict == NodeVerdict.Refused || message is not Message.ReplicaHeartbeat heartbeat)
+            return verdict;
 
         _releases.Hear(from, heartbeat.Minor);
         _reach.OnHeartbeat(from, heartbeat, turn.Now);
         _slots.Broken.OnTold(from, heartbeat.Crashes, turn.Now);
         return verdict;
+    }
+
+    private NodeVerdict OnFile(NodeId from, Message.OfFile told, Turn turn)
+    {
+        _replicas.Bulk.OnReceived(from, told, turn.Now);
+        return told.Told.File.IsArchive
+            ? _archive.Receive(from, told, turn)
+            : _files.Receive(from, told, turn);
     }
 
     private NodeVerdict OnMembership(NodeId from, Message.Membership message, Turn turn)
@@ -270,9 +282,10 @@ public sealed partial class GateNode : IReplicaNode
 
     private NodeVerdict OnManagerHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
+        var before = _board.FindLeaderWord(heartbeat.Datacenter);
         var verdict = _routing.OnHeartbeat(from, heartbeat, turn);
         if (verdict != NodeVerdict.Accepted) return verdict;
-        _slots.OnManagerHeard(heartbeat, turn);
+        _slots.OnManagerHeard(heartbeat, before, turn);
         _releases.Hear(from, heartbeat.Minor);
         return verdict;
     }

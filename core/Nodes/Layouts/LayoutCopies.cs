@@ -1,11 +1,12 @@
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>Decides whether copies of gates' directories are enough for a new cluster, which may have other
-/// gates.</summary>
+/// gates; and whether copies of managers fit a datacenter.</summary>
 public sealed class LayoutCopies
 {
     private readonly List<WalIdentity> _owners = [];
@@ -24,6 +25,8 @@ public sealed class LayoutCopies
     {
         if (_owners.Any(owner => owner.ClusterId != _owners[0].ClusterId))
             return "the copies are of different clusters";
+        if (_layouts.Exists(layout => layout.Managers.Count > 0))
+            return "a copy is of a manager; restore gates only from copies of gates";
         // So nodes that still have newer data refuse to work with the restored ones.
         if (_owners[0].ClusterId == topology.ClusterId)
             return $"the copies are of cluster '{topology.ClusterId}'; write another clusterId into the "
@@ -40,6 +43,22 @@ public sealed class LayoutCopies
                 + $"{topology.LedgerGroups}; use the number that the cluster had";
 
         return _layouts.Count > 0 ? MissingGroup(_layouts[0], ledgers) : MissingGroup(ledgers);
+    }
+
+    /// <summary>Why the copies cannot become the data of this manager; null if they can.</summary>
+    public string? RefusalFor(NodeId manager, Topology topology, LedgerCopies ledgers)
+    {
+        var managers = topology.ReplicasOf(manager, group: 0);
+        foreach (var owner in _owners)
+        {
+            if (owner.ClusterId == topology.ClusterId && managers.Contains(owner.Node)) continue;
+            return $"a copy is of {owner.Node} in cluster '{owner.ClusterId}'; restore {manager} only from "
+                + $"copies of {string.Join(", ", managers)} in cluster '{topology.ClusterId}'";
+        }
+
+        return ledgers.Groups.Count > 0
+            ? null
+            : "the copies have no data; run 'hyperscale init' for all managers of the datacenter instead";
     }
 
     /// <summary>What the new cluster will not keep; null if it keeps everything.</summary>

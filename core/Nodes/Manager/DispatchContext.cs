@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
@@ -27,6 +28,8 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
 
     /// <summary>The view in which this manager leads. It is the fence of its commands to workers.</summary>
     public long Fence { get; } = replicas.FenceOf(ManagerNode.DispatchGroup);
+
+    public ClusterHistory History => replicas.History.Own;
 
     /// <summary>Committed state, read-only.</summary>
     [field: NotInFingerprint("the node adds it")]

@@ -65,7 +65,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         {
             LogBytesMax = config.LogBytesMax,
         };
-        _replicas = new NodeReplicas(replicas, config.SnapshotEveryRecords);
+        _replicas = new NodeReplicas(id, managers, replicas, config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, managers, _replicas);
         _resources = new DatacenterResources(id, managers, config.WorkersMax);
         _heartbeat = new ManagerHeartbeat(id, topology.Gates, config.HeartbeatInterval);
@@ -224,7 +224,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         // Not worth a log line: workers contact every manager although only one answers, late heartbeat
         // answers are normal, and membership reports its own events.
         var isExpected = verdict is NodeVerdict.Accepted or NodeVerdict.Duplicate
-            || (!Leads && message is Message.WorkerHeartbeat)
+            || (!Leads && message is Message.WorkerHeartbeat) || _replicas.History.IsForeign(from, _turn.Now)
             || message is Message.ReplicaHeartbeatAnswered or Message.Membership or Message.HeartbeatEchoed
                 or Message.ResourcesGossiped or Message.OfFile;
         return isExpected ? verdict : _turn.Ignore(from, message, verdict);
@@ -240,7 +240,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private NodeVerdict OnReplication(NodeId from, Message message)
     {
         var verdict = _replicas.Receive(from, message, _turn);
-        if (verdict == NodeVerdict.Unknown || message is not Message.ReplicaHeartbeat heartbeat)
+        if (verdict is NodeVerdict.Unknown or NodeVerdict.Refused
+            || message is not Message.ReplicaHeartbeat heartbeat)
             return verdict;
         _releases.Hear(from, heartbeat.Minor);
         _broken.OnTold(from, heartbeat.Crashes);
@@ -259,6 +260,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             return NodeVerdict.Misdirected;
         }
 
+        if (!_replicas.History.AdmitGates((command as Message.ReserveSlot)?.History))
+            return NodeVerdict.Refused;
         // No answer: the gate may have sent a newer command, and would take this refusal for its answer.
         if (command.Fence < Ledger.FenceOf(command.Slot.Job)) return NodeVerdict.Stale;
         if (_broken.Refuses(command, _turn.Now)) return NodeVerdict.Refused;
@@ -277,8 +280,9 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         }
 
         if (order.Node == Id) return Drained(_drain.Order(order.IsDraining));
-        if (_primary?.IsRegistered(order.Node) != true) return NodeVerdict.Duplicate;
-        _turn.Send(order.Node, call);
+        if (order.IsDraining && _roster.TryDismiss(order.Node, _turn.Now)) _heartbeat.SendSoon(_turn.Now);
+        else if (_primary?.IsRegistered(order.Node) == true) _turn.Send(order.Node, call);
+        else return NodeVerdict.Duplicate;
         return NodeVerdict.Accepted;
     }
 
@@ -349,6 +353,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Resources = _resources.Now(_turn.Now),
             Draining = [.. _report.Draining, .. _primary?.Draining ?? []],
             Minor = ProtocolVersion.Current.Minor,
+            History = _replicas.History.Durable,
             Report = _roster.Take(report, AddWork, _turn.Now),
         };
         _heartbeat.Send(message, _turn);

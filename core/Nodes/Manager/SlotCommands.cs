@@ -283,7 +283,8 @@ internal sealed partial class SlotCommands(
     private string? LackFor(JobSpec spec)
     {
         var largest = spec.Workflows.Max(workflow => workflow.Cores);
-        if (workers.Count == 0) return $"{context.Datacenter} has no workers";
+        // A job with its own maxWait gives an autoscaler time.
+        if (workers.Count == 0) return spec.MaxWait is null ? $"{context.Datacenter} has no workers" : null;
         if (largest > workers.LargestCores)
             return $"a workflow needs {largest} cores; the largest worker of {context.Datacenter} has "
                 + $"{workers.LargestCores}";

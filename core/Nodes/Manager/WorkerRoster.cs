@@ -40,7 +40,8 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         };
         if (!isKnown || IsSilent(known.At, now) || known.Report.State != report.State) _listAt = now;
         else if (report.Crashes.Count > 0) _listAt = now;
-        _heard[worker] = (report, now, heartbeat.Fence ?? 0);
+        // A worker that knows histories follows new managers by itself.
+        _heard[worker] = (report, now, heartbeat.History is null ? heartbeat.Fence ?? 0 : 0);
     }
 
     /// <summary>The worker's process may have ended, so its last word no longer counts. False if that is no
@@ -50,6 +51,16 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         if (!_heard.TryGetValue(peer, out var known)) return false;
         if (known.Report.State is NodeState.Draining or NodeState.Unknown) return false;
         _heard[peer] = known with { Report = known.Report with { State = NodeState.Unknown } };
+        _listAt = now;
+        return true;
+    }
+
+    /// <summary>An operator drains a worker that is dead. It is then listed as stopped, which is no problem.
+    /// </summary>
+    public bool TryDismiss(NodeId worker, Instant now)
+    {
+        if (!_heard.TryGetValue(worker, out var known) || now < known.At + config.DeadAfter) return false;
+        _heard[worker] = known with { Report = known.Report with { State = NodeState.Draining } };
         _listAt = now;
         return true;
     }

@@ -150,6 +150,8 @@ internal sealed partial class WorkerWatch(
         {
             { Draining: not null } => WorkerStanding.Draining,
             { MissesAnswers: true } => WorkerStanding.Silent,
+            // It follows this manager when the lease of the earlier ones has ended.
+            _ when context.History.Contradicts(heartbeat.History) => WorkerStanding.Silent,
             _ => Pressure.ChooseStanding(heartbeat.Resources, workers.StandsBack(worker)),
         };
         if (workers.Judge(worker, standing)) placement.SetDue();
@@ -166,8 +168,11 @@ internal sealed partial class WorkerWatch(
         if (!hasLease) return;
         var answer = new Message.HeartbeatAnswered(
             heartbeat.Sequence, context.Config.LeaseTerm, context.Fence);
-        context.Send(
-            worker,
-            answer with { Terms = contacts.TermsOn(worker), TakesHandovers = context.AllKnowHandovers });
+        context.Send(worker, answer with
+        {
+            Terms = contacts.TermsOn(worker),
+            TakesHandovers = context.AllKnowHandovers,
+            History = context.History with { Gates = [] },
+        });
     }
 }

@@ -12,7 +12,7 @@ internal sealed partial class FinishedAttempts(NodeId worker, WorkerConfig confi
 
     private readonly SortedMap<AttemptKey, Message.AttemptFinished> _outcomes = [];
     private readonly DeadlineQueue<AttemptKey> _reportAt = new();
-    private readonly WorkerMemory _memory = new(RememberedAttemptsMax);
+    private WorkerMemory _memory = new(RememberedAttemptsMax);
 
     public int Count => _outcomes.Count;
 
@@ -24,6 +24,8 @@ internal sealed partial class FinishedAttempts(NodeId worker, WorkerConfig confi
 
     /// <summary>Whether a manager has the outcome.</summary>
     public bool IsCommitted(AttemptKey attempt) => _memory.Knows(attempt);
+
+    public void ForgetCommitted() => _memory = new(RememberedAttemptsMax);
 
     public void Add(Message.AttemptFinished finished, Turn turn)
     {

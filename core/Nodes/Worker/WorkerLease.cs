@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
@@ -30,6 +31,9 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
 
     /// <summary>The highest fence seen. An earlier primary can no longer give commands.</summary>
     public long Fence { get; set; }
+
+    /// <summary>Of the managers that the fence belongs to; null if they have told none.</summary>
+    public ClusterHistory? History { get; private set; }
 
     public Instant HeartbeatAt { get; private set; } = Instant.Never;
 
@@ -66,13 +70,19 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
 
     public Instant AskedAt(Message.HeartbeatAnswered answered) => _heartbeats[answered.Sequence];
 
-    public bool IsStale(Message.HeartbeatAnswered answered) =>
-        answered.Fence < Fence || !_heartbeats.ContainsKey(answered.Sequence);
+    /// <summary>Whether it comes from managers that were made anew. The worker obeys them only after the
+    /// lease of the earlier ones, so it never has two leaders.</summary>
+    public bool IsOfNewManagers(Message.HeartbeatAnswered answered) =>
+        History?.Contradicts(answered.History) == true;
+
+    public bool IsStale(Message.HeartbeatAnswered answered) => !_heartbeats.ContainsKey(answered.Sequence)
+        || (IsOfNewManagers(answered) ? IsHeld : answered.Fence < Fence);
 
     public NodeVerdict Renew(NodeId from, Message.HeartbeatAnswered answered, Turn turn)
     {
         var sentAt = _heartbeats[answered.Sequence];
         Fence = answered.Fence;
+        History = IsOfNewManagers(answered) ? answered.History : answered.History?.Merge(History) ?? History;
         while (_heartbeats.Count > 0 && _heartbeats.First().Key <= answered.Sequence)
             _heartbeats.Remove(_heartbeats.First().Key);
         Manager = from;

@@ -161,6 +161,14 @@ public sealed partial class WorkerNode : INode, IServingNode
     private NodeVerdict OnHeartbeatAnswered(NodeId from, Message.HeartbeatAnswered answered, Turn turn)
     {
         if (_lease.IsStale(answered)) return NodeVerdict.Stale;
+        if (_lease.IsOfNewManagers(answered))
+        {
+            if (_running.Count > 0) return NodeVerdict.Unready;
+            // New gates give out the same job ids again.
+            _finished.ForgetCommitted();
+            _lease.Hurry(turn.Now + _config.ResendInterval);
+        }
+
         var askedAt = _lease.AskedAt(answered);
         var verdict = _lease.Renew(from, answered, turn);
         _running.TakeTerms(answered.Terms, askedAt, turn);
@@ -336,6 +344,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             Crashes = _crashes.List(turn.Now),
             Certificate = _certificate,
             Fence = _lease.Fence,
+            History = _lease.History,
             MissesAnswers = _lease.MissesAnswers,
             Minor = ProtocolVersion.Current.Minor,
         };

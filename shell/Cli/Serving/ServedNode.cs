@@ -2,9 +2,11 @@ using System.Net;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Journals;
 using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Io.Transport;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Hosting;
 using Hyperscale.Det.Shell.Node.Http;
@@ -42,6 +44,9 @@ internal sealed class ServedNode : IAsyncDisposable
     /// <inheritdoc cref="INodeApi.WhyNotServing"/>
     public string? WhyNotReady => _hosted.WhyNotServing;
 
+    /// <inheritdoc cref="RunningNode.UnreachablePeers"/>
+    public int UnreachablePeers => _node.UnreachablePeers;
+
     public TimeSpan DrainTimeout => TimeSpan.FromMilliseconds(_drainTimeout.Milliseconds);
 
     /// <summary>Where the node serves HTTP; null if it does not.</summary>
@@ -49,6 +54,14 @@ internal sealed class ServedNode : IAsyncDisposable
 
     /// <summary>Ends with the node, faulted when it failed.</summary>
     public Task Completion => _node.Completion;
+
+    /// <summary>A node that failed has said why in its log. A restart does not free a taken id.</summary>
+    public ExitCode ExitCode => Completion.Exception?.InnerException switch
+    {
+        null => ExitCode.Ok,
+        NodeFailedException { InnerException: IdTakenException } => ExitCode.Usage,
+        _ => ExitCode.InternalError,
+    };
 
     public static async Task<ServedNode> StartAsync(
         NodeSettings settings, ILogger logger, JournalWriter? journal = null)

@@ -239,6 +239,13 @@ internal static partial class NodeLog
         176, LogLevel.Error, "{Node}: the disk hangs: it has stored nothing for 10 s. Check its device")]
     public static partial void DiskHangs(ILogger logger, NodeId node);
 
+    [LoggerMessage(411, LogLevel.Error, "{Node}: {Advice}")]
+    public static partial void RepairNeeded(ILogger logger, NodeId node, string advice);
+
+    [LoggerMessage(412, LogLevel.Warning,
+        "{Node}: 'init' has made this node anew, but the cluster had it before. It fetches its data again")]
+    public static partial void LossNoticed(ILogger logger, NodeId node);
+
     [LoggerMessage(177, LogLevel.Information, "{Node}: the disk no longer hangs")]
     public static partial void DiskGoesOn(ILogger logger, NodeId node);
 }

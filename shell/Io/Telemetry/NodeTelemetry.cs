@@ -175,6 +175,8 @@ public sealed class NodeTelemetry : ITelemetrySink
                 if (disk.Hangs) NodeLog.DiskHangs(_logger, node);
                 else NodeLog.DiskGoesOn(_logger, node);
                 break;
+            case TelemetryEvent.RepairNeeded told: NodeLog.RepairNeeded(_logger, node, told.Advice); break;
+            case TelemetryEvent.LossNoticed: NodeLog.LossNoticed(_logger, node); break;
             case TelemetryEvent.Recovered recovered:
                 NodeLog.Recovered(_logger, node, recovered.SnapshotLsn, recovered.Records);
                 break;

@@ -19,6 +19,9 @@ public static partial class ShellLog
     [LoggerMessage(4, LogLevel.Critical, "{Node}: stopped because of an error")]
     public static partial void NodeFailed(ILogger logger, NodeId node, Exception cause);
 
+    [LoggerMessage(413, LogLevel.Critical, "{Node}: stopped, because {Reason}")]
+    public static partial void IdTaken(ILogger logger, NodeId node, string reason);
+
     [LoggerMessage(5, LogLevel.Warning,
         "{Node}: stopped before the disk confirmed the last {Records} records; it waited {Within}. No node "
         + "or client relies on them")]

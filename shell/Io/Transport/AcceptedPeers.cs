@@ -19,8 +19,6 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
     private readonly HashSet<NodeId> _missed = [];
     private bool _isClosed;
 
-    public WorkerIds Workers { get; } = new(context);
-
     /// <summary>Queues a message for a peer that connected here.</summary>
     /// <returns>The queue, to be woken; null when the message is lost.</returns>
     public SendQueue? Enqueue(NodeId to, ReadOnlySpan<byte> payload, Message message)
@@ -62,12 +60,12 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
             if (older is not null) await older.Way.Ended;
             if (hasMissed) context.ReportLoss(peer);
             known?.Offer(entry.Way);
-            Workers.OnConnected(hello, address, session);
+            context.Ids.OnConnected(hello, address, session);
             ShellLog.PeerAccepted(context.Logger, context.Self, peer, address, hello.Boot);
             context.Metrics.Connected(1);
             var reason = await session.RunAsync(entry.Way.Queue, ending.Token);
             context.Metrics.Connected(-1);
-            Workers.OnDisconnected(peer, session, hasLeft: frames.End != "");
+            context.Ids.OnDisconnected(peer, session, hasLeft: frames.End != "");
             ShellLog.PeerDisconnected(context.Logger, context.Self, peer.Name, address, reason);
             Leave(peer, entry);
             if (queue is not null && (context.DropQueue(peer, queue) || session.HasSent))

@@ -51,6 +51,18 @@ internal sealed partial class AddressWatch : IDisposable
         }
     }
 
+    /// <summary>Takes over the new addresses of known peers.</summary>
+    public static void Follow(
+        ConcurrentDictionary<NodeId, PeerAddress> addresses, NodeSettings now, ILogger logger)
+    {
+        foreach (var (peer, address) in now.Addresses)
+        {
+            if (!addresses.TryGetValue(peer, out var known) || known == address) continue;
+            addresses[peer] = address;
+            Moved(logger, now.Id, peer, address);
+        }
+    }
+
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Null for a pipe, which can be read only once.</summary>
@@ -71,12 +83,7 @@ internal sealed partial class AddressWatch : IDisposable
             return;
         }
 
-        foreach (var (peer, address) in now.Addresses)
-        {
-            if (!_addresses.TryGetValue(peer, out var known) || known == address) continue;
-            _addresses[peer] = address;
-            Moved(_logger, _node.Id, peer, address);
-        }
+        Follow(_addresses, now, _logger);
     }
 
     [LoggerMessage(70, LogLevel.Information, "{Node}: the address of {Peer} is now {Address}")]

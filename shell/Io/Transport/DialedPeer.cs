@@ -28,6 +28,7 @@ internal sealed class DialedPeer : IInboundView
     // The effects that take time. The link waits for the end of one before it asks for the next.
     private readonly Channel<LinkEffect> _work = Channel.CreateBounded<LinkEffect>(1);
     private InboundConnection? _inbound;
+    private volatile bool _isUnreachable;
     private TaskCompletionSource _dialCancelled = new();
 
     public DialedPeer(
@@ -37,6 +38,9 @@ internal sealed class DialedPeer : IInboundView
         _queue = new SendQueue(context.Options.QueueMessagesMax, context.Options.QueueBytesMax);
         _link = new PeerLink(context.Options.Link, this, new Rng((ulong)Random.Shared.NextInt64()));
     }
+
+    /// <summary>Whether the last dial failed.</summary>
+    public bool IsUnreachable => _isUnreachable;
 
     Duration? IInboundView.SilentFor =>
         _inbound is { IsFree: true } inbound ? inbound.Session.SilentFor.ToDuration() : null;
@@ -164,7 +168,7 @@ internal sealed class DialedPeer : IInboundView
         try
         {
             if (_context.Sockets.TryAdd(socket) && await TryConnectAsync(socket, address, either.Token))
-                hello = Accept(await handshake.DialAsync(connection, frames, _peer, either.Token), address);
+                hello = await GreetAsync(handshake, connection, frames, address, either.Token);
         }
         catch (Exception e) when (FaultOf(e, cancellation) is { } reason)
         {
@@ -175,6 +179,7 @@ internal sealed class DialedPeer : IInboundView
             if (hello is null) _context.Sockets.Close(socket);
         }
 
+        _isUnreachable = hello is null;
         if (hello is null) OnDialFailed(address, fault);
         else await ServeAsync(connection, frames, hello, address, cancellation);
     }
@@ -199,9 +204,19 @@ internal sealed class DialedPeer : IInboundView
         return true;
     }
 
-    private Hello? Accept(Greeting greeting, PeerAddress address)
+    private async Task<Hello?> GreetAsync(
+        PeerHandshake handshake, PeerConnection connection, FrameReader frames, PeerAddress address,
+        CancellationToken late)
     {
-        if (greeting.Hello is not null) return greeting.Hello;
+        var greeting = await handshake.DialAsync(connection, frames, _peer, late);
+        if (handshake.MustStop(_peer, greeting, Now)) _context.Fail(new IdTakenException(greeting.Fault));
+        if (greeting.Hello is { } hello)
+        {
+            // The second process learns it when it dials this node.
+            if (await _context.Ids.FindOtherAsync(hello, late) is not { } other) return hello;
+            greeting = greeting with { Fault = Handshake.IdTaken(hello, other) };
+        }
+
         _context.Metrics.Refused();
         ShellLog.PeerRefused(_context.Logger, _context.Self, _peer.Name, address.ToString(), greeting.Fault);
         return null;
@@ -215,10 +230,12 @@ internal sealed class DialedPeer : IInboundView
         try
         {
             Step(new LinkInput.Connected());
+            _context.Ids.OnConnected(hello, address.ToString(), session);
             ShellLog.PeerConnected(_context.Logger, _context.Self, _peer, address.ToString(), hello.Boot);
             _context.Metrics.Connected(1);
             var reason = await session.RunAsync(Task.FromResult<SendQueue?>(_queue), cancellation);
             _context.Metrics.Connected(-1);
+            _context.Ids.OnDisconnected(_peer, session, hasLeft: frames.End != "");
             ShellLog.PeerDisconnected(_context.Logger, _context.Self, _peer.Name, address.ToString(), reason);
         }
         finally

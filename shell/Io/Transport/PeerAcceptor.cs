@@ -101,7 +101,7 @@ internal sealed partial class PeerAcceptor(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, serving);
         try
         {
-            return await handshake.AcceptAsync(connection, frames, peers.Workers, either.Token);
+            return await handshake.AcceptAsync(connection, frames, context.Ids, either.Token);
         }
         catch (OperationCanceledException) when (!serving.IsCancellationRequested)
         {

@@ -10,13 +10,26 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 internal sealed class PeerHandshake
 {
     private readonly Handshake _judge;
+    private readonly IdRefusals _refusals;
     private readonly PeerTls? _tls;
 
     /// <param name="tls">Null for connections without TLS.</param>
     public PeerHandshake(Hello own, IReadOnlyList<ClusterMember> members, PeerTls? tls)
     {
         _judge = new Handshake(own, members);
+        _refusals = new IdRefusals(own);
         _tls = tls;
+    }
+
+    /// <summary>Notes how a dial ended. True if this node must leave its id to another process.</summary>
+    public bool MustStop(NodeId peer, Greeting greeting, Instant now)
+    {
+        lock (_refusals)
+        {
+            if (greeting.Refuser?.Node == peer) return _refusals.OnRefused(peer, now);
+            _refusals.OnAccepted(peer);
+            return false;
+        }
     }
 
     /// <summary>Introduces this node to a peer that it dialed; no hello, and why, when they do not belong
@@ -37,7 +50,7 @@ internal sealed class PeerHandshake
 
     /// <summary>Hears who connected and answers, so that one who is refused learns why as well.</summary>
     public async Task<Greeting> AcceptAsync(
-        PeerConnection connection, FrameReader frames, WorkerIds workers, CancellationToken cancellation)
+        PeerConnection connection, FrameReader frames, PeerIds ids, CancellationToken cancellation)
     {
         if (_tls is not null && await _tls.AcceptAsync(connection, cancellation) is { } fault)
             return new Greeting(null, "?", fault);
@@ -53,12 +66,12 @@ internal sealed class PeerHandshake
         if (CertificateRefusal(greeting, connection) is { } refused) return refused;
         var peer = NodeId.IsValid(greeting.Name) ? NodeId.Of(greeting.Name) : (NodeId?)null;
         var other = greeting.Hello is { IsProbe: false } welcome
-            ? await workers.FindOtherAsync(welcome, cancellation)
+            ? await ids.FindOtherAsync(welcome, cancellation)
             : null;
         await connection.SendAsync(HelloTo(peer, other), cancellation);
         return other is null
             ? greeting
-            : new Greeting(null, greeting.Name, Handshake.IdTaken(peer!.Value, other));
+            : new Greeting(null, greeting.Name, Handshake.IdTaken(greeting.Hello!, other));
     }
 
     /// <inheritdoc cref="PeerTls.EndOf"/>
@@ -100,12 +113,13 @@ internal sealed class PeerHandshake
     {
         if (!Hello.TryDecode(payload, out var peer, out var fault)) return new Greeting(null, "?", fault);
         return _judge.Refusal(peer, expected) is { } refusal
-            ? new Greeting(null, peer.Node.Name, refusal)
+            ? new Greeting(null, peer.Node.Name, refusal) { Refuser = peer.IdTakenAt is null ? null : peer }
             : new Greeting(peer, peer.Node.Name, "");
     }
 
     private Greeting? CertificateRefusal(Greeting greeting, PeerConnection connection) =>
-        _tls is not null && greeting.Hello is { } peer && PeerTls.Refusal(connection, peer) is { } fault
+        _tls is not null && (greeting.Hello ?? greeting.Refuser) is { } peer
+        && PeerTls.Refusal(connection, peer) is { } fault
             ? new Greeting(null, greeting.Name, fault)
             : null;
 }
@@ -115,6 +129,9 @@ internal sealed class PeerHandshake
 /// <param name="Name">Who the peer says it is; a question mark where it did not say.</param>
 internal sealed record Greeting(Hello? Hello, string Name, string Fault)
 {
+    /// <summary>Of a peer that knows another process with this node's id.</summary>
+    public Hello? Refuser { get; init; }
+
     public static Greeting Late(TimeSpan within) =>
         new(null, "?", $"the peer sent no hello within {within.TotalSeconds:0.#} s");
 }

@@ -40,6 +40,9 @@ internal sealed class PeerSession(
         return first == reading || written == "" ? read : written;
     }
 
+    /// <summary>Cuts the connection.</summary>
+    public void End() => connection.Socket.Dispose();
+
     private async Task<string> ReadAsync(CancellationToken cancellation)
     {
         try

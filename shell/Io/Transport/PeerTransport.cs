@@ -84,9 +84,11 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     /// <summary>Where peers connect; null on a node that only dials.</summary>
     public IPEndPoint? Address => _parts.Listener?.Address;
 
-    /// <summary>Fails when a part of the transport does, through a fault of ours: the node must
-    /// end.</summary>
+    /// <summary>Fails when the node must end: through a fault of ours, or because its id is taken.</summary>
     public Task Failure => _context.Failure;
+
+    /// <summary>To how many peers the last dial failed.</summary>
+    public int UnreachablePeers => _dialed.Values.Count(peer => peer.IsUnreachable);
 
     /// <summary>Begins to accept and to dial.</summary>
     /// <param name="origin">Of the node's data directory; null if it has none.</param>
@@ -97,6 +99,7 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             ProtocolVersion.Current, topology.ClusterId, _parts.Role, _parts.Datacenter, _parts.Self, boot)
         {
             Layout = origin is { } known ? DataLayout.Of(topology, _parts.Self).Digest(known) : null,
+            Process = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
         };
         var tls = _parts.Certificates is { } certificates ? new PeerTls(certificates) : null;
         var handshake = new PeerHandshake(own, topology.Members, tls);

@@ -17,8 +17,13 @@ internal sealed record TransportContext(
 {
     private readonly TaskCompletionSource _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Fails with the first fault of ours; ends with nothing else.</summary>
+    /// <summary>Fails with the first fault of ours, or an <see cref="IdTakenException"/>; ends with nothing
+    /// else.</summary>
     public Task Failure => _failure.Task;
+
+    public PeerIds Ids => LazyInitializer.EnsureInitialized(ref field, () => new PeerIds(this));
+
+    public void Fail(Exception failure) => _failure.TrySetException(failure);
 
     /// <summary>Does work that expects every fault of the network, and reports any other.</summary>
     public async Task GuardAsync(Func<Task> work)
@@ -29,7 +34,7 @@ internal sealed record TransportContext(
         }
         catch (Exception e)
         {
-            _failure.TrySetException(e);
+            Fail(e);
         }
     }
 

@@ -1,11 +1,13 @@
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Disk;
@@ -14,7 +16,7 @@ using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Node.Hosting;
 
-/// <summary>Copies the data of gates, and makes a cluster from copies.</summary>
+/// <summary>Copies the data of gates and managers, and makes new ones from copies.</summary>
 public static class NodeBackup
 {
     private const int TriesMax = 50;
@@ -24,16 +26,16 @@ public static class NodeBackup
     /// <summary>Copies the data of a node, which may run, into a new directory.</summary>
     /// <returns>A line for each file of ended jobs that is missing or damaged.</returns>
     /// <exception cref="DataDirectoryException">There is nothing to copy, or no place for it.</exception>
-    public static IReadOnlyList<string> Copy(NodeSettings gate, string into)
+    public static IReadOnlyList<string> Copy(NodeSettings node, string into)
     {
-        var from = gate.DataDirectory;
+        var from = node.DataDirectory;
         if (!Directory.Exists(from)) throw new DataDirectoryException($"{from} does not exist");
         if (Directory.Exists(into) && Directory.EnumerateFileSystemEntries(into).Any())
             throw new DataDirectoryException($"{into} is not empty; name a new directory for each copy");
         using var directory = DataDirectory.Open(into);
         // The files are private in any case, also if the directory cannot be closed.
         PrivateData.Close(into);
-        // A running gate deletes old files and adds new ones. So copy files both before and after the log.
+        // A running node deletes old files and adds new ones. So copy files both before and after the log.
         CopyJobFiles(from, into, _ => true);
         directory.ExecuteAll(ReadLog(from).Commands);
         var early = JobFileDirectory.In(into).Kept().ToHashSet();
@@ -41,11 +43,12 @@ public static class NodeBackup
 
         var ledgers = new LedgerCopies();
         if (DiskIdentity.IsEmptied(AddCopy(into, ledgers))
-            || Enumerable.Range(0, gate.Topology.LedgerGroups).Any(ledgers.IsLost))
+            || Enumerable.Range(0, node.Topology.LedgerGroups).Any(ledgers.IsLost))
             throw new DataDirectoryException(
-                $"{into} is incomplete: {gate.Id} has lost its disk, and has not fetched all its jobs yet. "
+                $"{into} is incomplete: {node.Id} has lost its disk, and has not fetched all its jobs yet. "
                 + "Back it up again when it is ready");
-        var archive = CopiedArchive.FilesOf(ledgers, () => LedgerOf(gate.Topology)) ?? throw Unreadable(into);
+        if (node.Role != NodeRole.Gate) return [];
+        var archive = CopiedArchive.FilesOf(ledgers, () => LedgerOf(node.Topology)) ?? throw Unreadable(into);
         return [.. FaultsIn(into, archive)];
     }
 
@@ -69,17 +72,9 @@ public static class NodeBackup
         var faults = new List<string>();
         foreach (var gate in gates)
         {
-            NodeDisk.Init(gate);
             var groups = Enumerable.Range(0, gate.Topology.LedgerGroups)
                 .Where(group => gate.Topology.ReplicasOfGroup(group).Contains(gate.Id)).ToList();
-            using (var store = WalStore.Open(
-                gate.DataDirectory, NodeDisk.OwnerOf(gate), WalOptions.Default, _ => { }, _ => { }, _ => { }))
-            {
-                foreach (var record in ledgers.RecordsOf(groups))
-                    store.Append(new WalRecord(WalRecordKind.LogEntry, record));
-                store.Flush();
-            }
-
+            WriteLog(gate, ledgers.RecordsOf(groups));
             foreach (var copy in copies)
                 CopyJobFiles(copy, gate.DataDirectory, one => !one.IsArchive || groups.Contains(one.Group));
             faults.AddRange(FaultsIn(gate.DataDirectory, archive.Where(one => groups.Contains(one.Group))));
@@ -87,6 +82,36 @@ public static class NodeBackup
 
         foreach (var job in held) onHeld?.Invoke(job);
         return [.. faults.Distinct()];
+    }
+
+    /// <summary>Makes the data directories of a datacenter's managers from copies of those that are left.
+    /// </summary>
+    /// <exception cref="DataDirectoryException">A copy does not fit, or a directory has data.</exception>
+    public static void RestoreManagers(
+        IReadOnlyList<NodeSettings> managers, IReadOnlyList<string> copies, WallTime now)
+    {
+        var ledgers = new LedgerCopies();
+        var layouts = new LayoutCopies();
+        foreach (var copy in copies) AddCopy(copy, ledgers, layouts);
+        foreach (var manager in managers)
+            if (layouts.RefusalFor(manager.Id, manager.Topology, ledgers) is { } refusal)
+                throw new DataDirectoryException(refusal);
+        foreach (var manager in managers)
+        {
+            var place = manager.Topology.ReplicasOf(manager.Id, group: 0).ToList().IndexOf(manager.Id);
+            var mark = StartDecision.DrawLife(now, (ulong)Random.Shared.NextInt64() << 1);
+            WriteLog(manager, ledgers.RecordsOfManager(ClusterHistory.Of(place, mark)));
+            foreach (var copy in copies) CopyJobFiles(copy, manager.DataDirectory, _ => true);
+        }
+    }
+
+    private static void WriteLog(NodeSettings node, IEnumerable<ReadOnlyMemory<byte>> records)
+    {
+        NodeDisk.Init(node);
+        using var store = WalStore.Open(
+            node.DataDirectory, NodeDisk.OwnerOf(node), WalOptions.Default, _ => { }, _ => { }, _ => { });
+        foreach (var record in records) store.Append(new WalRecord(WalRecordKind.LogEntry, record));
+        store.Flush();
     }
 
     private static DiskPlan ReadLog(string from)

@@ -23,6 +23,7 @@ public sealed class NodeCondition(INode node)
     private volatile string? _whyNotReady;
     private volatile bool _diskHangs;
     private volatile int _waitingJobs;
+    private volatile IReadOnlyList<(string Datacenter, int Cores)> _wantedCores = [];
     private volatile ShownLoads _loads = new(default, [], 0);
     private Instant _countAt = Instant.Zero;
     private Instant _certificatesAt = Instant.Zero;
@@ -35,6 +36,9 @@ public sealed class NodeCondition(INode node)
 
     /// <inheritdoc cref="GateNode.WaitingJobs"/>
     public int WaitingJobs => _waitingJobs;
+
+    /// <inheritdoc cref="GateNode.CountWantedCores"/>
+    public IReadOnlyList<(string Datacenter, int Cores)> WantedCores => _wantedCores;
 
     /// <inheritdoc cref="GateNode.ListCrashes"/>
     public IReadOnlyList<NodeCrash> Crashes => _crashes;
@@ -52,6 +56,7 @@ public sealed class NodeCondition(INode node)
         _diskHangs = node is IServingNode { DiskHangs: true };
         if (node is not GateNode gate || now < _countAt) return;
         (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
+        _wantedCores = gate.CountWantedCores();
         if (now < _certificatesAt) return;
         _certificatesAt = now + CertificatesInterval;
         _crashes = gate.ListCrashes(now);

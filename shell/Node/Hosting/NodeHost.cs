@@ -8,6 +8,7 @@ using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Io.Journals;
 using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Io.Transport;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Workloads.Resources;
@@ -334,6 +335,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
         if (_failure is not null) _parts.Transport.Abort();
         if (_failure is InvariantViolationException broken)
             ShellLog.InvariantBroken(_parts.Logger, Id, broken);
+        else if (_failure is IdTakenException taken) ShellLog.IdTaken(_parts.Logger, Id, taken.Message);
         else if (_failure is not null) ShellLog.NodeFailed(_parts.Logger, Id, _failure);
         try
         {

@@ -67,6 +67,9 @@ public sealed class RunningNode : IAsyncDisposable
     /// <summary>Where peers connect; null for a node that only dials.</summary>
     public IPEndPoint? ListenAddress => _transport.Address;
 
+    /// <inheritdoc cref="PeerTransport.UnreachablePeers"/>
+    public int UnreachablePeers => _transport.UnreachablePeers;
+
     /// <summary>What a gate hears of the datacenters; null on other nodes.</summary>
     public ClusterMonitor? Cluster { get; }
 

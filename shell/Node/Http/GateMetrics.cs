@@ -20,6 +20,11 @@ internal sealed class GateMetrics(IGateApi gate)
         meter.CreateObservableGauge(
             "hyperscale.crashes", () => new[] { CountCrashes(inJob: true), CountCrashes(inJob: false) }, null,
             "Internal errors that stopped this gate, a manager or a worker in the last hour");
+        meter.CreateObservableGauge(
+            "hyperscale.datacenter.cores.wanted",
+            () => gate.WantedCores.Select(one =>
+                new Measurement<int>(one.Cores, Node, new("datacenter", one.Datacenter))),
+            null, "Cores that open jobs use or wait for; each job counts at one gate");
         AddDatacenters(meter);
         AddPressure(meter);
         AddHealth(meter);

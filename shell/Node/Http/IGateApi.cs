@@ -14,6 +14,9 @@ public interface IGateApi : INodeApi
     /// <inheritdoc cref="NodeCondition.WaitingJobs"/>
     int WaitingJobs { get; }
 
+    /// <inheritdoc cref="NodeCondition.WantedCores"/>
+    IReadOnlyList<(string Datacenter, int Cores)> WantedCores { get; }
+
     /// <inheritdoc cref="NodeCondition.Crashes"/>
     IReadOnlyList<NodeCrash> Crashes { get; }
 
@@ -32,6 +35,8 @@ public sealed class HostedGate(Func<RunningNode> current, Topology topology, Met
     public ClusterMonitor Cluster => Node.Cluster!;
 
     public int WaitingJobs => Node.Condition?.WaitingJobs ?? 0;
+
+    public IReadOnlyList<(string Datacenter, int Cores)> WantedCores => Node.Condition?.WantedCores ?? [];
 
     public IReadOnlyList<NodeCrash> Crashes => Node.Condition?.Crashes ?? [];
 

@@ -1,9 +1,14 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Foundations.Links;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Security;
+using Hyperscale.Det.Shell.Io.Transport;
 
 namespace Hyperscale.Det.Shell.Node.Joining;
 
@@ -24,6 +29,7 @@ internal sealed class JoinedWorker
     private const int RenewalsInLife = 4;
     private const int RetriesInLife = 20;
 
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan JoinWithin = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan JoinPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMinutes(1);
@@ -34,6 +40,7 @@ internal sealed class JoinedWorker
     private readonly ILogger _logger;
     private readonly string _key;
     private readonly string _signingRequest;
+    private readonly ConcurrentDictionary<NodeId, PeerAddress> _addresses = [];
     private volatile JoinGrant? _grant;
 
     private JoinedWorker(JoinWish wish, TimeProvider time, ILogger logger)
@@ -47,6 +54,8 @@ internal sealed class JoinedWorker
 
     /// <summary>What a node file would say.</summary>
     public NodeSettings Settings { get; private set; } = null!;
+
+    private TimeSpan Life => TimeSpan.FromMilliseconds(_grant!.ValidForMs);
 
     /// <summary>Joins. It waits up to a minute for gates that are not up yet.</summary>
     /// <exception cref="JoinException">No gate gave a certificate.</exception>
@@ -69,21 +78,39 @@ internal sealed class JoinedWorker
             }
         }
 
-        worker.Settings = worker.SettingsOf(worker._grant);
+        var settings = worker.SettingsOf(worker._grant);
+        foreach (var (peer, address) in settings.Addresses) worker._addresses[peer] = address;
+        worker.Settings = settings with { Addresses = worker._addresses };
         return worker;
     }
 
-    /// <summary>Renews the certificate until cancelled.</summary>
-    /// <exception cref="JoinException">The certificate has expired, and no gate gave a new one.</exception>
-    public async Task RenewAsync(CancellationToken cancellation)
+    /// <summary>Renews the certificate until cancelled, and follows the managers to new addresses.</summary>
+    /// <exception cref="JoinException">The certificate has expired, or the managers are other ones.
+    /// </exception>
+    public async Task RenewAsync(Func<(int Unreachable, bool HasLease)> look, CancellationToken cancellation)
     {
-        while (true)
+        var questions = new AddressQuestions(new Rng((ulong)Random.Shared.NextInt64()));
+        var started = _time.GetTimestamp();
+        for (var renewAt = Shorter(Life / RenewalsInLife, RenewPauseMax); ;)
         {
-            var life = TimeSpan.FromMilliseconds(_grant!.ValidForMs);
-            await Task.Delay(Shorter(life / RenewalsInLife, RenewPauseMax), _time, cancellation);
-            while (!await TryRenewAsync(cancellation))
-                await Task.Delay(Shorter(life / RetriesInLife, RetryPauseMax), _time, cancellation);
+            await Task.Delay(LookInterval, _time, cancellation);
+            var (now, (unreachable, hasLease)) = (_time.GetElapsedTime(started), look());
+            if (!questions.TakeDue(unreachable, hasLease, Instant.Zero + now.ToDuration()) && now < renewAt)
+                continue;
+            var isRenewed = await TryRenewAsync(cancellation);
+            renewAt = _time.GetElapsedTime(started) + (isRenewed
+                ? Shorter(Life / RenewalsInLife, RenewPauseMax)
+                : Shorter(Life / RetriesInLife, RetryPauseMax));
+            if (isRenewed) Follow(SettingsOf(_grant!), hasLease);
         }
+    }
+
+    private void Follow(NodeSettings told, bool hasLease)
+    {
+        AddressWatch.Follow(_addresses, told, _logger);
+        if (!hasLease && !told.Addresses.Keys.All(_addresses.ContainsKey))
+            throw new JoinException(
+                $"{Settings.Datacenter} has other managers now; start the worker again", isRefusal: false);
     }
 
     private async Task<bool> TryRenewAsync(CancellationToken cancellation)
@@ -98,6 +125,10 @@ internal sealed class JoinedWorker
         {
             JoinLog.NotRenewed(_logger, Settings.Id, CertificateFaults.Date(held.NotAfter), e.Message);
             return false;
+        }
+        catch (JoinException e)
+        {
+            throw new JoinException($"the worker's certificate has expired: {e.Message}", e.IsRefusal);
         }
     }
 

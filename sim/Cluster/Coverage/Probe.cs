@@ -180,6 +180,8 @@ public enum Probe : byte
     ClusterRestored,
     ClusterResized,
     AllNodesReplaced,
+    LoadWentOnUnderNewManagers,
+    TwoHistoriesNamed,
     ManyJobsCancelled,
     NodeStartedAfterPlantedError,
 

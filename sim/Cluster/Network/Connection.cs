@@ -28,7 +28,8 @@ public sealed class Connection(long id, int dialler, int listener)
     public int LifeOf(int node) => _lives[node == Dialler ? 0 : 1];
 
     public void Establish(int diallerLife, int listenerLife, Instant now) =>
-        (_lives[0], _lives[1], FromDialler.HeardAt) = (diallerLife, listenerLife, now);
+        (_lives[0], _lives[1], FromDialler.HeardAt, FromListener.HeardAt) =
+            (diallerLife, listenerLife, now, now);
 
     /// <summary>Whether this end knows that the connection has ended.</summary>
     public bool IsOverAt(int node) => _isOver[node == Dialler ? 0 : 1];

@@ -37,12 +37,22 @@ public sealed record Plan(
     /// <summary>How the cluster is made anew when its faults end; null if it is not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PlannedRebuild? Rebuild { get; init; }
+
+    /// <summary>What happens to its hosts; null if only single faults do.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HostStory? Story { get; init; }
 }
 
 /// <summary>An operator stops all nodes, runs <c>resize</c> or <c>restore</c>, and starts a cluster with so
 /// many gates, and managers in each datacenter.</summary>
 /// <param name="BackupAt">When the backups for a restore begin; null for a resize.</param>
-public sealed record PlannedRebuild(int Gates, int Managers, Duration? BackupAt);
+public sealed record PlannedRebuild(int Gates, int Managers, Duration? BackupAt)
+{
+    /// <summary>The only gate that is backed up, after its stop. The others lose their data a little after
+    /// <see cref="BackupAt"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Survivor { get; init; }
+}
 
 /// <summary>Each job that is submitted after <paramref name="From"/> completes within
 /// <paramref name="Within"/>.</summary>

@@ -68,6 +68,7 @@ public static class PlanGenerator
         if (profile.Name == OperatorPlans.Name) plan = OperatorPlans.AddTo(plan);
         if (profile.Name == EmergencyPlans.Name) plan = EmergencyPlans.AddTo(plan);
         if (profile.Name == ReplacementPlans.Name) plan = ReplacementPlans.AddTo(plan);
+        if (profile.Name == HostPlans.Name) plan = HostPlans.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         // Half of the worlds with typed settings keep those of the archive too.
@@ -109,6 +110,7 @@ public static class PlanGenerator
         if (profile.Name == LastingPlans.Name && LastingPlans.IsQuiet(seed)) return families;
         if (profile.Name == EmergencyPlans.Name && EmergencyPlans.IsQuiet(seed)) return families;
         if (profile.Name == ReplacementPlans.Name && ReplacementPlans.IsQuiet(seed)) return families;
+        if (profile.Name == HostPlans.Name && HostPlans.IsQuiet(seed)) return families;
         foreach (var family in profile.Families.Union(profile.AlwaysOn))
         {
             var rng = Rng.Stream(seed, "family", family.ToString());

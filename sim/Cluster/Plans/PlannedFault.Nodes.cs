@@ -63,6 +63,18 @@ public abstract partial record PlannedFault
         protected override FaultFamily OwnFamily => FaultFamily.WrongIdentity;
     }
 
+    /// <summary>A second process with the id of this gate or manager starts.</summary>
+    public sealed record Cloned(Duration At, string Node) : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.WrongIdentity;
+    }
+
+    /// <summary>An operator restores all managers of a datacenter from a backup of this one.</summary>
+    public sealed record Restored(Duration At, string Node) : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.DiskLoss;
+    }
+
     /// <summary>An operator runs <c>stop-load</c> on the node's host, and restarts a worker at the end.
     /// </summary>
     public sealed record StopLoad(Duration At, Duration Until, string Node)

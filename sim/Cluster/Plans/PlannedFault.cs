@@ -39,6 +39,8 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 [JsonDerivedType(typeof(HalfBroken), "halfBroken")]
 [JsonDerivedType(typeof(PlantedError), "plantedError")]
 [JsonDerivedType(typeof(Retired), "retired")]
+[JsonDerivedType(typeof(Restored), "restored")]
+[JsonDerivedType(typeof(Cloned), "cloned")]
 public abstract partial record PlannedFault(Duration At)
 {
     /// <summary>The family whose pattern has this fault, such as a crash loop; null for none.</summary>
@@ -114,7 +116,8 @@ public abstract partial record PlannedFault(Duration At)
     public sealed record DiskLoss(Duration At, string Node, DiskLossKind Kind, Duration Restart)
         : PlannedFault(At)
     {
-        /// <summary>Whether the cluster has allowed it. Then it is never skipped either.</summary>
+        /// <summary>Whether the cluster has allowed it, or the plan wants a quorum lost. Then it is never
+        /// skipped either.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsAllowed { get; init; }
 
@@ -244,6 +247,9 @@ public enum DiskLossKind : byte
 
     /// <summary>The disk that <see cref="Everything"/> took away comes back.</summary>
     OlderDisk,
+
+    /// <summary>A script builds the host again, and runs <c>init</c> on its empty disk.</summary>
+    MadeAnew,
 }
 
 /// <summary>What crashes.</summary>

@@ -324,5 +324,6 @@ public sealed partial record Profile
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
         Large, Archive, Ledgers, OneFault, Guards, Once, Jobs, TotalPlans.Profile, LastingPlans.Profile,
         HalfBrokenPlans.Profile, OperatorPlans.Profile, EmergencyPlans.Profile, ReplacementPlans.Profile,
+        HostPlans.Profile,
     ];
 }

@@ -22,7 +22,7 @@ public static class AllProfiles
         Seeds("dispatch", 200), Seeds("guard", 1000), Seeds("router", 100), Seeds("keys", 1000),
         Seeds("retries", 1000), Seeds("completion", 2000), Seeds("totals", 10), Seeds("lasting", 90),
         Seeds("half-broken", 40), Seeds("operators", 40), Seeds("emergencies", 60),
-        Seeds("replacements", 16),
+        Seeds("replacements", 16), Seeds("hosts", 72),
     ];
 
     public static IReadOnlyList<(string Profile, ulong Seed)> RareSeeds =>

@@ -18,7 +18,7 @@ public static class PlanRunner
         IReadOnlyList<Checker>? checkers = null,
         Instant? giveUpAt = null)
     {
-        var world = new World(plan, checkers ?? AllCheckers.Create(), createNode, trace)
+        var world = new World(plan, AllCheckers.Fit(checkers, plan), createNode, trace)
         {
             GiveUpAt = giveUpAt ?? Instant.Never,
         };

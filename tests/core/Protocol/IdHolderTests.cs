@@ -5,8 +5,13 @@ namespace Hyperscale.Det.Tests.Core.Protocol;
 
 public sealed class IdHolderTests
 {
-    private static readonly BootId First = new(1);
-    private static readonly BootId Second = new(2);
+    private static readonly NodeId Peer = NodeId.Of("manager-2");
+
+    private static readonly Hello First =
+        new(ProtocolVersion.Current, "test", NodeRole.Worker, "east", NodeId.Of("one"), new BootId(1));
+
+    private static readonly Hello Second = First with { Boot = new BootId(2) };
+    private static readonly Hello Clone = First with { Role = NodeRole.Manager, Process = 512 };
 
     [Fact]
     public void The_holder_itself_connects_again_at_once() =>
@@ -32,7 +37,37 @@ public sealed class IdHolderTests
     public void A_refused_worker_waits_for_the_lease_of_a_silent_holder(int silentMs, IdVerdict verdict) =>
         Assert.Equal(verdict, Judge(Second, silentMs, waitedMs: 0, isContested: true));
 
-    private static IdVerdict Judge(BootId newcomer, int silentMs, int waitedMs, bool isContested = false) =>
+    [Fact]
+    public void A_clone_with_the_same_boot_is_another_process() =>
+        Assert.Equal(IdVerdict.Taken, Judge(Clone, silentMs: 0, waitedMs: 1000));
+
+    [Fact]
+    public void A_manager_is_refused_only_for_a_holder_that_is_heard() =>
+        Assert.Equal(IdVerdict.Undecided, Judge(Clone, silentMs: 100, waitedMs: 0, isContested: true));
+
+    [Theory]
+    [InlineData(NodeRole.Manager, 14_990, false)]
+    [InlineData(NodeRole.Manager, 15_000, true)]
+    [InlineData(NodeRole.Worker, 60_000, false)]
+    public void A_second_manager_stops_when_its_patience_ends(NodeRole role, int laterMs, bool mustStop)
+    {
+        var refusals = new IdRefusals(Clone with { Role = role });
+
+        Assert.False(refusals.OnRefused(Peer, Instant.Zero));
+        Assert.Equal(mustStop, refusals.OnRefused(Peer, Instant.Zero + Duration.FromMilliseconds(laterMs)));
+    }
+
+    [Fact]
+    public void A_refusal_does_not_count_once_the_peer_has_accepted_the_process()
+    {
+        var refusals = new IdRefusals(Clone);
+        refusals.OnRefused(Peer, Instant.Zero);
+        refusals.OnAccepted(Peer);
+
+        Assert.False(refusals.OnRefused(Peer, Instant.Zero + Duration.FromSeconds(60)));
+    }
+
+    private static IdVerdict Judge(Hello newcomer, int silentMs, int waitedMs, bool isContested = false) =>
         new IdHolder(First, Duration.FromMilliseconds(silentMs), isContested).Judge(
             newcomer, Duration.FromMilliseconds(waitedMs), Duration.FromSeconds(3), Duration.FromSeconds(9));
 }

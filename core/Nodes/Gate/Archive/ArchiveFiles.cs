@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Archive;
 
@@ -15,6 +14,7 @@ namespace Hyperscale.Det.Nodes.Gate.Archive;
 internal sealed partial class ArchiveFiles(
     NodeId self,
     Topology topology,
+    BulkPacer bulk,
     Action<FileId, byte[]?, Turn> onLoaded,
     Action<FileId, NodeId, Turn> onKept)
 {
@@ -149,7 +149,14 @@ internal sealed partial class ArchiveFiles(
     {
         while (_deadlines.TryPop(turn.Now, out var file))
         {
-            _loads[file].Silent.Add(_loads[file].Sources.Peek());
+            var source = _loads[file].Sources.Peek();
+            if (bulk.PieceCameAt(source) + SilenceMax is { } later && later > turn.Now)
+            {
+                _deadlines.Set(file, later);
+                continue;
+            }
+
+            _loads[file].Silent.Add(source);
             AskNext(file, turn);
         }
     }
@@ -234,8 +241,7 @@ internal sealed partial class ArchiveFiles(
     private SortedMap<FileId, bool> CopiesOf(int group) =>
         _onDisk.GetValueOrDefault(group) ?? (_onDisk[group] = []);
 
-    private static void Say(NodeId to, FileMessage told, Turn turn) =>
-        turn.Send(to, new Message.OfFile(told));
+    private void Say(NodeId to, FileMessage told, Turn turn) => bulk.Send(to, told, turn);
 
     private static void Order(FileEffect order, Turn turn) => turn.Outbox.Emit(new NodeEffect.UseFile(order));
 

@@ -27,7 +27,7 @@ internal sealed partial class GateArchive
         PeerReleases releases)
     {
         (_topology, _jobs, _replicas) = (topology, jobs, replicas);
-        _files = new ArchiveFiles(id, topology, OnLoaded, OnKept);
+        _files = new ArchiveFiles(id, topology, replicas.Bulk, OnLoaded, OnKept);
         _upkeep = new ArchiveUpkeep(topology, jobs, _files);
         Moves = new ArchiveMoves(id, topology, config.Archive, jobs, replicas, releases, _files);
     }

@@ -36,6 +36,9 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     // What each manager last said of itself and its workers.
     private readonly SortedMap<NodeId, IReadOnlyList<DrainingNode>> _draining = [];
 
+    // The managers whose last heartbeat named gates of another history.
+    private readonly SortedKeys<NodeId> _foreign = [];
+
     private readonly DatacenterNodes _nodes = new(topology);
 
     private Instant _startedAt;
@@ -60,7 +63,10 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     public IEnumerable<NodeId> ListUnsettled(Duration silenceMax, Instant now) =>
         _nodes.ListUnsettled(silenceMax, now);
 
-    /// <summary>The last heartbeat of the datacenter's leader; null if it is too old.</summary>
+    /// <summary>The last heartbeat of the datacenter's leader; null if there was none.</summary>
+    public Message.ManagerHeartbeat? FindLeaderWord(string name) => _heard.GetValueOrDefault(name)?.Heartbeat;
+
+    /// <summary>The same, but null if it is too old.</summary>
     public Message.ManagerHeartbeat? FindLeaderWord(string name, Duration silenceMax, Instant now) =>
         _heard.TryGetValue(name, out var heard) && now - heard.At <= silenceMax ? heard.Heartbeat : null;
 
@@ -81,6 +87,18 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     /// <inheritdoc cref="DatacenterNodes.OnPeerLost"/>
     public void OnPeerLost(NodeId peer) => _nodes.OnPeerLost(peer);
 
+    public bool ServesOtherGates(NodeId manager) => _foreign.Contains(manager);
+
+    /// <summary>Only the status shows such a manager.</summary>
+    public void OnOtherGatesServed(
+        NodeId from, Message.ManagerHeartbeat heartbeat, string advice, Instant now)
+    {
+        _foreign.Add(from);
+        if (heartbeat.Report?.Self is not { } self) return;
+        var report = new ManagerReport(self with { Trouble = NodeReport.NeedsRepair, Note = advice });
+        _nodes.OnManagerHeard(from, heartbeat with { Report = report }, now);
+    }
+
     /// <summary>A manager answered, so it is alive.</summary>
     public void OnAlive(NodeId manager, Instant now) => _aliveAt[manager] = now;
 
@@ -89,15 +107,17 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         var datacenter = topology.Datacenter(heartbeat.Datacenter);
         if (datacenter is null || !datacenter.Managers.Contains(from)) return NodeVerdict.Unknown;
         _aliveAt[from] = now;
+        _foreign.Remove(from);
         _nodes.OnManagerHeard(from, heartbeat, now);
         if (heartbeat.Draining.Count > 0) _draining[from] = heartbeat.Draining;
         else _draining.Remove(from);
         // Only the primary knows all workers.
         if (!heartbeat.IsPrimary) return NodeVerdict.Accepted;
         var heard = HeardOf(datacenter);
-        // A process that has fallen silent outranks no other one: managers can get new disks, and count
-        // their views anew, or an operator started one twice by mistake.
-        if (heard.Heartbeat is { } last && last.Boot != heartbeat.Boot && now - heard.At > staleness)
+        // New managers count their views anew. Those of an older release tell no history, so a process that
+        // has fallen silent outranks no other one either.
+        if (heard.Heartbeat is { } last && last.Boot != heartbeat.Boot
+            && (now - heard.At > staleness || last.History?.Contradicts(heartbeat.History) == true))
             _heard[datacenter.Name] = heard = new Heard(from);
         if (heartbeat.View < heard.View) return NodeVerdict.Stale;
         heard.Follow(from, heartbeat.View);

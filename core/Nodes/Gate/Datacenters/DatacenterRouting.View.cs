@@ -54,6 +54,7 @@ public sealed partial class DatacenterRouting
         {
             HasSlo = spec.Slo is not null,
             IsPlaced = isPlaced,
+            WaitsForWorkers = spec.MaxWait is not null,
         };
     }
 

@@ -16,13 +16,16 @@ internal sealed class ClientRequests(
     ClusterRequests ofCluster,
     SubmissionFiles files,
     FileUploads uploads,
-    PeerReleases releases)
+    PeerReleases releases,
+    OtherHistories strangers)
 {
     public NodeVerdict OnAsked(Caller caller, int hops, ClientRequest request, Turn turn)
     {
         // Also a refused call is remembered. Its client goes elsewhere, so a late copy must make no job.
         if (request is ClientRequest.SubmitJob { Key: null } && submissions.IsRepeat(caller, turn))
             return NodeVerdict.Duplicate;
+        if (request is not ClientRequest.GetCluster && strangers.WhyNotServing(turn.Now) is { } advice)
+            return turn.TurnAway(caller, advice);
         if (request is ClientRequest.SubmitJob submitted && WhyWait(submitted, hops) is { } reason)
             return turn.TurnAway(caller, reason);
         var asked = new Asked(caller, hops, request, turn.Now + config.ForwardDeadline);

@@ -153,13 +153,19 @@ internal sealed partial class GateSlots
         if (applied.Command is JobCommand.SlotLost) Drive(new SlotId(job.Id, job.Slots.Count - 1), turn);
     }
 
-    public void OnManagerHeard(Message.ManagerHeartbeat heartbeat, Turn turn)
+    /// <param name="before">The last heartbeat of the datacenter's leader; null if there was none.</param>
+    public void OnManagerHeard(
+        Message.ManagerHeartbeat heartbeat, Message.ManagerHeartbeat? before, Turn turn)
     {
         foreach (var node in heartbeat.Report?.Workers.Prepend(heartbeat.Report.Self) ?? [])
             Broken.OnTold(node.Node, node.Crashes, turn.Now);
         if (!heartbeat.IsPrimary) return;
         Targets.OnLeaderHeard(heartbeat.Datacenter, heartbeat.Loads, turn.Now);
         _sender.OnHeard(heartbeat.Datacenter, turn.Now);
+        if (before?.History?.Contradicts(heartbeat.History) == true)
+            _sender.Doubt(heartbeat.Datacenter, turn.Now);
+        else if (before?.History is null && before?.Boot != heartbeat.Boot)
+            _sender.Doubt(heartbeat.Datacenter, turn.Now + SlotContact.SilentAfter);
         _moves.OnCoresReported(heartbeat.Datacenter, turn);
     }
 

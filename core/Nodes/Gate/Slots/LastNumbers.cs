@@ -35,7 +35,9 @@ internal static class LastNumbers
     /// <param name="sinceSaved">The age of the ledger's numbers.</param>
     public static SlotOutcome EstimateAtLoss(LedSlot slot, Instant now, Duration sinceSaved)
     {
-        var numbers = AddUnknown(slot, slot.Stored.Saved?.Numbers ?? ToOutcome(slot, []), sinceSaved);
+        var numbers = slot.Stored.Saved?.Numbers ?? ToOutcome(slot, []);
+        if (slot.Stored.Saved is not null || slot.Life.Workflows.Count == 0)
+            numbers = AddUnknown(slot, numbers, sinceSaved);
         if (slot.Life.Phase is not LifePhase.Running running) return numbers;
         foreach (var report in new[] { running.Fuller, running.Newest })
         {
@@ -76,12 +78,16 @@ internal static class LastNumbers
     /// <summary>All time since the numbers is unknown load, for each workflow that may have run.</summary>
     private static SlotOutcome AddUnknown(LedSlot slot, SlotOutcome numbers, Duration silence)
     {
-        if (slot.Stored.Saved is not { } saved) return numbers;
+        if (slot.Stored.Saved is null && slot.Job.Spec.Datacenters.MovesOnLoss) return numbers;
 
+        var orders = slot.Job.WorkflowsOf(slot.Stored);
         var results = new List<WorkflowResult>();
-        foreach (var (index, order) in slot.Job.WorkflowsOf(slot.Stored).Index())
+        foreach (var (index, order) in orders.Index())
         {
-            if (order.IsDone || saved.Bounds.All(bound => bound.Workflow != index)) continue;
+            // Only a part that may move asks before each of its workflows starts.
+            var mayHaveRun = slot.Stored.Saved?.Bounds.Any(bound => bound.Workflow == index)
+                ?? order.DependsOn.All(earlier => GetRest(earlier) <= silence);
+            if (order.IsDone || !mayHaveRun) continue;
 
             var result = numbers.Workflows.FirstOrDefault(one => one.Workflow == index)
                 ?? ToResult(new WorkflowProgress(index, WorkflowPhase.Running, "", AttemptStats.None));
@@ -94,6 +100,13 @@ internal static class LastNumbers
         }
 
         return numbers with { Workflows = results };
+
+        Duration GetRest(int index) => numbers.Workflows.FirstOrDefault(one => one.Workflow == index) switch
+        {
+            null => orders[index].IsDone ? Duration.Zero : orders[index].Duration,
+            { Outcome.State: AttemptState.Completed } => Duration.Zero,
+            var told => orders[index].Duration - ResumePoint.Reached(orders[index], told.Stats),
+        };
     }
 
     private static SlotOutcome ToOutcome(LedSlot slot, IReadOnlyList<WorkflowProgress> report)

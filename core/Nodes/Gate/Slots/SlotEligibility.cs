@@ -17,7 +17,10 @@ internal sealed class SlotEligibility(JobWorks works, DatacenterBoard board, Dat
     /// <summary>What the job allows and prefers for this slot.</summary>
     public static DatacenterChoice GetChoice(LedgerJob job, LedgerSlot slot)
     {
-        if (slot.Moved is not null) return job.Spec.Datacenters.AnyOne();
+        if (slot.Moved is { } moved)
+            return job.Spec.Datacenters.MovesOnLoss
+                ? job.Spec.Datacenters.AnyOne()
+                : new DatacenterChoice(1, [], [job.Slots[moved.From].Datacenter]);
         return FindHome(job, slot) is { } home ? new DatacenterChoice(1, [], [home]) : job.Spec.Datacenters;
     }
 

@@ -18,6 +18,7 @@ public sealed partial class SlotLife
     private SlotCommand? _unanswered;
     private ReportOrder? _reports;
     private SlotQuestion? _postponed;
+    private bool _isDoubted;
 
     public SlotLife(LedgerSlot stored)
     {
@@ -46,6 +47,9 @@ public sealed partial class SlotLife
     /// move.</summary>
     public Instant? StoppedAt { get; private set; }
 
+    /// <summary>Whether it may have run, and its datacenter has new managers that do not know it.</summary>
+    public bool IsForgotten { get; private set; }
+
     /// <summary>The entry that moves its part; null unless its datacenter has stopped it for that.</summary>
     public JobCommand.SlotLost? Loss { get; private set; }
 
@@ -54,7 +58,7 @@ public sealed partial class SlotLife
     public bool IsReserved => Phase is LifePhase.Queued or LifePhase.Holding;
 
     /// <summary>Whether its part is about to go on elsewhere, so that its own load must not.</summary>
-    public bool IsGivenUp => Loss is not null || Proposed?.Kind == SlotEntry.Lose;
+    public bool IsGivenUp => Loss is not null || IsForgotten || Proposed?.Kind == SlotEntry.Lose;
 
     private bool IsAssigned => Phase is LifePhase.Asking || IsReserved;
 
@@ -73,7 +77,7 @@ public sealed partial class SlotLife
 
     public SlotAction ChooseAction(LedgerJob job, Instant now)
     {
-        if (Proposed is not null) return SlotAction.None;
+        if (Proposed is not null || IsForgotten) return SlotAction.None;
         if (job.IsEnded || job.IsCancelling) return IsOpen ? SlotAction.Cancel : SlotAction.None;
         if (job.IsHeld || job.AwaitsBefore) return SlotAction.None;
         return Phase switch
@@ -84,6 +88,7 @@ public sealed partial class SlotLife
             LifePhase.Queued => SlotAction.Wait,
             LifePhase.Holding => SlotAction.ProposeStart,
             LifePhase.Starting => SlotAction.Start,
+            LifePhase.Running when _isDoubted => SlotAction.Start,
             LifePhase.Running or LifePhase.Lost or LifePhase.Ended => SlotAction.None,
             _ => throw new UnreachableException($"unhandled {Phase}"),
         };
@@ -169,7 +174,7 @@ public sealed partial class SlotLife
     {
         Invariant.Holds(IsOpen);
         Invariant.Holds(command != SlotCommand.Reserve || Phase is LifePhase.Asking);
-        Invariant.Holds(command != SlotCommand.Start || Phase is LifePhase.Starting);
+        Invariant.Holds(command != SlotCommand.Start || MayRun);
         Sent = CountUnanswered(command) + 1;
         Asked = manager;
         _unanswered = command;
@@ -182,6 +187,18 @@ public sealed partial class SlotLife
     {
         Invariant.Holds(IsOpen);
         HeardAt = now;
+        _isDoubted = false;
+    }
+
+    /// <summary>Its datacenter may have new managers.</summary>
+    public void OnDoubted() => _isDoubted = true;
+
+    /// <param name="stoppedAt">When the leases of the earlier managers have ended.</param>
+    public void OnForgotten(Instant stoppedAt)
+    {
+        Invariant.Holds(MayRun);
+        IsForgotten = true;
+        StoppedAt = Instant.Sooner(StoppedAt ?? stoppedAt, stoppedAt);
     }
 
     // ---- While it runs
@@ -288,6 +305,7 @@ public sealed partial class SlotLife
         Phase = next;
         if (MayRun) return;
 
+        IsForgotten = false;
         StoppedAt = null;
         Loss = null;
         _postponed = null;

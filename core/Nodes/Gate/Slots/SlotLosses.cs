@@ -23,9 +23,18 @@ internal sealed partial class SlotLosses(
     /// <summary>A new leader cannot know the last answer, so it waits the whole time again.</summary>
     public void Watch(LedSlot slot, Instant now)
     {
-        if (slot.Term is not { } term) return;
+        if (slot.Term is null && !slot.Life.IsForgotten) return;
         if (slot.Life.StoppedAt is { } known) _lookAt.Set(slot.Key, known);
-        else BeginTerm(slot, term, now);
+        else BeginTerm(slot, slot.Term.GetValueOrDefault(), now);
+    }
+
+    /// <summary>The datacenter has new managers. Its load stops with the last lease of the earlier ones.
+    /// </summary>
+    public NodeVerdict OnForgotten(LedSlot slot, Instant now)
+    {
+        slot.Life.OnForgotten(now + SlotContact.StoppedAfter(Duration.Zero));
+        Watch(slot, now);
+        return NodeVerdict.Accepted;
     }
 
     /// <summary>Whether the question may be answered now. The ledger must have its bounds first.</summary>
@@ -103,16 +112,42 @@ internal sealed partial class SlotLosses(
     private void GiveUp(LedSlot slot, Turn turn)
     {
         // The commit of another entry sets the timer again.
-        if (slot.Life.Proposed is not null || slot.FindObstacle() != MoveObstacle.None) return;
+        if (slot.Life.Proposed is not null) return;
+        if (!slot.Life.IsForgotten && slot.FindObstacle() != MoveObstacle.None) return;
         var loss = slot.Life.Loss ?? new JobCommand.SlotLost(slot.Key, EstimateOutcome(slot, turn.Now));
-        if (!works.Propose(slot, loss, turn)) _lookAt.Set(slot.Key, turn.Now + config.ResendInterval);
+        var entry = slot.Life.IsForgotten ? ChooseForForgotten(slot, loss) : loss;
+        if (!works.Propose(slot, entry, turn)) _lookAt.Set(slot.Key, turn.Now + config.ResendInterval);
+    }
+
+    private JobCommand ChooseForForgotten(LedSlot slot, JobCommand.SlotLost loss)
+    {
+        var job = slot.Job;
+        var isKnown = releases.KnowForgottenSlots(topology.ReplicasOfGroup(slot.Group));
+        var obstacle = slot.IsUnwanted ? "its job has stopped"
+            : job.Parent is not null ? "its steps may have run"
+            : job.Spec.Datacenters.MovesOnLoss ? null
+            : job.Spec.Workflows.Any(workflow => workflow.HasUniqueValues)
+                ? "nobody knows which counter values and unique rows it has used"
+            : isKnown ? null : "a gate runs an older release";
+        obstacle ??= LostSlots.FindObstacle(job, loss.Outcome, isForgotten: true) switch
+        {
+            MoveObstacle.None => null,
+            MoveObstacle.WorkflowFailed => "a workflow has failed",
+            _ => "the job has no retry left",
+        };
+        if (obstacle is null) return loss with { IsForgotten = isKnown };
+        return new JobCommand.SlotReported(slot.Key, loss.Outcome with
+        {
+            State = slot.IsUnwanted ? SlotState.Cancelled : SlotState.Failed,
+            Reason = $"the managers of {slot.Datacenter} have lost their data, and {obstacle}",
+        });
     }
 
     private LedSlot? FindWatched(SlotKey key)
     {
         if (works.Find(key.Job) is null || !jobs.TryGet(key.Job, out var job)) return null;
         var slot = works.GetSlot(job, key.Slot);
-        return slot.Term is null ? null : slot;
+        return slot.Term is null && !slot.Life.IsForgotten ? null : slot;
     }
 
     private bool TrySave(
@@ -122,7 +157,7 @@ internal sealed partial class SlotLosses(
 
     private SlotOutcome EstimateOutcome(LedSlot slot, Instant now)
     {
-        var sinceSaved = slot.Stored.Saved is { } saved ? replicas.Clock.Since(saved.At, now) : Duration.Zero;
+        var sinceSaved = replicas.Clock.Since(slot.Stored.Saved?.At ?? slot.Stored.Since, now);
         return LastNumbers.EstimateAtLoss(slot, now, sinceSaved);
     }
 }

@@ -18,6 +18,10 @@ internal sealed class SlotResults(
         if (lookup.FindOrReject(from, refused, refused.Slot, turn, out var slot) is { } rejection)
             return rejection;
         if (slot.Life.Proposed is not null) return NodeVerdict.Duplicate;
+        // The datacenter had confirmed the reservation, so its managers have lost their data since.
+        if (slot.Stored.Stage == SlotStage.Starting
+            && refused.Reason is UnknownSlots.Started or UnknownSlots.Cancelled)
+            return losses.OnForgotten(slot, turn.Now);
         // The slot did start, so the refusal is outdated, or the manager contradicts itself.
         var hasStarted = slot.Life.Phase is LifePhase.Running || slot.Stored.Saved is not null;
         if (slot.Life.Phase is LifePhase.Lost || (hasStarted && !slot.IsUnwanted))

@@ -51,6 +51,23 @@ internal sealed class SlotSender(
             if (works[slot].Sent > 2) Resend(slot, now);
     }
 
+    /// <summary>Asks the datacenter for its running slots, unless it tells of them before then.</summary>
+    public void Doubt(string datacenter, Instant askAt)
+    {
+        var running =
+            from id in works.Jobs
+            let job = jobs.TryGet(id, out var found) ? found : null
+            where job is { IsEnded: false, IsCancelling: false }
+            from slot in works.GetSlots(job)
+            where slot.Datacenter == datacenter && slot.Life.Phase is LifePhase.Running
+            select slot;
+        foreach (var slot in running)
+        {
+            slot.Life.OnDoubted();
+            works.Timers.Wait(slot.Id, askAt);
+        }
+    }
+
     /// <summary>The asked manager does not lead. True if it has named a leader that is new to this gate.
     /// </summary>
     public bool TryRedirect(LedSlot slot, Message.NotPrimary told, Instant now)
@@ -74,9 +91,9 @@ internal sealed class SlotSender(
         var isCancel = command == SlotCommand.Cancel;
         Invariant.Holds(isCancel == slot.IsUnwanted);
         var datacenter = topology.Datacenter(slot.Datacenter);
-        if (datacenter is null)
+        if (datacenter is null || datacenter.Managers.Any(board.ServesOtherGates))
         {
-            // The datacenter was removed from the configuration, so it is as good as silent.
+            // The datacenter was removed from the configuration or is not ours, so it is as good as silent.
             works.Timers.Wait(slot.Id, turn.Now + PlacementBackoff.Max);
             return;
         }
@@ -115,6 +132,7 @@ internal sealed class SlotSender(
         return new Message.ReserveSlot(slot.KeyIn(job.Id), fence, CreateSpec(job, slot), job.Key, share)
         {
             Submitted = jobs.RootOf(job).Submitted,
+            History = replicas.History.Own,
         };
     }
 
@@ -122,7 +140,8 @@ internal sealed class SlotSender(
     /// <c>before</c> and <c>after</c> steps they get only the values.</summary>
     private JobSpec CreateSpec(LedgerJob job, LedgerSlot slot)
     {
-        var isPlain = job is { Once: null, Parent: null, Spec.Datacenters.HasParts: false };
+        var isPlain = job is { Once: null, Parent: null, Spec.Datacenters.HasParts: false }
+            && slot.Moved is null;
         if (isPlain && job.Spec.StopWithoutGate == job.Terms.StopWithoutGate) return job.Spec;
         return job.Spec with
         {

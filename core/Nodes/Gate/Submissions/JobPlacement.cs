@@ -41,7 +41,8 @@ internal sealed class JobPlacement(
             return new Placement.Refused(RefusalCause.WorkersTooSmall, [fault]);
 
         var decision = routing.Route(spec, turn);
-        if (decision.Outcome == RoutingOutcome.Failed)
+        var first = ChooseFirst(spec, decision, turn.Now);
+        if (first.Count == 0)
         {
             TellRouted(spec, decision, [], turn);
             var why =
@@ -50,7 +51,7 @@ internal sealed class JobPlacement(
         }
 
         // The datacenters are part of the entry, so they can be asked as soon as it is committed.
-        var places = spec.Before is null ? ChooseFirst(spec, decision, turn.Now) : [];
+        var places = spec.Before is null ? first : [];
         var created = new JobCommand.JobCreated(spec, key, terms)
         {
             Datacenters = places,
@@ -68,7 +69,7 @@ internal sealed class JobPlacement(
         if (eligibility.FindSizeFault(spec, config.TermsOf(spec).MinDcs, now) is { } fault)
             return new ClientResponse.Invalid([fault]);
         var decision = routing.Preview(DatacenterRouting.RequestOf(spec), now);
-        var places = decision.Outcome == RoutingOutcome.Failed ? [] : ChooseFirst(spec, decision, now);
+        var places = ChooseFirst(spec, decision, now);
         return new ClientResponse.Routed(RoutingReport.Of(decision))
         {
             Choices = [new GateChoice(self.Name, places)],
@@ -93,7 +94,9 @@ internal sealed class JobPlacement(
     }
 
     private IReadOnlyList<string> ChooseFirst(JobSpec spec, RoutingDecision decision, Instant now) =>
-        eligibility.ListForNewJob(spec, decision, now).ChooseFirst(spec.Datacenters.Named);
+        eligibility.ListForNewJob(spec, decision, now) is { First: not null } eligible
+            ? eligible.ChooseFirst(spec.Datacenters.Named)
+            : [];
 
     private static void TellRouted(
         JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places, Turn turn) =>

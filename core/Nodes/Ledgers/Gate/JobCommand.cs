@@ -137,6 +137,11 @@ public abstract partial record JobCommand
         /// <summary>Whether all its load has stopped in order. Such a move takes no retry.</summary>
         [Field(3)]
         public bool IsHandedOver { get; init; }
+
+        /// <summary>Whether its datacenter has new managers. Then a part that may not move goes on there.
+        /// </summary>
+        [Field(4)]
+        public bool IsForgotten { get; init; }
     }
 
     /// <summary>Counts a retry for this attempt.</summary>

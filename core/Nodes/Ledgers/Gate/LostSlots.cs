@@ -36,13 +36,16 @@ internal static class LostSlots
     {
         if (!RunningSlots.TryLocate(lost.Slot, entry, out var job, out var slot, out var fault))
             return fault;
-        if (FindObstacle(job, lost.Outcome) != MoveObstacle.None) return JobVerdict.Conflict;
+        if (FindObstacle(job, lost.Outcome, lost.IsForgotten) != MoveObstacle.None)
+            return JobVerdict.Conflict;
 
         var rests = job.WorkflowsOf(slot).Select((order, index) => RestOf(slot, order, index, lost.Outcome));
         var next = LedgerSlot.Fresh(job.Slots.Count, entry.Stamp) with
         {
             Moved = new MovedPart(slot.Moved?.Part ?? slot.Slot, slot.Slot, [.. rests]),
-            Refusals = [new SlotRefusal(slot.Datacenter, "the datacenter was lost with this part")],
+            Refusals = lost.IsForgotten
+                ? []
+                : [new SlotRefusal(slot.Datacenter, "the datacenter was lost with this part")],
         };
         var left = slot.Ended(SlotStage.Lost, lost.Outcome, job, entry.Stamp);
         var retries = job.Retries.Take(slot.Slot, lost.IsHandedOver ? 0 : 1);
@@ -73,11 +76,12 @@ internal static class LostSlots
     }
 
     /// <summary>What keeps the part of a slot with these numbers from moving.</summary>
-    public static MoveObstacle FindObstacle(LedgerJob job, SlotOutcome numbers) => RetryOrMove.FindObstacle(
-        job.Spec.Datacenters.MovesOnLoss,
-        job.Retries.Left,
-        slotsLeft: JobLimits.DatacentersMax - job.Slots.Count,
-        numbers.Workflows.Select(result => result.Outcome.End));
+    public static MoveObstacle FindObstacle(LedgerJob job, SlotOutcome numbers, bool isForgotten = false) =>
+        RetryOrMove.FindObstacle(
+            job.Spec.Datacenters.MovesOnLoss || isForgotten,
+            job.Retries.Left,
+            slotsLeft: JobLimits.DatacentersMax - job.Slots.Count,
+            numbers.Workflows.Select(result => result.Outcome.End));
 
     /// <param name="order">What the lost slot was to run.</param>
     private static MovedWorkflow RestOf(LedgerSlot lost, WorkflowSpec order, int index, SlotOutcome outcome)

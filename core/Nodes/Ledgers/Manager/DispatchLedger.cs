@@ -4,6 +4,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 
@@ -180,7 +181,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
         Raise(started.Slot, started.Fence, started.Gate);
         if (!_slots.TryGetValue(started.Slot, out var slot))
         {
-            Close(started.Slot, started.Fence, started.Gate, "the start came without a reservation");
+            Close(started.Slot, started.Fence, started.Gate, UnknownSlots.Started);
             return DispatchVerdict.Gone;
         }
 
@@ -202,7 +203,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
         Raise(cancelled.Slot, cancelled.Fence, cancelled.Gate);
         if (!_slots.TryGetValue(cancelled.Slot, out var slot))
         {
-            Close(cancelled.Slot, cancelled.Fence, cancelled.Gate, "cancelled before it was reserved");
+            Close(cancelled.Slot, cancelled.Fence, cancelled.Gate, UnknownSlots.Cancelled);
             return DispatchVerdict.Gone;
         }
 

@@ -9,7 +9,7 @@ using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
-/// <summary>Copies the data of gates, and makes a new cluster from copies.</summary>
+/// <summary>Copies the data of gates and managers, and makes new ones from copies.</summary>
 internal static class BackupCommands
 {
     public static Command CreateBackup(CliContext context)
@@ -17,14 +17,14 @@ internal static class BackupCommands
         var config = new Option<string>("--config")
         {
             HelpName = "FILE",
-            Description = "The gate's configuration file",
+            Description = "The node's configuration file",
             Required = true,
         };
         var into = new Argument<string>("DIR") { Description = "A new directory for the copy" };
-        var command = new DescribedCommand("backup", "Copy the data of a gate, which may run", """
+        var command = new DescribedCommand("backup", "Copy the data of a gate or manager, which may run", """
             Run it on the host of each gate, and keep the copies on other disks. The gates have all jobs and
-            results, so managers and workers need no copy. 'hyperscale restore' makes a cluster from the
-            copies.
+            results. Back up a manager only when the others of its datacenter have lost their data.
+            'hyperscale restore' makes new nodes from the copies.
 
             Examples:
               hyperscale backup --config gate-1.json /backups/gate-1-monday
@@ -34,18 +34,18 @@ internal static class BackupCommands
         };
         command.SetAction(parsed =>
         {
-            var gate = Gate(parsed.GetRequiredValue(config));
+            var node = Read(parsed.GetRequiredValue(config));
             var copy = parsed.GetRequiredValue(into);
-            var faults = NodeBackup.Copy(gate, copy);
+            var faults = NodeBackup.Copy(node, copy);
             foreach (var fault in faults) context.Error.WriteLine(fault);
             if (faults.Count > 0)
                 throw new CliException(
                     ExitCode.Usage,
                     $"{copy} is complete except for these files of ended jobs. Keep it, and back up the "
-                    + $"other gates: a restore takes each file from any copy. Check the disk of {gate.Id}");
-            if (!DataDirectory.IsInUse(gate.DataDirectory))
-                context.WriteNews($"{gate.Id} does not run, so the copy lacks what the others did since");
-            context.Out.WriteLine($"{gate.Id}: copied {gate.DataDirectory} to {copy}");
+                    + $"other gates: a restore takes each file from any copy. Check the disk of {node.Id}");
+            if (!DataDirectory.IsInUse(node.DataDirectory))
+                context.WriteNews($"{node.Id} does not run, so the copy lacks what the others did since");
+            context.Out.WriteLine($"{node.Id}: copied {node.DataDirectory} to {copy}");
             return (int)ExitCode.Ok;
         });
         return command;
@@ -56,22 +56,25 @@ internal static class BackupCommands
         var config = new Option<string[]>("--config")
         {
             HelpName = "FILE",
-            Description = "Configuration files of the gates to restore",
+            Description = "Configuration files of the gates, or of the managers, to restore",
             Required = true,
             AllowMultipleArgumentsPerToken = true,
         };
         var from = new Argument<string[]>("DIR")
         {
-            Description = "Copies of the gates' data; the same ones for every gate",
+            Description = "Copies from 'hyperscale backup'; the same ones for every node",
             Arity = ArgumentArity.OneOrMore,
         };
-        var command = new DescribedCommand("restore", "Make the gates of a new cluster from copies", """
-            For a cluster that has lost its data, must go back in time, or gets other gates. If only a few
-            gates have lost their data, use 'hyperscale recover' instead: it loses nothing.
+        var command = new DescribedCommand("restore", "Make new gates or managers from copies", """
+            For nodes that have lost most copies of their data, or must go back in time. The copy of one
+            survivor is enough. If only a few nodes have lost their data, use 'hyperscale recover' instead.
 
-            First write a new clusterId into the files of all nodes. Restore every gate, and run 'hyperscale
-            init' for the managers. Jobs that were open in the copies are listed and held: they send no load
-            until an operator runs 'hyperscale resume'.
+            Gates: first write a new clusterId into the files of all nodes. Restore every gate, and run
+            'hyperscale init' for the managers. Jobs that were open in the copies are listed and held: they
+            send no load until an operator runs 'hyperscale resume'.
+
+            Managers: stop all of the datacenter, and restore each from a fresh copy of the survivor. Their
+            jobs go on. No other node needs a change.
 
             Examples:
               hyperscale restore --config gate-1.json gate-2.json gate-3.json -- /backups/gate-*-monday
@@ -80,16 +83,23 @@ internal static class BackupCommands
             config, from,
         };
         command.SetAction(parsed => (int)Restore(
-            [.. parsed.GetRequiredValue(config).Select(Gate)], parsed.GetRequiredValue(from), context));
+            [.. parsed.GetRequiredValue(config).Select(Read)], parsed.GetRequiredValue(from), context));
         return command;
     }
 
-    private static ExitCode Restore(List<NodeSettings> gates, string[] copies, CliContext context)
+    private static ExitCode Restore(List<NodeSettings> nodes, string[] copies, CliContext context)
     {
+        if (nodes.Find(node => node.Role != nodes[0].Role) is { } other)
+            throw new CliException(
+                ExitCode.Usage, $"{nodes[0].Id} and {other.Id} have different roles; restore them one by one");
         var held = new List<JobSummary>();
-        var faults = NodeBackup.Restore(
-            gates, copies, text => context.Error.WriteLine($"warning: {text}"), held.Add);
-        foreach (var gate in gates) context.Out.WriteLine($"{gate.Id}: restored {gate.DataDirectory}");
+        IReadOnlyList<string> faults = [];
+        if (nodes[0].Role == NodeRole.Gate)
+            faults = NodeBackup.Restore(
+                nodes, copies, text => context.Error.WriteLine($"warning: {text}"), held.Add);
+        else
+            NodeBackup.RestoreManagers(nodes, copies, new(context.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+        foreach (var node in nodes) context.Out.WriteLine($"{node.Id}: restored {node.DataDirectory}");
         if (held.Count > 0) DrawHeld(held, context);
         foreach (var fault in faults) context.Error.WriteLine(fault);
         if (faults.Count > 0)
@@ -116,12 +126,12 @@ internal static class BackupCommands
             + "A cancelled job sends no after steps.");
     }
 
-    private static NodeSettings Gate(string file)
+    private static NodeSettings Read(string file)
     {
         var node = NodeSettingsReader.Read(file);
-        return node.Role == NodeRole.Gate
+        return node.Role != NodeRole.Worker
             ? node
             : throw new CliException(
-                ExitCode.Usage, $"{file}: $.role: only gates have copies; use the file of a gate");
+                ExitCode.Usage, $"{file}: $.role: a worker has no data; use the file of a gate or manager");
     }
 }

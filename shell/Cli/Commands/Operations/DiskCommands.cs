@@ -54,6 +54,7 @@ internal static class DiskCommands
             Stop the node first. Files that are left in its data directory are moved to a subdirectory. Then
             start the node: it copies the ledger from a quorum of the other nodes before it takes part again.
             This works while fewer than half of the nodes that keep the same ledger have lost their disk.
+            If more have, the node's log and 'hyperscale status --cluster' say so; see 'hyperscale restore'.
 
             Examples:
               hyperscale recover --config gate-1.json

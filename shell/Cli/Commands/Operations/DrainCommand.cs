@@ -32,6 +32,8 @@ internal static class DrainCommand
             leads. The command waits until the node may stop. To stop it, end its process. The node works
             again after --undo or a restart. Ctrl-C ends only the waiting.
 
+            A worker that is gone for good is dismissed: the status no longer counts it as a problem.
+
             Examples:
               hyperscale drain worker-1
               hyperscale drain gate-1 --gate http://127.0.0.1:8401
@@ -59,7 +61,12 @@ internal static class DrainCommand
     private static async Task DrainAsync(
         GateClient client, NodeId node, CliContext context, CancellationToken cancellation)
     {
-        await OrderAsync(client, node, isDraining: true, context, cancellation);
+        if (IsStopped(await OrderAsync(client, node, isDraining: true, context, cancellation), node))
+        {
+            context.Out.WriteLine($"{node} is gone, and no longer counts as a problem");
+            return;
+        }
+
         for (var told = ""; ;)
         {
             var cluster = await client.ClusterAsync(cancellation, isPatient: true);
@@ -86,14 +93,14 @@ internal static class DrainCommand
     }
 
     /// <summary>Repeats the order until the node follows it.</summary>
-    private static async Task OrderAsync(
+    private static async Task<ClusterJson> OrderAsync(
         GateClient client, NodeId node, bool isDraining, CliContext context, CancellationToken cancellation)
     {
         var began = context.Time.GetTimestamp();
         while (true)
         {
             var cluster = await client.DrainAsync(node, isDraining, cancellation);
-            if (Find(cluster, node) is not null == isDraining) return;
+            if (Find(cluster, node) is not null == isDraining || IsStopped(cluster, node)) return cluster;
             var waited = context.Time.GetElapsedTime(began);
             if (waited > ListedWithin && IsUnknown(cluster, node))
                 throw new CliException(
@@ -115,6 +122,10 @@ internal static class DrainCommand
         && nodes.All(one => one.Id != node.Name)
         && cluster.Datacenters.All(datacenter => nodes.Any(one => one.Datacenter == datacenter.Name
             && one is { Leads: true, IsProblem: false, Version: not NodeJson.Older }));
+
+    private static bool IsStopped(ClusterJson cluster, NodeId node) =>
+        Find(cluster, node) is null && (cluster.Nodes ?? [])
+            .Any(one => one.Id == node.Name && one is { Role: "worker", State: NodeJson.Stopped });
 
     private static DrainingJson? Find(ClusterJson cluster, NodeId node) =>
         cluster.Draining.FirstOrDefault(draining => draining.Node == node.Name);

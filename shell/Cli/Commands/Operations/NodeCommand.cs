@@ -92,7 +92,10 @@ internal static class NodeCommand
         {
             worker = await JoinedWorker.JoinAsync(wish, run.Context.Time, run.Logger, run.Interrupts.Asked);
             Exposure.Check(worker.Settings, "--http", run.Logger);
-            return await ServeAsync(worker.Settings, worker.RenewAsync(ended.Token), run);
+            return await ServeAsync(
+                worker.Settings,
+                node => worker.RenewAsync(() => (node.UnreachablePeers, node.WhyNotReady is null), ended.Token),
+                run);
         }
         catch (OperationCanceledException) when (run.Interrupts.Asked.IsCancellationRequested)
         {
@@ -102,7 +105,7 @@ internal static class NodeCommand
         {
             throw new CliException(
                 e.IsRefusal ? ExitCode.Usage : ExitCode.Unreachable,
-                $"{(worker is null ? "cannot join" : "the worker's certificate has expired")}: {e.Message}");
+                worker is null ? $"cannot join: {e.Message}" : e.Message);
         }
         finally
         {
@@ -110,22 +113,21 @@ internal static class NodeCommand
         }
     }
 
-    /// <param name="renewal">Fails when a joined worker's certificate has expired; null for other
-    /// nodes.</param>
-    private static async Task<int> ServeAsync(NodeSettings settings, Task? renewal, Run run)
+    /// <param name="renew">Fails when a joined worker must stop; null for other nodes.</param>
+    private static async Task<int> ServeAsync(NodeSettings settings, Func<ServedNode, Task>? renew, Run run)
     {
         using var writer = run.Journal is { } path
             ? JournalWriter.Open(path, run.JournalMibMax * 1024L * 1024, settings.Id, run.Logger)
             : null;
         await using var node = await ServedNode.StartAsync(settings, run.Logger, writer);
         TellReady(settings, node, run.Context);
+        var renewal = renew?.Invoke(node);
         await ServiceNotifier.ReportUntilAsync(
             Task.WhenAny(run.Interrupts.UntilAskedAsync(), node.Completion, renewal ?? node.Completion),
             [node], run.Context.Time, run.Logger);
         await node.DrainAsync();
         if (renewal is { IsFaulted: true }) await renewal;
-        // A node that failed has said why in its log.
-        return (int)(node.Completion.IsFaulted ? ExitCode.InternalError : ExitCode.Ok);
+        return (int)node.ExitCode;
     }
 
     private sealed record Run(

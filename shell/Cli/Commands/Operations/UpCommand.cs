@@ -18,8 +18,8 @@ internal static class UpCommand
         Runs the nodes in one process until SIGINT or SIGTERM, as 'hyperscale gate' runs one. If one node
         fails, all stop.
 
-        Add --init at the first start of a new cluster or datacenter. It fails at later starts, so that a lost
-        disk is never taken for a new one.
+        Add --init only at the first start of a new cluster or datacenter. It fails if the host has data. For
+        a host that has lost its disk, run 'hyperscale recover'.
 
         Examples:
           hyperscale up bundles/hosts/10.0.0.1 --init
@@ -58,8 +58,7 @@ internal static class UpCommand
             var stop = Task.WhenAny([interrupts.UntilAskedAsync(), .. nodes.Select(node => node.Completion)]);
             await ServiceNotifier.ReportUntilAsync(stop, nodes, context.Time, logger);
             await Task.WhenAll(nodes.Select(node => node.DrainAsync()));
-            // A node that failed has said why in its log.
-            return (int)(nodes.Any(node => node.Completion.IsFaulted) ? ExitCode.InternalError : ExitCode.Ok);
+            return (int)nodes.Max(node => node.ExitCode);
         }
         finally
         {

@@ -103,7 +103,11 @@ internal sealed class GateBench
     public static Message.ReserveSlot Reservation(GateBench bench, SlotKey slot)
     {
         var job = bench.Job(slot.Job);
-        return new(slot, bench.Gate.FenceOf(slot.Job.Group), job.Spec) { Submitted = job.Submitted };
+        return new(slot, bench.Gate.FenceOf(slot.Job.Group), job.Spec)
+        {
+            Submitted = job.Submitted,
+            History = bench.Gate.History,
+        };
     }
 
     public static NodeEffect.Send Send(NodeId to, Message message) => new(to, message, Barrier.None);

@@ -214,7 +214,7 @@ public sealed class GateRestartTests
         _bench.Restart();
 
         Assert.Equal(
-            [new TelemetryEvent.Recovered(0, 5), new TelemetryEvent.GroupLed(0, 2, IsLed: true)],
+            [new TelemetryEvent.Recovered(0, 6), new TelemetryEvent.GroupLed(0, 2, IsLed: true)],
             _bench.Told);
     }
 

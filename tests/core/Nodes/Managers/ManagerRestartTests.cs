@@ -203,7 +203,7 @@ public sealed class ManagerRestartTests
     [Fact]
     public void Only_one_snapshot_is_on_its_way_to_disk_at_a_time()
     {
-        var bench = new ManagerBench(ManagerConfig.Default with { SnapshotEveryRecords = 4 });
+        var bench = new ManagerBench(ManagerConfig.Default with { SnapshotEveryRecords = 5 });
         bench.Join(Worker1);
         var snapshots = 0;
         for (var job = 1; job <= 5; job++)

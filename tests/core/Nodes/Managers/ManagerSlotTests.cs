@@ -334,7 +334,7 @@ public sealed class ManagerSlotTests
         Assert.Empty(bench.SentTo<Message.HeartbeatAnswered>(Worker1));
         bench.Forget();
         bench.Pass(Seconds(5));
-        var heartbeat = Assert.Single(bench.SentTo<Message.ManagerHeartbeat>(Gate));
+        var heartbeat = Assert.Single(bench.SentTo<Message.ManagerHeartbeat>(Gate)) with { History = null };
         Expect.Messages(
             [heartbeat with { Coordinate = null, Minor = 0, Report = null, MissesEcho = false }],
             new Message.ManagerHeartbeat(Datacenter, new BootId(1), 2, IsPrimary: false, 0, 0, 0, 0, 0, 0));
@@ -356,6 +356,7 @@ public sealed class ManagerSlotTests
         {
             Minor = ProtocolVersion.Current.Minor,
             MissesEcho = true,
+            History = _bench.Node.History,
             JobsWithoutHost = [new OtherJob(new JobId(0, 1), Job(Workflow()).Name)],
             LargestFree = 2,
             Sizes = CoresByWorker.Of([4, 2]),

@@ -22,6 +22,7 @@ public sealed class ManagerWorkerTests
             new Message.HeartbeatAnswered(1001, ManagerConfig.Default.LeaseTerm, Fence: 1)
             {
                 TakesHandovers = true,
+                History = _bench.Node.History,
             });
         Assert.Equal([new WorkerView(Worker1, new BootId(1), 4, 4)], _bench.Node.Workers);
         Assert.Contains(new TelemetryEvent.WorkerJoined(Worker1, new BootId(1), 4), _bench.Told);

@@ -59,6 +59,8 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public int WaitingJobs { get; set; }
 
+    public IReadOnlyList<(string Datacenter, int Cores)> WantedCores { get; set; } = [];
+
     /// <summary>What it routes by of dc-a's latencies.</summary>
     public SloView? Slo { get; set; }
 
