@@ -118,7 +118,10 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     {
         RequireAllowed(job, spec, place);
         if (spec.Datacenters.Named.Contains(place)) return;
-        Require(decision.Ranking.Any(score => score.Datacenter == place),
+        var awaitsWorkers = spec.MaxWait is not null
+            && CandidateOf(decision, place).HealthReason == HealthReason.NoWorker
+            && decision.Ranking.All(score => places.Contains(score.Datacenter));
+        Require(awaitsWorkers || decision.Ranking.Any(score => score.Datacenter == place),
             $"{job} goes to {place}, which is not in its ranking");
         foreach (var score in decision.Ranking)
         {
