@@ -76,13 +76,17 @@ internal sealed partial class BulkPacer(LedgerReplicas replicas)
     public void OnAnswered(NodeId from, long sequence, Duration roundTrip, Turn turn)
     {
         var link = GetLink(from);
-        var bytes = link.InFlight.Where(piece => piece.Before <= sequence).Sum(piece => piece.Bytes);
-        if (link.InFlight.RemoveAll(piece => piece.Before <= sequence) == 0)
+        if (link.InFlight.Count == 0)
         {
-            if (link.InFlight.Count == 0) link.IdleRoundTrip = roundTrip;
+            // The link may be narrower the next time.
+            (link.IdleRoundTrip, link.WindowBytes) = (roundTrip, Math.Min(link.WindowBytes, WindowBytesFirst));
             return;
         }
 
+        var passed = link.InFlight.FindAll(piece => piece.Before <= sequence);
+        if (link.InFlight.RemoveAll(piece => piece.Before <= sequence) == 0) return;
+        (link.Passed, link.PassedAt) = (passed.ConvertAll(piece => piece.Key), turn.Now);
+        var bytes = passed.Sum(piece => piece.Bytes);
         var delay = roundTrip - (link.IdleRoundTrip ??= roundTrip);
         if (delay > DelayMax) link.WindowBytes = Math.Min(link.WindowBytes, bytes) / 2;
         else if (delay < DelayMax / 2 && link.Waiting.Count > 0)
@@ -105,6 +109,9 @@ internal sealed partial class BulkPacer(LedgerReplicas replicas)
     {
         var link = GetLink(piece.Send.To);
         if (link.InFlight.Exists(sent => sent.Key == piece.Key)) return;
+        // The disk has read this piece for a request that came before the answer.
+        var isFile = piece.Send.Message is Message.OfFile;
+        if (isFile && turn.Now < link.PassedAt + DelayMax && link.Passed.Contains(piece.Key)) return;
         var place = link.Waiting.FindIndex(waiting => waiting.Key == piece.Key);
         if (place >= 0) link.Waiting[place] = piece;
         else if (link.Waiting.Count < WaitingMax) link.Waiting.Add(piece);
@@ -145,6 +152,11 @@ internal sealed partial class BulkPacer(LedgerReplicas replicas)
         public List<Piece> Waiting { get; } = [];
 
         public List<Piece> InFlight { get; } = [];
+
+        /// <summary>Those that the last answer has confirmed.</summary>
+        public List<Key> Passed { get; set; } = [];
+
+        public Instant PassedAt { get; set; }
 
         /// <summary>One piece may be larger.</summary>
         public long WindowBytes { get; set; } = WindowBytesFirst;

@@ -52,6 +52,7 @@ public static class AllCheckers
         .. OfTurns(),
         .. OfLastingFaults(),
         new HostsReturn(),
+        new PacedCatchUp(),
         new DetectedStop(),
         new Liveness(),
         new GoodputReturns(),

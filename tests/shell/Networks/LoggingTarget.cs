@@ -21,8 +21,10 @@ internal sealed class LoggingTarget : IAsyncDisposable
     private readonly Socket _listener;
     private readonly Task _serving;
 
-    private LoggingTarget(Socket listener)
+    private LoggingTarget(Socket listener, IPEndPoint address)
     {
+        listener.Bind(address);
+        listener.Listen();
         _listener = listener;
         _serving = AcceptAsync();
     }
@@ -36,13 +38,12 @@ internal sealed class LoggingTarget : IAsyncDisposable
     /// <summary>Since the last request.</summary>
     public TimeSpan SilentFor => Now - (_log.LastOrDefault()?.At ?? TimeSpan.Zero);
 
-    public static LoggingTarget Start(TestHost host)
-    {
-        var listener = host.OpenSocket();
-        listener.Bind(new IPEndPoint(IPAddress.Parse(host.Address), 8080));
-        listener.Listen();
-        return new LoggingTarget(listener);
-    }
+    public static LoggingTarget Start(TestHost host) =>
+        new(host.OpenSocket(), new IPEndPoint(IPAddress.Parse(host.Address), 8080));
+
+    public static LoggingTarget StartOnLoopback() => new(
+        new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp),
+        new IPEndPoint(IPAddress.Loopback, 0));
 
     public async ValueTask DisposeAsync()
     {
