@@ -78,14 +78,16 @@ internal sealed partial class BulkPacer(LedgerReplicas replicas)
         var link = GetLink(from);
         if (link.InFlight.Count == 0)
         {
+            // The answer may have waited behind the member's own pieces, so the estimate rises slowly.
+            link.IdleRoundTrip = Duration.Shorter(roundTrip, (link.IdleRoundTrip + AskAfter) ?? roundTrip);
             // The link may be narrower the next time.
-            (link.IdleRoundTrip, link.WindowBytes) = (roundTrip, Math.Min(link.WindowBytes, WindowBytesFirst));
+            link.WindowBytes = Math.Min(link.WindowBytes, WindowBytesFirst);
             return;
         }
 
         var passed = link.InFlight.FindAll(piece => piece.Before <= sequence);
         if (link.InFlight.RemoveAll(piece => piece.Before <= sequence) == 0) return;
-        (link.Passed, link.PassedAt) = (passed.ConvertAll(piece => piece.Key), turn.Now);
+        (link.Passed, link.PassedAt) = ([.. passed.Select(piece => piece.Key)], turn.Now);
         var bytes = passed.Sum(piece => piece.Bytes);
         var delay = roundTrip - (link.IdleRoundTrip ??= roundTrip);
         if (delay > DelayMax) link.WindowBytes = Math.Min(link.WindowBytes, bytes) / 2;

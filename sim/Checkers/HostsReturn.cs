@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -140,7 +139,8 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
         var gone = told.Nodes.Where(node => node is { Role: NodeRole.Worker, Datacenter: "dc-a" });
         Require(gone.All(node => node.State == NodeState.Stopped), $"a dismissed worker is a problem");
         var gates = World.Hosts.Select(host => host.Node).OfType<GateNode>().ToList();
-        var isAccepted = gates.Exists(gate => gate.Ledger.All.Any(job => job.Spec.Name == HostPlans.Patient));
+        var isAccepted = gates.SelectMany(gate => gate.Ledger.All)
+            .Any(job => job is { Spec.Name: HostPlans.Patient, Slots: [{ IsOpen: true }] });
         Require(isAccepted, $"a job with maxWait is not accepted for a datacenter without workers");
         var wanted = gates.Sum(gate => gate.CountWantedCores()[0].Cores);
         Require(wanted >= 3, $"a job waits for 3 cores, and {wanted} are wanted");

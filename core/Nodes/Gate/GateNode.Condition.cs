@@ -21,8 +21,8 @@ public sealed partial class GateNode : IServingNode
                       where !job.IsEnded && !job.IsHeld
                       from slot in job.Slots
                       where slot.IsOpen
-                      select (slot.Datacenter, Cores: _slots.Works.Find(job.Id)?.GetShape(job).CoresAtOnce ?? 0))
-            .ToList();
+                      let shape = _slots.Works.Find(job.Id)?.GetShape(job)
+                      select (slot.Datacenter, Cores: shape?.CoresAtOnce ?? 0)).ToList();
         return
         [
             .. _topology.Datacenters.Select(one =>

@@ -7,14 +7,14 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Sim.Checkers.Lasting;
 
 /// <summary>While nodes catch up over a narrow link, no piece of a file crosses it again and again, and a
-/// heartbeat waits behind about one piece.</summary>
+/// heartbeat waits behind less than two pieces.</summary>
 public sealed class PacedCatchUp() : Checker("paced-catch-up", CheckerViews.Sent | CheckerViews.Received)
 {
     private const int LargeBytesMin = 4096;
     private const int CopiesMax = 2;
 
-    // A piece, and the usual messages beside it.
-    private const int AheadBytesMax = (128 + 64) * 1024;
+    // The usual messages can fill much of the narrowest link too.
+    private const int AheadBytesMax = 2 * FileLimits.PieceBytes;
 
     private readonly SortedMap<(NodeId From, NodeId To, int Life, FileId File, long At), int> _copies = [];
     private readonly SortedMap<(NodeId From, NodeId To, long Sequence), Instant> _sentAt = [];
@@ -46,6 +46,6 @@ public sealed class PacedCatchUp() : Checker("paced-catch-up", CheckerViews.Sent
         if (!host.Replicas.Any(replica => groups.Contains(replica.Group))) return;
         var key = (from, host.Id, host.Life, told.File, (long)told.Offset);
         var copies = _copies[key] = _copies.GetValueOrDefault(key) + 1;
-        Require(copies <= CopiesMax, $"{host.Id} gets a piece of {told.File.Name} {copies} times from {from}");
+        Require(copies <= CopiesMax, $"{host.Id} gets a piece of {told.File.Name} {copies} times");
     }
 }

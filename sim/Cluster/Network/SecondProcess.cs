@@ -23,7 +23,8 @@ internal sealed class SecondProcess
     {
         (_world, _first, _rng) = (world, first, Rng.Stream(world.Plan.Seed, "clone", first.Id.Name));
         _link = LinkConfig.For(world.Plan.Options.Manager.LeaseTerm);
-        _holder = new(ProtocolVersion.Current, "", first.Place.Role, first.Place.Datacenter, first.Id, default);
+        var place = first.Place;
+        _holder = new(ProtocolVersion.Current, "", place.Role, place.Datacenter, first.Id, Boot: default);
         _own = _holder with { Process = _rng.Next() | 1 };
         _refusals = new IdRefusals(_own);
         foreach (var peer in world.Hosts.Where(IsPeer)) Dial(peer);
@@ -42,7 +43,10 @@ internal sealed class SecondProcess
 
     private void Look(SimHost peer, Instant helloAt)
     {
-        if (_world.Network.FindSilence(_first.Place.Index, peer.Place.Index) is not { } silence)
+        var first = _first.Place.Index;
+        var connections = peer.IsRunning ? _world.Network.LinkOf(peer.Place.Index, first).Connections : [];
+        var heardAt = connections.Max(connection => (Instant?)connection.DirectionFrom(first).HeardAt);
+        if (_world.Now - heardAt is not { } silence)
         {
             Dial(peer);
             return;

@@ -74,10 +74,6 @@ public sealed partial class SimNetwork
     /// <summary>A machine runs again, so messages of its peers can reach it.</summary>
     public void OnMachineUp() => ResumeStalled();
 
-    /// <summary>How long a node has not heard a peer; null if they have no connection.</summary>
-    internal Duration? FindSilence(int peer, int node) => (_links[(node * _nodes) + peer]?.Connections ?? [])
-        .Min(connection => (Duration?)(_scheduler.Now - connection.DirectionFrom(peer).HeardAt));
-
     internal Connection Dial(SimLink link)
     {
         var (path, back) = (link.Path, PathOf(link.Path.To, link.Path.From));
@@ -155,7 +151,7 @@ public sealed partial class SimNetwork
         }
     }
 
-    private SimLink LinkOf(int from, int to) => _links[(from * _nodes) + to] ??= new SimLink(
+    internal SimLink LinkOf(int from, int to) => _links[(from * _nodes) + to] ??= new SimLink(
         this, _scheduler, PathOf(from, to), _names[to],
         WorldNames.IsWorker(_names[from].Name) ? _workerLinkConfig : _linkConfig);
 

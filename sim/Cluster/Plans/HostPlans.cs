@@ -109,7 +109,7 @@ internal static class HostPlans
             HostStory.OneMadeAnew => [Wipe(survivor, DiskLossKind.MadeAnew) with { IsAllowed = false }],
             HostStory.SecondProcess => [new PlannedFault.Cloned(at, survivor)],
             HostStory.NoWorkers => ListWorkers(plan).Select(worker => new PlannedFault.Crash(
-                at, worker, CrashPoint.Anywhere, CrashExtent.Machine, Delay + rng.Between(Second, Second * 3))),
+                at, worker, CrashPoint.Anywhere, CrashExtent.Machine, rng.Between(Delay, Delay * 9 / 8))),
             HostStory.MostManagersMadeAnew =>
                 [.. Anew(most), Wipe(survivor, DiskLossKind.Everything) with { At = at + Delay }],
             HostStory.MostManagersLost => [.. Lose(most), new PlannedFault.Restored(at + Delay, survivor)],

@@ -135,12 +135,13 @@ internal sealed partial class SlotLosses(
             MoveObstacle.WorkflowFailed => "a workflow has failed",
             _ => "the job has no retry left",
         };
-        if (obstacle is null) return loss with { IsForgotten = isKnown };
-        return new JobCommand.SlotReported(slot.Key, loss.Outcome with
+        var outcome = loss.Outcome with
         {
             State = slot.IsUnwanted ? SlotState.Cancelled : SlotState.Failed,
             Reason = $"the managers of {slot.Datacenter} have lost their data, and {obstacle}",
-        });
+        };
+        JobCommand again = loss with { IsForgotten = isKnown };
+        return obstacle is null ? again : new JobCommand.SlotReported(slot.Key, outcome);
     }
 
     private LedSlot? FindWatched(SlotKey key)

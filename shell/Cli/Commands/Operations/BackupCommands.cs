@@ -91,7 +91,7 @@ internal static class BackupCommands
     {
         if (nodes.Find(node => node.Role != nodes[0].Role) is { } other)
             throw new CliException(
-                ExitCode.Usage, $"{nodes[0].Id} and {other.Id} have different roles; restore them one by one");
+                ExitCode.Usage, $"{nodes[0].Id} and {other.Id} have different roles; restore them apart");
         var held = new List<JobSummary>();
         IReadOnlyList<string> faults = [];
         if (nodes[0].Role == NodeRole.Gate)

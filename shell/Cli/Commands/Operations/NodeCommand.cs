@@ -92,10 +92,10 @@ internal static class NodeCommand
         {
             worker = await JoinedWorker.JoinAsync(wish, run.Context.Time, run.Logger, run.Interrupts.Asked);
             Exposure.Check(worker.Settings, "--http", run.Logger);
-            return await ServeAsync(
-                worker.Settings,
-                node => worker.RenewAsync(() => (node.UnreachablePeers, node.WhyNotReady is null), ended.Token),
-                run);
+            return await ServeAsync(worker.Settings, RenewAsync, run);
+
+            Task RenewAsync(ServedNode node) =>
+                worker.RenewAsync(() => (node.UnreachablePeers, node.WhyNotReady is null), ended.Token);
         }
         catch (OperationCanceledException) when (run.Interrupts.Asked.IsCancellationRequested)
         {

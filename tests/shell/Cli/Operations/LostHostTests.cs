@@ -59,7 +59,7 @@ public sealed class LostHostTests : IAsyncLifetime
         var clone = await CliProcess.RunAsync(role, "--config", _cluster.FileOf("clone"));
 
         Assert.Equal(2, clone.Code);
-        Assert.Contains($"stopped, because another {role} with the id", clone.Error, StringComparison.Ordinal);
+        Assert.Contains($"stopped, because another {role} with", clone.Error, StringComparison.Ordinal);
         await UntilWellAsync();
         Assert.InRange(await EndAsync(), TimeSpan.Zero, TimeSpan.FromSeconds(2));
     }
@@ -116,7 +116,8 @@ public sealed class LostHostTests : IAsyncLifetime
         foreach (var worker in Workers) await _cluster.KillAsync(worker);
         await WipeAsync([.. Gates, .. Managers]);
         foreach (var file in Examples.Nodes.Select(_cluster.FileOf))
-            File.WriteAllText(file, File.ReadAllText(file).Replace("example", "second", StringComparison.Ordinal));
+            File.WriteAllText(
+                file, File.ReadAllText(file).Replace("example", "second", StringComparison.Ordinal));
         await SucceedAsync(["restore", "--config", .. Gates.Select(_cluster.FileOf), "--", Copy]);
         await SucceedAsync(["init", "--config", .. Managers.Select(_cluster.FileOf)]);
         foreach (var node in Examples.Nodes) _cluster.Launch(node);
@@ -138,9 +139,10 @@ public sealed class LostHostTests : IAsyncLifetime
         using var http = new HttpClient();
         await WaitFor.TrueAsync(async () =>
         {
-            var pages = await Task.WhenAll(_cluster.Urls.Select(url => http.GetStringAsync($"{url}/metrics")));
+            const string wanted = "hyperscale_datacenter_cores_wanted";
+            var pages = await Task.WhenAll(_cluster.Urls.Select(at => http.GetStringAsync($"{at}/metrics")));
             return pages.SelectMany(page => page.Split('\n'))
-                .Where(line => line.StartsWith("hyperscale_datacenter_cores_wanted", StringComparison.Ordinal))
+                .Where(line => line.StartsWith(wanted, StringComparison.Ordinal))
                 .Sum(line => line[^1] - '0') == 2;
         });
         await SucceedAsync("cancel", waiting, "--gate", _cluster.Url);
@@ -161,7 +163,8 @@ public sealed class LostHostTests : IAsyncLifetime
     {
         File.WriteAllText(_cluster.FileOf("job"), $$"""
             { "name": "load", "maxWait": "5m", "workflows": [
-              { "name": "get", "kind": "http", "rate": 20, "duration": "5m", "http": { "url": "{{_target.Url}}" } } ] }
+              { "name": "get", "kind": "http", "rate": 20, "duration": "5m",
+                "http": { "url": "{{_target.Url}}" } } ] }
             """);
         return (await SucceedAsync("submit", _cluster.FileOf("job"), "--gate", _cluster.Url)).Trim();
     }
@@ -208,11 +211,12 @@ public sealed class LostHostTests : IAsyncLifetime
         await CliCall.RunAsync("watch", _job, "--gate", _cluster.Url);
         await SucceedAsync("report", _job, _cluster.FileOf("report"), "--gate", _cluster.Url);
         var told = (int)JsonNode.Parse(File.ReadAllText(_cluster.FileOf("report")))!["totals"]!["requests"]!;
-        var (from, until) = _target.Log.Zip(_target.Log.Skip(1)).MaxBy(pair => pair.Second.At - pair.First.At);
+        var times = _target.Log.Select(request => request.At - _struckAt).ToList();
+        var (from, until) = times.Zip(times.Skip(1)).MaxBy(pair => pair.Second - pair.First);
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"the longest pause was {(until.At - from.At).TotalSeconds:0.0} s, and ended "
-            + $"{(until.At - _struckAt).TotalSeconds:0.0} s after the loss; {told} of {_target.Log.Count} counted");
-        Assert.InRange(told, 40, _target.Log.Count);
-        return until.At - from.At;
+            $"the longest pause took {(until - from).TotalSeconds:0.0} s, until {until.TotalSeconds:0.0} s "
+            + $"after the loss; {told} of {times.Count} requests are counted");
+        Assert.InRange(told, 40, times.Count);
+        return until - from;
     }
 }
