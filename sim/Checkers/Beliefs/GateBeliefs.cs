@@ -207,10 +207,12 @@ internal sealed class GateBeliefs(
         return known;
     }
 
-    // A job that runs the steps of another one ends without an event.
+    // A job that runs the steps of another one ends without an event. Only its leader gives its cores back.
     private void AbandonEndedSteps()
     {
-        foreach (var dispatch in _dispatches.Values.Where(one => one.IsOfSteps).ToList())
+        var led = _dispatches.Values
+            .Where(one => one.IsOfSteps && Gate.LedGroups.Contains(one.Key.Job.Group));
+        foreach (var dispatch in led.ToList())
             if (!Gate.Ledger.TryGet(dispatch.Key.Job, out var job) || job.IsEnded) Abandon(dispatch);
     }
 

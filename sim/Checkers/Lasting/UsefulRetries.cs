@@ -4,7 +4,6 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Checkers.Lasting;
 
@@ -16,11 +15,15 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
     private static readonly Duration Lately = Duration.FromSeconds(6);
 
     private readonly SortedMap<(NodeId Manager, NodeId Worker), Instant> _offeredAt = [];
+    private readonly SortedKeys<(NodeId Manager, NodeId Worker)> _overBudget = [];
     private readonly SortedKeys<AttemptKey> _mayStart = [];
 
     public override void OnReceived(SimHost host, NodeId from, Message message)
     {
-        if (message is Message.WorkerHeartbeat { Draining: null }) _offeredAt[(host.Id, from)] = World.Now;
+        if (message is not Message.WorkerHeartbeat { Draining: null } beat) return;
+        _offeredAt[(host.Id, from)] = World.Now;
+        if (beat.Resources?.OverBudget is null) _overBudget.Remove((host.Id, from));
+        else _overBudget.Add((host.Id, from));
     }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -44,11 +47,10 @@ public sealed class UsefulRetries() : Checker("useful-retries", CheckerViews.Sen
         if (!asked.HasNoWorker)
             Require(workers.Count > 0, $"{host.Id} asks for the retry {next}, and has no worker for it");
         else if (!Excuses(next.Slot.Job, MayShunWorkers(host)))
-            Require(workers.Count == 0, $"{host.Id} has no worker for {next}; {workers.Count} could take it");
+            Require(workers.TrueForAll(one => _overBudget.Contains((host.Id, one.Id))),
+                $"{host.Id} has no worker for {next}; {workers.Count} could take it");
     }
 
-    // A workload that runs away puts its worker over its budget.
     private bool MayShunWorkers(SimHost manager) =>
-        IsHit(Harm.Nodes, World.Now, Scope.WayTo(manager.Place.Datacenter))
-        || (World.Plan.Options.Workload.RunawayPerThousand > 0 && Excuse(Probe.ExcusedByFault));
+        IsHit(Harm.Nodes, World.Now, Scope.WayTo(manager.Place.Datacenter));
 }

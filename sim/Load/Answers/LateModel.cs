@@ -48,8 +48,10 @@ internal sealed class LateModel(JobStatus job, WorkflowLoad load)
 
     private double SumLacking((double From, double To) stage, List<Span> spans, double lag)
     {
-        var (lacking, piece) = (0.0, (stage.To - stage.From) / PiecesOfStage);
-        for (var i = 0; i < PiecesOfStage; i++)
+        // Its iterations can end a load in the first seconds of a long stage.
+        var pieces = load.Spec.Iterations is null ? PiecesOfStage : PiecesOfStage * 10;
+        var (lacking, piece) = (0.0, (stage.To - stage.From) / pieces);
+        for (var i = 0; i < pieces; i++)
         {
             var (from, to) = (stage.From + (i * piece), stage.From + ((i + 1) * piece));
             var made = spans.Sum(span => load.Plan.Between(

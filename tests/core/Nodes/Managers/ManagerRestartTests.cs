@@ -215,7 +215,7 @@ public sealed class ManagerRestartTests
 
         Assert.Equal(1, snapshots);
 
-        Assert.Single(bench.When(new NodeInput.SnapshotDurable(2)).OfType<NodeEffect.Snapshot>());
+        Assert.Single(bench.When(new NodeInput.SnapshotDurable(3)).OfType<NodeEffect.Snapshot>());
     }
 
     [Fact]

@@ -59,7 +59,7 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public int WaitingJobs { get; set; }
 
-    public IReadOnlyList<(string Datacenter, int Cores)> WantedCores { get; set; } = [];
+    public IReadOnlyList<(string Datacenter, int Cores)> WantedCores { get; } = [("dc-a", 3)];
 
     /// <summary>What it routes by of dc-a's latencies.</summary>
     public SloView? Slo { get; set; }
