@@ -14,8 +14,12 @@ internal sealed partial class LostQuorum(NodeId self, LedgerReplicas replicas)
     /// <summary>Members that start together need a moment to find each other.</summary>
     private static readonly Duration Patience = Duration.FromSeconds(5);
 
+    /// <summary>The others may take a lease to give up the process that this one replaces.</summary>
+    private static readonly Duration SilencePatience = Duration.FromSeconds(20);
+
     private readonly SortedMap<(int Group, NodeId Member), Instant> _askedAt = [];
     private Instant? _since;
+    private Instant? _firstAt;
 
     /// <summary>What to do; null unless a quorum has been missing for a while.</summary>
     public string? Advice { get; private set; }
@@ -28,6 +32,7 @@ internal sealed partial class LostQuorum(NodeId self, LedgerReplicas replicas)
 
     public void Look(Instant now)
     {
+        _firstAt ??= now;
         foreach (var old in _askedAt.Where(asked => now - asked.Value >= AskedWithin).ToList())
             _askedAt.Remove(old.Key);
         var advice = replicas.Groups.Select(one => FindAdvice(one, now)).OfType<string>().FirstOrDefault();
@@ -46,13 +51,13 @@ internal sealed partial class LostQuorum(NodeId self, LedgerReplicas replicas)
         if (left.Count >= replica.Quorum)
         {
             var silent = left.FindAll(member => !replicas.Answers(member, now));
-            return isLost && left.Count - silent.Count < replica.Quorum
-                ? $"{self} has lost its data, and waits for {Join(silent)} to fetch it. If most copies are "
-                    + "gone for good, back up what is left and run 'hyperscale restore'"
+            return isLost && left.Count - silent.Count < replica.Quorum && now - _firstAt >= SilencePatience
+                ? $"{self} has lost its data, and cannot copy it: {Join(silent)} do not answer. If most "
+                    + "copies are gone for good, back up what is left and run 'hyperscale restore'"
                 : null;
         }
 
-        return $"{Join(lost)} have lost their data, and too few copies are left to fetch it. " + (left is []
+        return $"{Join(lost)} have lost their data, and too few copies are left. " + (left is []
             ? "Run 'hyperscale restore' with a backup, or 'hyperscale init' on empty directories"
             : $"Back up {Join(left)}, and run 'hyperscale restore'");
     }

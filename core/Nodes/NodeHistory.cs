@@ -50,14 +50,14 @@ internal sealed partial class NodeHistory(
             Message.ReplicaHeartbeat beat => beat.History ?? CreateMark(from, ClusterHistory.Inherited),
             _ => null,
         };
-        if (told is null) return !IsForeign(from, turn.Now);
+        if (told is null) return !IsForeign(from, turn.Now) && !StandsStill(turn.Now);
         // An older release tells nothing that could differ.
         if (!Own.Contradicts(told) || message is Message.ReplicaHeartbeat { History: null })
         {
             // A member that has just been made may not tell its mark yet.
             if (told.Members.Count > 0) _foreign.Remove(from);
             Learn(told);
-            return true;
+            return !StandsStill(turn.Now);
         }
 
         _foreign[from] = (told, turn.Now);
@@ -77,9 +77,10 @@ internal sealed partial class NodeHistory(
     public bool IsForeign(NodeId node, Instant now) =>
         _foreign.TryGetValue(node, out var met) && now - met.At < MetFor;
 
-    /// <summary>Whether it meets a member whose history began before its own.</summary>
-    public bool MeetsEarlier(Instant now) =>
-        _foreign.Any(met => IsForeign(met.Key, now) && IsLater(met.Value.History));
+    /// <summary>Whether it was made anew, and meets a member with the earlier data. Then it works with
+    /// nobody, so that an operator can still keep that data.</summary>
+    public bool StandsStill(Instant now) => _foreign.Count > 0 && _foreign.Any(met => IsForeign(met.Key, now)
+        && IsLater(met.Value.History) && ListAnew(met.Value.History).Contains(self));
 
     /// <summary>Names the two histories and the command that mends them; null if there is only one.</summary>
     public string? FindAdvice(Instant now)
@@ -89,16 +90,21 @@ internal sealed partial class NodeHistory(
         if (met.Count == 0) return null;
 
         var other = _foreign[met[0]].History;
-        var anew = ClusterHistory.Compare(Own.Members, other.Members).Where(place => place < members.Count)
-            .Select(place => members[place]).ToList();
+        var anew = ListAnew(other);
         var made = $"'init' has made {string.Join(", ", anew)} anew";
         if (anew.Count * 2 < members.Count)
             return $"{made}, and the others have the earlier data. Stop what is new, and run 'hyperscale "
                 + "recover' for it";
         var earlier = IsLater(other) ? met[0] : self;
         return $"{made}, and {earlier} has the earlier data. To keep that, back it up and run 'hyperscale "
-            + $"restore'. To give it up, run 'hyperscale recover' for {earlier}";
+            + $"restore'. To give it up, stop it and run 'hyperscale recover'";
     }
+
+    private List<NodeId> ListAnew(ClusterHistory other) =>
+    [
+        .. ClusterHistory.Compare(Own.Members, other.Members).Where(place => place < members.Count)
+            .Select(place => members[place]),
+    ];
 
     private bool IsLater(ClusterHistory other) => ClusterHistory.Compare(Own.Members, other.Members)
         .Take(1).Any(place => Own.Members[place] > other.Members[place]);

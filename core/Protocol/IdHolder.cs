@@ -29,6 +29,8 @@ public readonly record struct IdHolder(Hello Hello, Duration SilentFor, bool IsC
         if (isWorker && IsContested) return SilentFor < lease ? IdVerdict.Taken : IdVerdict.Free;
         // Gates and managers hear each other only at each heartbeat.
         if (SilentFor >= (isWorker ? silenceMax : lease)) return IdVerdict.Free;
+        // The newcomer would not wait for a whole lease, so it asks again.
+        if (waited > silenceMax) return IdVerdict.Taken;
         // The last messages of a process that has just ended may still have been on their way.
         return waited - SilentFor > silenceMax / 4 ? IdVerdict.Taken : IdVerdict.Undecided;
     }

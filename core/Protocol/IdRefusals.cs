@@ -5,13 +5,12 @@ namespace Hyperscale.Det.Protocol;
 /// <summary>Decides when a gate or manager stops, because another process keeps its id.</summary>
 /// <remarks>One refusal proves little: the other process may be about to end. Two that start together can
 /// each be refused somewhere. Their patience differs, so that one of them stays.</remarks>
-public sealed class IdRefusals(Hello own)
+/// <param name="lease">A silent holder loses the id within this time.</param>
+public sealed class IdRefusals(Hello own, Duration lease)
 {
-    public static readonly Duration PatienceMin = Duration.FromSeconds(10);
-
     private readonly SortedMap<NodeId, Instant> _since = [];
 
-    private Duration Patience => PatienceMin + (PatienceMin / 1024 * (long)(own.Process % 1024));
+    private Duration Patience => lease + (lease / 1024 * (long)(own.Process % 1024));
 
     public void OnAccepted(NodeId peer) => _since.Remove(peer);
 

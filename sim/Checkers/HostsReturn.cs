@@ -152,11 +152,12 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
         var hit = own.Find(load => load.Host.Place.Datacenter == "dc-a" && load.StartedAt < StruckAt
             && load.StartedAt + load.Workflow.Duration > StruckAt + Duration.FromSeconds(12));
         var mayRepeat = status.Spec.Workflows.Any(one => one.HasUniqueValues)
-            && !status.Spec.Datacenters.MovesOnLoss && Story != HostStory.MostManagersLost;
+            && !status.Spec.Datacenters.MovesOnLoss
+            && !World.Plan.Faults.OfType<PlannedFault.Restored>().Any();
         if (mayRepeat || own.Exists(load => load.Behaviour.Fate != WorkloadFate.Completes)) return;
         Require(status.State == JobState.Completed, $"{status.Id} is {status.State}: {status.Reason}");
         if (hit is null) return;
-        var back = Story == HostStory.MostManagersLost ? MendedAt : StruckAt + Duration.FromSeconds(6);
+        var back = Instant.Later(MendedAt, StruckAt) + Duration.FromSeconds(6);
         Require(own.Exists(load => load.StartedAt > StruckAt && load.StartedAt < back + LoadWithin),
             $"the load of {status.Id} has not gone on within {LoadWithin}");
         World.Coverage.Sometimes(Probe.LoadWentOnUnderNewManagers);

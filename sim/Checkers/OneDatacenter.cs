@@ -30,7 +30,7 @@ public sealed class OneDatacenter() : Checker("one-datacenter", CheckerViews.Non
         if (process.Workflow.LoadPart is not { } part) return;
         foreach (var other in World.Places.SelectMany(place => World.Processes.RunningOn(place.Index)))
             Require(other.Attempt.Slot == key || other.Attempt.Slot.Job != key.Job
-                || other.Workflow.LoadPart!.Index != part.Index,
+                || other.Workflow.LoadPart?.Index != part.Index,
                 $"{process.Attempt} starts, and {other.Attempt} still runs the same part");
     }
 

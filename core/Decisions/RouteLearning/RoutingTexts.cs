@@ -18,7 +18,7 @@ public static class RoutingTexts
         RoutingReason.DegradationForced => "changed datacenters; one became much slower",
         RoutingReason.CooldownPenalty => "changed datacenters; one did not take a job",
         RoutingReason.Probe => "another datacenter this time, to compare latencies",
-        RoutingReason.NoneEligible => "no datacenter can run the job",
+        RoutingReason.NoneEligible => "no datacenter can run the job now",
         RoutingReason.FullDetour => "another datacenter this time; the first choice has no free cores",
         RoutingReason.SloForced =>
             "another datacenter this time; the target is slow or fails in the first choice",

@@ -62,7 +62,7 @@ public sealed partial class GateNode : IReplicaNode
         _replicas = new NodeReplicas(id, topology.Gates, replicas, config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
-        _strangers = new OtherHistories(topology, Ledger, _replicas, _board);
+        _strangers = new OtherHistories(topology, _replicas, _board);
         _routing = new DatacenterRouting(topology, config, _board);
         _slots = new GateSlots(topology, config, Ledger, _replicas, _board, _routing, _releases);
         _releases.Hear(id, ProtocolVersion.Current.Minor);

@@ -51,8 +51,11 @@ internal static class RoutingDecisionView
     private static string Sentence(RoutingJson routing, IReadOnlyList<string> chosen)
     {
         if (chosen.Count == 0) return "No datacenter can run the job now.";
-        var waits = routing.Datacenters.Where(one => chosen.Contains(one.Datacenter)).Select(one => one.Wait);
-        var start = waits.Any(wait => wait is null) ? "after a wait for cores"
+        if (routing.Outcome == RoutingOutcome.Failed)
+            return $"The job would wait for workers in {string.Join(", ", chosen)}.";
+        var waits = routing.Datacenters.Where(one => chosen.Contains(one.Datacenter)).Select(one => one.Wait)
+            .ToList();
+        var start = waits.Count < chosen.Count || waits.Any(wait => wait is null) ? "after a wait for cores"
             : waits.Max() is { Nanoseconds: > 0 } longest ? $"after about {RoutingExplanation.Wait(longest)}"
             : "at once";
         return $"The job would run in {string.Join(", ", chosen)}, {start}"

@@ -85,8 +85,8 @@ public sealed class DataDirectory : IDisk, IDisposable
         }
 
         throw new DataDirectoryException(
-            $"the data directory {path} is in use by another process, which has locked {lockPath}; use "
-            + "another directory for each node");
+            $"the data directory {path} is in use by another process, which has locked {lockPath}; stop "
+            + "that process, or use another directory for each node");
     }
 
     /// <summary>What this user may still write to the disk.</summary>

@@ -16,6 +16,8 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 /// holds.</remarks>
 internal sealed class DialedPeer : IInboundView
 {
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
     private readonly NodeId _peer;
     private readonly object _gate = new();
     private readonly IReadOnlyDictionary<NodeId, PeerAddress> _addresses;
@@ -233,6 +235,7 @@ internal sealed class DialedPeer : IInboundView
             _context.Ids.OnConnected(hello, address.ToString(), session);
             ShellLog.PeerConnected(_context.Logger, _context.Self, _peer, address.ToString(), hello.Boot);
             _context.Metrics.Connected(1);
+            await using var watch = _context.Time.CreateTimer(LeaveIfMoved, null, LookInterval, LookInterval);
             var reason = await session.RunAsync(Task.FromResult<SendQueue?>(_queue), cancellation);
             _context.Metrics.Connected(-1);
             _context.Ids.OnDisconnected(_peer, session, hasLeft: frames.End != "");
@@ -244,6 +247,13 @@ internal sealed class DialedPeer : IInboundView
         }
 
         Step(new LinkInput.Ended(session.HasSent, IsBroken: frames.End == ""));
+
+        // A frozen process keeps its connections open.
+        void LeaveIfMoved(object? state)
+        {
+            var isSilent = session.SilentFor.ToDuration() > _context.Options.Link.SilenceMax;
+            if (isSilent && _addresses[_peer] != address) session.End();
+        }
     }
 
     /// <param name="fault">Null if the network did nothing wrong.</param>

@@ -14,10 +14,10 @@ internal sealed class PeerHandshake
     private readonly PeerTls? _tls;
 
     /// <param name="tls">Null for connections without TLS.</param>
-    public PeerHandshake(Hello own, IReadOnlyList<ClusterMember> members, PeerTls? tls)
+    public PeerHandshake(Hello own, IReadOnlyList<ClusterMember> members, PeerTls? tls, Duration lease)
     {
         _judge = new Handshake(own, members);
-        _refusals = new IdRefusals(own);
+        _refusals = new IdRefusals(own, lease);
         _tls = tls;
     }
 

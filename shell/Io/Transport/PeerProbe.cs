@@ -28,7 +28,8 @@ internal sealed class PeerProbe(NodeSettings node, NodeCertificates? certificate
                 ? null
                 : DataLayout.Of(node.Topology, node.Id).Digest(LayoutOrigin.Unknown),
         },
-        node.Topology.Members, certificates is null ? null : new PeerTls(certificates));
+        node.Topology.Members, certificates is null ? null : new PeerTls(certificates),
+        TransportOptions.Default.WorkerLease);
 
     public async Task<ProbeResult> TryAsync(NodeId peer, CancellationToken cancellation)
     {

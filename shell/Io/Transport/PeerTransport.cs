@@ -102,7 +102,7 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             Process = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
         };
         var tls = _parts.Certificates is { } certificates ? new PeerTls(certificates) : null;
-        var handshake = new PeerHandshake(own, topology.Members, tls);
+        var handshake = new PeerHandshake(own, topology.Members, tls, _parts.Options.WorkerLease);
         foreach (var peer in _dialed.Values) Run(() => peer.RunAsync(handshake, _ending.Token));
         if (_datagrams is not null) Run(() => _datagrams.RunAsync(boot, _stopping.Token));
         if (_parts.Certificates is not null) Run(() => _parts.Certificates.WatchAsync(_stopping.Token));

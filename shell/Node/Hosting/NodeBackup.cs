@@ -70,6 +70,7 @@ public static class NodeBackup
         var (held, archive) = CopiedJobs.Hold(ledgers, () => LedgerOf(gates[0].Topology))
             ?? throw Unreadable(string.Join(", ", copies));
         var faults = new List<string>();
+        RefuseUsed(gates);
         foreach (var gate in gates)
         {
             var groups = Enumerable.Range(0, gate.Topology.LedgerGroups)
@@ -96,6 +97,7 @@ public static class NodeBackup
         foreach (var manager in managers)
             if (layouts.RefusalFor(manager.Id, manager.Topology, ledgers) is { } refusal)
                 throw new DataDirectoryException(refusal);
+        RefuseUsed(managers);
         foreach (var manager in managers)
         {
             var place = manager.Topology.ReplicasOf(manager.Id, group: 0).ToList().IndexOf(manager.Id);
@@ -103,6 +105,14 @@ public static class NodeBackup
             WriteLog(manager, ledgers.RecordsOfManager(ClusterHistory.Of(place, mark)));
             foreach (var copy in copies) CopyJobFiles(copy, manager.DataDirectory, _ => true);
         }
+    }
+
+    private static void RefuseUsed(IEnumerable<NodeSettings> nodes)
+    {
+        foreach (var path in nodes.Select(node => node.DataDirectory))
+            if (File.Exists(Path.Combine(path, WalFiles.Identity)))
+                throw new DataDirectoryException(
+                    $"{path} already belongs to a node; stop it, and move the directory away");
     }
 
     private static void WriteLog(NodeSettings node, IEnumerable<ReadOnlyMemory<byte>> records)

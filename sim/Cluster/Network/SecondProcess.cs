@@ -26,7 +26,7 @@ internal sealed class SecondProcess
         var place = first.Place;
         _holder = new(ProtocolVersion.Current, "", place.Role, place.Datacenter, first.Id, Boot: default);
         _own = _holder with { Process = _rng.Next() | 1 };
-        _refusals = new IdRefusals(_own);
+        _refusals = new IdRefusals(_own, world.Plan.Options.Manager.LeaseTerm);
         foreach (var peer in world.Hosts.Where(IsPeer)) Dial(peer);
     }
 

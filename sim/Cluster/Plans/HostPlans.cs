@@ -95,7 +95,11 @@ internal static class HostPlans
             {
                 Workload = plan.Options.Workload with { HasLoadMachines = true },
                 // Keys must outlive a restore, so that the same submissions find their jobs.
-                Gate = plan.Options.Gate with { Idempotency = GateConfig.Default.Idempotency },
+                Gate = plan.Options.Gate with
+                {
+                    Idempotency = GateConfig.Default.Idempotency,
+                    RetryBudget = GateConfig.Default.RetryBudget,
+                },
                 Manager = plan.Options.Manager with { Idempotency = ManagerConfig.Default.Idempotency },
             },
         };
@@ -110,6 +114,8 @@ internal static class HostPlans
             HostStory.SecondProcess => [new PlannedFault.Cloned(at, survivor)],
             HostStory.NoWorkers => ListWorkers(plan).Select(worker => new PlannedFault.Crash(
                 at, worker, CrashPoint.Anywhere, CrashExtent.Machine, rng.Between(Delay, Delay * 9 / 8))),
+            HostStory.MostManagersMadeAnew when rng.Chance(1, 2) =>
+                [.. Anew(most), new PlannedFault.Restored(at + Delay, survivor)],
             HostStory.MostManagersMadeAnew =>
                 [.. Anew(most), Wipe(survivor, DiskLossKind.Everything) with { At = at + Delay }],
             HostStory.MostManagersLost => [.. Lose(most), new PlannedFault.Restored(at + Delay, survivor)],

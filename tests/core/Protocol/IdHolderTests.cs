@@ -51,7 +51,7 @@ public sealed class IdHolderTests
     [InlineData(NodeRole.Worker, 60_000, false)]
     public void A_second_manager_stops_when_its_patience_ends(NodeRole role, int laterMs, bool mustStop)
     {
-        var refusals = new IdRefusals(Clone with { Role = role });
+        var refusals = new IdRefusals(Clone with { Role = role }, Duration.FromSeconds(10));
 
         Assert.False(refusals.OnRefused(Peer, Instant.Zero));
         Assert.Equal(mustStop, refusals.OnRefused(Peer, Instant.Zero + Duration.FromMilliseconds(laterMs)));
@@ -60,7 +60,7 @@ public sealed class IdHolderTests
     [Fact]
     public void A_refusal_does_not_count_once_the_peer_has_accepted_the_process()
     {
-        var refusals = new IdRefusals(Clone);
+        var refusals = new IdRefusals(Clone, Duration.FromSeconds(10));
         refusals.OnRefused(Peer, Instant.Zero);
         refusals.OnAccepted(Peer);
 

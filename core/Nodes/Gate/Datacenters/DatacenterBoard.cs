@@ -114,6 +114,9 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         // Only the primary knows all workers.
         if (!heartbeat.IsPrimary) return NodeVerdict.Accepted;
         var heard = HeardOf(datacenter);
+        // A new manager tells its mark only once that is on disk.
+        if (heartbeat.History is { Members: [] })
+            heartbeat = heartbeat with { History = heard.Heartbeat?.History };
         // New managers count their views anew. Those of an older release tell no history, so a process that
         // has fallen silent outranks no other one either.
         if (heard.Heartbeat is { } last && last.Boot != heartbeat.Boot

@@ -1,20 +1,17 @@
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
-using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 
 /// <summary>Ignores gates of another history, and datacenters that have run its jobs. Their job ids mean
 /// other jobs.</summary>
-internal sealed class OtherHistories(
-    Topology topology, JobLedger jobs, NodeReplicas replicas, DatacenterBoard board)
+internal sealed class OtherHistories(Topology topology, NodeReplicas replicas, DatacenterBoard board)
 {
-    /// <summary>Why this gate answers nothing about jobs: it has none, and another gate has the earlier ones.
-    /// </summary>
+    /// <summary>Why this gate answers nothing about jobs: another gate has the earlier ones.</summary>
     public string? WhyNotServing(Instant now) =>
-        jobs.Count == 0 && replicas.History.MeetsEarlier(now) ? replicas.History.FindAdvice(now) : null;
+        replicas.History.StandsStill(now) ? replicas.History.FindAdvice(now) : null;
 
     /// <summary>Null if the message is to be handled as usual.</summary>
     public NodeVerdict? Intercept(NodeId from, Message message, Turn turn)
@@ -38,8 +35,8 @@ internal sealed class OtherHistories(
         if (!isForeign) return null;
 
         var advice = $"{name} has run the jobs of other gates with the same names. If their data is gone, "
-            + "run 'hyperscale restore' with a backup, or 'hyperscale init' on empty directories of its "
-            + "managers";
+            + "run 'hyperscale stop-load' there. Then run 'hyperscale restore' with a backup, or 'hyperscale "
+            + "init' on empty directories of its managers";
         if (!board.ServesOtherGates(from)) turn.Tell(new TelemetryEvent.RepairNeeded(advice));
         board.OnOtherGatesServed(from, heartbeat, advice, turn.Now);
         return NodeVerdict.Refused;

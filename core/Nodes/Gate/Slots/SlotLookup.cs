@@ -22,7 +22,7 @@ internal sealed class SlotLookup(
         if (rejection is null && jobs[key.Job].Slots[key.Slot].Stage == SlotStage.Lost)
             rejection = NodeVerdict.Stale;
         if (rejection == NodeVerdict.Duplicate) Acknowledge(from, key, turn);
-        if (rejection == NodeVerdict.Stale) Cancel(from, key, "the slot moved to another datacenter", turn);
+        if (rejection == NodeVerdict.Stale) Cancel(from, key, "the slot was placed again", turn);
         if (rejection is not null) return rejection;
 
         var job = jobs[key.Job];

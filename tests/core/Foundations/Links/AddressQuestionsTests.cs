@@ -8,8 +8,12 @@ public sealed class AddressQuestionsTests
     private readonly AddressQuestions _questions = new(new Rng(1));
 
     [Fact]
-    public void A_worker_that_reaches_all_managers_asks_nothing() =>
-        Assert.Empty(ListAsked(from: 0, seconds: 100, unreachable: 0, hasLease: false));
+    public void A_worker_that_reaches_all_managers_asks_only_if_none_answers()
+    {
+        Assert.Empty(ListAsked(from: 0, seconds: 100, unreachable: 0));
+
+        Assert.Equal(102, ListAsked(from: 100, seconds: 5, unreachable: 0, hasLease: false)[0]);
+    }
 
     [Fact]
     public void A_manager_that_stays_away_costs_a_question_every_15_to_30_seconds()

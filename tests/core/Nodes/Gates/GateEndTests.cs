@@ -284,7 +284,7 @@ public sealed class GateEndTests
             [
                 (East, new Message.SlotResultCommitted(first, bench.Gate.FenceOf(0))),
                 (East, (Message)new Message.CancelSlot(
-                    first, bench.Gate.FenceOf(0), "the slot moved to another datacenter")),
+                    first, bench.Gate.FenceOf(0), "the slot was placed again")),
             ],
             bench.Sent);
     }

@@ -206,7 +206,7 @@ public sealed class ManagerRestartTests
         var bench = new ManagerBench(ManagerConfig.Default with { SnapshotEveryRecords = 5 });
         bench.Join(Worker1);
         var snapshots = 0;
-        for (var job = 1; job <= 5; job++)
+        for (var job = 1; job <= 7; job++)
         {
             var reserve = new Message.ReserveSlot(Slot(job), 1, Job());
             var effects = bench.When(new NodeInput.Received(Gate, reserve));

@@ -77,7 +77,7 @@ public sealed class LostHostTests : IAsyncLifetime
     public async Task A_surviving_manager_joins_the_new_ones_after_recover()
     {
         await RebuildAsync("init", Managers[1..]);
-        await UntilAdvisedAsync("run 'hyperscale recover' for dc-a/manager-1");
+        await UntilAdvisedAsync("dc-a/manager-1 has the earlier data");
 
         await _cluster.KillAsync(Managers[0]);
         await SucceedAsync("recover", "--config", _cluster.FileOf(Managers[0]));
@@ -87,11 +87,13 @@ public sealed class LostHostTests : IAsyncLifetime
         await EndAsync();
     }
 
-    [Fact(Explicit = true)]
-    public async Task Managers_are_restored_from_their_survivor()
+    [Theory(Explicit = true)]
+    [InlineData("recover")]
+    [InlineData("init")]
+    public async Task Managers_are_restored_from_their_survivor(string command)
     {
-        await RebuildAsync("recover", Managers[1..]);
-        await UntilAdvisedAsync("Back up dc-a/manager-1, and run 'hyperscale restore'");
+        await RebuildAsync(command, Managers[1..]);
+        await UntilAdvisedAsync("'hyperscale restore'");
 
         await SucceedAsync("backup", "--config", _cluster.FileOf(Managers[0]), Copy);
         await WipeAsync(Managers);

@@ -194,7 +194,7 @@ public sealed class GateSlotTests
         Assert.Equal(NodeVerdict.Stale, _bench.Verdict);
         Assert.Equal(
             [(East, (Message)new Message.CancelSlot(
-                key, _bench.Gate.FenceOf(0), "the slot moved to another datacenter"))],
+                key, _bench.Gate.FenceOf(0), "the slot was placed again"))],
             _bench.Sent);
     }
 
