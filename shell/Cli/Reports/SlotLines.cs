@@ -124,11 +124,13 @@ internal static class SlotLines
             ? "killed"
             : Figures.Word(workflow.State!.Value);
         var tries = Figures.Counted(workflow.Attempts, "attempt");
+        // Nobody knows the worker of a part that its datacenter never reported.
+        var worker = string.IsNullOrEmpty(workflow.Worker) ? "" : $", last on {workflow.Worker}";
         var others = same.Count == 1 ? "" : $" (also in {Places(same.Skip(1).Select(one => one.Slot))})";
         var output = (workflow.Output ?? "").TrimEnd().Split('\n')
             .Where(line => line.Length > 0 && !IsStackFrame(line)).TakeLast(outputLinesMax);
         return output.Select(line => new ShownLine($"  | {line}")).Prepend(new ShownLine(
-            $"{Place(slot)} {Name(workflow)} {word} after {tries}, last on {workflow.Worker}: "
+            $"{Place(slot)} {Name(workflow)} {word} after {tries}{worker}: "
             + $"{workflow.Reason}{others}", word));
     }
 

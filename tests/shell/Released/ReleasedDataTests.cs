@@ -311,6 +311,19 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Contains("no request succeeded for 8", report.Missing[0].Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Data_of_format_19_opens_with_a_part_that_new_managers_had_forgotten()
+    {
+        await using var cluster = await OpenAsync("data-format-19.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var job = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        Assert.Equal("1 of 1 parts completed; dc-a resumed its part", job.Reason);
+        Assert.Equal(75, JobReport.Of(job).Totals.Requests);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

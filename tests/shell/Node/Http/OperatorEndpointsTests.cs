@@ -161,7 +161,7 @@ public sealed class OperatorEndpointsTests
     }
 
     [Fact]
-    public async Task Metrics_of_a_silent_datacenter_are_only_the_age_of_its_heartbeat()
+    public async Task Metrics_of_a_silent_datacenter_are_only_what_the_gate_knows_itself()
     {
         await using var api = await Api.StartAsync();
         api.Gate.Hears("dc-a", workers: 3, coresTotal: 12, coresFree: 5);
@@ -172,7 +172,10 @@ public sealed class OperatorEndpointsTests
         var text = await api.Client.GetStringAsync("/metrics", Api.Cancellation);
 
         Assert.Equal(
-            ["hyperscale_datacenter_heartbeat_age_seconds{datacenter=\"dc-a\",node=\"gate-1\"} 40"],
+            [
+                "hyperscale_datacenter_cores_wanted{datacenter=\"dc-a\",node=\"gate-1\"} 0",
+                "hyperscale_datacenter_heartbeat_age_seconds{datacenter=\"dc-a\",node=\"gate-1\"} 40",
+            ],
             text.Split('\n').Where(line => line.Contains("\"dc-a\"", StringComparison.Ordinal)));
         Assert.Contains(
             "hyperscale_datacenter_cores{datacenter=\"dc-b\",node=\"gate-1\"} 4\n", text,

@@ -10,7 +10,7 @@ public sealed class LeavingPrimaryTests
     private const string World = """
         {
           "format": 1,
-          "seed": 8,
+          "seed": 134,
           "profile": "files",
           "topology": {
             "gates": 2,
