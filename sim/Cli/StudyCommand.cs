@@ -16,17 +16,24 @@ internal static class StudyCommand
     {
         var seed = SeedOption("The first day.");
         var seeds = SimCommands.NumberOption("--seeds", 3, "How many days.", 1, 10_000);
-        var command = new Command("day", "Measures what each decision gains on an ordinary day.")
+        var only = new Option<int[]>("--only")
         {
-            seed, seeds,
+            Description = "Compares only these decisions.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        only.AcceptOnlyFromAmong("40", "41", "42", "43", "44", "45");
+        var command = new Command("day", "Counts the jobs that each decision helps and harms on busy days.")
+        {
+            seed, seeds, only,
         };
         command.SetAction(parsed =>
         {
             var study = new DayStudy(
-                parsed.GetValue(seed), parsed.GetValue(seeds),
-                (ended, all) => Console.Error.WriteLine($"{ended} of {all} runs have ended"));
+                parsed.GetValue(seed), parsed.GetValue(seeds), parsed.GetValue(only) ?? [],
+                onRun: (ended, all) => Console.Error.WriteLine($"{ended} of {all} runs have ended"));
             Console.Write(study.ToTable());
-            foreach (var alarm in study.FalseAlarms) Console.WriteLine($"false alarm: {alarm}");
+            foreach (var (day, blame) in study.FalseBlames)
+                Console.WriteLine($"false blame on day {day}, at {blame.At}: {blame.Text} (AD-{blame.Ad})");
             return SimCommands.Ok;
         });
         return command;

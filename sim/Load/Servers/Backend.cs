@@ -26,10 +26,7 @@ internal interface IResponseWriter
 /// a request gets, and when.</summary>
 internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rng rng)
 {
-    // A server that sheds load lets no request wait longer.
-    private static readonly Duration QueueMax = Duration.FromMilliseconds(50);
-
-    private Instant _freeAt;
+    private readonly ServerQueue _queue = new(plan);
 
     public ServerPlan Plan => plan;
 
@@ -71,7 +68,7 @@ internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rn
         }
 
         var trouble = plan.Steps.FirstOrDefault(one => one.Step == wire.Step);
-        var start = Admit();
+        var start = _queue.Admit(Agenda.Now);
         var response = start is null || Faults.Has(LoadFaultKind.Outage, socket.Address) ? Own(503)
             : rng.Chance(trouble?.ErrorsPerMille ?? 0, 1000) ? Own(500)
             : site.Respond(request, Agenda.Now);
@@ -92,16 +89,6 @@ internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rn
         socket.Traced?.Tell($"the server takes {request.Method} {request.Host}{request.Target}");
         wire.Fate = Fate.Taken;
         wire.Logged = new LoggedRequest(wire.Connection.Generator, wire.Sent.At, request);
-    }
-
-    // When the work on a request begins; null if it is shed.
-    private Instant? Admit()
-    {
-        if (plan.Capacity is not { } capacity) return Agenda.Now;
-        var start = Instant.Later(_freeAt, Agenda.Now);
-        if (plan.ShedsLoad && start - Agenda.Now > QueueMax) return null;
-        _freeAt = start + (Duration.FromSeconds(1) / capacity);
-        return start;
     }
 
     private SiteResponse Own(int status)

@@ -12,7 +12,7 @@ using Hyperscale.Det.Sim.Engine;
 namespace Hyperscale.Det.Sim.Studies.Day;
 
 /// <summary>A workload of the day. The real load machine sends and counts its requests, also for a script.
-/// Only the job with 12,000 users sends none, because that would take most of the run's time.</summary>
+/// A crowd sends none, because that would take most of the run's time.</summary>
 internal sealed class DayLoad
 {
     private const long MiB = 1024 * 1024;
@@ -21,13 +21,15 @@ internal sealed class DayLoad
 
     private readonly DayWorld _world;
     private readonly Requests? _requests;
+    private long _cpuNanoseconds;
 
-    public DayLoad(DayWorld world, LightHost worker, DayJob job, NodeEffect.StartWorkload start)
+    public DayLoad(DayWorld world, LightHost worker, NodeEffect.StartWorkload start)
     {
-        (_world, Worker, Job, Attempt, Workflow) = (world, worker, job, start.Attempt, start.Workflow);
-        (StartedAt, MemoryLimit) = (world.Now, start.MemoryLimit);
-        if (job.Team == Team.Platform) return;
-        _requests = new Requests(this, Workflow.Tool is null ? Workflow : job.ToFlow().Workflows[0]);
+        (_world, Worker, Attempt, Workflow) = (world, worker, start.Attempt, start.Workflow);
+        (Job, StartedAt, MemoryLimit) = (world.Plan.Jobs[DayWork.FindBuild(Workflow)], world.Now, start.MemoryLimit);
+        Datacenter = DayPlan.Places[world.SiteOf(worker)].Name;
+        if (!Job.Work.SendsRequests && !Workflow.IsOnce) return;
+        _requests = new Requests(this, Workflow.Tool is null ? Workflow : Job.Work.ToFlow(Job.Number).Workflows[0]);
     }
 
     public LightHost Worker { get; }
@@ -43,13 +45,28 @@ internal sealed class DayLoad
     /// <summary>The kernel kills it there; null without a guard.</summary>
     public long? MemoryLimit { get; }
 
-    public string Datacenter => DayPlan.Places[_world.SiteOf(Worker)].Name;
+    public string Datacenter { get; }
+
+    /// <summary>The CPU that its guard leaves it, in percent of a core; null without a throttle.</summary>
+    public int? Quota { get; set; }
+
+    /// <summary>Whether its machine lacks CPU or memory, so that it measures its own pauses.</summary>
+    public bool IsStarved { get; set; }
 
     public Duration Age => _world.Now - StartedAt;
 
-    public long MemoryBytes => UsualBytes + (Job.Leaks ? LeakedBytesPerSecond * Age.Milliseconds / 1000 : 0);
+    public long MemoryBytes => UsualBytes
+        + (Job is { RunsAway: true, Work.Kind: WorkKind.Script } ? LeakedBytesPerSecond * Age.Milliseconds / 1000 : 0);
 
     public Instant NextTurn => _requests?.NextTurn ?? StartedAt + Workflow.Duration;
+
+    /// <summary>What it would use of its worker's cores, in percent of one.</summary>
+    public int GetCpuPercent(int workerCores) => Math.Min(Quota ?? int.MaxValue, Job switch
+    {
+        { RunsAway: true, Work.Kind: WorkKind.Command } => 100 * workerCores,
+        { Work.SendsRequests: false } => 95 * Workflow.Cores,
+        _ => 20 * Workflow.Cores,
+    });
 
     /// <returns>Whether the load has ended by itself.</returns>
     public bool Turn() => _requests?.Turn() ?? true;
@@ -58,12 +75,18 @@ internal sealed class DayLoad
 
     public AttemptStats Measure() => _requests?.Measure() ?? AttemptStats.None with { Ran = Age };
 
-    /// <summary>The job with 12,000 users needs nearly all its cores, and a socket for each user.</summary>
-    public WorkloadReading Read()
+    /// <summary>The hosts that a script tells.</summary>
+    public IReadOnlyList<StepOrigin> ListOrigins(AttemptStats stats) => Workflow.Tool is null
+        ? []
+        : [.. stats.Steps.Select(step => new StepOrigin(step.Name, $"http://{Job.Work.Target.Host}"))];
+
+    /// <summary>Reads it after one more second with this use.</summary>
+    public WorkloadReading Read(int cpuPercent)
     {
-        var (percent, files) = Job.Team == Team.Platform ? (95, Workflow.Vus!.Value + 50) : (20, 50);
-        var cpu = Age.Nanoseconds * Job.Cores * percent / 100;
-        return new(Attempt, new TreeReading(_world.Now, [], new GroupReading(cpu, MemoryBytes, files, 1)));
+        _cpuNanoseconds += Duration.Shorter(Age, Duration.FromSeconds(1)).Nanoseconds * cpuPercent / 100;
+        var files = 50 + (Job.Work.Kind == WorkKind.Crowd && !Workflow.IsOnce ? 3 * DayWork.CrowdUsers : 0);
+        return new(
+            Attempt, new TreeReading(_world.Now, [], new GroupReading(_cpuNanoseconds, MemoryBytes, files, 1)));
     }
 
     private sealed class Requests : DrivenLoad
@@ -74,7 +97,7 @@ internal sealed class DayLoad
         public Requests(DayLoad load, WorkflowSpec workflow)
             : base(load.Attempt, workflow, load._world.Seed, _ => [])
         {
-            (_load, _rng) = (load, Rng.Stream(load._world.Seed, "day-latency", load.Job.Name));
+            (_load, _rng) = (load, Rng.Stream(load._world.Seed, "day-answers", workflow.Name, (ulong)load.Job.Number));
             Begin();
         }
 
@@ -84,10 +107,16 @@ internal sealed class DayLoad
 
         protected override TargetResponses Serve(LoadUser user)
         {
-            var url = Load.Program.Scenario.Steps[user.Step].Request.Url.Written;
-            var (isServed, latency) = DayTargets.Answer(_load._world.Plan, _load.Datacenter, url, Now, _rng);
-            (long, long)[] one = [(latency.Nanoseconds / 1000, 1)];
-            return new(isServed ? one : [], isServed ? [] : one, 0, Duration.Zero, 0);
+            var isLogin = user.Step < Load.Program.SetupCount || _load.Workflow.IsOnce;
+            var answer = _load._world.Targets.Answer(_load.Job.Work.Target, _load.Datacenter, isLogin, Now, _rng);
+            if (_load.IsStarved) answer = answer with { Latency = answer.Latency + DayTargets.Slowness };
+            var timeout = Load.Program.Scenario.Steps[user.Step].Request.Timeout;
+            if (answer.Latency >= timeout) answer = answer with { IsServed = false };
+            _load._world.Log.OnAnswered(_load, user.Step, answer);
+            (long, long)[] one = [(answer.Latency.Nanoseconds / 1000, 1)];
+            return answer.Latency >= timeout
+                ? new([], [], TimedOut: 1, timeout, 0)
+                : new(answer.IsServed ? one : [], answer.IsServed ? [] : one, 0, Duration.Zero, 0);
         }
     }
 }

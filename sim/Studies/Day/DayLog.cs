@@ -1,105 +1,100 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
-/// <summary>What a day has cost its users. All of it is the world's truth, and less is better.</summary>
-/// <param name="DoubleLoads">Jobs whose load was sent twice.</param>
-/// <param name="Spoiled">Jobs that ran on a worker whose memory another job had filled.</param>
-/// <param name="InBadDatacenter">Jobs that began in a datacenter which their target treated worse.</param>
-/// <param name="WaitedSeconds">Of the jobs that waited for cores.</param>
-/// <param name="LostSeconds">Planned load that was never sent, of jobs without a leak.</param>
-/// <param name="DelaySeconds">Of the other jobs: from submission to load, and from load to result.</param>
-/// <param name="FalseAlarms">What was blamed, throttled or killed without cause.</param>
-public sealed record DayMeasures(
-    int Jobs,
-    int DoubleLoads,
-    int Spoiled,
-    int InBadDatacenter,
-    double WaitedSeconds,
-    double LostSeconds,
-    double DelaySeconds,
-    IReadOnlyList<string> FalseAlarms);
+/// <summary>How a job of the day went.</summary>
+public sealed record JobFate
+{
+    /// <summary>Whether its result says so.</summary>
+    public bool HasPassed { get; init; }
 
-/// <summary>Records what happens to the jobs of a day.</summary>
+    /// <summary>Whether it had a reason of its own to fail: a red build, an overloaded target or a leak.
+    /// </summary>
+    public bool MayFail { get; init; }
+
+    /// <summary>Whether its load was sent twice.</summary>
+    public bool IsDoubled { get; init; }
+
+    /// <summary>Whether it began in a datacenter with slow disks or slow workers.</summary>
+    public bool IsDelayed { get; init; }
+
+    /// <summary>From its submission to its load; null if it made none.</summary>
+    public Duration? Waited { get; init; }
+}
+
+/// <summary>Records what happens to the jobs of a day. But for their conclusions, it is the world's truth.
+/// </summary>
 internal sealed class DayLog(DayWorld world)
 {
-    // No trouble of the day delays a start for so long.
-    private static readonly Duration WaitMin = Duration.FromSeconds(15);
+    // A little less than the gates' own bound.
+    private const int FailedPercentMin = 8;
 
-    // The cluster may go on to blame a datacenter for so long after its trouble.
-    private static readonly Duration BlameMax = Duration.FromMinutes(40);
+    private readonly JobFate[] _fates = [.. world.Plan.Jobs.Select(job => new JobFate { MayFail = job.RunsAway })];
+    private readonly Dictionary<DayJob, JobId> _loads = [];
+    private readonly HashSet<DayJob> _ended = [];
+    private readonly Dictionary<(DayJob Job, string Datacenter, string Workflow, int Step), Answers> _answers = [];
+    private readonly Dictionary<string, Instant> _starvedAt = [];
 
-    private readonly Dictionary<DayJob, Run> _runs = [];
-    private readonly HashSet<DayJob> _doubled = [];
-    private readonly HashSet<DayJob> _spoiled = [];
-    private readonly SortedSet<string> _falseAlarms = new(StringComparer.Ordinal);
+    public IReadOnlyList<JobFate> Fates => _fates;
 
     /// <summary>Whether every job has its result.</summary>
-    public bool IsWhole => _runs.Values.Count(run => run.ResultAt is not null) == world.Plan.Jobs.Count;
+    public bool IsWhole => _ended.Count == _fates.Length;
 
-    public bool HasBegun(DayJob job) => _runs.ContainsKey(job);
-
-    public void Begin(DayLoad load)
+    public void OnBegun(DayLoad load)
     {
+        if (load.Workflow.IsOnce) return;
         var (job, id) = (load.Job, load.Attempt.Slot.Job);
-        _runs.TryAdd(job, new Run(id, world.Now, world.Plan.IsBadFor(job, load.Datacenter, world.Now)));
-        if (_runs[job].Id != id) _doubled.Add(job);
-    }
-
-    public void End(DayLoad load, bool isWhole)
-    {
-        var run = _runs[load.Job];
-        if (run.Id != load.Attempt.Slot.Job) return;
-        (run.Made, run.EndedAt) = (isWhole ? load.Job.Length : run.Made + load.Age, world.Now);
-    }
-
-    public void OnResult(JobId id) =>
-        _runs.Values.FirstOrDefault(run => run.Id == id)?.ResultAt ??= world.Now;
-
-    public void Spoil(IEnumerable<DayJob> jobs) => _spoiled.UnionWith(jobs.Where(job => !job.Leaks));
-
-    /// <summary>A guard has throttled or killed the workload.</summary>
-    public void OnGuarded(DayLoad load)
-    {
-        if (!load.Job.Leaks) _falseAlarms.Add($"a guard acts on {load.Job.Name} of {load.Job.Team}");
-    }
-
-    /// <summary>A gate says that the datacenter is bad for a host, or, without one, that it delays jobs.
-    /// </summary>
-    public void OnBlamed(string datacenter, string? host)
-    {
-        var now = world.Now;
-        if (world.Plan.Troubles.Any(one => (one.Datacenter, one.Host) == (datacenter, host)
-            && one.From <= now && now < one.Until + BlameMax)) return;
-        var hour = (now - Instant.Zero).Milliseconds / 3_600_000;
-        _falseAlarms.Add($"{datacenter} is blamed for {host ?? "a delay"} in hour {hour}");
-    }
-
-    public DayMeasures Measure()
-    {
-        var (waited, delay, lost) = (Duration.Zero, Duration.Zero, Duration.Zero);
-        foreach (var job in world.Plan.Jobs)
+        _loads.TryAdd(job, id);
+        var fate = _fates[job.Number];
+        _fates[job.Number] = fate with
         {
-            var run = _runs.GetValueOrDefault(job);
-            if (!job.Leaks) lost += Duration.Longer(job.Length - (run?.Made ?? Duration.Zero), Duration.Zero);
-            if (run is null) continue;
-            var before = run.BeganAt - job.At;
-            if (before >= WaitMin) waited += before;
-            // A job that has lost its worker for good ends when that is known.
-            else if (run.Made == job.Length) delay += before + (run.ResultAt - run.EndedAt ?? Duration.Zero);
-        }
-
-        return new DayMeasures(
-            world.Plan.Jobs.Count, _doubled.Count, _spoiled.Count, _runs.Values.Count(run => run.IsBad),
-            waited.Milliseconds / 1e3, lost.Milliseconds / 1e3, delay.Milliseconds / 1e3, [.. _falseAlarms]);
+            IsDoubled = fate.IsDoubled || _loads[job] != id,
+            IsDelayed = fate.IsDelayed || world.Plan.Has(TroubleKind.SlowDisk, load.Datacenter, null, world.Now)
+                || world.Plan.Has(TroubleKind.SlowStart, load.Datacenter, null, world.Now),
+            Waited = fate.Waited ?? world.Now - job.At,
+        };
     }
 
-    private sealed record Run(JobId Id, Instant BeganAt, bool IsBad)
+    public void OnAnswered(DayLoad load, int step, DayAnswer answer)
     {
-        public Duration Made { get; set; }
+        var (job, key) = (load.Job, (load.Job, load.Datacenter, load.Workflow.Name, step));
+        if (answer.IsTargetUnwell && !_fates[job.Number].MayFail)
+            _fates[job.Number] = _fates[job.Number] with { MayFail = true };
+        if (load.IsStarved) _starvedAt[load.Datacenter] = world.Now;
+        if (!_answers.TryGetValue(key, out var answers)) _answers.Add(key, answers = new Answers());
+        (answers.Count, answers.LastAt) = (answers.Count + 1, world.Now);
+        if (!answer.IsServed) answers.Failed++;
+        answers.IsSlow |= answer.Latency.Milliseconds > job.Work.SloMs;
+    }
 
-        public Instant EndedAt { get; set; }
+    public void OnResult(DayJob job, JobStatus status)
+    {
+        // A crowd of this world sends no requests, which a real job would fail for.
+        var hasPassed = job.Work.Kind == WorkKind.Crowd
+            ? status.Slots.All(slot => slot.Outcome?.State == SlotState.Completed)
+            : JobReport.Of(status).Conclusion == JobConclusion.Passed;
+        if (_ended.Add(job)) _fates[job.Number] = _fates[job.Number] with { HasPassed = hasPassed };
+    }
 
-        public Instant? ResultAt { get; set; }
+    /// <summary>Whether a step of this work has failed or missed its <c>slo</c> there.</summary>
+    public bool WasBad(DayWork work, string datacenter, Instant since) => _answers.Any(one =>
+        one.Key.Job.Work == work && one.Key.Datacenter == datacenter && one.Value.LastAt >= since
+        && (one.Value.IsSlow || 100 * one.Value.Failed >= FailedPercentMin * one.Value.Count));
+
+    /// <summary>Whether a neighbour has slowed down a load there.</summary>
+    public bool WasStarved(string datacenter, Instant since) =>
+        _starvedAt.TryGetValue(datacenter, out var at) && at >= since;
+
+    private sealed class Answers
+    {
+        public long Count { get; set; }
+
+        public long Failed { get; set; }
+
+        public bool IsSlow { get; set; }
+
+        public Instant LastAt { get; set; }
     }
 }

@@ -6,76 +6,54 @@ namespace Hyperscale.Det.Sim.Studies.Day;
 /// <param name="RttMs">From the gates.</param>
 internal sealed record DayPlace(string Name, int RttMs, IReadOnlyList<int> WorkerCores);
 
-internal enum TroubleKind : byte { SlowRoute, Refusal, SlowDisk }
+internal enum TroubleKind : byte { SlowRoute, Refusal, SlowDisk, SlowStart }
 
-/// <param name="Datacenter">Null for all.</param>
-/// <param name="Host">Null for a disk.</param>
+/// <summary>Something that is wrong with one datacenter.</summary>
+/// <param name="Target">Null for all targets.</param>
 internal sealed record Trouble(
-    TroubleKind Kind, string? Datacenter, string? Host, Instant From, Instant Until)
+    TroubleKind Kind, string Datacenter, DayTarget? Target, Instant From, Instant Until)
 {
-    public bool Hits(string datacenter, Instant now) =>
-        From <= now && now < Until && (Datacenter ?? datacenter) == datacenter;
+    public bool DelaysJobs => Kind is TroubleKind.SlowDisk or TroubleKind.SlowStart;
 }
 
-/// <summary>What happens on a working day of eight hours. Every run of a seed gets the same jobs and
-/// troubles.</summary>
+/// <summary>What happens on a working day. Every run of a seed gets the same jobs and troubles.</summary>
 internal sealed class DayPlan
 {
-    private const int SingleJobs = 130;
+    public const int HoursMax = 8;
 
-    // After a release, all teams test at once.
-    private const int Releases = 6;
-    private const int JobsOfRelease = 7;
+    private const int TargetCount = 5;
+    private const int WorksOfTarget = 3;
 
     private static readonly Duration Minute = Duration.FromMinutes(1);
+    private static readonly Duration Length = Minute * 60 * HoursMax;
     private static readonly Instant Morning = Instant.Zero + Minute;
 
-    private static readonly Team[] Teams =
-    [
-        Team.Shop, Team.Shop, Team.Shop, Team.Shop, Team.Reports, Team.Reports, Team.Search, Team.Search,
-        Team.Search, Team.Search, Team.Billing, Team.Billing, Team.Billing, Team.Billing, Team.Platform,
-    ];
-
-    /// <param name="isCalm">Leaves all troubles out. The rolling restart stays.</param>
     /// <param name="hours">A shorter day has the beginning of a whole one.</param>
-    public DayPlan(ulong seed, bool isCalm, int hours = HoursMax)
+    public DayPlan(ulong seed, int hours = HoursMax)
     {
         (Seed, Evening) = (seed, Morning + (Minute * 60 * hours));
         var rng = Rng.Stream(seed, "day");
-        var day = Minute * 60 * HoursMax;
-        List<Instant> times =
+        Targets = [.. Enumerable.Range(0, TargetCount).Select(n => new DayTarget(n, Morning, Morning + Length, rng))];
+        List<WorkKind> kinds =
         [
-            .. Enumerable.Range(0, SingleJobs).Select(_ => Morning + rng.Between(Duration.Zero, day)),
-            .. Enumerable.Range(0, Releases).Select(_ => Morning + rng.Between(Duration.Zero, day)).ToList()
-                .SelectMany(at => Enumerable.Range(0, JobsOfRelease)
-                    .Select(_ => at + rng.Between(Duration.Zero, Minute * 3))),
+            .. Enumerable.Range(0, TargetCount * WorksOfTarget)
+                .Select(_ => rng.Chance(1, 4) ? WorkKind.Script : WorkKind.Flow),
+            WorkKind.Stress, WorkKind.Stress, WorkKind.Crowd, WorkKind.Command,
         ];
-        Jobs = [.. times.Order().Where(at => at < Evening).Select((at, n) => DrawJob(n + 1, at, isCalm))];
-        List<Trouble> troubles =
+        var works = kinds.Select((kind, n) => new DayWork(n, kind, Targets[n % TargetCount], rng)).ToList();
+        var runs = works.SelectMany(work => DrawTimes(work, rng).Select(at => (Work: work, At: at))).ToList();
+        Jobs =
         [
-            Draw(TroubleKind.SlowRoute, Places[0].Name, DayJob.Api, hour: 0),
-            Draw(TroubleKind.Refusal, Places[0].Name, DayJob.SearchHost, hour: 2),
-            Draw(TroubleKind.SlowDisk, Places[0].Name, null, hour: 4),
-            Draw(TroubleKind.SlowRoute, null, DayJob.Api, hour: 6),
+            .. runs.Where(run => run.At < Evening).OrderBy(run => run.At)
+                .Select((run, n) => DrawJob(n, run.Work, run.At)),
         ];
-        RestartAt = troubles[(int)rng.Below(3)].From + (Minute * 20);
-        Troubles = isCalm ? [] : troubles;
-
-        Trouble Draw(TroubleKind kind, string? datacenter, string? host, int hour)
-        {
-            var from = Morning + (Minute * 60 * hour) + rng.Between(Minute * 10, Minute * 30);
-            return new(kind, datacenter, host, from, from + rng.Between(Minute * 45, Minute * 90));
-        }
+        Troubles = [.. Enumerable.Range(0, (int)rng.Between(4, 8)).Select(_ => DrawTrouble(rng))];
+        Restarts = DrawRestarts(rng);
     }
 
-    public const int HoursMax = 8;
-
-    /// <summary>The nearest one comes first. It gets most jobs, and the troubles.</summary>
+    /// <summary>The nearest one comes first.</summary>
     public static IReadOnlyList<DayPlace> Places { get; } =
-    [
-        new("east", 5, [4, 4]), new(DayJob.Home, 30, [4, 4]), new("north", 60, [4, 4]),
-        new("south", 90, [12, 12]),
-    ];
+        [new("east", 5, [4, 4]), new("west", 30, [4, 4]), new("north", 60, [4, 2]), new("south", 90, [6])];
 
     public static Topology Cluster { get; } = new(
         "day",
@@ -88,29 +66,63 @@ internal sealed class DayPlan
     /// <summary>No job comes later.</summary>
     public Instant Evening { get; }
 
+    public IReadOnlyList<DayTarget> Targets { get; }
+
+    /// <summary>By their numbers.</summary>
     public IReadOnlyList<DayJob> Jobs { get; }
 
     public IReadOnlyList<Trouble> Troubles { get; }
 
-    /// <summary>When the operator begins to restart all gates and managers, one after the other.</summary>
-    public Instant RestartAt { get; }
+    /// <summary>When an operator restarts a gate or a manager.</summary>
+    public IReadOnlyList<(Instant At, NodeId Node)> Restarts { get; }
 
-    public bool Has(TroubleKind kind, string datacenter, string? host, Instant now) =>
-        Troubles.Any(one => one.Kind == kind && one.Host == host && one.Hits(datacenter, now));
+    public bool Has(TroubleKind kind, string datacenter, DayTarget? target, Instant now)
+    {
+        foreach (var one in Troubles)
+            if (one.Kind == kind && one.From <= now && now < one.Until && one.Datacenter == datacenter
+                && (one.Target ?? target) == target) return true;
+        return false;
+    }
 
-    /// <summary>Whether one of the job's hosts treats this datacenter worse than the others.</summary>
-    public bool IsBadFor(DayJob job, string datacenter, Instant now) => Troubles.Any(one =>
-        one is { Datacenter: not null, Host: { } host } && job.Hosts.Contains(host)
-        && one.Hits(datacenter, now));
+    // CI tests most deployments. People start further jobs at any time.
+    private static List<Instant> DrawTimes(DayWork work, Rng rng) =>
+    [
+        .. work.Target.Deployments.Where(_ => work.Kind is WorkKind.Flow or WorkKind.Script && rng.Chance(3, 4))
+            .Select(one => one.At + rng.Between(Duration.Zero, Minute * 2)),
+        .. Enumerable.Range(0, work.Kind == WorkKind.Stress ? 3 : (int)rng.Between(2, 20))
+            .Select(_ => Morning + rng.Between(Duration.Zero, Length)),
+    ];
 
-    private DayJob DrawJob(int number, Instant at, bool isCalm)
+    private static List<(Instant, NodeId)> DrawRestarts(Rng rng)
+    {
+        List<NodeId> servers = [.. Cluster.Gates, .. Cluster.Datacenters.SelectMany(one => one.Managers)];
+        var rolling = Morning + rng.Between(Duration.Zero, Length);
+        return
+        [
+            .. servers.Select((node, n) => (rolling + (Minute / 4 * n), node)),
+            .. Enumerable.Range(0, 8).Select(_ => (Morning + rng.Between(Duration.Zero, Length), rng.Pick(servers))),
+        ];
+    }
+
+    private Trouble DrawTrouble(Rng rng)
+    {
+        var kind = rng.Pick([.. Enum.GetValues<TroubleKind>(), TroubleKind.SlowRoute, TroubleKind.Refusal]);
+        var isOfOne = kind == TroubleKind.Refusal || (kind == TroubleKind.SlowRoute && rng.Chance(3, 4));
+        var from = Morning + rng.Between(Duration.Zero, Length * 3 / 4);
+        var until = rng.Chance(1, 4) ? Instant.Never : from + rng.Between(Minute * 30, Minute * 120);
+        return new(kind, rng.Pick(Places).Name, isOfOne ? rng.Pick(Targets) : null, from, until);
+    }
+
+    private DayJob DrawJob(int number, DayWork work, Instant at)
     {
         var rng = Rng.Stream(Seed, "day-job", n: (ulong)number);
-        var job = new DayJob(number, rng.Pick(Teams), at, Duration.FromSeconds(rng.Between(120, 480)))
+        var runsAway = work.Kind == WorkKind.Script ? rng.Chance(1, 12)
+            : work.Kind == WorkKind.Command && rng.Chance(1, 2);
+        return new DayJob(number, work, at)
         {
-            RepeatedAt = rng.Chance(1, 8) ? at + rng.Between(Minute / 4, Minute * 3) : null,
+            RepeatedAt = rng.Chance(1, 12) ? at + rng.Between(Minute / 4, Minute * 3) : null,
+            RunsAway = runsAway,
+            LosesWorker = !runsAway && rng.Chance(1, 50),
         };
-        var leaks = job.Team == Team.Search && rng.Chance(1, 8);
-        return isCalm ? job : job with { Leaks = leaks, LosesWorker = !leaks && rng.Chance(1, 30) };
     }
 }

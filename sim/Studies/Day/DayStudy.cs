@@ -1,75 +1,97 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
-/// <summary>Measures what each decision gains on an ordinary day: against the same day without it, and
-/// against a router that knows the truth.</summary>
+/// <param name="Jobs">In the order of their submissions.</param>
+public sealed record DayRun(IReadOnlyList<JobFate> Jobs, IReadOnlyList<FalseBlame> FalseBlames);
+
+/// <summary>What a decision did to the jobs of some days.</summary>
+public sealed record DecisionEffect(int Ad, int Helped, int Harmed, int FalseBlames);
+
+/// <summary>Runs each day with all decisions and without each one, and compares the runs job by job.
+/// </summary>
 public sealed class DayStudy
 {
-    private static readonly Gain[] Gains =
-    [
-        new("AD-40", "double loads", DayVariant.WithoutKeys, day => day.DoubleLoads),
-        new("AD-41", "spoiled neighbours", DayVariant.WithoutGuards, day => day.Spoiled),
-        new("AD-42", "jobs in a bad datacenter", DayVariant.WithoutSlo, day => day.InBadDatacenter, true),
-        new("AD-43", "time waited, s", DayVariant.WithoutSpillover, day => day.WaitedSeconds, true),
-        new("AD-44", "load lost, s", DayVariant.WithoutRetries, day => day.LostSeconds),
-        new("AD-45", "delay, s", DayVariant.WithoutLearning, day => day.DelaySeconds, true),
-    ];
+    private static readonly Duration Minute = Duration.FromMinutes(1);
 
-    private readonly ILookup<DayVariant, DayMeasures> _days;
-
-    /// <param name="onRun">Gets the number of ended runs and of all runs, from any thread.</param>
-    public DayStudy(ulong firstSeed, int seeds, Action<int, int>? onRun = null)
+    private static readonly SortedDictionary<int, DayVariant> Without = new()
     {
-        var runs = (from n in Enumerable.Range(0, seeds)
-                    from variant in Enum.GetValues<DayVariant>()
-                    select (Seed: firstSeed + (ulong)n, Variant: variant)).ToList();
-        var measures = new ConcurrentDictionary<(ulong, DayVariant), DayMeasures>();
+        [DecisionNote.Idempotency] = DayVariant.WithoutKeys,
+        [DecisionNote.Guards] = DayVariant.WithoutGuards,
+        [DecisionNote.Slo] = DayVariant.WithoutSlo,
+        [DecisionNote.Spillover] = DayVariant.WithoutSpillover,
+        [DecisionNote.Retries] = DayVariant.WithoutRetries,
+        [DecisionNote.Learning] = DayVariant.WithoutLearning,
+    };
+
+    private readonly List<ulong> _seeds;
+    private readonly IReadOnlyList<int> _decisions;
+    private readonly ConcurrentDictionary<(ulong Seed, DayVariant Variant), DayRun> _runs = [];
+
+    /// <param name="decisions">Their numbers; all if it is empty.</param>
+    /// <param name="onRun">Gets the number of ended runs and of all runs, from any thread.</param>
+    public DayStudy(
+        ulong firstSeed, int seeds, IReadOnlyList<int> decisions, int hours = DayPlan.HoursMax,
+        Action<int, int>? onRun = null)
+    {
+        _seeds = [.. Enumerable.Range(0, seeds).Select(n => firstSeed + (ulong)n)];
+        _decisions = decisions.Count > 0 ? [.. decisions.Distinct().Order()] : [.. Without.Keys];
+        var runs = (from seed in _seeds
+                    from variant in _decisions.Select(ad => Without[ad]).Prepend(DayVariant.Ordinary)
+                    select (Seed: seed, Variant: variant)).ToList();
         var atOnce = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
-        Parallel.ForEach(runs, atOnce, run =>
+        Parallel.ForEach(Partitioner.Create(runs, loadBalance: true), atOnce, run =>
         {
-            measures[run] = Measure(run.Seed, run.Variant);
-            onRun?.Invoke(measures.Count, runs.Count);
+            _runs[run] = new DayWorld(new DayPlan(run.Seed, hours), run.Variant).Run();
+            onRun?.Invoke(_runs.Count, runs.Count);
         });
-        _days = runs.ToLookup(run => run.Variant, run => measures[run]);
     }
 
-    /// <summary>Those of the ordinary days, and of the days without trouble.</summary>
-    public IEnumerable<string> FalseAlarms =>
-        _days[DayVariant.Ordinary].Concat(_days[DayVariant.Calm]).SelectMany(day => day.FalseAlarms);
+    /// <summary>Of the runs with all decisions.</summary>
+    public IEnumerable<(ulong Seed, FalseBlame Blame)> FalseBlames =>
+        _seeds.SelectMany(seed => _runs[(seed, DayVariant.Ordinary)].FalseBlames.Select(blame => (seed, blame)));
 
-    public static DayMeasures Measure(ulong seed, DayVariant variant, int hours = DayPlan.HoursMax) =>
-        new DayWorld(new DayPlan(seed, variant == DayVariant.Calm, hours), variant).Run();
+    public IEnumerable<DecisionEffect> Effects =>
+        from ad in _decisions
+        let gains = ListJobs(DayVariant.Ordinary).Zip(ListJobs(Without[ad]), (with, without) => Compare(ad, with, without))
+        select new DecisionEffect(
+            ad, gains.Count(gain => gain > 0), gains.Count(gain => gain < 0),
+            FalseBlames.Count(one => one.Blame.Ad == ad));
 
-    /// <summary>The means of a day, as Markdown.</summary>
+    /// <summary>The sums of all days, as Markdown.</summary>
     public string ToTable()
     {
-        var text = new StringBuilder(
-            "| Decision | Measure | Without it | With it | Knowing the truth | Share of that gain |\n");
-        text.Append("|---|---|---:|---:|---:|---:|\n");
-        foreach (var (name, measure, variant, of, isRouting) in Gains)
-        {
-            var (without, with) = (_days[variant].Average(of), _days[DayVariant.Ordinary].Average(of));
-            var best = _days[DayVariant.Oracle].Average(of);
-            Say($"| {name} | {measure} | {without:N1} | {with:N1} | ");
-            if (isRouting && without > best)
-                Say($"{best:N1} | {100 * (without - with) / (without - best):F0}% |\n");
-            else text.Append("| |\n");
-        }
-
-        var days = _days[DayVariant.Ordinary].ToList();
-        Say($"\nMeans of {days.Count} simulated days with {days.Average(day => day.Jobs):F0} jobs each.\n");
-        Say($"False alarms on all these days: {days.Sum(day => day.FalseAlarms.Count)}. ");
-        Say($"Without their troubles: {_days[DayVariant.Calm].Sum(day => day.FalseAlarms.Count)}.\n");
-        return text.ToString();
-
-        void Say(FormattableString line) => text.Append(line.ToString(CultureInfo.InvariantCulture));
+        var text = new StringBuilder("| Decision | Jobs helped | Jobs harmed | False blames |\n|---|---:|---:|---:|\n");
+        foreach (var (ad, helped, harmed, blames) in Effects)
+            text.Append(CultureInfo.InvariantCulture, $"| AD-{ad} | {helped} | {harmed} | {blames} |\n");
+        var jobs = ListJobs(DayVariant.Ordinary);
+        return text.Append(
+            CultureInfo.InvariantCulture,
+            $"\nSums of {_seeds.Count} simulated days with {jobs.Count} jobs. With all decisions, "
+            + $"{jobs.Count(job => job.Waited >= Minute)} waited a minute or more, and "
+            + $"{jobs.Count(job => !job.HasPassed && !job.MayFail)} failed for no reason of their own.\n").ToString();
     }
 
-    /// <param name="IsRouting">Whether a better router could gain more.</param>
-    private sealed record Gain(
-        string Decision, string Measure, DayVariant Without, Func<DayMeasures, double> Of,
-        bool IsRouting = false);
+    /// <summary>Above 0 if the job was better off with the decision. Its conclusion counts first, and then
+    /// what the decision is for.</summary>
+    private static int Compare(int ad, JobFate with, JobFate without)
+    {
+        if (with.HasPassed != without.HasPassed && !with.MayFail && !without.MayFail)
+            return with.HasPassed ? 1 : -1;
+        return ad switch
+        {
+            DecisionNote.Idempotency => without.IsDoubled.CompareTo(with.IsDoubled),
+            DecisionNote.Spillover when without.Waited - with.Waited >= Minute => 1,
+            DecisionNote.Spillover when with.Waited - without.Waited >= Minute => -1,
+            DecisionNote.Learning when with.Waited is not null && without.Waited is not null =>
+                without.IsDelayed.CompareTo(with.IsDelayed),
+            _ => 0,
+        };
+    }
+
+    private List<JobFate> ListJobs(DayVariant variant) => [.. _seeds.SelectMany(seed => _runs[(seed, variant)].Jobs)];
 }

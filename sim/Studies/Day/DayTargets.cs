@@ -1,27 +1,36 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Servers;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
-/// <summary>How the hosts of the day answer.</summary>
-internal static class DayTargets
+/// <param name="IsTargetUnwell">Whether a red build or an overload has made it worse.</param>
+internal readonly record struct DayAnswer(bool IsServed, Duration Latency, bool IsTargetUnwell);
+
+/// <summary>How the targets of the day answer.</summary>
+internal sealed class DayTargets(DayPlan plan)
 {
-    public const int UsualMs = 60;
+    public static readonly Duration Slowness = Duration.FromMilliseconds(500);
 
-    private const int ExportMs = 600;
-    private const int SlowRouteMs = 500;
+    // Ordinary jobs that send at the same moment wait less for each other.
+    private static readonly Duration UsualQueue = Duration.FromMilliseconds(100);
 
-    public static (bool IsServed, Duration Latency) Answer(
-        DayPlan plan, string datacenter, string url, Instant now, Rng rng)
+    private readonly List<ServerQueue> _queues = [.. plan.Targets.Select(one => new ServerQueue(one.Servers))];
+
+    /// <param name="isLogin">Whether it is a step of <c>setup</c> or <c>before</c>.</param>
+    public DayAnswer Answer(DayTarget target, string datacenter, bool isLogin, Instant now, Rng rng)
     {
-        var host = url[..url.IndexOf('/', "http://".Length)];
-        if (plan.Has(TroubleKind.Refusal, datacenter, host, now))
-            return (false, Duration.FromMilliseconds(3));
-        var usual = url.EndsWith("/export", StringComparison.Ordinal) ? ExportMs : UsualMs;
-        var latency = Duration.FromMilliseconds(usual) * rng.Between(70, 130) / 100;
+        if (plan.Has(TroubleKind.Refusal, datacenter, target, now))
+            return new(IsServed: false, Duration.FromMilliseconds(3), IsTargetUnwell: false);
+
+        var (fault, waited) = (target.FindFault(now), _queues[target.Number].Admit(now)!.Value - now);
+        var latency = target.Servers.Latency + rng.Between(Duration.Zero, target.Servers.Spread);
         if (rng.Chance(1, 50)) latency *= 3;
-        if (plan.Has(TroubleKind.SlowRoute, datacenter, host, now))
-            latency += Duration.FromMilliseconds(SlowRouteMs);
+        if (fault == BuildFault.Slowness) latency += Slowness;
+        if (plan.Has(TroubleKind.SlowRoute, datacenter, target, now)) latency += Slowness;
+        var isBroken = fault == BuildFault.Errors || (fault == BuildFault.Logins && isLogin);
         // Healthy services fail now and then.
-        return (!rng.Chance(1, 100), latency);
+        return new(
+            !isBroken && !rng.Chance(1, 300), latency + waited,
+            isBroken || fault == BuildFault.Slowness || waited > UsualQueue);
     }
 }

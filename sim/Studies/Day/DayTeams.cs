@@ -6,52 +6,64 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Sim.Studies.Day;
 
 /// <summary>Submits the jobs of the day as the command line does: with a key, and again at the next gate
-/// until one accepts it.</summary>
+/// until one answers. It then asks for their results.</summary>
 internal sealed class DayTeams(DayWorld world, DayVariant variant)
 {
     // Each try has a request id of its own.
     private const int Tries = 1000;
 
     private static readonly Duration AgainAfter = Duration.FromSeconds(3);
+    private static readonly Duration AskEvery = Duration.FromMinutes(3);
 
-    private readonly HashSet<long> _answered = [];
-    private readonly DayOracle? _oracle = variant == DayVariant.Oracle ? new(world) : null;
-    private long _submissions;
+    // The job of each call that has no answer yet.
+    private readonly Dictionary<long, DayJob> _calls = [];
+    private long _made;
 
     public void Start()
     {
         foreach (var job in world.Plan.Jobs)
         {
-            if (_oracle is not null)
-            {
-                world.At(job.At, () => _oracle.Place(job, place => Submit(job, job.Name, place)));
-                continue;
-            }
-
-            world.At(job.At, () => Submit(job, job.Name, only: null));
-            var key = variant == DayVariant.WithoutKeys ? $"{job.Name}-again" : job.Name;
-            if (job.RepeatedAt is { } at) world.At(at, () => Submit(job, key, only: null));
+            var key = $"build-{job.Number}";
+            world.At(job.At, () => Submit(job, key));
+            if (job.RepeatedAt is { } at)
+                world.At(at, () => Submit(job, variant == DayVariant.WithoutKeys ? $"{key}-again" : key));
         }
     }
 
     public void OnReply(NodeEffect.Reply reply)
     {
-        if (reply.Response is not (ClientResponse.Unavailable or ClientResponse.OutcomeUnknown))
-            _answered.Add(reply.RequestId / Tries);
+        if (reply.Response is ClientResponse.Unavailable or ClientResponse.OutcomeUnknown or ClientResponse.Pending
+            || !_calls.Remove(reply.RequestId / Tries, out var job)) return;
+        switch (reply.Response)
+        {
+            case ClientResponse.Status { Job: { IsTerminal: true } ended }: world.Log.OnResult(job, ended); break;
+            case ClientResponse.Status { Job.Id: var id }: AskLater(job, id); break;
+            case ClientResponse.Accepted accepted: AskLater(job, accepted.Job); break;
+            default: throw new InvalidOperationException($"{job} gets the answer {reply.Response}");
+        }
     }
 
-    private void Submit(DayJob job, string key, string? only)
+    private void AskLater(DayJob job, JobId id) =>
+        world.At(world.Now + AskEvery, () => Call(job, new ClientRequest.GetJob(id)));
+
+    private void Submit(DayJob job, string key)
     {
         Invariant.Holds(IdempotencyKey.TryParse(key, out var parsed));
-        Try(++_submissions, 0, new ClientRequest.SubmitJob(job.ToSpec(only), parsed));
+        Call(job, new ClientRequest.SubmitJob(job.Work.ToSpec(job.Number), parsed));
     }
 
-    private void Try(long submission, int number, ClientRequest request)
+    private void Call(DayJob job, ClientRequest request)
     {
-        if (_answered.Contains(submission) || number == Tries) return;
+        _calls.Add(++_made, job);
+        Try(_made, 0, request);
+    }
+
+    private void Try(long call, int number, ClientRequest request)
+    {
+        if (!_calls.ContainsKey(call) || number == Tries) return;
         var gates = DayPlan.Cluster.Gates;
-        world.HostOf(gates[(int)((submission + number) % gates.Count)])
-            .Step(new NodeInput.ClientRequested((submission * Tries) + number, request));
-        world.At(world.Now + AgainAfter, () => Try(submission, number + 1, request));
+        world.HostOf(gates[(int)((call + number) % gates.Count)])
+            .Step(new NodeInput.ClientRequested((call * Tries) + number, request));
+        world.At(world.Now + AgainAfter, () => Try(call, number + 1, request));
     }
 }

@@ -6,12 +6,6 @@ namespace Hyperscale.Det.Sim.Studies.Day;
 public enum DayVariant : byte
 {
     Ordinary,
-
-    /// <summary>Without any trouble.</summary>
-    Calm,
-
-    /// <summary>A router that knows the truth places the jobs.</summary>
-    Oracle,
     WithoutKeys,
     WithoutGuards,
     WithoutSlo,

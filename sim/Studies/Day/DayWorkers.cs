@@ -12,46 +12,61 @@ internal sealed class DayWorkers(DayWorld world)
     public const long MemoryBytes = 32L * 1024 * 1024 * 1024;
 
     private const int Killed = 137;
+    private const int Terminated = 143;
 
     // Real workloads report more often, which would take a third of the run's time.
     private const int ReportSeconds = 5;
 
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration DownFor = Duration.FromMinutes(2);
+    private static readonly Duration UsualStart = Duration.FromMilliseconds(30);
+    private static readonly Duration SlowStart = Duration.FromSeconds(4);
 
     private readonly List<DayLoad> _running = [];
-
-    public int GetCoresUsed(LightHost worker) => ListOn(worker).Sum(load => load.Job.Cores);
+    private readonly HashSet<AttemptKey> _stopped = [];
 
     /// <summary>Measures the worker's machine once a second, for the whole day.</summary>
-    public void Watch(LightHost worker) => world.At(world.Now + Second, () =>
+    public void Watch(LightHost worker, int cores) => world.At(world.Now + Second, () =>
     {
-        Watch(worker);
+        Watch(worker, cores);
         foreach (var load in ListOn(worker).Where(load => load.MemoryBytes > load.MemoryLimit))
             End(load, Killed, new TreeEnd(0, KilledAtLimit: 1));
         var loads = ListOn(worker);
-        var used = loads.Sum(load => load.MemoryBytes);
-        if (used > MemoryBytes) world.Log.Spoil(loads.Select(load => load.Job));
-        foreach (var load in loads.Where(load => load.Age.Milliseconds / 1000 % ReportSeconds == 0))
-            worker.Step(new NodeInput.WorkloadReported(load.Attempt, load.Measure()));
+        var (bytes, cpu) = (loads.Sum(load => load.MemoryBytes), loads.Sum(load => load.GetCpuPercent(cores)));
+        foreach (var load in loads)
+        {
+            load.IsStarved = bytes > MemoryBytes || cpu > 100 * cores;
+            if (load.Age.Milliseconds / 1000 % ReportSeconds != 0) continue;
+            var stats = load.Measure();
+            worker.Step(new NodeInput.WorkloadReported(load.Attempt, stats) { Origins = load.ListOrigins(stats) });
+        }
 
-        var machine = new NodeReading(world.Now, 0, Math.Min(used, MemoryBytes), MemoryBytes);
-        worker.Step(new NodeInput.ResourcesSampled([.. loads.Select(load => load.Read())], machine));
+        var readings = loads.ConvertAll(load =>
+            load.Read(load.GetCpuPercent(cores) * 100 * cores / Math.Max(cpu, 100 * cores)));
+        worker.Step(new NodeInput.ResourcesSampled(
+            readings, new NodeReading(world.Now, 0, Math.Min(bytes, MemoryBytes), MemoryBytes)));
     });
 
-    public void Start(LightHost worker, DayJob job, NodeEffect.StartWorkload start)
+    public void Start(LightHost worker, NodeEffect.StartWorkload start)
     {
-        var load = new DayLoad(world, worker, job, start);
-        _running.Add(load);
-        world.Log.Begin(load);
-        world.At(load.NextTurn, () => Turn(load));
-        if (job.LosesWorker && start.Attempt.Attempt == 1)
-            world.At(world.Now + (job.Length / 3), () => Crash(load));
+        var isSlow = world.Plan.Has(
+            TroubleKind.SlowStart, DayPlan.Places[world.SiteOf(worker)].Name, target: null, world.Now);
+        worker.After(isSlow ? SlowStart : UsualStart, () =>
+        {
+            var load = new DayLoad(world, worker, start);
+            _running.Add(load);
+            world.Log.OnBegun(load);
+            if (_stopped.Contains(load.Attempt)) End(load, Terminated);
+            world.At(load.NextTurn == Instant.Never ? world.Now : load.NextTurn, () => Turn(load));
+            if (load is { Job.LosesWorker: true, Attempt.Attempt: 1, Workflow.IsOnce: false })
+                world.At(world.Now + (load.Job.Work.Length / 3), () => Crash(load));
+        });
     }
 
     public void Stop(AttemptKey attempt) => world.At(world.Now, () =>
     {
-        if (Find(attempt) is { } load) End(load, exitCode: 143);
+        _stopped.Add(attempt);
+        if (Find(attempt) is { } load) End(load, Terminated);
     });
 
     public DayLoad? Find(AttemptKey attempt) => _running.Find(load => load.Attempt == attempt);
@@ -68,24 +83,20 @@ internal sealed class DayWorkers(DayWorld world)
     private void End(DayLoad load, int exitCode, TreeEnd? end = null)
     {
         _running.Remove(load);
-        world.Log.End(load, isWhole: exitCode == 0);
         load.Stop();
         var stats = load.Measure() with { IsLast = true };
-        load.Worker.Step(new NodeInput.WorkloadExited(load.Attempt, exitCode, stats, default, null)
+        var fault = exitCode == 0 && load.Workflow.IsOnce && stats.Errors > 0 ? "a step has failed" : null;
+        load.Worker.Step(new NodeInput.WorkloadExited(load.Attempt, fault is null ? exitCode : 1, stats, default, fault)
         {
             End = end,
+            Origins = load.ListOrigins(stats),
         });
     }
 
     private void Crash(DayLoad cause)
     {
         if (!_running.Contains(cause)) return;
-        foreach (var load in ListOn(cause.Worker))
-        {
-            _running.Remove(load);
-            world.Log.End(load, isWhole: false);
-        }
-
+        _running.RemoveAll(load => load.Worker == cause.Worker);
         cause.Worker.Crash();
         world.At(world.Now + DownFor, () => world.Start(cause.Worker));
     }

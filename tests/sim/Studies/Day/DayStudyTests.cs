@@ -1,3 +1,4 @@
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Studies.Day;
 
 namespace Hyperscale.Det.Tests.Sim.Studies.Day;
@@ -5,17 +6,21 @@ namespace Hyperscale.Det.Tests.Sim.Studies.Day;
 public sealed class DayStudyTests
 {
     [Fact]
-    public void In_the_first_hour_jobs_leave_a_slow_route_and_nobody_else_is_blamed()
+    public void In_a_busy_morning_AD_42_helps_and_nobody_is_blamed_without_cause()
     {
-        var with = DayStudy.Measure(seed: 1, DayVariant.Ordinary, hours: 1);
-        var without = DayStudy.Measure(seed: 1, DayVariant.WithoutSlo, hours: 1);
+        var study = new DayStudy(firstSeed: 1, seeds: 1, [DecisionNote.Slo], hours: 3);
 
-        Assert.InRange(with.InBadDatacenter, 1, without.InBadDatacenter - 1);
-        Assert.Equal((0, 0, 0), (with.DoubleLoads, with.Spoiled, with.LostSeconds));
-        Assert.Empty(with.FalseAlarms);
+        Assert.Empty(study.FalseBlames);
+        var effect = Assert.Single(study.Effects);
+        Assert.InRange(effect.Helped, (2 * effect.Harmed) + 1, int.MaxValue);
     }
 
     [Fact(Explicit = true)]
-    public void On_a_day_without_trouble_nobody_is_blamed_throttled_or_killed() =>
-        Assert.Empty(DayStudy.Measure(seed: 1, DayVariant.Calm).FalseAlarms);
+    public void On_three_days_each_decision_helps_more_jobs_than_it_harms()
+    {
+        var study = new DayStudy(firstSeed: 1, seeds: 3, decisions: []);
+
+        Assert.Empty(study.FalseBlames);
+        Assert.All(study.Effects, effect => Assert.InRange(effect.Helped, effect.Harmed + 1, int.MaxValue));
+    }
 }
