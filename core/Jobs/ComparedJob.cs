@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Jobs;
 
 /// <summary>The job as it is compared with an earlier one of the same idempotency key.</summary>
 /// <remarks>A client may repeat a submission at a gate of another release. So this leaves out what releases
-/// before protocol 4.14 do not read from the same job file.</remarks>
+/// before protocol 4.14 do not read from the same job file, and what only a command adds.</remarks>
 public static class ComparedJob
 {
     public static JobSpec Of(JobSpec job)
@@ -12,6 +12,8 @@ public static class ComparedJob
         job = JobSecrets.Erased(job);
         return job with
         {
+            Submitter = null,
+            Baseline = [],
             Datacenters = job.Datacenters with { RoundsUsers = false },
             Workflows = [.. job.Workflows.Select(Of)],
             Before = job.Before is null ? null : Of(job.Before),

@@ -105,6 +105,14 @@ public sealed partial record JobSpec(
     [Field(13, CountMax = JobLimits.VariablesMax)]
     public IReadOnlyList<GivenValue> Given { get; init; } = [];
 
+    /// <summary>The mark that the submitting command has drawn for itself; null without one.</summary>
+    [Field(15, Max = JobLimits.NameLengthMax)]
+    public string? Submitter { get; init; }
+
+    /// <summary>The datacenters of the run that the submitting command compares it with.</summary>
+    [Field(16, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
+    public IReadOnlyList<string> Baseline { get; init; } = [];
+
     /// <summary>Its workflows with <see cref="Before"/> and <see cref="After"/>.</summary>
     public IReadOnlyList<WorkflowSpec> AllWorkflows => Before is null && After is null
         ? Workflows

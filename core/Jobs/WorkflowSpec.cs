@@ -322,11 +322,11 @@ public sealed partial record ResourceBudget(
     [JobField(0, Seen.ByAll, "CPU limit; 100 is one core",
         Default = "200 for each of `cores`, at least 800", Max = JobLimits.CpuPercentMax, Example = "400")]
     [Field(1, Min = 1)] int? CpuPercent,
-    [JobField(0, Seen.ByAll, "Memory limit in bytes", Default = "17179869184 (16 GiB)",
+    [JobField(0, Seen.ByAll, "Memory limit in bytes", Default = "16 GiB, or its cores' share of the worker",
         Example = "2000000000")]
     [Field(2, Min = 1)] long? MemoryBytes,
     [JobField(0, Seen.ByAll, "Limit of open files and sockets",
-        Default = "2 for each user and host, at least 10000",
+        Default = "[what its users can hold](decisions/guards.md#the-default-budget), twice",
         Max = JobLimits.FileDescriptorsMax, Example = "5000")]
     [Field(3, Min = 1)] int? FileDescriptors,
     [JobField(0, Seen.ByAll, "Retries the workflow after such a kill", Example = "true")]

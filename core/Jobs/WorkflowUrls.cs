@@ -22,12 +22,6 @@ public static class WorkflowUrls
             ? $"{(scheme is ['w', 's', .. var secure] ? $"http{secure}" : scheme)}://{host}"
             : null;
 
-    /// <summary>All hosts that a value decides count as one.</summary>
-    internal static int CountHosts(WorkflowSpec workflow) => workflow.Scenario is not { } scenario
-        ? 1
-        : scenario.Steps.Select(step => FindOrigin(Fill(scenario, step)))
-            .Distinct(StringComparer.OrdinalIgnoreCase).Count();
-
     // One level is enough for a base such as ${host}/api, and keeps the text short.
     internal static string Fill(ScenarioSpec scenario, TextTemplate text, bool isInner) => text.Fill(name =>
         scenario.Variables.FirstOrDefault(variable => variable.Name == name)?.Source switch

@@ -71,6 +71,10 @@ public abstract partial record NodeInput
         [Field(20)]
         public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
 
+        /// <summary>How long the host has needed until the workload's process ran.</summary>
+        [Field(21, Presence.Optional, Max = Duration.MillisecondsMax, InMilliseconds = true)]
+        public Duration StartedAfter { get; init; }
+
         /// <summary>Whether the workload ended by itself because its lease expired.</summary>
         [Field(7, Presence.Required)]
         public bool IsOutOfLease { get; init; }

@@ -8,9 +8,11 @@ namespace Hyperscale.Det.Nodes;
 
 /// <summary>A node's view of the members that share its ledgers. It informs operators and gives hints to the
 /// replicas, but never changes a quorum.</summary>
+/// <param name="addReach">Adds to a manager's own record whom it hears just now.</param>
 [Fingerprinted]
 internal sealed partial class NodeMembership(
-    NodeId self, IReadOnlyList<NodeId> members, NodeReplicas replicas)
+    NodeId self, IReadOnlyList<NodeId> members, NodeReplicas replicas,
+    Func<HealthRecord, HealthRecord>? addReach = null)
 {
     private readonly Swim _swim = new(SwimConfig.Default(self, members));
     private readonly Outbox<SwimEffect> _fromSwim = new();
@@ -20,6 +22,7 @@ internal sealed partial class NodeMembership(
     private readonly SortedKeys<NodeId> _pressed = [];
     private StateVersion _version;
     private NodeReading? _last;
+    private (int Cpu, int Memory, Instant At)? _use;
 
     public Swim Swim => _swim;
 
@@ -33,6 +36,10 @@ internal sealed partial class NodeMembership(
     public CertificateReport? Certificate { get; private set; }
 
     public Instant NextDeadline => _swim.NextDeadline;
+
+    /// <summary>This node's own use of CPU and memory; null if it was not measured lately.</summary>
+    public HealthRecord? FindOwnHealth(Instant now) =>
+        now - _use?.At <= HealthPiggyback.Staleness ? _health.Of(self, now) : null;
 
     /// <summary>The health that members reported.</summary>
     public HealthPiggyback Health => _health;
@@ -51,12 +58,11 @@ internal sealed partial class NodeMembership(
         if (sampled.Node is not { } reading) return NodeVerdict.Misdirected;
         if (_last is { } last && reading.At > last.At)
         {
-            _version = _version with { Number = _version.Number + 1 };
-            _health.Set(
-                _version,
+            var (cpu, memory) = (
                 Pressure.Of(reading.CoresSince(last), 1),
-                Pressure.Of(reading.MemoryUsedBytes, reading.MemoryTotalBytes),
-                now);
+                Pressure.Of(reading.MemoryUsedBytes, reading.MemoryTotalBytes));
+            _use = (HealthRecord.Permille(cpu), HealthRecord.Permille(memory), now);
+            SetOwn(now);
         }
 
         _last = reading;
@@ -100,8 +106,18 @@ internal sealed partial class NodeMembership(
         }
     }
 
-    private Message.Membership Carrying(SwimMessage message, Instant now) =>
-        new(message with { Health = _health.Take(HealthPiggyback.BytesMax, now) });
+    private void SetOwn(Instant now)
+    {
+        _version = _version with { Number = _version.Number + 1 };
+        var own = new HealthRecord(self, _version, _use?.Cpu ?? 0, _use?.Memory ?? 0, Duration.Zero);
+        _health.Set(addReach?.Invoke(own) ?? own, now);
+    }
+
+    private Message.Membership Carrying(SwimMessage message, Instant now)
+    {
+        if (addReach is not null) SetOwn(now);
+        return new(message with { Health = _health.Take(HealthPiggyback.BytesMax, now) });
+    }
 
     private SwimVerdict Step(SwimInput input, Turn turn)
     {

@@ -20,7 +20,7 @@ internal sealed class OwnReport(
     /// none.</param>
     public NodeReport At(Instant now, string? cutOff = null)
     {
-        var health = membership.Health.Of(self, now);
+        var health = membership.FindOwnHealth(now);
         var (state, note) = replicas.WhyNoQuorum(now) is { } why ? (NodeState.NoQuorum, why)
             : replicas.FullDisks.Contains(self) || membership.DiskFreeBytes < DiskFreeBytesMin
                 ? (NodeState.DiskFull, null)

@@ -53,7 +53,7 @@ internal sealed partial class PeerReleases
     // The one that stores a cancellation of an ended trial.
     private const int Searches = 18;
 
-    // The one that lets the part of any job go on under new managers.
+    // The one that lets the part of any job go on under new managers, and stores who submitted a job.
     private const int Histories = 19;
 
     // Longer than a restart, or an outage that running jobs survive.
@@ -130,11 +130,14 @@ internal sealed partial class PeerReleases
             : null;
     }
 
-    /// <summary>The job with shares that every gate divides alike.</summary>
-    public JobSpec ForAll(JobSpec spec) =>
-        spec.Datacenters.RoundsUsers && OlderThan(RoundedShares) is not null
+    /// <summary>The job as every gate divides and stores it.</summary>
+    public JobSpec ForAll(JobSpec spec)
+    {
+        if (OlderThan(Histories) is not null) spec = spec with { Submitter = null, Baseline = [] };
+        return spec.Datacenters.RoundsUsers && OlderThan(RoundedShares) is not null
             ? spec with { Datacenters = spec.Datacenters with { RoundsUsers = false } }
             : spec;
+    }
 
     /// <summary>Whether entries may have notes on routing. An older gate would leave them out of its
     /// snapshot, and so keep another report for good.</summary>

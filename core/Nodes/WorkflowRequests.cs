@@ -18,6 +18,27 @@ public static class WorkflowRequests
             .Distinct(StringComparer.Ordinal),
     ];
 
+    /// <summary>The same number for jobs with the same requests and the same load. Their names, headers,
+    /// queries and bodies may differ, because a build's number is often there.</summary>
+    public static long IdentifyWork(IEnumerable<WorkflowSpec> workflows)
+    {
+        var work = new Fingerprint();
+        foreach (var workflow in workflows.Where(one => one.Part.Index == 0))
+        {
+            foreach (var name in ListNames(workflow).Append(FindScript(workflow) ?? "")) work.Add(name);
+            long?[] load =
+            [
+                workflow.Datacenters, workflow.Duration.Nanoseconds, workflow.Vus, workflow.Rate?.Thousandths,
+                workflow.Iterations, workflow.Pace?.Nanoseconds, workflow.Ramp?.Nanoseconds,
+                .. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level }),
+                .. workflow.Scenario?.Steps.Select(step => step.Think?.To.Nanoseconds) ?? [],
+            ];
+            foreach (var number in load) work.Add(number ?? -1);
+        }
+
+        return (long)(work.Value >> 2) + 1;
+    }
+
     /// <summary>The request that a step of the workflow's numbers stands for; null if that is not known.
     /// </summary>
     /// <param name="step">Null for the totals of a workflow that counts no steps.</param>
@@ -44,27 +65,44 @@ public static class WorkflowRequests
         [
             GetToolName(workflow), workflow.Tool?.Url?.Split('?')[0], workflow.Exec?.Command[0],
             .. workflow.Files.Select(file => file.Sha256),
-            .. workflow.Tool?.Values.Where(one => !one.IsSecret).Select(one => one.Value) ?? [],
+            .. workflow.Tool?.Values.Where(one => !one.IsSecret).Select(one => FindLasting(one.Value)) ?? [],
         ];
         var hash = Rng.Mix(Rng.HashText(string.Join('\n', parts))) >> 32;
         var name = workflow.Tool?.Script?.Split('/')[^1] ?? workflow.Name;
         return string.Create(CultureInfo.InvariantCulture, $"script {name} #{hash:x8}");
     }
 
+    /// <summary>What stays of a script's value from build to build. A value with a digit is taken for the
+    /// mark of a build, unless it names a host.</summary>
+    private static string? FindLasting(string? value)
+    {
+        if (value?.Any(char.IsAsciiDigit) != true || value.Contains("://", StringComparison.Ordinal))
+            return WorkflowUrls.FindOrigin(value) ?? value;
+        var labels = JobHosts.ParseTarget(value)?.Split(':')[0].Split('.');
+        var isHost = labels is [_, _, _, _] or ["localhost"]
+            || (labels is [_, .., var top] && top.All(char.IsAsciiLetter));
+        return isHost ? value : null;
+    }
+
     private static IEnumerable<string> ListNames(WorkflowSpec workflow)
     {
         if (!workflow.MakesLoad) return [];
         var requests = workflow.Scenario is { } scenario
-            ? scenario.Steps.Where(step => !step.IsSetup).Select(step => Find(scenario, step))
+            ? scenario.Steps.Select(step => Find(scenario, step))
             : [Find(workflow, step: null, [])];
+        var given = from value in workflow.Tool?.Values ?? []
+                    let origin = value.IsSecret ? null : WorkflowUrls.FindOrigin(value.Value)
+                    where origin is not null
+                    select RequestName.TargetOf(RequestName.Of("", origin));
         return requests.OfType<string>().SelectMany(one => new[] { RequestName.TargetOf(one), one })
+            .Concat(given)
             .Concat(FindScript(workflow) is { } script ? [script] : []);
     }
 
     private static string? FindOfSteps(WorkflowSpec workflow, string? name)
     {
         var scenario = workflow.ToScenario();
-        var step = scenario.Steps.FirstOrDefault(one => !one.IsSetup && (name ?? one.Name) == one.Name);
+        var step = scenario.Steps.FirstOrDefault(one => name is null ? !one.IsSetup : name == one.Name);
         return step is null ? null : Find(scenario, step);
     }
 

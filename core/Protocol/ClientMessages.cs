@@ -159,6 +159,16 @@ public abstract partial record ClientResponse
         /// <summary>Values that were lowered or changed.</summary>
         [Field(4, CountMax = JobLimits.NotesMax, IsClipped = true)]
         public IReadOnlyList<JobNote> Notes { get; init; } = [];
+
+        /// <summary>For a duplicate: the <see cref="JobSpec.Submitter"/> of the job.</summary>
+        [Field(5, Max = JobLimits.NameLengthMax)]
+        public string? Submitter { get; init; }
+
+        /// <summary>A command that asks again after a lost response has made the job itself.</summary>
+        public Accepted For(JobSpec submitted) =>
+            Submitter is not null && Submitter == submitted.Submitter
+                ? this with { WasDuplicate = false }
+                : this;
     }
 
     /// <summary>An earlier submission with the same key has no answer yet.</summary>

@@ -119,5 +119,9 @@ public abstract partial record Message
         // Fields 3 to 5 must not be used again.
         [Field(6, CountMax = JobLimits.StepsMax)]
         public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
+
+        /// <summary>How long the worker has needed to start the workload.</summary>
+        [Field(7, Presence.Optional, Max = Duration.MillisecondsMax, InMilliseconds = true)]
+        public Duration StartedAfter { get; init; }
     }
 }

@@ -105,6 +105,10 @@ public abstract partial record Message
         /// <summary>How requests do in each datacenter (AD-42).</summary>
         [Field(4, CountMax = SloLimits.FindingsMax)]
         public IReadOnlyList<SharedFinding> Findings { get; init; } = [];
+
+        /// <summary>How the last jobs did in each datacenter (AD-42).</summary>
+        [Field(5, CountMax = SloLimits.SharedRunsMax)]
+        public IReadOnlyList<SharedRun> Runs { get; init; } = [];
     }
 
     // Manager to gate.
@@ -198,6 +202,10 @@ public abstract partial record Message
         /// <summary>How long the slot waited for cores or gates, and ran, by its manager's clock.</summary>
         [Field(3, Max = Duration.MillisecondsMax, InMilliseconds = true)]
         public Duration Held { get; init; }
+
+        /// <summary>How its requests did (AD-42).</summary>
+        [Field(4, CountMax = SloLimits.RunRequestsMax)]
+        public IReadOnlyList<RequestLatency> Requests { get; init; } = [];
     }
 
     /// <summary>The manager does not lead its datacenter. <paramref name="Primary"/> leads in

@@ -94,14 +94,7 @@ public abstract partial record Message
         [Field(1, CountMax = GossipRounds.ViewsMax, IsClipped = true)]
         IReadOnlyList<ManagerLocalView> Views) : Message
     {
-        /// <summary>How many workers the sender has heard lately; null before protocol 4.7.</summary>
-        [Field(2, Max = NodeReport.CountMax, IsClipped = true)]
-        public int? WorkersHeard { get; init; }
-
-        /// <summary>Whether most gates answer the sender; null before protocol 4.12.</summary>
-        [Field(3)]
-        public bool? ReachesGates { get; init; }
-
+        // Fields 2 and 3 must not be used again.
         internal void AfterRead(ref FieldReader reader)
         {
             for (var i = 1; i < Views.Count; i++)

@@ -29,8 +29,8 @@ internal sealed class CommandSupervisor(WorkloadControl control, ICommandTree tr
         try
         {
             var command = tree.Start(order.Command, order.Environment, results.Tool);
-            if (command.IdForWorker is { } id)
-                control.Report(new WorkloadReport(null, null, null) { CommandId = id });
+            control.Report(
+                new WorkloadReport(null, null, null) { HasStarted = true, CommandId = command.IdForWorker });
             results.Begin(command);
         }
         catch (ProgramStartException e)

@@ -53,6 +53,7 @@ internal sealed class WorkloadProcess
     private bool _isKilled;
     private AttemptStats _stats = AttemptStats.None;
     private IReadOnlyList<StepOrigin> _origins = [];
+    private Duration _startedAfter;
     private int? _exitCode;
     private string? _fault;
     private byte[]? _values;
@@ -187,6 +188,7 @@ internal sealed class WorkloadProcess
         _deliver(new NodeInput.WorkloadExited(_attempt, _exitCode, _stats, output, _fault)
         {
             Origins = _origins,
+            StartedAfter = _startedAfter,
             IsOutOfLease = _isOutOfLease,
             End = _end,
         });
@@ -197,6 +199,7 @@ internal sealed class WorkloadProcess
     {
         var (mode, order) = WorkloadConfigs.For(_attempt, _workflow, directory, _rules);
         var path = OperatingSystem.IsLinux() ? ReplacedProgram.PathOf(_program.Path) : _program.Path;
+        var began = Stopwatch.GetTimestamp();
         using var child = Os.Children.StartWorkload(
             [path, .. _program.Arguments, mode], WorkloadConfigs.OwnEnvironment());
         var outputReader = new Thread(() => ReadOutput(child.Output)) { IsBackground = true };
@@ -205,7 +208,7 @@ internal sealed class WorkloadProcess
         try
         {
             Attach(child, order);
-            ReadReports(child.Reports);
+            ReadReports(child.Reports, began);
         }
         catch (Exception e)
         {
@@ -349,7 +352,7 @@ internal sealed class WorkloadProcess
         _fault = $"the workload's process ended without a result (exit code {exitCode}){LastWords()}";
     }
 
-    private void ReadReports(Stream reports)
+    private void ReadReports(Stream reports, long began)
     {
         var lines = new LineReader(reports, WorkloadReport.LineBytesMax);
         while (lines.TryRead(out var line))
@@ -360,9 +363,11 @@ internal sealed class WorkloadProcess
                 return;
             }
 
-            if (report.CommandId is { } command)
+            if (report.HasStarted)
             {
-                _tree!.Add(command);
+                _startedAfter =
+                    Duration.FromMilliseconds((long)Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+                if (report.CommandId is { } command) _tree!.Add(command);
                 continue;
             }
 

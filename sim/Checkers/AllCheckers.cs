@@ -85,7 +85,8 @@ public static class AllCheckers
     }
 
     private static Checker[] OfSubmissions() =>
-        [new OneJobPerSubmission(), new OneJobPerKey(), new TrueRefusals(), new WorkersFound()];
+        [new OneJobPerSubmission(),
+        new OwnJob(), new OneJobPerKey(), new OwnJob(), new TrueRefusals(), new WorkersFound()];
 
     private static Checker[] OfEmergencies() =>
         [new TimelyStops(), new StopHolds(), new ErrorContained(), new TrueSharing()];

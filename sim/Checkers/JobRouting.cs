@@ -104,6 +104,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
 
     private void JudgeDetour(JobId job, RoutingDecision decision, LatencyDetour detour)
     {
+        if (IsRefused(decision, detour.Left, beside: detour.For)) return;
         var there = CandidateOf(decision, detour.For).Capacity;
         Require(there.IsFresh && there.AvailableCores >= decision.Request.CoresRequired,
             $"{job} leaves {detour.Left} for its latencies; {detour.For} has {there.AvailableCores} cores, "
@@ -176,9 +177,16 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     /// <summary>A busy datacenter with free cores may go before one that latencies have made busy or
     /// worse.</summary>
     private static bool MayPrecede(RoutingDecision decision, string first, string second) =>
-        BucketOf(decision, first) <= BucketOf(decision, second)
+        BucketOf(decision, first) <= BucketOf(decision, second) || IsRefused(decision, second, beside: first)
         || (BucketOf(decision, first) == DatacenterHealth.Busy && HasCores(decision, first)
             && CandidateOf(decision, second).Signals.Latency != SloRule.None);
+
+    /// <summary>A job waits rather than go where its target is proven to fail.</summary>
+    private static bool IsRefused(RoutingDecision decision, string datacenter, string beside) =>
+        CandidateOf(decision, datacenter).SlowTargets.Any(target => target.IsFailing)
+        && !decision.Request.Preferred.Contains(datacenter)
+        && (decision.Request.Preferred.Contains(beside)
+            || !CandidateOf(decision, beside).SlowTargets.Any(target => target.IsFailing));
 
     private static DatacenterCandidate CandidateOf(RoutingDecision decision, string datacenter) =>
         decision.View.Datacenters.First(candidate => candidate.Name.Text == datacenter);

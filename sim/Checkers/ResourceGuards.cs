@@ -104,7 +104,12 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         if (!_watched.TryGetValue(workload.Attempt, out var watched)) return;
         // By now the host has carried out what the guard made of the last sample.
         if (!watched.Process.IsStopped && watched.KilledAt is null) JudgeHost(watched);
-        watched.Note(workload.Reading.At, Config);
+        var host = watched.Process.Host;
+        var taken = _watched.Values.Where(other =>
+            other != watched && other.Process.Host == host && other.Process.IsRunning)
+            .Sum(other => other.Process.Workflow.Cores);
+        var room = 100 * Math.Max(watched.Process.Workflow.Cores, host.Place.Cores - taken);
+        watched.Note(workload.Reading.At, taken > 0 ? room : null, Config);
     }
 
     /// <summary>Compares what the host does to the workload with what the workload uses. What its worker

@@ -12,10 +12,15 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
     /// wrong by this share of the budget, in percent.</summary>
     private const int CpuTolerance = 10;
 
+    private static readonly (double Least, double Most) NoRoom = (double.MaxValue, double.MaxValue);
+
     private readonly Run[] _runs = new Run[3 * 3 * 2];
     private readonly Duration[] _low = new Duration[3];
     private Instant _at = startedAt;
     private long _cpu;
+
+    // A command without a budget is throttled beyond that.
+    private (double Least, double Most) _room;
 
     public SimProcess Process { get; } = process;
 
@@ -42,8 +47,12 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
     /// <summary>How long it has used far less than what a warning needs.</summary>
     public Duration LowOf(GuardDimension dimension) => _low[(int)dimension];
 
-    public void Note(Instant at, ResourceConfig config)
+    /// <param name="cpuRoom">What the workloads that run beside it leave; null if there are none.</param>
+    public void Note(Instant at, int? cpuRoom, ResourceConfig config)
     {
+        var yields = Process.Workflow is { Exec.Results: null, Budget: null or { CpuPercent: null } };
+        // A workload that waits for its files has its cores too, so the true room may be smaller.
+        _room = yields ? (100 * Process.Workflow.Cores, 1.05 * cpuRoom ?? double.MaxValue) : NoRoom;
         var elapsed = at - _at;
         if (elapsed < ProcessResourceMonitor.IntervalMin) return;
         var truth = Process.Tree.TruthAt(at);
@@ -67,17 +76,21 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
         GuardDimension dimension, double used, int tolerance, Duration elapsed, ResourceConfig config)
     {
         var (budget, isOver) = (Process.Limits.Of(dimension), false);
-        _low[(int)dimension] = used < budget * config.WarnThreshold * 3 / 4
+        var room = dimension == GuardDimension.Cpu ? _room : NoRoom;
+        _low[(int)dimension] = used < Math.Min(budget * config.WarnThreshold, room.Least) * 3 / 4
             ? LowOf(dimension) + Duration.Shorter(elapsed, config.SampleInterval)
             : Duration.Zero;
         double[] thresholds = [config.WarnThreshold, config.ThrottleThreshold, config.KillThreshold];
         for (var level = GuardLevel.Warn; level <= GuardLevel.Kill; level++)
         {
             var limit = budget * thresholds[level - GuardLevel.Warn];
+            var (least, most) = level == GuardLevel.Kill
+                ? (limit, limit)
+                : (Math.Min(limit, room.Least), Math.Min(limit, room.Most));
             ref var may = ref _runs[IndexOf(dimension, level)];
             ref var must = ref _runs[IndexOf(dimension, level) + 1];
-            may = may.With(used >= limit * (100 - tolerance) / 100, elapsed, config.SampleInterval);
-            isOver = used >= limit * (100 + tolerance) / 100;
+            may = may.With(used >= least * (100 - tolerance) / 100, elapsed, config.SampleInterval);
+            isOver = used >= most * (100 + tolerance) / 100;
             must = must.With(isOver, elapsed, config.SampleInterval);
         }
 

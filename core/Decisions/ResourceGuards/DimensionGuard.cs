@@ -56,8 +56,14 @@ internal sealed partial class DimensionGuard
     [field: NotInFingerprint("only told to the user")]
     public Duration Throttled { get; private set; }
 
+    /// <summary>From here on it is throttled, even within its limit; null if only the limit counts.</summary>
+    public double? ThrottleFrom { get; set; }
+
     /// <summary>In the unit of the resource.</summary>
-    public double ThresholdOf(GuardLevel level) => _thresholds[(int)level];
+    public double ThresholdOf(GuardLevel level) =>
+        level < GuardLevel.Kill && ThrottleFrom < _thresholds[(int)level]
+        ? ThrottleFrom.Value
+        : _thresholds[(int)level];
 
     /// <summary>Adds a sample with its filtered value. Then call <see cref="Move"/> until it returns
     /// false.</summary>
@@ -68,11 +74,11 @@ internal sealed partial class DimensionGuard
         if (Level >= GuardLevel.Throttle) Throttled += passed;
         for (var i = 1; i < Levels; i++)
         {
-            _violations[i] = _violations[i].With(
-                raw >= _thresholds[i], estimate >= _thresholds[i], passed, _interval);
+            var threshold = ThresholdOf((GuardLevel)i);
+            _violations[i] = _violations[i].With(raw >= threshold, estimate >= threshold, passed, _interval);
         }
 
-        _below = estimate < _thresholds[(int)Level]
+        _below = estimate < ThresholdOf(Level)
             ? _below + Duration.Shorter(passed, _interval)
             : Duration.Zero;
     }
@@ -126,7 +132,7 @@ internal sealed partial class DimensionGuard
         // The current sample must be high as well.
         if (!violation.IsOpen || violation.Dips > 0 || violation.Confirmed < _grace) return false;
         if (violation.IsUnbroken && violation.Confirmed >= _proof) return true;
-        var threshold = _thresholds[(int)level];
+        var threshold = ThresholdOf(level);
         if (estimate < threshold) return false;
         if (estimate - (2 * uncertainty) >= threshold) return true;
         var longer = _grace.Nanoseconds * (1 + (uncertainty / estimate));

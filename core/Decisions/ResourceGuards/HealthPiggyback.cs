@@ -23,13 +23,7 @@ public sealed partial class HealthPiggyback(NodeId self, int membersMax)
     private long _turn;
 
     /// <summary>Updates this node's own health.</summary>
-    public void Set(StateVersion version, double cpuPressure, double memoryPressure, Instant now) =>
-        _members.Observe(
-            self, version,
-            new HealthRecord(
-                self, version, HealthRecord.Permille(cpuPressure), HealthRecord.Permille(memoryPressure),
-                Duration.Zero),
-            now);
+    public void Set(HealthRecord own, Instant now) => _members.Observe(self, own.Version, own, now);
 
     /// <summary>Takes the records of a message. Returns those with news.</summary>
     public IReadOnlyList<HealthRecord> Receive(IReadOnlyList<HealthRecord> records, Instant now)

@@ -29,6 +29,10 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
     /// workload can then still answer, free memory and close files.</summary>
     private const double BrakeCpuPercentMin = 20;
 
+    // A tree that fills its room exactly is left alone. One that wants more is held between these shares.
+    private const double RoomFrom = 1.05;
+    private const double RoomUntil = 1.15;
+
     private readonly ProcessResourceMonitor _monitor;
     private readonly DimensionGuard[] _dimensions;
     private readonly bool _generatesLoad;
@@ -134,6 +138,7 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
         _record.Note(sample, Metrics);
 
         var passed = isFirst ? Duration.Zero : sample.At - before;
+        _dimensions[(int)GuardDimension.Cpu].ThrottleFrom = sampled.CpuRoom * RoomFrom;
         Judge(GuardDimension.Cpu, sample.CpuPercent, Metrics.CpuPercent, Metrics.CpuUncertainty);
         Judge(GuardDimension.Memory, sample.MemoryBytes, Metrics.MemoryBytes, Metrics.MemoryUncertainty);
         Judge(GuardDimension.FileDescriptors, sample.FileDescriptors, Metrics.FileDescriptorCount, 0);
@@ -211,6 +216,8 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
     {
         var used = Math.Max(1, _monitor.Sample.CpuPercent);
         var (low, high) = (ThresholdOf(GuardLevel.Throttle), ThresholdOf(GuardLevel.Kill));
+        if (low >= _dimensions[(int)GuardDimension.Cpu].ThrottleFrom)
+            high = Math.Min(high, low / RoomFrom * RoomUntil);
         var target = low + (HoldAt * (high - low));
         if (_given is null)
         {

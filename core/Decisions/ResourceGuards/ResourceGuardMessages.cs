@@ -16,7 +16,12 @@ public abstract record GuardInput
 
     /// <summary>The tree was measured.</summary>
     /// <param name="MemoryTotalBytes">Memory of the machine; 0 if unknown.</param>
-    public sealed record Sampled(TreeReading Reading, long MemoryTotalBytes) : GuardInput;
+    public sealed record Sampled(TreeReading Reading, long MemoryTotalBytes) : GuardInput
+    {
+        /// <summary>The CPU that its neighbours leave it, in percent of a core; null for no such limit. It is
+        /// throttled beyond that, but never killed for it.</summary>
+        public int? CpuRoom { get; init; }
+    }
 
     public sealed record Tick : GuardInput;
 

@@ -26,8 +26,11 @@ public sealed record DatacenterCandidate(
     /// <summary>How well its jobs' latencies meet their targets; null if unknown.</summary>
     public SloLevel? SloLevel { get; init; }
 
-    /// <summary>How fast the job's targets answer it.</summary>
+    /// <summary>What is proven of the job's targets there.</summary>
     public TargetStanding Targets { get; init; }
+
+    /// <summary>What the last jobs of the same work suggest.</summary>
+    public WorkHint Hint { get; init; }
 
     /// <summary>The job's targets that treat it worse than other datacenters.</summary>
     public IReadOnlyList<SlowTarget> SlowTargets { get; init; } = [];
@@ -36,6 +39,11 @@ public sealed record DatacenterCandidate(
 
     /// <summary>Whether its leader is heard, and has found its workers.</summary>
     public bool IsReady => !IsHealthStale && HealthReason != HealthReason.Gathering;
+
+    /// <summary>Whether the job would rather wait elsewhere. A slow datacenter still gives a result, but one
+    /// where the target fails gives none.</summary>
+    public bool IsShunnedBy(RoutingRequest request) =>
+        Targets == TargetStanding.Failing && !request.Prefers(Name);
 
     public bool HasCoresFor(RoutingRequest request) =>
         Capacity.IsFresh && Capacity.AvailableCores >= request.CoresRequired;

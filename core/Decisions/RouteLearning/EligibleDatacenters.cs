@@ -4,9 +4,9 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 
 /// <summary>The datacenters that a slot may go to, best first. The first choice, fallback, spillover, moves
 /// and previews all pick from this list.</summary>
-/// <remarks>The order is the router's ranking. But those that are not ready come later, then those that have
-/// refused the slot, and then those without the workers for it. Last, for a job with its own
-/// <c>maxWait</c>, come those that have scaled to no workers.</remarks>
+/// <remarks>The order is the router's ranking. But those that are not ready come later, then those where the
+/// job's target fails, then those that have refused the slot, and then those without the workers for it.
+/// Last, for a job with its own <c>maxWait</c>, come those that have scaled to no workers.</remarks>
 public sealed class EligibleDatacenters
 {
     /// <param name="taken">Datacenters that the slot must keep out of.</param>
@@ -22,10 +22,14 @@ public sealed class EligibleDatacenters
             .. from score in decision.Ranking
                let name = score.Datacenter
                where !taken.Contains(name)
-               let isReady = decision.View.Datacenters.First(one => one.Name.Text == name).IsReady
-               select new Destination(name, score.Bucket, isReady, refusers.Contains(name), isTooSmall(name))
+               let seen = decision.View.Datacenters.First(one => one.Name.Text == name)
+               select new Destination(
+                   name, score.Bucket, seen.IsReady, refusers.Contains(name), isTooSmall(name))
+               {
+                   IsShunned = seen.IsShunnedBy(decision.Request),
+               }
                into there
-               orderby there.IsTooSmall, refusers.IndexOf(there.Name), !there.IsReady
+               orderby there.IsTooSmall, refusers.IndexOf(there.Name), there.IsShunned, !there.IsReady
                select there,
             .. from empty in decision.Excluded
                where decision.Request.WaitsForWorkers && !taken.Contains(empty.Datacenter)
@@ -45,10 +49,11 @@ public sealed class EligibleDatacenters
     /// <summary>Where a slot without a datacenter goes; null if none is eligible.</summary>
     public Destination? First => All.Count > 0 ? All[0] : null;
 
-    /// <summary>The ones that are worth leaving another for: ready, large enough, and not degraded unless the
-    /// first is too.</summary>
+    /// <summary>The ones that are worth leaving another for: ready, large enough, and neither degraded nor
+    /// shunned unless the first is too.</summary>
     public IEnumerable<Destination> ForMoves => All.Where(there =>
-        there is { IsReady: true, IsTooSmall: false } && (!there.IsDegraded || All[0].IsDegraded));
+        there is { IsReady: true, IsTooSmall: false } && (!there.IsDegraded || All[0].IsDegraded)
+        && (!there.IsShunned || All[0].IsShunned));
 
     /// <summary>The datacenters of a new job, as many as are available.</summary>
     /// <param name="named">Those with a share of a total, which no other can replace.</param>
@@ -60,6 +65,9 @@ public sealed class EligibleDatacenters
 public sealed record Destination(
     string Name, DatacenterHealth Health, bool IsReady, bool HasRefused, bool IsTooSmall)
 {
+    /// <inheritdoc cref="DatacenterCandidate.IsShunnedBy"/>
+    public bool IsShunned { get; init; }
+
     public bool IsDegraded => Health >= DatacenterHealth.Degraded;
 
     /// <summary>Whether it is likely to refuse the slot.</summary>

@@ -111,7 +111,7 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         if (reserved.Slot is not (var job, var slot, { } name)) return RouteVerdict.Unknown;
         if (_dispatches.Reserve(job, slot, name) is { } sent
             && (now - sent.At).Milliseconds > reserved.RttMs + RoutingScorer.UsualDelayMs)
-            _latencies.ObserveAtLeast(name, sent.Sequence, now - sent.At, now);
+            _latencies.ObserveAtLeast(sent, now - sent.At, now);
         return RouteVerdict.Accepted;
     }
 
@@ -127,7 +127,7 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
         if (TakeDispatch(reported.Slot) is not { Datacenter: var name } dispatch) return RouteVerdict.Unknown;
         // A failed or stopped job says nothing about the datacenter.
         if (!reported.HasCompleted || dispatch.Added is not { } added) return RouteVerdict.Accepted;
-        if (_latencies.Observe(name, dispatch.Sequence, added, now) == ObservationVerdict.Accepted)
+        if (_latencies.Observe(dispatch, added, now) == ObservationVerdict.Accepted)
             TellLearned(name, outbox);
         return RouteVerdict.Accepted;
     }
@@ -174,7 +174,7 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
     private RouteVerdict End(SentSlot slot, bool isSilent, Instant now)
     {
         if (TakeDispatch(slot) is not { } dispatch) return RouteVerdict.Unknown;
-        if (isSilent) _latencies.Penalize(dispatch.Datacenter, dispatch.Sequence, now);
+        if (isSilent) _latencies.Penalize(dispatch, now);
         return RouteVerdict.Accepted;
     }
 

@@ -3,8 +3,8 @@ using Hyperscale.Det.Decisions.SloHealth;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-// Sends a single job to other datacenters than the usual ones, and only to those with free cores. So neither
-// a preference nor a latency ever makes a job wait.
+// Sends a single job to other datacenters than the usual ones. A preference, a latency or a guess leads only
+// to free cores. A job waits only rather than go where its target is proven to fail.
 public sealed partial class GateJobRouter
 {
     /// <summary>Whether the job starts there, whatever the scores are.</summary>
@@ -33,50 +33,70 @@ public sealed partial class GateJobRouter
         return isChanged;
     }
 
-    /// <summary>Replaces each primary that is slow, or is expected to be, with the next datacenter that is
-    /// better.</summary>
-    /// <remarks>If a datacenter cannot be compared with others, jobs with an slo go elsewhere until one has
-    /// made the comparison. A job in several datacenters makes it by itself.</remarks>
-    private List<LatencyDetour> AvoidSlow(
-        RoutingRequest request, RoutingView view, int eligible, int primaries)
+    /// <summary>Puts the datacenters last in which the job's target fails. Returns how many are left for the
+    /// other rules.</summary>
+    private int SetShunnedAside(
+        RoutingRequest request, RoutingView view, int eligible, int primaries, List<LatencyDetour> detours)
     {
-        var detours = new List<LatencyDetour>();
-        var mayCompare = request is { Count: 1, HasSlo: true, IsPlaced: false };
+        if (!view.Datacenters.Any(one => one.IsShunnedBy(request))) return eligible;
+        var before = _ranked[..eligible];
+        Ranked[] after = [.. before.OrderBy(IsShunned)];
+        after.CopyTo(_ranked, 0);
+        foreach (var (left, chosen) in before[..primaries].Except(after[..primaries])
+            .Zip(after[..primaries].Except(before[..primaries])))
+            detours.Add(new(left.Name, chosen.Name, DetourReason.Slow));
+        var usable = after.Count(one => !IsShunned(one));
+        // If the target fails everywhere, the usual rules choose.
+        return usable == 0 ? eligible : Math.Max(primaries, usable);
+
+        bool IsShunned(Ranked one) => view.Datacenters[one.Index].IsShunnedBy(request);
+    }
+
+    /// <summary>Replaces each primary that is slow, or is expected to be bad, with the next datacenter that
+    /// is better.</summary>
+    private void AvoidSlow(
+        RoutingRequest request, RoutingView view, int eligible, int primaries, List<LatencyDetour> detours)
+    {
         for (var i = 0; i < primaries; i++)
         {
             var home = view.Datacenters[_ranked[i].Index];
+            (int Place, DetourReason Why)? best = null;
             for (var j = primaries; j < eligible; j++)
             {
                 var other = view.Datacenters[_ranked[j].Index];
                 if (!other.HasCoresFor(request)) continue;
                 if (IsWanted(home, request) && !IsWanted(other, request)) continue;
-                if (DetourOf(home, other, request, mayCompare) is not { } why) continue;
-                detours.Add(new(_ranked[i].Name, _ranked[j].Name, why));
-                (_ranked[i], _ranked[j]) = (_ranked[j], _ranked[i]);
-                break;
+                if (DetourOf(home, other, request) is not { } why) continue;
+                // An untried datacenter comes after one where this work has done better.
+                var isUntried = other.Hint.Kind == HintKind.Untried;
+                if (best is null || !isUntried) best = (j, why);
+                if (!isUntried) break;
             }
-        }
 
-        return detours;
+            if (best is not var (place, reason)) continue;
+            detours.Add(new(_ranked[i].Name, _ranked[place].Name, reason));
+            (_ranked[i], _ranked[place]) = (_ranked[place], _ranked[i]);
+        }
     }
 
     /// <summary>Why the job is better off in the other one; null if it is not.</summary>
     private static DetourReason? DetourOf(
-        DatacenterCandidate home, DatacenterCandidate other, RoutingRequest request, bool mayCompare)
+        DatacenterCandidate home, DatacenterCandidate other, RoutingRequest request)
     {
         // A degraded datacenter may never start the job, which is worse than any latency.
         var bucket = CandidateFilter.BucketOf(other);
         if (bucket > CandidateFilter.BucketOf(home) && bucket > DatacenterHealth.Busy) return null;
         if (HealthOf(other) > HealthOf(home)) return null;
-        var (isHomeSlow, isOtherSlow) =
-            (home.Targets == TargetStanding.Slow, other.Targets == TargetStanding.Slow);
-        if (isHomeSlow && !isOtherSlow) return DetourReason.Slow;
-        if (isOtherSlow && !isHomeSlow) return null;
+        if (home.Targets != other.Targets) return other.Targets < home.Targets ? DetourReason.Slow : null;
         if (other.Signals.LatencyHealth < home.Signals.LatencyHealth) return DetourReason.LatencyHealth;
-        if (other.Targets == TargetStanding.Uncompared) return null;
-        if (home.Targets == TargetStanding.Uncompared && mayCompare) return DetourReason.Uncompared;
+        if (other.Hint.Kind == HintKind.Bad) return null;
+        var mustStay = (request.Prefers(home.Name) && !request.Prefers(other.Name))
+            || request.Baseline.Contains(home.Name.Text);
+        if (home.Hint.Kind == HintKind.Bad && other.Hint.Kind != HintKind.None && !mustStay)
+            return DetourReason.Guess;
+        if (home.Signals.Prediction is not { IsCrowded: true } predicted) return null;
         // A datacenter without a prediction counts as one that just meets its targets.
-        var gain = home.Signals.Prediction?.Score - (other.Signals.Prediction?.Score ?? 1);
+        var gain = predicted.Score - (other.Signals.Prediction?.Score ?? 1);
         return request.HasSlo && gain >= ResourceAwareSloPredictor.Margin ? DetourReason.Predicted : null;
     }
 }

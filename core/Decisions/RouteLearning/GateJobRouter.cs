@@ -78,14 +78,16 @@ public sealed partial class GateJobRouter(
         if (isKept) Keep(incumbents, primaries, view, now);
         // From here on, changes are only for this job.
         _passed.Clear();
-        var isDetour = GoesAround(request, view, eligible, primaries);
-        RecordOutranked(request, view, eligible, primaries);
+        var detours = new List<LatencyDetour>();
+        var usable = SetShunnedAside(request, view, eligible, primaries, detours);
+        var isDetour = GoesAround(request, view, usable, primaries);
+        RecordOutranked(request, view, usable, primaries);
         if (isDetour && reason is RoutingReason.HoldDownRetained or RoutingReason.BelowThresholdRetained)
             reason = RoutingReason.FullDetour;
-        if (TakePreferred(request, view, eligible, primaries)) reason = RoutingReason.Preferred;
+        if (TakePreferred(request, view, usable, primaries)) reason = RoutingReason.Preferred;
         var toBeat = primaries == 0 ? (PlaceToBeat?)null : PlaceOf(_ranked[primaries - 1]);
-        var spillovers = Spill(request, view, eligible, primaries);
-        var detours = AvoidSlow(request, view, eligible, primaries);
+        var spillovers = Spill(request, view, usable, primaries);
+        AvoidSlow(request, view, usable, primaries, detours);
         if (detours.Count > 0) reason = RoutingReasons.Of(detours[^1].Why);
         RecordPreferred(request, view, eligible, primaries);
         var ranking = new DatacenterRoutingScore[eligible];

@@ -44,6 +44,8 @@ public sealed record HealthSignals(
 /// <param name="Memory">The same of their memory.</param>
 public sealed record SloPrediction(double Score, double Cpu, double Memory)
 {
+    public bool IsCrowded => Math.Max(Cpu, Memory) >= ResourceAwareSloPredictor.ShareMin;
+
     public string Reason => string.Create(
         CultureInfo.InvariantCulture,
         $"its workers use {100 * Cpu:F0}% of their CPU and {100 * Memory:F0}% of their memory");

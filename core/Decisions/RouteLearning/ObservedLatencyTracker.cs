@@ -24,6 +24,9 @@ public enum ObservationVerdict : byte
 
     /// <summary>A later sample was already counted.</summary>
     Older,
+
+    /// <summary>The job was late, and no later job has shown yet that the delay lasts.</summary>
+    Held,
 }
 
 /// <summary>Provides combined latencies.</summary>
@@ -35,6 +38,9 @@ public interface IBlendedLatencies
 
 /// <summary>Learns how much time datacenters add to jobs: from dispatch to result, without waiting for
 /// cores and running. These depend on the jobs, not on the datacenter.</summary>
+/// <remarks>A restart of a manager, or a pause of this gate, makes all jobs late that are under way. So a
+/// late job counts only if the next one that is sent is late too. Two prompt jobs in a row end a delay.
+/// </remarks>
 [Fingerprinted]
 public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config) : IBlendedLatencies
 {
@@ -46,6 +52,12 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
 
     private readonly LaneTable<DatacenterName, ObservedLatencyState> _states = new(lanes: 1);
 
+    // The last job of each datacenter, if it was late.
+    private readonly SortedMap<string, Sample> _late = [];
+
+    // Those whose last job was prompt.
+    private readonly SortedKeys<string> _prompt = [];
+
     /// <summary>The state of each datacenter, least recently updated first.</summary>
     public IEnumerable<(DatacenterName Datacenter, ObservedLatencyState State)> States => _states.In(0);
 
@@ -53,23 +65,19 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
     public long Lessons { get; private set; }
 
     /// <summary>Adds the result of a job.</summary>
-    /// <param name="sequence">Rises with every dispatch.</param>
     /// <param name="added">Time that the datacenter added.</param>
-    public ObservationVerdict Observe(
-        DatacenterName datacenter, long sequence, Duration added, Instant now) =>
-        Add(datacenter, sequence, added.Nanoseconds / 1_000_000.0, now);
+    public ObservationVerdict Observe(RecordedDispatch job, Duration added, Instant now) =>
+        Add(job, added.Nanoseconds / 1_000_000.0, now);
 
     /// <summary>A job that has only begun has taken this long already. That counts if it is news.</summary>
-    public void ObserveAtLeast(DatacenterName datacenter, long sequence, Duration added, Instant now)
+    public void ObserveAtLeast(RecordedDispatch job, Duration added, Instant now)
     {
-        var own = GetState(datacenter);
-        if (added.Nanoseconds / 1e6 > own.EwmaMs || GetFreshness(own, now) == 0)
-            Observe(datacenter, sequence, added, now);
+        var own = GetState(job.Datacenter);
+        if (added.Nanoseconds / 1e6 > own.EwmaMs || GetFreshness(own, now) == 0) Observe(job, added, now);
     }
 
     /// <summary>The datacenter did not answer. That counts as slow.</summary>
-    public ObservationVerdict Penalize(DatacenterName datacenter, long sequence, Instant now) =>
-        Add(datacenter, sequence, measuredMs: null, now);
+    public ObservationVerdict Penalize(RecordedDispatch job, Instant now) => Add(job, measuredMs: null, now);
 
     /// <summary>Weight of the observations, from 0 to 1.</summary>
     public double ConfidenceIn(DatacenterName datacenter, Instant now) =>
@@ -117,6 +125,8 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
         var isNewer = ConfidenceIn(own, now) == 0 || told.Samples > own.SampleCount
             || (told.Samples == own.SampleCount && meanMs > own.EwmaMs + RoundingMs);
         if (!isNewer || told.Age >= config.MaxStaleness) return ObservationVerdict.Older;
+        // The other gate has counted a later job.
+        if (told.Samples > own.SampleCount) _late.Remove(told.Datacenter);
         Put(name, own with
         {
             EwmaMs = meanMs,
@@ -139,23 +149,66 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
     }
 
     /// <param name="measuredMs">Null if no answer came.</param>
-    private ObservationVerdict Add(DatacenterName datacenter, long sequence, double? measuredMs, Instant now)
+    private ObservationVerdict Add(RecordedDispatch job, double? measuredMs, Instant now)
+    {
+        var (name, own) = (job.Datacenter, GetState(job.Datacenter));
+        if (job.Sequence < own.LastSequence) return ObservationVerdict.Older;
+        var sample = new Sample(
+            Math.Clamp(measuredMs ?? config.LatencyCapMs, 0, config.LatencyCapMs), measuredMs is null,
+            job.Sequence, now);
+        var usualMs = (GetFreshness(own, now) > 0 ? own.EwmaMs : 0) + RoutingScorer.UsualDelayMs;
+        var wasPrompt = _prompt.Remove(name.Text);
+        if (sample.Ms > usualMs) return AddLate(job, sample);
+        _late.Remove(name.Text);
+        var isPrompt = sample.Ms <= RoutingScorer.UsualDelayMs;
+        if (isPrompt) _prompt.Add(name.Text);
+        // Few jobs go to a datacenter that was slow, so its mean would stay high for hours.
+        var isOver = isPrompt && wasPrompt && job.Sequence > own.LastSequence;
+        Count(name, sample, replaces: isOver && own.EwmaMs > RoutingScorer.UsualDelayMs);
+        return ObservationVerdict.Accepted;
+    }
+
+    /// <summary>Two late jobs count only as far as they agree.</summary>
+    private ObservationVerdict AddLate(RecordedDispatch job, Sample sample)
+    {
+        var name = job.Datacenter;
+        if (!_late.TryGetValue(name.Text, out var last) || sample.At - last.At >= config.MaxStaleness)
+        {
+            _late[name.Text] = sample;
+            return ObservationVerdict.Held;
+        }
+
+        if (!last.IsCounted && (last.Sequence == job.Sequence || job.At < last.At))
+        {
+            if (last.Sequence == job.Sequence) _late[name.Text] = sample with { At = last.At };
+            return ObservationVerdict.Held;
+        }
+
+        _late[name.Text] = sample with { IsCounted = true };
+        var agreed = sample with
+        {
+            Ms = Math.Min(sample.Ms, last.Ms),
+            IsSilence = sample.IsSilence && last.IsSilence,
+        };
+        if (!last.IsCounted) Count(name, agreed with { Sequence = last.Sequence });
+        Count(name, agreed);
+        return ObservationVerdict.Accepted;
+    }
+
+    private void Count(DatacenterName datacenter, Sample sample, bool replaces = false)
     {
         var own = GetState(datacenter);
-        if (sequence < own.LastSequence) return ObservationVerdict.Older;
         // An old mean counts less, or a rare job could not correct it. A forgotten one earns no trust.
-        var freshness = GetFreshness(own, now);
+        var freshness = GetFreshness(own, sample.At);
         if (freshness == 0) own = default;
-        var weight = config.EwmaAlpha + ((1 - config.EwmaAlpha) * (1 - freshness));
-        var sampleMs = Math.Clamp(measuredMs ?? config.LatencyCapMs, 0, config.LatencyCapMs);
-        var state = own.With(sampleMs, weight, sequence, now);
-        var isStillPenalized = own.IsPenalized && state.EwmaMs > 2 * sampleMs;
-        state = state with { IsPenalized = measuredMs is null || isStillPenalized };
+        var weight = replaces ? 1 : config.EwmaAlpha + ((1 - config.EwmaAlpha) * (1 - freshness));
+        var state = own.With(sample.Ms, weight, sample.Sequence, sample.At);
+        var isStillPenalized = own.IsPenalized && state.EwmaMs > 2 * sample.Ms;
+        state = state with { IsPenalized = sample.IsSilence || isStillPenalized };
         // A job can tell twice: by its reservation, and by its result.
-        var isSameJob = own.SampleCount > 0 && sequence == own.LastSequence;
+        var isSameJob = own.SampleCount > 0 && sample.Sequence == own.LastSequence;
         Put(datacenter, isSameJob ? state with { SampleCount = own.SampleCount } : state);
         Lessons++;
-        return ObservationVerdict.Accepted;
     }
 
     private ObservedLatencyState GetState(DatacenterName datacenter) =>
@@ -174,4 +227,10 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
 
     private double GetFreshness(in ObservedLatencyState state, Instant now) => Math.Clamp(
         1 - ((double)(now - state.LastUpdate).Nanoseconds / config.MaxStaleness.Nanoseconds), 0, 1);
+
+    /// <param name="Sequence">Of its dispatch.</param>
+    private readonly record struct Sample(double Ms, bool IsSilence, long Sequence, Instant At)
+    {
+        public bool IsCounted { get; init; }
+    }
 }

@@ -55,16 +55,16 @@ public enum PassReason : byte
     Degraded,
 }
 
-/// <summary>A job uses another datacenter that has free cores.</summary>
+/// <summary>A job uses another datacenter because of AD-42.</summary>
 public readonly record struct LatencyDetour(string Left, string For, DetourReason Why);
 
 public enum DetourReason : byte
 {
-    /// <summary>The job's target answers the first one slower than others.</summary>
+    /// <summary>The job's target answers the first one slower than others, or fails there.</summary>
     Slow,
 
-    /// <summary>Its latencies must be compared with others.</summary>
-    Uncompared,
+    /// <summary>The same work was bad there, and nobody knows why.</summary>
+    Guess,
 
     /// <summary>It has been slow for all targets for a while.</summary>
     LatencyHealth,

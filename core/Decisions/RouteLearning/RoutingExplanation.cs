@@ -22,8 +22,8 @@ public enum AlternativeKind : byte
     /// <summary>The target must answer it as fast as others.</summary>
     NotSlow,
 
-    /// <summary>Its latencies must be compared first.</summary>
-    Compared,
+    /// <summary>The same work must not have been bad there.</summary>
+    NotBad,
 
     /// <summary>Its workers must be under less pressure.</summary>
     LessPressure,
@@ -52,8 +52,8 @@ public readonly record struct RoutingAlternative(
         AlternativeKind.CoresInTime => string.Create(
             CultureInfo.InvariantCulture,
             $"{Wanted} with {Needed:F0} free cores; its wait for them: {Detail}"),
-        AlternativeKind.NotSlow => $"{Wanted} if the target responded to it as fast as others",
-        AlternativeKind.Compared => $"{Wanted} if its latencies were compared with others already",
+        AlternativeKind.NotSlow => $"{Wanted} if the target responded to it as well as to others",
+        AlternativeKind.NotBad => $"{Wanted} if the same work had done well there last time",
         AlternativeKind.LessPressure => $"{Wanted} if its workers were under less pressure",
         AlternativeKind.Preferred => $"{Wanted} if the job preferred it",
         AlternativeKind.NotExcluded => $"{Datacenter} cannot run the job: {Detail}",
@@ -150,7 +150,7 @@ public static class RoutingExplanation
     private static AlternativeKind KindOf(DetourReason why) => why switch
     {
         DetourReason.Slow or DetourReason.LatencyHealth => AlternativeKind.NotSlow,
-        DetourReason.Uncompared => AlternativeKind.Compared,
+        DetourReason.Guess => AlternativeKind.NotBad,
         DetourReason.Predicted => AlternativeKind.LessPressure,
     };
 

@@ -26,7 +26,7 @@ public enum RoutingReason : byte
     /// <summary>An incumbent did not take a job. Only older releases send this.</summary>
     CooldownPenalty,
 
-    /// <summary>The job goes to another datacenter, to compare latencies.</summary>
+    /// <summary>The same work was bad in the first choice. Only this job goes elsewhere.</summary>
     Probe,
 
     /// <summary>No datacenter can run the job.</summary>
@@ -52,7 +52,7 @@ public static class RoutingReasons
     public static RoutingReason Of(DetourReason detour) => detour switch
     {
         DetourReason.Slow or DetourReason.LatencyHealth => RoutingReason.SloForced,
-        DetourReason.Uncompared => RoutingReason.Probe,
+        DetourReason.Guess => RoutingReason.Probe,
         DetourReason.Predicted => RoutingReason.SloPredicted,
     };
 

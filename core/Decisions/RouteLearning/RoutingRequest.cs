@@ -84,9 +84,11 @@ public sealed partial class RoutingRequest
     /// <summary>Whether the job has latency targets.</summary>
     public bool HasSlo { get; init; }
 
-    /// <summary>Whether the job has had its datacenters. Only a new job goes elsewhere to compare latencies.
-    /// </summary>
-    public bool IsPlaced { get; init; }
+    /// <inheritdoc cref="SloHealth.RequestLatency.Work"/>
+    public long Work { get; init; }
+
+    /// <summary>Where the run was that the job is compared with. No guess takes it out of there.</summary>
+    public IReadOnlyList<string> Baseline { get; init; } = [];
 
     /// <summary>Whether the job would wait in a datacenter that has no workers yet.</summary>
     public bool WaitsForWorkers { get; init; }

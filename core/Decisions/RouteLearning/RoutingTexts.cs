@@ -17,7 +17,8 @@ public static class RoutingTexts
         RoutingReason.ExclusionForced => "changed datacenters; one cannot run jobs now",
         RoutingReason.DegradationForced => "changed datacenters; one became much slower",
         RoutingReason.CooldownPenalty => "changed datacenters; one did not take a job",
-        RoutingReason.Probe => "another datacenter this time, to compare latencies",
+        RoutingReason.Probe =>
+            "another datacenter this time, as a guess; the same work was bad in the first choice",
         RoutingReason.NoneEligible => "no datacenter can run the job now",
         RoutingReason.FullDetour => "another datacenter this time; the first choice has no free cores",
         RoutingReason.SloForced =>

@@ -2,6 +2,9 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
+/// <summary>What evidence says of a job's targets in a datacenter, best first.</summary>
+public enum TargetStanding : byte { Unblamed, Slow, Failing }
+
 /// <summary>A target that does worse in a datacenter than elsewhere.</summary>
 /// <param name="Target">Scheme, host and port; or the name of a script that tells none.</param>
 /// <param name="IsFailing">Whether it fails more often. Otherwise it is slower.</param>
@@ -18,11 +21,21 @@ public sealed record SlowTarget(string Target, bool IsFailing, Duration Age)
         : $"{age.Milliseconds / 60_000} min ago";
 }
 
+/// <summary>What is proven of a request in a datacenter.</summary>
+/// <param name="Better">What another datacenter measured; null if the request does well here.</param>
+[Fingerprinted]
+internal sealed partial record RequestFinding(Measurement Own, RequestLatency? Better)
+{
+    public bool Holds(Instant now) => now - Own.Until < LatencyComparisons.HoldsFor;
+
+    public bool Blames(Instant now) => Better is not null && Holds(now);
+}
+
 /// <summary>What a gate knows of the requests of one datacenter.</summary>
 [Fingerprinted]
 internal sealed partial class DatacenterFindings(SloConfig config)
 {
-    // With only one slow target, the network between the two may be the reason.
+    // With one target, the network between the two may be the reason. With one work, that work may be.
     private const int SlowEverywhereMin = 2;
 
     public SloHealthClassifier Health { get; } = new(config);
@@ -35,76 +48,92 @@ internal sealed partial class DatacenterFindings(SloConfig config)
     /// <summary>By the name of the request.</summary>
     public SortedMap<string, RequestFinding> Requests { get; } = [];
 
+    /// <summary>Of the requests in its last heartbeat, by their names.</summary>
+    public SortedMap<string, RequestBatches> Batches { get; set; } = [];
+
     /// <summary>Targets that were reported as slow.</summary>
     public IReadOnlyList<string> ToldSlow { get; set; } = [];
 
-    public void Put(RequestFinding finding)
+    /// <summary>Whether it has got evidence since then.</summary>
+    public bool HasNewBlame { get; set; }
+
+    /// <summary>Takes evidence, unless something later is known.</summary>
+    public void Blame(RequestFinding evidence)
     {
-        Requests[finding.Latency.Request] = finding;
-        if (Requests.Count > SloLimits.FindingsMax)
-            Requests.Remove(Requests.MinBy(one => (one.Value.IsMissed, one.Value.Until)).Key);
+        var known = Requests.GetValueOrDefault(evidence.Own.Request);
+        var isNews = known is null || (known.Better is null
+            ? !known.Own.Follows(evidence.Own)
+            : evidence.Own.Until > known.Own.Until + Measurement.Blur);
+        if (isNews) Put(evidence);
+        HasNewBlame |= isNews;
+    }
+
+    /// <summary>A request that does well ends its blame. It must meet the targets of the evidence, so a job
+    /// with a looser <c>slo</c> takes nothing back.</summary>
+    public void Clear(Measurement measured, Instant now)
+    {
+        var known = Requests.GetValueOrDefault(measured.Request);
+        var isWell = known?.Blames(now) == true
+            ? measured.Follows(known.Own) && RequestComparison.IsWell(
+                measured.Latency with { Target = known.Own.Latency.Target }, known.Better, config)
+            : !(measured.Until <= known?.Own.Until + Measurement.Blur)
+                && RequestComparison.IsWell(measured.Latency, other: null, config);
+        if (isWell) Put(new RequestFinding(measured, Better: null));
     }
 
     public void Forget(Instant now)
     {
-        var old = Requests.Where(one => one.Value.GetStanding(now) == TargetStanding.Unknown).ToList();
-        foreach (var (request, _) in old) Requests.Remove(request);
+        foreach (var (request, _) in Requests.Where(one => !one.Value.Holds(now)).ToList())
+            Requests.Remove(request);
     }
 
-    /// <summary>For a job. A slow request counts for every job on its target. One that is not compared yet
-    /// counts only for jobs that send it, because only they can make the comparison.</summary>
-    /// <param name="names">Of the job's targets, requests and scripts.</param>
+    /// <summary>For a job. Evidence on one request counts for every job on its target.</summary>
+    /// <param name="names">Of the job's targets and scripts.</param>
     public TargetStanding GetStanding(IReadOnlyList<string> names, Instant now)
     {
-        if (FindBlame(now) is not null) return TargetStanding.Slow;
-        var (worst, needsComparison) = (TargetStanding.Unknown, false);
-        foreach (var finding in Requests.Values.Where(one => Concerns(one, names)))
-        {
-            var standing = finding.GetStanding(now);
-            if (standing == TargetStanding.Uncompared) needsComparison |= IsSentBy(finding, names);
-            else if (standing > worst) worst = standing;
-        }
-
-        return needsComparison && worst != TargetStanding.Slow ? TargetStanding.Uncompared : worst;
+        var blamed = ListBlamed(names, now).ToList();
+        return blamed.Exists(one => Compare(one).IsFailing) ? TargetStanding.Failing
+            : blamed.Count > 0 || FindBlame(now) is not null ? TargetStanding.Slow
+            : TargetStanding.Unblamed;
     }
 
     /// <param name="names">Null for those of all jobs.</param>
     public IReadOnlyList<SlowTarget> ListSlowTargets(IReadOnlyList<string>? names, Instant now) =>
     [
-        .. Requests.Values.Where(one => IsSlow(one, now) && (names is null || Concerns(one, names)))
-            .OrderByDescending(one => one.Last?.At).DistinctBy(one => one.Target)
-            .OrderBy(one => one.Target, StringComparer.Ordinal)
-            .Select(one => new SlowTarget(one.Target, Compare(one).IsFailing, now - (one.Last?.At ?? now))),
+        .. ListBlamed(names, now)
+            .Select(one => new SlowTarget(one.Own.Target, Compare(one).IsFailing, now - one.Own.Until))
+            .OrderBy(one => one.Target, StringComparer.Ordinal).ThenBy(one => !one.IsFailing)
+            .ThenBy(one => one.Age)
+            .DistinctBy(one => one.Target),
     ];
 
-    /// <summary>The ratios that all its targets reach; null unless it is slow for all of them.</summary>
+    /// <summary>The ratios that all its targets reach; null unless it is blamed for all of them.</summary>
     public SlowRatios? FindBlame(Instant now)
     {
-        if (Requests.Values.Count(one => IsSlow(one, now)) < SlowEverywhereMin) return null;
-        var least = new List<SlowRatios>();
-        foreach (var target in Requests.Values.GroupBy(one => one.Target, StringComparer.Ordinal))
-        {
-            var slow = target.Where(one => IsSlow(one, now)).Select(one => Compare(one).Ratios).ToList();
-            if (slow.Count > 0) least.Add(slow.Aggregate(SlowRatios.Higher));
-            else if (target.Any(one => one.GetStanding(now) is TargetStanding.Met or TargetStanding.Alike))
-                return null;
-        }
-
-        return least.Count >= SlowEverywhereMin ? least.Aggregate(SlowRatios.Lower) : null;
+        var blamed = ListBlamed(names: null, now).ToList();
+        if (blamed.DistinctBy(one => one.Own.Latency.Work).Count() < SlowEverywhereMin) return null;
+        var targets = blamed.ToLookup(one => one.Own.Target, one => Compare(one), StringComparer.Ordinal);
+        // A job without an slo shows only that its target does not fail.
+        var isSlow = !blamed.TrueForAll(one => Compare(one).IsFailing);
+        var isOneWell = Requests.Values.Any(one => one.Holds(now) && !targets.Contains(one.Own.Target)
+            && !(isSlow && one.Own.Latency.Target.IsNone));
+        return targets.Count < SlowEverywhereMin || isOneWell
+            ? null
+            : targets.Select(target => target.Select(one => one.Ratios).Aggregate(SlowRatios.Higher))
+                .Aggregate(SlowRatios.Lower);
     }
 
-    private static bool IsSlow(RequestFinding finding, Instant now) =>
-        finding.GetStanding(now) == TargetStanding.Slow;
+    private IEnumerable<RequestFinding> ListBlamed(IReadOnlyList<string>? names, Instant now) =>
+        Requests.Values.Where(one => one.Blames(now)
+            && (names is null || names.Contains(one.Own.Target) || names.Contains(one.Own.Latency.Script)));
 
-    private static bool Concerns(RequestFinding finding, IReadOnlyList<string> names) =>
-        names.Contains(finding.Target) || IsSentBy(finding, names);
-
-    private static bool IsSentBy(RequestFinding finding, IReadOnlyList<string> names) =>
-        names.Contains(finding.Latency.Script ?? finding.Latency.Request);
-
-    private RequestComparison Compare(RequestFinding slow)
+    private void Put(RequestFinding finding)
     {
-        Invariant.Holds(slow.Last is not null);
-        return RequestComparison.Of(slow.Last.Own, slow.Last.Better, config);
+        Requests[finding.Own.Request] = finding;
+        if (Requests.Count > SloLimits.FindingsMax)
+            Requests.Remove(Requests.MinBy(one => (one.Value.Better is not null, one.Value.Own.Until)).Key);
     }
+
+    private RequestComparison Compare(RequestFinding blamed) =>
+        RequestComparison.Of(blamed.Own.Latency, blamed.Better, config);
 }

@@ -3,50 +3,63 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-/// <summary>Recent latencies of a request in one datacenter.</summary>
+/// <summary>What a request came to in one datacenter within some time.</summary>
 /// <param name="Request">See <see cref="RequestName"/>.</param>
-/// <param name="Target">The strictest target of its jobs.</param>
-/// <param name="Samples">Requests, with the failed ones. The percentiles are of the others.</param>
-/// <param name="From">Age of the oldest latencies.</param>
-/// <param name="Until">Age of the newest latencies.</param>
-public sealed record RequestLatency(
-    string Request,
-    LatencySlo Target,
-    float P50Ms,
-    float P95Ms,
-    float P99Ms,
-    long Samples,
-    Duration From,
-    Duration Until)
+/// <param name="Target">The strictest target of its jobs; none without an <c>slo</c>.</param>
+/// <param name="Summary">It counts the failed requests too. Its percentiles are of the others, and its age is
+/// that of the newest.</param>
+/// <param name="From">Age of the oldest.</param>
+public sealed record RequestLatency(string Request, LatencySlo Target, SloSummary Summary, Duration From)
 {
+    private const int Thousand = 1000;
+
     public long Failed { get; init; }
 
     /// <summary>Names the script that sends it; null for a step of a job file.</summary>
     public string? Script { get; init; }
 
+    /// <summary>Jobs with the same requests and load have the same number; 0 from older releases.</summary>
+    public long Work { get; init; }
+
+    public long Samples => Summary.Samples;
+
+    /// <param name="succeeded">The latencies of the successes.</param>
     public static RequestLatency Of(
-        string request, LatencySlo target, LatencyObservation observed, Duration from, Duration until) =>
-        new(
-            request, target, (float)observed.P50Ms, (float)observed.P95Ms, (float)observed.P99Ms,
-            observed.Samples, from, until);
+        string request, LatencySlo target, LatencyObservation succeeded, long failed,
+        (Duration From, Duration Until) ages, SloConfig config)
+    {
+        var score = SloComplianceScore.Of(SloRatios.Of(succeeded, target), config);
+        var samples = succeeded.Samples + failed;
+        var summary = SloSummary.Of(succeeded with { Samples = samples }, score) with
+        {
+            Score = (float)(Math.Round(score.Score * Thousand) / Thousand),
+            Age = ages.Until,
+        };
+        // A summary's count has a maximum.
+        failed = (long)((Int128)failed * summary.Samples / samples);
+        return new(request, target, summary, ages.From) { Failed = failed };
+    }
 
     public static void Write(FieldWriter writer, RequestLatency latency)
     {
+        var summary = latency.Summary;
         writer.Text(1, latency.Request);
         if (latency.Target.P50Ms is { } p50) writer.Number(2, p50);
         if (latency.Target.P95Ms is { } p95) writer.Number(3, p95);
         if (latency.Target.P99Ms is { } p99) writer.Number(4, p99);
-        SloSummary.WriteMilliseconds(writer, 5, latency.P50Ms, latency.P95Ms, latency.P99Ms);
-        writer.Number(6, latency.Samples);
+        SloSummary.WriteMilliseconds(writer, 5, summary.P50Ms, summary.P95Ms, summary.P99Ms);
+        writer.Number(6, summary.Samples);
         writer.Number(7, Duration.Shorter(latency.From, SloSummary.AgeMax).Milliseconds);
-        writer.Number(8, Duration.Shorter(latency.Until, SloSummary.AgeMax).Milliseconds);
+        writer.Number(8, Duration.Shorter(summary.Age, SloSummary.AgeMax).Milliseconds);
         if (latency.Failed > 0) writer.Number(9, latency.Failed);
         if (latency.Script is { } script) writer.Text(10, script);
+        writer.Number(11, (long)Math.Round((double)summary.Score * Thousand));
+        if (latency.Work > 0) writer.Number(12, latency.Work);
     }
 
     public static RequestLatency? Read(ref FieldReader reader)
     {
-        var (request, samples, from, until, failed) = ("", 0L, 0L, 0L, 0L);
+        var (request, samples, from, until, failed, score, work) = ("", 0L, 0L, 0L, 0L, (long)Thousand, 0L);
         string? script = null;
         int? p50 = null, p95 = null, p99 = null;
         (float P50, float P95, float P99) observed = default;
@@ -64,6 +77,8 @@ public sealed record RequestLatency(
                 case 8: until = reader.Number("until", 0, SloSummary.AgeMax.Milliseconds); break;
                 case 9: failed = reader.Number("failed", 1); break;
                 case 10: script = reader.Text("script", RequestName.LengthMax); break;
+                case 11: score = reader.Number("score", 0, (long)SloLimits.RatioMax * Thousand); break;
+                case 12: work = reader.Number("work", 1); break;
                 default: break;
             }
         }
@@ -71,15 +86,16 @@ public sealed record RequestLatency(
         reader.Require(1, "request");
         for (var field = 5; field <= 8; field++) reader.Require(field, $"field {field}");
         if (failed > samples) reader.Fail($"{failed} of {samples} requests have failed");
-        return reader.Fault is null
-            ? new RequestLatency(
-                request, new LatencySlo(p50, p95, p99), observed.P50, observed.P95, observed.P99, samples,
-                Duration.FromMilliseconds(from), Duration.FromMilliseconds(until))
-            {
-                Failed = failed,
-                Script = script,
-            }
-            : null;
+        if (reader.Fault is not null) return null;
+        var summary = new SloSummary(
+            observed.P50, observed.P95, observed.P99, (uint)Math.Min(samples, uint.MaxValue),
+            (float)((double)score / Thousand), Duration.FromMilliseconds(until));
+        return new(request, new LatencySlo(p50, p95, p99), summary, Duration.FromMilliseconds(from))
+        {
+            Failed = Math.Min(failed, summary.Samples),
+            Script = script,
+            Work = work,
+        };
     }
 
     private static int ReadTarget(ref FieldReader reader) =>
@@ -88,7 +104,8 @@ public sealed record RequestLatency(
 
 /// <summary>The latencies that a datacenter's manager reports.</summary>
 /// <param name="Summary">Over all jobs with targets.</param>
-/// <param name="Requests">The busiest requests, at most <see cref="SloLimits.RequestsMax"/>.</param>
+/// <param name="Requests">The newest batch of each of the busiest requests, at most
+/// <see cref="SloLimits.RequestsMax"/>.</param>
 [Encoded]
 public sealed partial record DatacenterSlo(
     [Field(1)] SloSummary Summary,

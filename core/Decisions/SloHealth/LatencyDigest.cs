@@ -118,6 +118,14 @@ public sealed class LatencyDigest
         if (Count > 0) digest.Merge(Centroids, Min.Nanoseconds, Max.Nanoseconds);
     }
 
+    internal LatencyDigest Merge(LatencyDigest other, SloConfig config)
+    {
+        var merged = new TDigest(config.TDigestDelta, config.TDigestMaxUnmerged);
+        AddTo(merged);
+        other.AddTo(merged);
+        return Of(merged);
+    }
+
     private static long Whole(double nanoseconds) =>
         (long)Math.Min(Math.Round(nanoseconds), LatencyMax.Nanoseconds);
 }

@@ -10,6 +10,10 @@ public static class ResourceAwareSloPredictor
     /// is 18% of all cores.</summary>
     public const double Margin = 0.05;
 
+    /// <summary>Workers that use less of their CPU and memory slow no job down, so none leaves them.
+    /// </summary>
+    public const double ShareMin = 0.5;
+
     /// <summary>1 for idle workers; lower is better. Null if prediction is turned off.</summary>
     /// <param name="blamed">How many times slower the datacenter is for all targets. The latencies of a slow
     /// target say nothing about workers, so only these count.</param>

@@ -70,6 +70,11 @@ public sealed record SloConfig(
     public int WindowsJudged =>
         (int)((EvaluationWindow.Nanoseconds - 1) / WindowDuration.Nanoseconds) + 1;
 
+    /// <summary>Whether a batch has enough requests and time to be compared. The next one then begins.
+    /// </summary>
+    public bool IsWholeBatch(long samples, Duration length) =>
+        samples >= MinSampleCount && length >= SloLimits.BatchMin;
+
     /// <summary>Whether a report of this age is still valid.</summary>
     public bool IsFresh(Duration age) => age <= SummaryTtl;
 
@@ -226,4 +231,15 @@ public static class SloLimits
 
     /// <summary>Findings that a gate keeps for a datacenter, and that it tells the others at once.</summary>
     public const int FindingsMax = 256;
+
+    /// <summary>Works whose runs a gate keeps.</summary>
+    public const int WorksMax = 512;
+
+    /// <summary>Requests of a run: the worst ones.</summary>
+    public const int RunRequestsMax = 20;
+
+    /// <summary>Runs that a gate tells the others at once.</summary>
+    public const int SharedRunsMax = 64;
+
+    public static readonly Duration BatchMin = Duration.FromSeconds(10);
 }

@@ -4,10 +4,10 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-/// <summary>Summary of a datacenter's latencies.</summary>
+/// <summary>The latencies of a request or of a whole datacenter, as managers and gates tell them.</summary>
 /// <param name="Samples">How many latencies it includes, up to a maximum.</param>
 /// <param name="Score">How well they meet their targets; 1 without targets.</param>
-/// <param name="Age">Time since the report; not sent.</param>
+/// <param name="Age">Time since they were measured.</param>
 public readonly record struct SloSummary(
     float P50Ms, float P95Ms, float P99Ms, uint Samples, float Score, Duration Age)
 {

@@ -17,6 +17,15 @@ public sealed partial record HealthRecord(
 {
     public const long AgeMsMax = 3_600_000;
 
+    /// <summary>How many workers a manager has heard lately; null for a gate, and before protocol 4.19.
+    /// </summary>
+    [Field(6, Max = ushort.MaxValue, IsClipped = true)]
+    public int? WorkersHeard { get; init; }
+
+    /// <summary>Whether most gates answer a manager.</summary>
+    [Field(7)]
+    public bool ReachesGates { get; init; }
+
     /// <summary>The higher pressure of the two, 0 to 1.</summary>
     public double WorstPressure => Math.Max(CpuPermille, MemoryPermille) / 1000.0;
 
@@ -24,6 +33,7 @@ public sealed partial record HealthRecord(
 
     /// <summary>The most bytes that a record can take.</summary>
     public static int BytesMaxOf(HealthRecord record) =>
-        // Tag and length; the name; the version's two numbers; two pressures; the age.
-        2 + 2 + record.Node.Name.Length + 2 + 1 + 5 + 1 + Varint.BytesMax + 3 + 3 + 1 + 4;
+        // Tag and length; the name; the version's two numbers; two pressures; the age; the reach.
+        2 + 2 + record.Node.Name.Length + 2 + 1 + 5 + 1 + Varint.BytesMax + 3 + 3 + 1 + 4
+        + (record.WorkersHeard is null ? 0 : 4 + 2);
 }

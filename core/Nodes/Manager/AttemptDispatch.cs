@@ -99,7 +99,7 @@ internal sealed partial class AttemptDispatch(
         if (isForgotten && life.Stats.Requests > 0)
             return End(attempt, AttemptState.Lost, Restarted) ? NodeVerdict.Stale : NodeVerdict.Overloaded;
         if (!ProposeEnd(attempt, finished.Outcome, isAwaited: true)) return NodeVerdict.Overloaded;
-        latencies.Take(attempt, life.Stats, finished.Outcome.Stats, finished.Origins);
+        latencies.TakeLast(life.Stats, finished);
         return NodeVerdict.Accepted;
     }
 

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 
@@ -9,7 +10,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Gives the <see cref="RequestLatencies"/> what is new in the numbers of attempts.</summary>
 /// <remarks>These are the numbers of the result. They only grow, so a lost report loses nothing.</remarks>
 [Fingerprinted]
-internal sealed partial class AttemptLatencies(DispatchContext context)
+internal sealed partial class AttemptLatencies(DispatchContext context, SlotLessons lessons)
 {
     // More than any workload sends between two reports. So the sums of all jobs stay exact.
     private const long CountMax = 1L << 30;
@@ -22,15 +23,18 @@ internal sealed partial class AttemptLatencies(DispatchContext context)
         AttemptKey key, AttemptStats before, AttemptStats after, IReadOnlyList<StepOrigin> origins)
     {
         var workflow = context.Ledger.SpecOf(key);
-        if (context.Ledger[key.Slot].Spec.Slo is not { } slo || !context.Config.Slo.IsEnabled) return;
-        if (workflow.IsOnce || after.Requests <= before.Requests) return;
+        if (!context.Config.Slo.IsEnabled || workflow.IsOnce || after.Requests <= before.Requests) return;
 
-        var (wanted, length) = (new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), after.Ran - before.Ran);
+        LatencySlo? wanted = context.Ledger[key.Slot].Spec.Slo is { } slo
+            ? new(slo.P50Ms, slo.P95Ms, slo.P99Ms)
+            : null;
+        var (work, length) = (lessons.GetWork(key.Slot), after.Ran - before.Ran);
         var (script, isDropped) = (WorkflowRequests.FindScript(workflow), false);
         if (after.Steps.Count == 0) Take(step: null, before, after);
         foreach (var step in after.Steps)
             Take(step.Name, before.Steps.FirstOrDefault(one => one.Name == step.Name), step);
-        if (isDropped && before.Requests == 0) context.Tell(new TelemetryEvent.LatenciesDropped(key));
+        if (isDropped && wanted is not null && before.Requests == 0)
+            context.Tell(new TelemetryEvent.LatenciesDropped(key));
 
         void Take(string? step, RequestCounts? earlier, RequestCounts counts)
         {
@@ -40,8 +44,15 @@ internal sealed partial class AttemptLatencies(DispatchContext context)
             if (added.Count + failed > CountMax) return;
             var measured = new LatencyInput.Measured(
                 request, wanted, added.ToDigest(), failed, Duration.Longer(length, Duration.Zero));
-            isDropped |= Step(measured with { Script = script }) == LatencyVerdict.Full;
+            isDropped |= Step(measured with { Script = script, Work = work }) == LatencyVerdict.Full;
         }
+    }
+
+    /// <inheritdoc cref="Take"/>
+    public void TakeLast(AttemptStats before, Message.AttemptFinished finished)
+    {
+        Take(finished.Attempt, before, finished.Outcome.Stats, finished.Origins);
+        lessons.OnFinished(finished);
     }
 
     /// <summary>What a heartbeat tells the gates; null if latencies are not compared.</summary>

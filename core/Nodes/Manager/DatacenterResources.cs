@@ -31,16 +31,12 @@ internal sealed partial class DatacenterResources(NodeId self, IReadOnlyList<Nod
             GossipVerdict.Overloaded => NodeVerdict.Overloaded,
         };
 
-    public void Tick(Reach reach, Turn turn)
+    public void Tick(Turn turn)
     {
         Step(new GossipInput.Tick(), turn.Now);
         foreach (var gossip in _effects.Effects.OfType<GossipEffect.Gossip>())
         {
-            var message = new Message.ResourcesGossiped(gossip.Views)
-            {
-                WorkersHeard = reach.Workers,
-                ReachesGates = reach.HasGates,
-            };
+            var message = new Message.ResourcesGossiped(gossip.Views);
             foreach (var peer in gossip.Peers) turn.Send(peer, message);
         }
     }

@@ -30,6 +30,7 @@ internal sealed partial class DispatchPrimary
     private readonly WorkerWatch _watch;
     private readonly ProgressTimes _progress;
     private readonly SlotContacts _contacts;
+    private readonly SlotLessons _lessons;
     private readonly SlotOutcomes _outcomes;
     private readonly ManagerRetries _retries;
     private readonly AttemptLatencies _latencies;
@@ -59,9 +60,10 @@ internal sealed partial class DispatchPrimary
         var lacks = new PartLacks(context, _starts, _placement, _lives, _pauses);
         _contacts = new SlotContacts(context, _lives, lacks, _waits, _answers, _placement, _progress);
         _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);
-        _outcomes = new SlotOutcomes(context, _contacts, _progress);
+        _lessons = new SlotLessons(context);
+        _outcomes = new SlotOutcomes(context, _contacts, _progress, _lessons);
         _retries = new ManagerRetries(context, _placement, lacks, _outcomes, _progress, rng);
-        _latencies = new AttemptLatencies(context);
+        _latencies = new AttemptLatencies(context, _lessons);
         _attempts = new AttemptDispatch(
             context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies,
             _lives);
@@ -169,7 +171,7 @@ internal sealed partial class DispatchPrimary
     /// <summary>An entry is committed and was applied to the ledger.</summary>
     public void OnApplied(DispatchCommand command, WallTime stamp, DispatchVerdict verdict)
     {
-        if (verdict == DispatchVerdict.Accepted) _outcomes.CountDelay(command, stamp);
+        if (verdict == DispatchVerdict.Accepted) _lessons.OnCommitted(command, stamp);
         switch (command)
         {
             case DispatchCommand.SlotReserved reserved: _slots.OnSlotReserved(reserved, verdict); break;

@@ -66,7 +66,9 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             LogBytesMax = config.LogBytesMax,
         };
         _replicas = new NodeReplicas(id, managers, replicas, config.SnapshotEveryRecords);
-        _membership = new NodeMembership(id, managers, _replicas);
+        _membership = new NodeMembership(
+            id, managers, _replicas,
+            own => own with { WorkersHeard = Reach.Workers, ReachesGates = Reach.HasGates });
         _resources = new DatacenterResources(id, managers, config.WorkersMax);
         _heartbeat = new ManagerHeartbeat(id, topology.Gates, config.HeartbeatInterval);
         _roster = new WorkerRoster(config);
@@ -213,10 +215,10 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
                 _primary?.OnWorkerMessage(from, _releases.ForAll(message)) ?? NodeVerdict.Misdirected,
             Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
                 OnReplication(from, message),
-            Message.Membership membership => _membership.Receive(from, membership, _turn),
+            Message.Membership membership => OnMembership(from, membership),
             Message.HeartbeatEchoed echoed => _heartbeat.OnEchoed(from, echoed, _turn.Now),
             Message.OfFile file => _files.Receive(from, file, _turn),
-            Message.ResourcesGossiped gossiped => OnGossiped(from, gossiped),
+            Message.ResourcesGossiped gossiped => _resources.OnGossiped(from, gossiped, _turn.Now),
             Message.ClientCall { Request: ClientRequest.GetCluster asked } call =>
                 OnOrder(from, asked.Drain, call),
             _ => NodeVerdict.Misdirected,
@@ -295,10 +297,12 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         return NodeVerdict.Accepted;
     }
 
-    private NodeVerdict OnGossiped(NodeId from, Message.ResourcesGossiped gossiped)
+    private NodeVerdict OnMembership(NodeId from, Message.Membership message)
     {
-        if (IsManager(from)) _reach.Compare(from, gossiped, Reach, _turn.Now);
-        return _resources.OnGossiped(from, gossiped, _turn.Now);
+        var verdict = _membership.Receive(from, message, _turn);
+        if (from != Id && MemberHealth.Of(from, _turn.Now) is { } told)
+            _reach.Compare(told, Reach, _turn.Now);
+        return verdict;
     }
 
     private NodeVerdict OnShutdown()
@@ -316,7 +320,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _replicas.Clock.Observe(wall, _turn.Now);
         if (_heartbeat.NextDeadline <= _turn.Now) SendHeartbeat();
         _membership.Tick(_turn);
-        if (_resources.NextDeadline <= _turn.Now) _resources.Tick(Reach, _turn);
+        if (_resources.NextDeadline <= _turn.Now) _resources.Tick(_turn);
         _replicas.Tick(_turn);
         _files.Tick(_turn);
         if (LeaderAnswersBy <= _turn.Now) StopWaitingForLeader(LoadStop.Unconfirmed);

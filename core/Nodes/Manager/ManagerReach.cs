@@ -1,5 +1,5 @@
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
@@ -11,7 +11,7 @@ internal sealed partial class ManagerReach(ManagerConfig config)
     // A worker that comes or goes does so for all managers at nearly the same time.
     private static readonly Duration LastsMin = Duration.FromSeconds(1);
 
-    // A few rounds of gossip. A manager that has fallen silent is no better choice.
+    // A few rounds of probes. A manager that has fallen silent is no better choice.
     private static readonly Duration KnownFor = Duration.FromSeconds(10);
 
     private readonly SortedMap<NodeId, Lack> _lacks = [];
@@ -19,12 +19,12 @@ internal sealed partial class ManagerReach(ManagerConfig config)
     // Since when this manager leads without its lease, and in which view.
     private (long Fence, Instant Since)? _leaseless;
 
-    /// <summary>Another manager has told what it reaches.</summary>
-    public void Compare(NodeId manager, Message.ResourcesGossiped told, Reach own, Instant now)
+    /// <summary>A membership message has brought what another manager reaches.</summary>
+    public void Compare(HealthRecord told, Reach own, Instant now)
     {
         if (told.WorkersHeard is not { } workers) return;
 
-        var others = new Reach(told.ReachesGates ?? own.HasGates, workers);
+        var (manager, others) = (told.Node, new Reach(told.ReachesGates, workers));
         var lack = new Lack(own, others, now, now);
         var goesOn = _lacks.TryGetValue(manager, out var known) && now - known.At <= KnownFor
             && known.IsOfGates == lack.IsOfGates;

@@ -9,14 +9,11 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Sends the outcomes of ended slots until a gate confirms that they are committed.</summary>
 [Fingerprinted]
 internal sealed partial class SlotOutcomes(
-    DispatchContext context, SlotContacts contacts, ProgressTimes progress)
+    DispatchContext context, SlotContacts contacts, ProgressTimes progress, SlotLessons lessons)
 {
     // When to send each outcome again.
     private readonly DeadlineQueue<SlotKey> _sendAt = new();
     private readonly ProposedFences _forgetting = new();
-
-    // For how long each slot has waited for this datacenter's ledger.
-    private readonly SortedMap<SlotKey, Duration> _delays = [];
 
     public Instant NextDeadline => _sendAt.NextDeadline;
 
@@ -25,29 +22,6 @@ internal sealed partial class SlotOutcomes(
     {
         foreach (var slot in context.Ledger.Slots)
             if (slot.Outcome is not null) _sendAt.Set(slot.Key, context.Now);
-    }
-
-    /// <summary>Counts the time of the four commits that every slot waits for: its reservation, its start,
-    /// its first attempt and its end. Gates learn that as the datacenter's delay (AD-45).</summary>
-    /// <param name="proposed">The stamp of an entry that the ledger has accepted.</param>
-    public void CountDelay(DispatchCommand command, WallTime proposed)
-    {
-        SlotKey? key = command switch
-        {
-            DispatchCommand.SlotReserved reserved => reserved.Slot,
-            DispatchCommand.SlotStarted started => started.Slot,
-            DispatchCommand.AttemptStarted { Attempt: var first } when IsFirst(first) => first.Slot,
-            DispatchCommand.AttemptEnded { Attempt.Slot: var slot }
-                when context.Ledger[slot].Outcome is not null => slot,
-            _ => null,
-        };
-        if (key is not { } known) return;
-        var before = command is DispatchCommand.SlotReserved ? default : _delays.GetValueOrDefault(known);
-        _delays[known] = before + Duration.Longer(context.Stamp() - proposed, Duration.Zero);
-        // Many entries can make the ledger drop a slot.
-        if (_delays.Count <= 2 * context.Ledger.SlotCount) return;
-        foreach (var gone in _delays.Keys.Where(one => context.Ledger.Find(one) is null).ToList())
-            _delays.Remove(gone);
     }
 
     /// <summary>The slot has just ended.</summary>
@@ -100,17 +74,14 @@ internal sealed partial class SlotOutcomes(
             if (slot.Outcome is not null) Invariant.Holds(_sendAt.TryGet(slot.Key, out _));
     }
 
-    // Its parts start with it.
-    private bool IsFirst(AttemptKey attempt) => attempt.Attempt == 1
-        && context.Ledger[attempt.Slot].Workflows.Count(workflow => workflow.Attempts > 0)
-        <= context.Ledger.SpecOf(attempt).Part.Count;
-
     private void Send(SlotKey key, IReadOnlyList<NodeId> gates, Duration again)
     {
         if (context.Ledger.Find(key) is not { Outcome: { } outcome } slot) return;
-        var age = context.Stamp() - slot.ReservedAt;
-        var held = Duration.Longer(Duration.Zero, age - _delays.GetValueOrDefault(key));
-        var message = new Message.SlotFinished(key, PooledParts.Of(slot.Spec, outcome)) { Held = held };
+        var message = new Message.SlotFinished(key, PooledParts.Of(slot.Spec, outcome))
+        {
+            Held = lessons.GetHeld(slot),
+            Requests = lessons.ListRequests(slot, outcome),
+        };
         foreach (var gate in gates) context.Send(gate, message);
         _sendAt.Set(key, context.Now + again);
     }

@@ -110,7 +110,8 @@ internal sealed partial class RunningAttempts(
         _progressAt.Remove(exited.Attempt);
         workload.Reported = exited.Stats;
         var outcome = workload.OnExited(exited, _enforcer, turn);
-        finished.Add(new Message.AttemptFinished(exited.Attempt, outcome) { Origins = exited.Origins }, turn);
+        var told = new Message.AttemptFinished(exited.Attempt, outcome);
+        finished.Add(told with { Origins = exited.Origins, StartedAfter = exited.StartedAfter }, turn);
         return NodeVerdict.Accepted;
     }
 
@@ -121,8 +122,13 @@ internal sealed partial class RunningAttempts(
         // A workload may have ended since the measurement.
         foreach (var (attempt, reading) in sampled.Workloads)
         {
-            var input = new GuardInput.Sampled(reading, memoryTotalBytes);
-            JobScope.Run(attempt.Slot.Job, () => Find(attempt)?.OnSampled(input, turn));
+            if (Find(attempt) is not { } workload) continue;
+            int? idleCores = _workloads.Count > 1 ? Math.Max(0, config.Cores - CoresUsed) : null;
+            var input = new GuardInput.Sampled(reading, memoryTotalBytes)
+            {
+                CpuRoom = WorkflowLimits.FindCpuRoom(workload.Spec, idleCores),
+            };
+            JobScope.Run(attempt.Slot.Job, () => workload.OnSampled(input, turn));
         }
     }
 

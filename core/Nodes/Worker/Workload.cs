@@ -74,6 +74,8 @@ internal sealed partial class Workload(
         }
         : Reported;
 
+    private ResourceLimits Budget => WorkflowLimits.Of(Spec, workerBytes / _config.Cores);
+
     /// <summary>Whether its guard has stopped it.</summary>
     [MemberNotNullWhen(true, nameof(Guard))]
     private bool IsStoppedByGuard => Cause == StopCause.Guarded;
@@ -93,7 +95,7 @@ internal sealed partial class Workload(
         Invariant.Holds(this is { StartedAt: null, Cause: null });
         StartedAt = turn.Now;
         stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Overtime);
-        var limits = LimitsOf(Spec, workerBytes);
+        var limits = ResourceConfig.Fit(Budget, workerBytes);
         if (_config.Resources.IsEnabled)
             Guard = new(limits, _config.Resources, turn.Now, generatesLoad: Spec.Kind != WorkflowKind.Exec);
         turn.Outbox.Emit(new NodeEffect.StartWorkload(
@@ -281,14 +283,11 @@ internal sealed partial class Workload(
     {
         var isWorkerTooSmall = kill.Violation == GuardDimension.Memory && workerBytes > 0
             && (exited.End?.Eviction is not null
-                || kill.Limit < WorkflowLimits.Of(Spec).MemoryBytes);
+                || kill.Limit < Budget.MemoryBytes);
         return isWorkerTooSmall
             ? $"{kill.Message}; the worker has only {kill.Text(workerBytes)} of memory"
             : kill.Message;
     }
-
-    private static ResourceLimits LimitsOf(WorkflowSpec workflow, long workerBytes) =>
-        ResourceConfig.Fit(WorkflowLimits.Of(workflow), workerBytes);
 
     // A tool that stops too slowly has had all of its duration.
     private bool HasMadeLoad(NodeInput.WorkloadExited exited) =>

@@ -15,6 +15,9 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
     private static readonly string NotCompared = "not compared with the baseline: too few numbers; a run "
         + $"needs at least {ComparisonJson.SecondsMin} s of load";
 
+    /// <summary>Where the earlier run was.</summary>
+    public IEnumerable<string> Datacenters => before.Datacenters.Select(part => part.Name);
+
     /// <summary>Why a job cannot be compared with a run; null if it can.</summary>
     public static string? FaultOf(ReportJson before, JobSpec? job)
     {

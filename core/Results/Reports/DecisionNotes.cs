@@ -45,7 +45,9 @@ public static class DecisionNotes
                 GuardDimension.FileDescriptors => ("fileDescriptors", false),
             };
             var isThrottled = time.Throttled > Duration.Zero;
-            var what = isThrottled && (isPaused || workflow.Kind != WorkflowKind.Tool)
+            var what = isThrottled && isPaused && !workflow.MakesLoad && workflow.Budget?.CpuPercent is null
+                ? $"throttled for {FormatSeconds(time.Throttled)}, because it used more CPU than its cores"
+                : isThrottled && (isPaused || workflow.Kind != WorkflowKind.Tool)
                 ? $"throttled for {FormatSeconds(time.Throttled)} at its budget.{field}, so "
                 + workflow.Kind switch
                 {

@@ -68,12 +68,14 @@ internal sealed partial class GateClient : IDisposable
     /// <param name="target">Replaces <c>${TARGET}</c> in it.</param>
     /// <param name="key">Submitting again with the same key returns the same job.</param>
     public Task<AcceptedJson> SubmitAsync(
-        ReadOnlyMemory<byte> job, string? target, IdempotencyKey key, CancellationToken cancellation) =>
+        ReadOnlyMemory<byte> job, string? target, IdempotencyKey key, SubmissionMarks marks,
+        CancellationToken cancellation) =>
         AskAsync(
             () =>
             {
                 var request = Posting("v1/jobs", job, target);
                 request.Headers.Add(SubmissionKey.Header, key.Text);
+                marks.AddTo(request);
                 return request;
             },
             ApiJson.Compact.AcceptedJson,

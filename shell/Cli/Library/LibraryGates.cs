@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Testing;
 
@@ -44,7 +45,7 @@ internal sealed class LibraryGates : IGates
             {
                 var read = LibraryJob.Read(job, options, _context);
                 await _client.SendFilesAsync(read.File.Files, cancellation);
-                var accepted = await SubmitAsync(read, cancellation);
+                var accepted = await SubmitAsync(read, baseline: null, cancellation);
                 return new AcceptedJob
                 {
                     Id = accepted.Id.ToString(),
@@ -98,7 +99,7 @@ internal sealed class LibraryGates : IGates
         // Only a job whose id is known can be cancelled, so a submission gets some time to finish.
         using var late = CancellationTokenSource.CreateLinkedTokenSource(clusterEnd);
         using var onCancel = cancellation.Register(() => late.CancelAfter(JobFollower.CancelMax));
-        var accepted = await SubmitAsync(job, late.Token);
+        var accepted = await SubmitAsync(job, baseline, late.Token);
         _context.Out.WriteLine($"page: {_client.PageOf(accepted.Id)}");
         var plan = JobPlan.Of(job.Spec);
         try
@@ -143,12 +144,14 @@ internal sealed class LibraryGates : IGates
         }
     }
 
-    private async Task<AcceptedJson> SubmitAsync(Submission job, CancellationToken cancellation)
+    private async Task<AcceptedJson> SubmitAsync(
+        Submission job, Baseline? baseline, CancellationToken cancellation)
     {
         var key = job.Key ?? ClientKeys.OfNewClient();
         try
         {
-            var accepted = await _client.SubmitAsync(job.File.Bytes, job.Target, key, cancellation);
+            var marks = SubmissionMarks.Draw(isKeyShared: job.Key is not null, baseline?.Datacenters);
+            var accepted = await _client.SubmitAsync(job.File.Bytes, job.Target, key, marks, cancellation);
             Submission.TellNotes(accepted, _context);
             return accepted;
         }

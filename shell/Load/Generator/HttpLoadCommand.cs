@@ -14,6 +14,8 @@ public static class HttpLoadCommand
         Os.Process.DieWithParent();
         using var control = new WorkloadControl();
         var config = control.ReadOrder(WorkloadJson.Default.HttpLoadConfig);
+        // What follows depends on the job, so it is no delay of the worker.
+        control.Report(new WorkloadReport(null, null, null) { HasStarted = true });
         using var stopping = new CancellationTokenSource();
         var hold = new RampHold();
         control.Listen(command => Obey(command, stopping, hold));

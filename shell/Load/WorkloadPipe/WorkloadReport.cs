@@ -23,8 +23,10 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
     /// for any other workload.</summary>
     public byte[]? Values { get; init; }
 
-    /// <summary>The process of the command, where the worker cannot find it. Such a report has nothing else.
-    /// </summary>
+    /// <summary>Whether it only says that the generator or the command now runs.</summary>
+    public bool HasStarted { get; init; }
+
+    /// <summary>With that: the process of the command, where the worker cannot find it.</summary>
     public int? CommandId { get; init; }
 
     /// <summary>Whether a process of the command got away from its supervisor.</summary>
@@ -53,7 +55,7 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
         }
 
         if (report?.Fault is { } fault) report = report with { Fault = JobLimits.Clip(fault) };
-        if (report is { Numbers: null, ExitCode: null, Fault: null, CommandId: null }) report = null;
+        if (report is { Numbers: null, ExitCode: null, Fault: null, HasStarted: false }) report = null;
         if (report is null) error = "neither numbers nor an exit code nor a fault";
         return report is not null;
     }

@@ -36,7 +36,11 @@ internal sealed class JobEndpoints(
             + "submitting again with the same Idempotency-Key returns the same job", SubmitAsync)
         {
             Query = [new("target")],
-            Headers = [new(SubmissionKey.Header)],
+            Headers =
+            [
+                new(SubmissionKey.Header), new(SubmissionMarks.SubmitterHeader),
+                new(SubmissionMarks.BaselineHeader),
+            ],
             Takes = JobFile,
             Gives = ApiJson.Compact.AcceptedJson,
             Statuses = [StatusCodes.Status202Accepted],
@@ -103,7 +107,8 @@ internal sealed class JobEndpoints(
     private async Task SubmitAsync(HttpContext context)
     {
         var key = SubmissionKey.Read(context.Request, out var keyFault);
-        if ((SubmissionFault(context.Request) ?? keyFault) is { } fault)
+        var marks = SubmissionMarks.Read(context.Request, out var markFault);
+        if ((SubmissionFault(context.Request) ?? keyFault ?? markFault) is { } fault)
         {
             await Problems.WriteAsync(context, fault);
             return;
@@ -121,7 +126,7 @@ internal sealed class JobEndpoints(
         }
 
         await TellAsync(context, hasRoom
-            ? await UseJobAsync(context, (spec, notes) => SubmitAsync(context, key, spec, notes))
+            ? await UseJobAsync(context, (spec, notes) => SubmitAsync(context, key, marks.AddTo(spec), notes))
             : RequestBody.Verdict.NoRoom);
     }
 
@@ -203,7 +208,7 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        if (answer is ClientResponse.Accepted taken)
+        if ((answer as ClientResponse.Accepted)?.For(spec) is { } taken)
         {
             RequestAccess.Tell(context, taken.Job.ToString());
             if (taken.WasDuplicate) _remarks.CountRepeat(taken.Job);

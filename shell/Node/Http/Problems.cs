@@ -129,6 +129,9 @@ internal static class Problems
         "bad-idempotency-key", StatusCodes.Status400BadRequest, "Bad Idempotency-Key header",
         $"the Idempotency-Key header {fault}");
 
+    public static ProblemJson BadHeader(string name, string fault) => Of(
+        "bad-header", StatusCodes.Status400BadRequest, "Wrong header", $"the {name} header {fault}");
+
     public static ProblemJson SubmissionPending() => Of(
         "submission-pending", StatusCodes.Status409Conflict, "The first submission is still in progress",
         "a submission with this Idempotency-Key has no response yet; wait as long as Retry-After says, then "

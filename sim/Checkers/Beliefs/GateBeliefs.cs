@@ -53,14 +53,16 @@ internal sealed class GateBeliefs(
 
         if (isTaken && told.Resources is { } resources) known.Pressure.OnHeard(from, resources, Now);
         if (isTaken && told is { IsPrimary: true, Slo: { } slo })
-            foreach (var target in _findings.OnReported(told.Datacenter, slo, Now))
-                if (Gate.SloOf(told.Datacenter, Now)?.SlowTargets.Any(slow => slow.Target == target) != true)
-                    Note(told.Datacenter, $"no slow target; {target} is clearly slower there");
+            _findings.OnMeasured(told.Datacenter, slo.Requests, isRun: false, Now);
         known.IsDue = true;
     }
 
     public void OnMessage(NodeId from, Message message, bool isTaken)
     {
+        if (message is Message.SlotFinished result && isTaken)
+            _findings.OnMeasured(
+                host.Topology!.Datacenters.First(one => one.Managers.Contains(from)).Name, result.Requests,
+                isRun: true, Now);
         switch (message)
         {
             case Message.DebitsTold told: OnLetter(from, told); break;
@@ -151,8 +153,7 @@ internal sealed class GateBeliefs(
         if (reserved.Wait == Duration.Zero) known.Cores.OnAdmitted(dispatch.Id);
         else known.Cores.OnReleased(dispatch.Id);
         if (dispatch is { IsReserved: false, IsTimed: true })
-            known.Delays.OnReserved(
-                dispatch.Number, Now - dispatch.At, Gate.LookAt(dispatch.Datacenter, Now).RttMs, Now);
+            known.Delays.OnReserved(dispatch.Sent, Gate.LookAt(dispatch.Datacenter, Now).RttMs, Now);
         dispatch.IsReserved = true;
         known.IsDue = true;
     }
@@ -164,18 +165,18 @@ internal sealed class GateBeliefs(
             case TelemetryEvent.SlotEnded ended when Find(ended.Slot) is { } dispatch:
                 if (Release(dispatch) is var known && ended.State == SlotState.Completed
                     && dispatch is { IsTimed: true, Overhead: { } overhead })
-                    known.Delays.OnResult(dispatch.Number, overhead, Now);
+                    known.Delays.OnResult(dispatch.Sent, overhead, Now);
                 break;
             case TelemetryEvent.SlotRefused refused when Find(refused.Slot) is { } dispatch:
                 var isLost =
                     refused.Reason.StartsWith("the datacenter could no longer", StringComparison.Ordinal);
                 if (Release(dispatch) is var left && isLost && dispatch.IsTimed)
-                    left.Delays.OnUnanswered(dispatch.Number, Now);
+                    left.Delays.OnUnanswered(dispatch.Sent, Now);
                 break;
             case TelemetryEvent.SlotAssigned { Slot: var next }
                 when Find(next with { Epoch = next.Epoch - 1 }) is { } dispatch:
                 // A new leader of the job does not know that the slot was reserved.
-                Release(dispatch).Delays.OnUnanswered(dispatch.Number, Now, isSure: false);
+                Release(dispatch).Delays.OnUnanswered(dispatch.Sent, Now, isSure: false);
                 break;
             case TelemetryEvent.GroupLed { IsLed: false, Group: var group }:
                 foreach (var open in _dispatches.Values.Where(one => one.Key.Job.Group == group))
@@ -221,14 +222,14 @@ internal sealed class GateBeliefs(
     {
         var known = Release(dispatch);
         if (dispatch.IsTimed && !(Now - known.Cores.Last?.At <= settings.ManagerStaleness))
-            known.Delays.OnUnanswered(dispatch.Number, Now, isSure: false);
+            known.Delays.OnUnanswered(dispatch.Sent, Now, isSure: false);
     }
 
     private void OnWritten(Message.DebitsTold told)
     {
         AbandonEndedSteps();
         letters[(host.Id, told.Debits.Incarnation, told.Debits.Revision)] =
-            _known.ToDictionary(one => one.Key, one => one.Value.Cores.ListOwnDebits());
+            _known.ToDictionary(one => one.Key, one => one.Value.Cores.ListOwnDebits(Now));
         foreach (var (name, known) in _known)
         {
             var delay = told.Delays.FirstOrDefault(one => one.Datacenter == name);
@@ -242,7 +243,8 @@ internal sealed class GateBeliefs(
 
         foreach (var delay in told.Delays.Where(one => IsOwn(one.Datacenter)))
             Get(delay.Datacenter).Delays.OnTold(delay, Now);
-        foreach (var finding in told.Findings) _findings.OnShared(finding, Now);
+        foreach (var finding in told.Findings) _findings.OnShared(finding);
+        foreach (var run in told.Runs) _findings.OnMeasured(run.Datacenter, run.Requests, isRun: true, Now);
         var order = (told.Debits.Incarnation, told.Debits.Revision);
         if (_newestLetters.TryGetValue(from, out var newest) && order.CompareTo(newest) <= 0) return;
         _newestLetters[from] = order;
@@ -269,6 +271,8 @@ internal sealed class GateBeliefs(
     private sealed record Dispatch(
         (JobId, int) Id, string Datacenter, long Number, Instant At, bool IsOfSteps)
     {
+        public (long, Instant) Sent => (Number, At);
+
         public SlotKey Key { get; set; }
 
         public bool IsReserved { get; set; }

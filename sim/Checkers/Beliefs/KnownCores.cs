@@ -29,7 +29,9 @@ internal sealed class KnownCores(NodeId gate, Duration staleness)
 
     public bool IsFresh(Instant now) => now - Last?.At <= staleness;
 
-    public List<ModelDebit> ListOwnDebits() => _debits.FindAll(debit => debit.Gate == gate);
+    /// <summary>The gate may have dropped an old one.</summary>
+    public List<ModelDebit> ListOwnDebits(Instant now) => _debits.FindAll(debit => debit.Gate == gate)
+        .ConvertAll(debit => now - debit.Sent < staleness ? debit : debit with { After = null });
 
     /// <summary>The two differ only while the gate cannot tell whether a heartbeat shows a job.</summary>
     public (int Least, int Most) GetFree(Instant now)
@@ -57,7 +59,8 @@ internal sealed class KnownCores(NodeId gate, Duration staleness)
 
     public void OnAdmitted((JobId, int) slot)
     {
-        var at = _debits.FindIndex(debit => debit.Slot == slot && debit.After?.Disks == Last?.Disks);
+        var at = _debits.FindIndex(debit =>
+            debit.Slot == slot && debit.Gate == gate && debit.After?.Disks == Last?.Disks);
         if (at >= 0) _debits[at] = _debits[at] with { After = Last, Beats = 1 };
     }
 

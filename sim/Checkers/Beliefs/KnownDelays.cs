@@ -20,19 +20,20 @@ internal sealed class KnownDelays(AdaptiveRoutingConfig settings)
         ? new(datacenter, new Duration((long)(own.MeanMs * 1e6)), own.Samples, now - own.At)
         : null;
 
-    /// <param name="job">Rises with each dispatch.</param>
-    public void OnResult(long job, Duration overhead, Instant now) =>
+    /// <param name="job">Its number rises with each dispatch.</param>
+    public void OnResult((long Number, Instant Sent) job, Duration overhead, Instant now) =>
         Change(own => [Add(own, job, overhead.Nanoseconds / 1e6, now)]);
 
     /// <param name="isSure">False if the model cannot tell whether the datacenter is to blame.</param>
-    public void OnUnanswered(long job, Instant now, bool isSure = true) => Change(own =>
+    public void OnUnanswered((long Number, Instant Sent) job, Instant now, bool isSure = true) =>
+        Change(own =>
         isSure
             ? [Add(own, job, settings.LatencyCapMs, now)]
             : [own, Add(own, job, settings.LatencyCapMs, now)]);
 
     /// <summary>A reservation that takes longer than usual counts at once, if it is news.</summary>
-    public void OnReserved(long job, Duration took, double rttMs, Instant now) => Change(own =>
-        took.Milliseconds > rttMs + UsualMs
+    public void OnReserved((long Number, Instant Sent) job, double rttMs, Instant now) => Change(own =>
+        now - job.Sent is var took && took.Milliseconds > rttMs + UsualMs
             && (took.Nanoseconds / 1e6 > own.MeanMs || GetFreshness(own, now) == 0)
             ? [Add(own, job, took.Nanoseconds / 1e6, now)]
             : [own]);
@@ -43,7 +44,13 @@ internal sealed class KnownDelays(AdaptiveRoutingConfig settings)
         var meanMs = Math.Min(settings.LatencyCapMs, told.Mean.Nanoseconds / 1e6);
         var isNewer = (told.Samples, meanMs).CompareTo((own.Samples, own.MeanMs + 0.001)) > 0;
         return (isNewer || GetTrust(own, now) == 0) && told.Age < settings.MaxStaleness
-            ? [new Learned(meanMs, told.Samples, own.Job, now - told.Age)]
+            ? [own with
+            {
+                MeanMs = meanMs,
+                Samples = told.Samples,
+                At = now - told.Age,
+                Late = told.Samples > own.Samples ? null : own.Late,
+            }]
             : [own];
     });
 
@@ -81,16 +88,42 @@ internal sealed class KnownDelays(AdaptiveRoutingConfig settings)
             ? Math.Min(1, (double)own.Samples / settings.MinSamples) * GetFreshness(own, now)
             : 0;
 
-    // A job does not count if the result of a later one has come, and it counts as one sample.
-    private Learned Add(Learned own, long job, double ms, Instant now)
+    // A job does not count if the result of a later one has come. A late one waits for the next that is sent.
+    private Learned Add(Learned own, (long Number, Instant Sent) job, double ms, Instant now)
     {
-        if (job < own.Job) return own;
+        if (job.Number < own.Job) return own;
+        ms = Math.Min(ms, settings.LatencyCapMs);
+        var isOver = ms <= UsualMs && own is { WasPrompt: true, MeanMs: > UsualMs } && job.Number > own.Job;
+        if (isOver) own = own with { MeanMs = ms };
+        if (ms <= UsualMs + (GetFreshness(own, now) == 0 ? 0 : own.MeanMs))
+            return Count(own, job.Number, ms, now) with { WasPrompt = ms <= UsualMs };
+        own = own with { WasPrompt = false };
+        if (own.Late is not var (lateJob, lateMs, lateAt) || now - lateAt >= settings.MaxStaleness)
+            return own with { Late = (job.Number, ms, now), IsLasting = false };
+        if (!own.IsLasting && lateJob == job.Number) return own with { Late = (lateJob, ms, lateAt) };
+        if (!own.IsLasting && job.Sent < lateAt) return own;
+        if (!own.IsLasting) own = Count(own, lateJob, Math.Min(ms, lateMs), now);
+        own = Count(own, job.Number, Math.Min(ms, lateMs), now);
+        return own with { Late = (job.Number, ms, now), IsLasting = true };
+    }
+
+    // A job counts as one sample, also if it tells twice.
+    private Learned Count(Learned own, long job, double ms, Instant now)
+    {
         var freshness = GetFreshness(own, now);
         var kept = (1 - settings.EwmaAlpha) * freshness;
         var samples = freshness == 0 ? 1 : job == own.Job ? own.Samples : own.Samples + 1;
-        return new(
-            (kept * own.MeanMs) + ((1 - kept) * Math.Min(ms, settings.LatencyCapMs)), samples, job, now);
+        return new((kept * own.MeanMs) + ((1 - kept) * ms), samples, job, now);
     }
 
-    private readonly record struct Learned(double MeanMs, long Samples, long Job, Instant At);
+    private readonly record struct Learned(double MeanMs, long Samples, long Job, Instant At)
+    {
+        public bool WasPrompt { get; init; }
+
+        /// <summary>The last job, if it was late.</summary>
+        public (long Job, double Ms, Instant At)? Late { get; init; }
+
+        /// <summary>Whether that job has counted, because an earlier one was late too.</summary>
+        public bool IsLasting { get; init; }
+    }
 }

@@ -3,93 +3,70 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Checkers.Beliefs;
 
-/// <summary>Which targets a gate may and must call slow for a datacenter (AD-42), from the latencies that it
-/// has heard.</summary>
-/// <remarks>It may, once it has heard of a request that does clearly worse there than elsewhere. It must, if
-/// two datacenters measure that at the same time, and have never measured anything else.</remarks>
+/// <summary>Which targets a gate may call slow for a datacenter (AD-42), from the numbers that it has heard.
+/// </summary>
+/// <remarks>It may, if a request did clearly worse there than elsewhere at the same time. It also may if the
+/// same work did so before and after it ran elsewhere.</remarks>
 internal sealed class KnownFindings(SloConfig settings)
 {
-    private static readonly Duration SameTime = Duration.FromSeconds(10);
+    // The gate takes times for the same that differ by less.
+    private static readonly Duration Blur = Duration.FromSeconds(2);
 
-    private readonly Dictionary<string, List<Measured>> _requests = [];
-    private readonly HashSet<(string Datacenter, string Target)> _suspects = [];
-    private readonly HashSet<(string Datacenter, string Request)> _doubtful = [];
+    private readonly List<Heard> _heard = [];
+    private readonly HashSet<(string Datacenter, string Target)> _told = [];
 
-    public bool MayBlame(string datacenter, string target) => _suspects.Contains((datacenter, target));
-
-    public int CountSuspected(string datacenter) => _suspects.Count(one => one.Datacenter == datacenter);
-
-    /// <summary>Returns the targets that the gate must now call slow for this datacenter.</summary>
-    public List<string> OnReported(string datacenter, DatacenterSlo slo, Instant now) =>
-    [
-        .. slo.Requests.Where(one => settings.IsEnabled && one.Samples >= settings.MinSampleCount)
-            .Where(one => Add(new Measured(datacenter, one, now, IsShared: false)))
-            .Select(one => RequestName.TargetOf(one.Request)),
-    ];
-
-    public void OnShared(SharedFinding told, Instant now)
+    public bool MayBlame(string datacenter, string target)
     {
-        if (told.Better is not null)
-            _suspects.Add((told.Datacenter, RequestName.TargetOf(told.Latency.Request)));
-        Add(new Measured(told.Datacenter, told.Latency, now, IsShared: true));
+        var all = _heard.FindAll(one => RequestName.TargetOf(one.Latency.Request) == target);
+        var pairs = (from bad in all
+                     where bad.Datacenter == datacenter
+                     from good in all
+                     where good.Datacenter != datacenter && IsWorse(bad.Latency, good.Latency)
+                     select (Bad: bad, Good: good)).ToList();
+        return _told.Contains((datacenter, target))
+            || pairs.Exists(pair =>
+                pair.Bad.From <= pair.Good.Until + Blur && pair.Good.From <= pair.Bad.Until + Blur)
+            || pairs.Where(pair => pair.Bad.IsRun && pair.Good.IsRun).GroupBy(pair => pair.Good).Any(same =>
+                same.Any(pair => pair.Bad.From < same.Key.From)
+                    && same.Any(pair => pair.Bad.From > same.Key.From));
     }
 
-    /// <summary>Returns whether its datacenter must be blamed.</summary>
-    private bool Add(Measured news)
-    {
-        var request = news.Latency.Request;
-        if (!_requests.TryGetValue(request, out var all)) _requests.Add(request, all = []);
-        var before = all.FindAll(one => one.Datacenter == news.Datacenter);
-        news = news with
-        {
-            Strictest = before.Aggregate(news.Latency.Target, (sum, one) => sum.Strictest(one.Strictest)),
-            First = before.Select(one => one.First).Append(news.HeardAt - news.Latency.From).Min(),
-        };
-        all.RemoveAll(one => one.Datacenter == news.Datacenter && one.IsShared == news.IsShared);
-        all.Add(news);
-        foreach (var own in all)
-            foreach (var other in all.Where(one => one.Datacenter != own.Datacenter))
-            {
-                if (IsWorse(own.Latency, own.Strictest, other.Latency))
-                    _suspects.Add((own.Datacenter, RequestName.TargetOf(request)));
-                if (!IsWorse(own.Latency, own.Latency.Target, other.Latency))
-                    _doubtful.Add((own.Datacenter, request));
-            }
+    public int CountSuspected(string datacenter) =>
+        _heard.Select(one => RequestName.TargetOf(one.Latency.Request))
+        .Concat(_told.Select(one => one.Target)).Distinct().Count(target => MayBlame(datacenter, target));
 
-        if (!IsWorse(news.Latency, news.Latency.Target, other: null))
-            _doubtful.Add((news.Datacenter, request));
-        return !_doubtful.Contains((news.Datacenter, request)) && all.Exists(other =>
-            other is { IsShared: false } && other.Datacenter != news.Datacenter
-            && other.Until + SameTime >= news.Until && other.HeardAt - other.Latency.From >= news.First);
+    /// <param name="isRun">Whether they are of a whole job. Otherwise they are from a heartbeat.</param>
+    public void OnMeasured(string datacenter, IEnumerable<RequestLatency> requests, bool isRun, Instant now)
+    {
+        foreach (var latency in requests.Where(one => isRun || one.Samples >= settings.MinSampleCount))
+            _heard.Add(new Heard(datacenter, latency, now - latency.From, now - latency.Summary.Age, isRun));
+    }
+
+    public void OnShared(SharedFinding told)
+    {
+        if (told.Better is not null) _told.Add((told.Datacenter, RequestName.TargetOf(told.Latency.Request)));
     }
 
     /// <summary>The expected latency is the target, or that of the other datacenter if it is higher.
     /// </summary>
-    private bool IsWorse(RequestLatency own, LatencySlo wanted, RequestLatency? other)
+    private bool IsWorse(RequestLatency own, RequestLatency other)
     {
-        if (ShareFailed(own) >= (3 * ShareFailed(other)) + 0.1) return true;
+        if (own.Request != other.Request) return false;
+        var margin = Math.Max(0.1, 0.1 * settings.MinSampleCount / Math.Min(own.Samples, other.Samples));
+        if (ShareFailed(own) + 1e-9 >= (3 * ShareFailed(other)) + margin) return true;
         return HasLatencies(own) && HasLatencies(other)
-            && (IsSlow(own.P50Ms, wanted.P50Ms, other?.P50Ms, settings.Slow.P50)
-                || IsSlow(own.P95Ms, wanted.P95Ms, other?.P95Ms, settings.Slow.P95)
-                || IsSlow(own.P99Ms, wanted.P99Ms, other?.P99Ms, settings.Slow.P99));
+            && (IsSlow(own.Summary.P50Ms, own.Target.P50Ms, other.Summary.P50Ms, settings.Slow.P50)
+                || IsSlow(own.Summary.P95Ms, own.Target.P95Ms, other.Summary.P95Ms, settings.Slow.P95)
+                || IsSlow(own.Summary.P99Ms, own.Target.P99Ms, other.Summary.P99Ms, settings.Slow.P99));
 
-        static double ShareFailed(RequestLatency? one) => one is null ? 0 : (double)one.Failed / one.Samples;
+        static double ShareFailed(RequestLatency one) => (double)one.Failed / one.Samples;
 
-        static bool IsSlow(double ms, int? wantedMs, float? otherMs, double times) =>
-            wantedMs is { } target && ms / Math.Max(target, otherMs ?? 0) >= times;
+        static bool IsSlow(double ms, int? wantedMs, float otherMs, double times) =>
+            wantedMs is { } target && ms / Math.Max(target, otherMs) >= times;
 
-        bool HasLatencies(RequestLatency? one) =>
-            !(2 * (one?.Samples - one?.Failed) < settings.MinSampleCount);
+        bool HasLatencies(RequestLatency one) => 2 * (one.Samples - one.Failed) >= settings.MinSampleCount;
     }
 
-    /// <param name="IsShared">Whether another gate has told it.</param>
-    private sealed record Measured(string Datacenter, RequestLatency Latency, Instant HeardAt, bool IsShared)
-    {
-        public LatencySlo Strictest { get; init; }
-
-        /// <summary>When the datacenter began to measure the request.</summary>
-        public Instant First { get; init; }
-
-        public Instant Until => HeardAt - Latency.Until;
-    }
+    private sealed record Heard(
+        string Datacenter, RequestLatency Latency, Instant From, Instant Until, bool IsRun);
 }

@@ -125,8 +125,10 @@ public sealed class RightBeliefs() : Checker(Rule, CheckerViews.Steps)
         var (least, most) =
             (seen.Min(one => (long?)one.Quickest) / 1e3, seen.Max(one => (long?)one.Slowest) / 1e3);
         return told.Requests.FirstOrDefault(one => one.Samples > one.Failed
-            && !(one.P50Ms >= (least * 0.99) - 0.001 && one.P50Ms <= most * 1.01)) is { } wrong
-            ? $"a median of {wrong.P50Ms} ms for {wrong.Request}; its targets took {least} to {most} ms"
+            && !(one.Summary.P50Ms >= (least * 0.99) - 0.001
+                && one.Summary.P50Ms <= most * 1.01)) is { } wrong
+            ? $"a median of {wrong.Summary.P50Ms} ms for {wrong.Request}; "
+                + $"its targets took {least} to {most} ms"
             : null;
     }
 }

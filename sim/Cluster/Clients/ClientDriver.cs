@@ -167,7 +167,11 @@ public sealed class ClientDriver
     {
         var key = ((PlannedOperation.Submit)_world.Plan.Operations[operation]).Key;
         IdempotencyKey? given = IdempotencyKey.TryParse(key, out var parsed) ? parsed : null;
-        var request = new ClientRequest.SubmitJob(job.ToSpec(), given) { Owner = job.Owner };
+        // Only a command with the user's key marks its job. Other clients may get a cached answer.
+        var spec = given is null || operation % 2 == 0
+            ? job.ToSpec()
+            : job.ToSpec() with { Submitter = $"command-{operation}", Baseline = job.Only };
+        var request = new ClientRequest.SubmitJob(spec, given) { Owner = job.Owner };
         var isAsked = Ask(host, request, Purpose.Submit, operation);
         if (!isAsked || given is null || _settled.Contains(operation)) return;
         if (_world.Plan.Operations[operation].PartOf != FaultFamily.Abandon) _unsettled.Add(operation);

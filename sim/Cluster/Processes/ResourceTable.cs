@@ -58,8 +58,8 @@ public sealed class ResourceTable
     /// <summary>Null for a large machine, which swaps and never runs out.</summary>
     public SmallMachine? SmallMachineOf(int place) => _small[place];
 
-    internal ResourceLimits LimitsOf(WorkflowSpec workflow) =>
-        ResourceConfig.Fit(WorkflowLimits.Of(workflow), MemoryOf(_world.Plan));
+    internal ResourceLimits LimitsOf(WorkflowSpec workflow, int workerCores) => ResourceConfig.Fit(
+        WorkflowLimits.Of(workflow, MemoryOf(_world.Plan) / workerCores), MemoryOf(_world.Plan));
 
     public EnforcerKind KindOf(int place) => _enforcers[place].Kind;
 
@@ -74,7 +74,7 @@ public sealed class ResourceTable
 
     internal SimHeldTree Start(SimHost host, ResourceShape shape, WorkflowSpec workflow, bool isStubborn)
     {
-        var program = shape.ProgramFor(LimitsOf(workflow));
+        var program = shape.ProgramFor(LimitsOf(workflow, host.Place.Cores));
         if (isStubborn) program = program.Deaf();
         var isCommand = workflow.Kind != WorkflowKind.Http;
         var place = host.Place.Index;

@@ -138,7 +138,9 @@ public sealed record ResourceShape(
     // The first process continues with children that nobody waits for.
     private ProcessProgram Storm(ResourceLimits limits)
     {
-        var each = Math.Max(CalmDescriptors, (int)Percent(limits.FileDescriptors, Peak) >> StormDoublings);
+        // No kernel gives as many as the default budget of a command allows.
+        var most = Percent(Math.Min(limits.FileDescriptors, 1 << 20), Peak);
+        var each = Math.Max(CalmDescriptors, (int)most >> StormDoublings);
         var every = Step / StormDoublings;
         var program = new ProcessProgram(2, MemoryCurve.Flat(1 << 20), each);
         for (var left = 1; left <= StormDoublings; left++)

@@ -48,7 +48,8 @@ internal sealed class DayJudge(DayWorld world)
     }
 
     private bool HadTrouble(string datacenter, DayTarget? target) => world.Log.WasStarved(datacenter, Since)
-        || ListTroubles(datacenter).Any(one => !one.DelaysJobs && (one.Target ?? target) == (target ?? one.Target));
+        || ListTroubles(datacenter)
+            .Any(one => !one.DelaysJobs && (one.Target ?? target) == (target ?? one.Target));
 
     private IEnumerable<Trouble> ListTroubles(string datacenter) => world.Plan.Troubles
         .Where(one => one.Datacenter == datacenter && one.From <= world.Now && one.Until > Since);
@@ -60,6 +61,7 @@ internal sealed class DayJudge(DayWorld world)
     // All gates say the same, for as long as it holds.
     private void Add(int ad, string text)
     {
-        if (!_blames.Exists(one => one.Text == text && one.At >= Since)) _blames.Add(new(ad, world.Now, text));
+        if (!_blames.Exists(one => one.Text == text && one.At >= Since))
+            _blames.Add(new(ad, world.Now, text));
     }
 }

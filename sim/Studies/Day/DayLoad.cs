@@ -26,10 +26,12 @@ internal sealed class DayLoad
     public DayLoad(DayWorld world, LightHost worker, NodeEffect.StartWorkload start)
     {
         (_world, Worker, Attempt, Workflow) = (world, worker, start.Attempt, start.Workflow);
-        (Job, StartedAt, MemoryLimit) = (world.Plan.Jobs[DayWork.FindBuild(Workflow)], world.Now, start.MemoryLimit);
+        (Job, StartedAt, MemoryLimit) =
+            (world.Plan.Jobs[DayWork.FindBuild(Workflow)], world.Now, start.MemoryLimit);
         Datacenter = DayPlan.Places[world.SiteOf(worker)].Name;
         if (!Job.Work.SendsRequests && !Workflow.IsOnce) return;
-        _requests = new Requests(this, Workflow.Tool is null ? Workflow : Job.Work.ToFlow(Job.Number).Workflows[0]);
+        _requests =
+            new Requests(this, Workflow.Tool is null ? Workflow : Job.Work.ToFlow(Job.Number).Workflows[0]);
     }
 
     public LightHost Worker { get; }
@@ -41,6 +43,9 @@ internal sealed class DayLoad
     public WorkflowSpec Workflow { get; }
 
     public Instant StartedAt { get; }
+
+    /// <summary>How long its worker has needed to start it.</summary>
+    public Duration StartedAfter { get; init; }
 
     /// <summary>The kernel kills it there; null without a guard.</summary>
     public long? MemoryLimit { get; }
@@ -55,8 +60,9 @@ internal sealed class DayLoad
 
     public Duration Age => _world.Now - StartedAt;
 
-    public long MemoryBytes => UsualBytes
-        + (Job is { RunsAway: true, Work.Kind: WorkKind.Script } ? LeakedBytesPerSecond * Age.Milliseconds / 1000 : 0);
+    public long MemoryBytes => Job is { RunsAway: true, Work.Kind: WorkKind.Script }
+        ? UsualBytes + (LeakedBytesPerSecond * Age.Milliseconds / 1000)
+        : UsualBytes;
 
     public Instant NextTurn => _requests?.NextTurn ?? StartedAt + Workflow.Duration;
 
@@ -86,7 +92,8 @@ internal sealed class DayLoad
         _cpuNanoseconds += Duration.Shorter(Age, Duration.FromSeconds(1)).Nanoseconds * cpuPercent / 100;
         var files = 50 + (Job.Work.Kind == WorkKind.Crowd && !Workflow.IsOnce ? 3 * DayWork.CrowdUsers : 0);
         return new(
-            Attempt, new TreeReading(_world.Now, [], new GroupReading(_cpuNanoseconds, MemoryBytes, files, 1)));
+            Attempt, new TreeReading(
+                _world.Now, [], new GroupReading(_cpuNanoseconds, MemoryBytes, files, 1)));
     }
 
     private sealed class Requests : DrivenLoad
@@ -97,7 +104,8 @@ internal sealed class DayLoad
         public Requests(DayLoad load, WorkflowSpec workflow)
             : base(load.Attempt, workflow, load._world.Seed, _ => [])
         {
-            (_load, _rng) = (load, Rng.Stream(load._world.Seed, "day-answers", workflow.Name, (ulong)load.Job.Number));
+            (_load, _rng) =
+                (load, Rng.Stream(load._world.Seed, "day-answers", workflow.Name, (ulong)load.Job.Number));
             Begin();
         }
 
@@ -108,7 +116,8 @@ internal sealed class DayLoad
         protected override TargetResponses Serve(LoadUser user)
         {
             var isLogin = user.Step < Load.Program.SetupCount || _load.Workflow.IsOnce;
-            var answer = _load._world.Targets.Answer(_load.Job.Work.Target, _load.Datacenter, isLogin, Now, _rng);
+            var answer =
+                _load._world.Targets.Answer(_load.Job.Work.Target, _load.Datacenter, isLogin, Now, _rng);
             if (_load.IsStarved) answer = answer with { Latency = answer.Latency + DayTargets.Slowness };
             var timeout = Load.Program.Scenario.Steps[user.Step].Request.Timeout;
             if (answer.Latency >= timeout) answer = answer with { IsServed = false };

@@ -31,10 +31,11 @@ internal sealed class DayLog(DayWorld world)
     // A little less than the gates' own bound.
     private const int FailedPercentMin = 8;
 
-    private readonly JobFate[] _fates = [.. world.Plan.Jobs.Select(job => new JobFate { MayFail = job.RunsAway })];
+    private readonly JobFate[] _fates =
+        [.. world.Plan.Jobs.Select(job => new JobFate { MayFail = job.RunsAway })];
     private readonly Dictionary<DayJob, JobId> _loads = [];
     private readonly HashSet<DayJob> _ended = [];
-    private readonly Dictionary<(DayJob Job, string Datacenter, string Workflow, int Step), Answers> _answers = [];
+    private readonly Dictionary<(DayJob Job, string Datacenter, string, int Step), Answers> _answers = [];
     private readonly Dictionary<string, Instant> _starvedAt = [];
 
     public IReadOnlyList<JobFate> Fates => _fates;
@@ -51,7 +52,8 @@ internal sealed class DayLog(DayWorld world)
         _fates[job.Number] = fate with
         {
             IsDoubled = fate.IsDoubled || _loads[job] != id,
-            IsDelayed = fate.IsDelayed || world.Plan.Has(TroubleKind.SlowDisk, load.Datacenter, null, world.Now)
+            IsDelayed = fate.IsDelayed
+                || world.Plan.Has(TroubleKind.SlowDisk, load.Datacenter, null, world.Now)
                 || world.Plan.Has(TroubleKind.SlowStart, load.Datacenter, null, world.Now),
             Waited = fate.Waited ?? world.Now - job.At,
         };

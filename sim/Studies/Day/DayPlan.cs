@@ -33,7 +33,8 @@ internal sealed class DayPlan
     {
         (Seed, Evening) = (seed, Morning + (Minute * 60 * hours));
         var rng = Rng.Stream(seed, "day");
-        Targets = [.. Enumerable.Range(0, TargetCount).Select(n => new DayTarget(n, Morning, Morning + Length, rng))];
+        var end = Morning + Length;
+        Targets = [.. Enumerable.Range(0, TargetCount).Select(n => new DayTarget(n, Morning, end, rng))];
         List<WorkKind> kinds =
         [
             .. Enumerable.Range(0, TargetCount * WorksOfTarget)
@@ -87,7 +88,8 @@ internal sealed class DayPlan
     // CI tests most deployments. People start further jobs at any time.
     private static List<Instant> DrawTimes(DayWork work, Rng rng) =>
     [
-        .. work.Target.Deployments.Where(_ => work.Kind is WorkKind.Flow or WorkKind.Script && rng.Chance(3, 4))
+        .. work.Target.Deployments.Where(_ =>
+            work.Kind is WorkKind.Flow or WorkKind.Script && rng.Chance(3, 4))
             .Select(one => one.At + rng.Between(Duration.Zero, Minute * 2)),
         .. Enumerable.Range(0, work.Kind == WorkKind.Stress ? 3 : (int)rng.Between(2, 20))
             .Select(_ => Morning + rng.Between(Duration.Zero, Length)),
@@ -100,7 +102,8 @@ internal sealed class DayPlan
         return
         [
             .. servers.Select((node, n) => (rolling + (Minute / 4 * n), node)),
-            .. Enumerable.Range(0, 8).Select(_ => (Morning + rng.Between(Duration.Zero, Length), rng.Pick(servers))),
+            .. Enumerable.Range(0, 8)
+                .Select(_ => (Morning + rng.Between(Duration.Zero, Length), rng.Pick(servers))),
         ];
     }
 

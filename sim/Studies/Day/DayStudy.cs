@@ -53,11 +53,13 @@ public sealed class DayStudy
 
     /// <summary>Of the runs with all decisions.</summary>
     public IEnumerable<(ulong Seed, FalseBlame Blame)> FalseBlames =>
-        _seeds.SelectMany(seed => _runs[(seed, DayVariant.Ordinary)].FalseBlames.Select(blame => (seed, blame)));
+        _seeds.SelectMany(seed =>
+            _runs[(seed, DayVariant.Ordinary)].FalseBlames.Select(blame => (seed, blame)));
 
     public IEnumerable<DecisionEffect> Effects =>
         from ad in _decisions
-        let gains = ListJobs(DayVariant.Ordinary).Zip(ListJobs(Without[ad]), (with, without) => Compare(ad, with, without))
+        let gains = ListJobs(DayVariant.Ordinary)
+            .Zip(ListJobs(Without[ad]), (with, without) => Compare(ad, with, without))
         select new DecisionEffect(
             ad, gains.Count(gain => gain > 0), gains.Count(gain => gain < 0),
             FalseBlames.Count(one => one.Blame.Ad == ad));
@@ -65,7 +67,8 @@ public sealed class DayStudy
     /// <summary>The sums of all days, as Markdown.</summary>
     public string ToTable()
     {
-        var text = new StringBuilder("| Decision | Jobs helped | Jobs harmed | False blames |\n|---|---:|---:|---:|\n");
+        var text = new StringBuilder(
+            "| Decision | Jobs helped | Jobs harmed | False blames |\n|---|---:|---:|---:|\n");
         foreach (var (ad, helped, harmed, blames) in Effects)
             text.Append(CultureInfo.InvariantCulture, $"| AD-{ad} | {helped} | {harmed} | {blames} |\n");
         var jobs = ListJobs(DayVariant.Ordinary);
@@ -73,7 +76,8 @@ public sealed class DayStudy
             CultureInfo.InvariantCulture,
             $"\nSums of {_seeds.Count} simulated days with {jobs.Count} jobs. With all decisions, "
             + $"{jobs.Count(job => job.Waited >= Minute)} waited a minute or more, and "
-            + $"{jobs.Count(job => !job.HasPassed && !job.MayFail)} failed for no reason of their own.\n").ToString();
+            + $"{jobs.Count(job => !job.HasPassed && !job.MayFail)} failed for no reason of their own.\n")
+                .ToString();
     }
 
     /// <summary>Above 0 if the job was better off with the decision. Its conclusion counts first, and then
@@ -93,5 +97,6 @@ public sealed class DayStudy
         };
     }
 
-    private List<JobFate> ListJobs(DayVariant variant) => [.. _seeds.SelectMany(seed => _runs[(seed, variant)].Jobs)];
+    private List<JobFate> ListJobs(DayVariant variant) =>
+        [.. _seeds.SelectMany(seed => _runs[(seed, variant)].Jobs)];
 }

@@ -11,10 +11,11 @@ internal sealed class DayTargets(DayPlan plan)
 {
     public static readonly Duration Slowness = Duration.FromMilliseconds(500);
 
-    // Ordinary jobs that send at the same moment wait less for each other.
-    private static readonly Duration UsualQueue = Duration.FromMilliseconds(100);
+    // Servers work on many requests at once, so a burst of so much work waits for nothing.
+    private static readonly Duration BurstMax = Duration.FromMilliseconds(500);
 
-    private readonly List<ServerQueue> _queues = [.. plan.Targets.Select(one => new ServerQueue(one.Servers))];
+    private readonly List<ServerQueue> _queues =
+        [.. plan.Targets.Select(one => new ServerQueue(one.Servers))];
 
     /// <param name="isLogin">Whether it is a step of <c>setup</c> or <c>before</c>.</param>
     public DayAnswer Answer(DayTarget target, string datacenter, bool isLogin, Instant now, Rng rng)
@@ -22,7 +23,9 @@ internal sealed class DayTargets(DayPlan plan)
         if (plan.Has(TroubleKind.Refusal, datacenter, target, now))
             return new(IsServed: false, Duration.FromMilliseconds(3), IsTargetUnwell: false);
 
-        var (fault, waited) = (target.FindFault(now), _queues[target.Number].Admit(now)!.Value - now);
+        var fault = target.FindFault(now);
+        var waited =
+            Duration.Longer(_queues[target.Number].Admit(now)!.Value - now - BurstMax, Duration.Zero);
         var latency = target.Servers.Latency + rng.Between(Duration.Zero, target.Servers.Spread);
         if (rng.Chance(1, 50)) latency *= 3;
         if (fault == BuildFault.Slowness) latency += Slowness;
@@ -31,6 +34,6 @@ internal sealed class DayTargets(DayPlan plan)
         // Healthy services fail now and then.
         return new(
             !isBroken && !rng.Chance(1, 300), latency + waited,
-            isBroken || fault == BuildFault.Slowness || waited > UsualQueue);
+            isBroken || fault == BuildFault.Slowness || waited > Duration.Zero);
     }
 }

@@ -32,11 +32,14 @@ internal sealed class DayTeams(DayWorld world, DayVariant variant)
 
     public void OnReply(NodeEffect.Reply reply)
     {
-        if (reply.Response is ClientResponse.Unavailable or ClientResponse.OutcomeUnknown or ClientResponse.Pending
+        if (reply.Response is ClientResponse.Unavailable or ClientResponse.OutcomeUnknown
+                or ClientResponse.Pending
             || !_calls.Remove(reply.RequestId / Tries, out var job)) return;
         switch (reply.Response)
         {
-            case ClientResponse.Status { Job: { IsTerminal: true } ended }: world.Log.OnResult(job, ended); break;
+            case ClientResponse.Status { Job: { IsTerminal: true } ended }:
+                world.Log.OnResult(job, ended);
+                break;
             case ClientResponse.Status { Job.Id: var id }: AskLater(job, id); break;
             case ClientResponse.Accepted accepted: AskLater(job, accepted.Job); break;
             default: throw new InvalidOperationException($"{job} gets the answer {reply.Response}");

@@ -48,7 +48,8 @@ internal sealed class DayWork
         Length = Duration.FromSeconds(kind == WorkKind.Stress ? 90 : rng.Between(90, 420));
         SloMs = kind is WorkKind.Flow or WorkKind.Script or WorkKind.Stress && rng.Chance(1, 2) ? 200 : null;
         // The generator's hosts become those of this target.
-        _file = JobWriter.Text(DrawFile(rng)).Replace(".test", $"{target.Number}.test", StringComparison.Ordinal);
+        _file = JobWriter.Text(DrawFile(rng))
+            .Replace(".test", $"{target.Number}.test", StringComparison.Ordinal);
     }
 
     public int Number { get; }
@@ -68,7 +69,8 @@ internal sealed class DayWork
     /// <summary>The number of the job that a workflow belongs to.</summary>
     public static int FindBuild(WorkflowSpec workflow) => int.Parse(
         workflow.Exec?.Command[^1] ?? workflow.Tool?.Values[^1].Value
-        ?? workflow.ToScenario().Steps[0].Request.Headers.First(one => one.Name == BuildHeader).Value.Written,
+        ?? workflow.ToScenario().Steps.SelectMany(step => step.Request.Headers)
+            .First(header => header.Name == BuildHeader).Value.Written,
         CultureInfo.InvariantCulture);
 
     /// <summary>The job as its team submits it.</summary>
@@ -77,21 +79,26 @@ internal sealed class DayWork
         var spec = ToFlow(build);
         var first = spec.Workflows[0];
         var other = new WorkflowSpec(
-            first.Name, WorkflowKind.Tool, first.Cores, Length, first.Timeout, Vus: 4, null, [], null, null, null)
+            first.Name, WorkflowKind.Tool, first.Cores, Length, first.Timeout, Vus: 4, null, [], null, null,
+            null)
         {
             Datacenters = first.Datacenters,
         };
         ScriptValue[] values = [new("base", $"http://{Target.Host}"), new("build", $"{build}")];
-        var script = other with { Tool = new ToolSpec(LoadTool.K6, $"{Number}.js", null, []) { Values = values } };
+        var script =
+            other with { Tool = new ToolSpec(LoadTool.K6, $"{Number}.js", null, []) { Values = values } };
         var command = other with { Kind = WorkflowKind.Exec, Vus = null, Exec = new(["make", $"{build}"]) };
+        var only = Kind == WorkKind.Script ? script : command;
         return Kind is WorkKind.Script or WorkKind.Command
-            ? spec with { Workflows = [Kind == WorkKind.Script ? script : command], Before = null, After = null }
+            ? spec with { Workflows = [only], Before = null, After = null }
             : spec;
     }
 
-    /// <summary>The job with steps. For a script, its first workflow has the requests that it sends.</summary>
+    /// <summary>The job with steps. For a script, its first workflow has the requests that it sends.
+    /// </summary>
     public JobSpec ToFlow(int build) => JobReading.Read(
-        new LoadJob(_file.Replace(Build, $"{build}", StringComparison.Ordinal), new Dictionary<string, string>()),
+        new LoadJob(
+            _file.Replace(Build, $"{build}", StringComparison.Ordinal), new Dictionary<string, string>()),
         Target.Host);
 
     /// <summary>A generated job lasts some seconds, so it gets the load and the thresholds of a real test.
@@ -104,7 +111,8 @@ internal sealed class DayWork
         if (SendsRequests) job["thresholds"] = new JsonArray("errorRate < 0.05", "p95Ms < 300");
         if (SloMs is { } ms) job["slo"] = new JsonObject { ["p95Ms"] = ms };
         if (job["datacenters"] is null && rng.Chance(1, 6))
-            job["datacenters"] = new JsonObject { ["preferred"] = new JsonArray(rng.Pick(DayPlan.Places).Name) };
+            job["datacenters"] =
+                new JsonObject { ["preferred"] = new JsonArray(rng.Pick(DayPlan.Places).Name) };
         foreach (var workflow in job["workflows"]!.AsArray()) SetLoad(workflow!.AsObject(), rng);
         foreach (var step in ListSteps(job["before"]).Concat(ListSteps(job["after"])))
             RequestWriter.HeadersOf(step)[BuildHeader] = Build;

@@ -32,13 +32,15 @@ internal sealed class DayWorkers(DayWorld world)
         foreach (var load in ListOn(worker).Where(load => load.MemoryBytes > load.MemoryLimit))
             End(load, Killed, new TreeEnd(0, KilledAtLimit: 1));
         var loads = ListOn(worker);
-        var (bytes, cpu) = (loads.Sum(load => load.MemoryBytes), loads.Sum(load => load.GetCpuPercent(cores)));
+        var (bytes, cpu) =
+            (loads.Sum(load => load.MemoryBytes), loads.Sum(load => load.GetCpuPercent(cores)));
         foreach (var load in loads)
         {
             load.IsStarved = bytes > MemoryBytes || cpu > 100 * cores;
             if (load.Age.Milliseconds / 1000 % ReportSeconds != 0) continue;
             var stats = load.Measure();
-            worker.Step(new NodeInput.WorkloadReported(load.Attempt, stats) { Origins = load.ListOrigins(stats) });
+            worker.Step(
+                new NodeInput.WorkloadReported(load.Attempt, stats) { Origins = load.ListOrigins(stats) });
         }
 
         var readings = loads.ConvertAll(load =>
@@ -51,9 +53,10 @@ internal sealed class DayWorkers(DayWorld world)
     {
         var isSlow = world.Plan.Has(
             TroubleKind.SlowStart, DayPlan.Places[world.SiteOf(worker)].Name, target: null, world.Now);
-        worker.After(isSlow ? SlowStart : UsualStart, () =>
+        var took = isSlow ? SlowStart : UsualStart;
+        worker.After(took, () =>
         {
-            var load = new DayLoad(world, worker, start);
+            var load = new DayLoad(world, worker, start) { StartedAfter = took };
             _running.Add(load);
             world.Log.OnBegun(load);
             if (_stopped.Contains(load.Attempt)) End(load, Terminated);
@@ -86,9 +89,11 @@ internal sealed class DayWorkers(DayWorld world)
         load.Stop();
         var stats = load.Measure() with { IsLast = true };
         var fault = exitCode == 0 && load.Workflow.IsOnce && stats.Errors > 0 ? "a step has failed" : null;
-        load.Worker.Step(new NodeInput.WorkloadExited(load.Attempt, fault is null ? exitCode : 1, stats, default, fault)
+        var code = fault is null ? exitCode : 1;
+        load.Worker.Step(new NodeInput.WorkloadExited(load.Attempt, code, stats, default, fault)
         {
             End = end,
+            StartedAfter = load.StartedAfter,
             Origins = load.ListOrigins(stats),
         });
     }

@@ -16,6 +16,7 @@ public sealed class WorkflowNeedsTests
     [InlineData("'vus': 12000, 'cores': 10", OneHost, 2000, 24_000)]
     [InlineData("'vus': 12000", TwoHosts, 800, 48_000)]
     [InlineData("'vus': 12000, 'workers': 2", OneHost, 800, 12_000)]
+    [InlineData("'vus': 4000", "[{ 'url': 'http://a.test/', 'redirects': 5 }]", 800, 64_000)]
     [InlineData("'rate': 10", OneHost, 800, 10_000)]
     [InlineData("'rate': 10, 'maxVus': 20000", OneHost, 800, 40_000)]
     [InlineData("'vus': 12000, 'budget': { 'cpuPercent': 50, 'fileDescriptors': 99 }", OneHost, 50, 99)]
@@ -24,6 +25,17 @@ public sealed class WorkflowNeedsTests
         var limits = WorkflowLimits.Of(Read($"'duration': '1m', {load}", steps));
 
         Assert.Equal((cpu, files), (limits.CpuPercent, limits.FileDescriptors));
+    }
+
+    [Fact]
+    public void A_script_may_open_any_number_of_files_and_fill_the_memory_of_its_cores()
+    {
+        var script =
+            Read("'duration': '1m', 'vus': 1, 'cores': 8", OneHost) with { Kind = WorkflowKind.Tool };
+
+        var limits = WorkflowLimits.Of(script, bytesOfCore: 4L << 30);
+
+        Assert.Equal((JobLimits.FileDescriptorsMax, 32L << 30), (limits.FileDescriptors, limits.MemoryBytes));
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -37,7 +38,7 @@ public sealed class LatencyFlowTests
         var request = Assert.Single(Told().Requests);
         Assert.Equal(
             ("GET http://shop.test:80/pay", new LatencySlo(null, 200, null), 100f, 9L),
-            (request.Request, request.Target, request.P95Ms, request.Samples));
+            (request.Request, request.Target, request.Summary.P95Ms, request.Samples));
     }
 
     [Fact]
@@ -70,7 +71,7 @@ public sealed class LatencyFlowTests
                 ("GET http://login.test:80/token", 10f, 3L, 0L),
                 ("POST http://api.test:80/graphql (search)", 30f, 1L, 0L),
             ],
-            Told().Requests.Select(one => (one.Request, one.P95Ms, one.Samples, one.Failed)));
+            Told().Requests.Select(one => (one.Request, one.Summary.P95Ms, one.Samples, one.Failed)));
     }
 
     [Fact]
@@ -110,10 +111,76 @@ public sealed class LatencyFlowTests
         Assert.Equal(origins, worker.SentTo<Message.AttemptFinished>(Manager)[^1].Origins);
     }
 
+    [Fact]
+    public void A_result_tells_how_each_request_did_also_in_the_setup_of_a_job_without_an_slo()
+    {
+        const string login = """
+            { "name": "j", "workflows": [{ "name": "w", "kind": "http", "vus": 1, "duration": "30s",
+              "setup": [{ "name": "in", "url": "http://login.test/" }],
+              "steps": [{ "url": "http://a.test/" }] }] }
+            """;
+        Start(JobSpecReader.Read(Encoding.UTF8.GetBytes(login), target: null, [])!);
+        var stats =
+            AttemptStats.None with { Apart = [new(StepRole.Setup, [Step("in", 1, 0, errors: 12)], [], [])] };
+
+        var told = Finish(new(Attempt(), Completed with { Stats = stats })).Requests[0];
+
+        Assert.Equal(("GET http://login.test:80/", 12, 12), (told.Request, told.Samples, told.Failed));
+    }
+
+    [Fact]
+    public void A_workflow_that_fails_before_it_measures_anything_counts_as_one_failed_request()
+    {
+        Start(JudgedJob());
+        var failed =
+            Completed with { State = AttemptState.Failed, Stats = AttemptStats.None, IsJudged = true };
+
+        var told = Assert.Single(Finish(new(Attempt(), failed)).Requests);
+
+        Assert.Equal((1, 1), (told.Samples, told.Failed));
+    }
+
+    [Theory]
+    [InlineData(500, 5000)]
+    [InlineData(4000, 1000)]
+    public void A_slow_start_is_no_part_of_the_time_that_a_slot_has_run(int startMs, int heldMs)
+    {
+        Start(JudgedJob());
+        _manager.Pass(Seconds(5), Worker1);
+
+        var finished =
+            Finish(new(Attempt(), Completed) { StartedAfter = Duration.FromMilliseconds(startMs) });
+
+        Assert.Equal(heldMs, finished.Held.Milliseconds);
+    }
+
+    [Theory]
+    [InlineData("1041", "1042", true)]
+    [InlineData("v1.2.3", "9f3c2ab", true)]
+    [InlineData("https://a1.test/?build=1", "https://a1.test/?build=2", true)]
+    [InlineData("https://a1.test", "https://a2.test", false)]
+    [InlineData("pr-1.shop.test", "pr-2.shop.test", false)]
+    [InlineData("10.0.0.1:8080", "10.0.0.2:8080", false)]
+    [InlineData("staging", "production", false)]
+    public void A_script_is_the_same_work_whatever_its_build(string value, string next, bool isSame)
+    {
+        Assert.Equal(isSame, IdentifyWith(value) == IdentifyWith(next));
+
+        static long IdentifyWith(string value) => WorkflowRequests.IdentifyWork(
+        [
+            JudgedJob().Workflows[0] with
+            {
+                Kind = WorkflowKind.Tool,
+                Http = null,
+                Tool = new ToolSpec(LoadTool.K6, "shop.js", null, []) { Values = [new("some", value)] },
+            },
+        ]);
+    }
+
     [Theory]
     [InlineData(false, true)]
     [InlineData(true, false)]
-    public void Only_jobs_that_name_targets_are_judged_and_none_where_that_is_switched_off(
+    public void Only_jobs_that_name_targets_are_in_the_summary_and_none_where_that_is_switched_off(
         bool namesTargets, bool isEnabled)
     {
         var manager = new ManagerBench(config: ManagerConfig.Default with
@@ -141,6 +208,12 @@ public sealed class LatencyFlowTests
     {
         bench.Pass(Seconds(6), Worker1);
         return bench.SentTo<Message.ManagerHeartbeat>(Gate)[^1].Slo;
+    }
+
+    private Message.SlotFinished Finish(Message.AttemptFinished finished)
+    {
+        _manager.Receive(Worker1, finished);
+        return _manager.SentTo<Message.SlotFinished>(Gate)[^1];
     }
 
     private DatacenterSlo Told() => ToldBy(_manager)!;

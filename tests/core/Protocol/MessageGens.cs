@@ -244,13 +244,15 @@ internal static class MessageGens
             new Message.DebitsTold(debits)
             {
                 Bids = bids,
-                Delays = requests.ConvertAll(one => new SharedDelay("a", one.From, one.Samples, one.Until)
-                {
-                    IsPenalized = one.Failed > 0,
-                }),
+                Delays = requests.ConvertAll(one =>
+                    new SharedDelay("a", one.From, one.Samples, one.Summary.Age)
+                    {
+                        IsPenalized = one.Failed > 0,
+                    }),
                 Findings = requests.ConvertAll(one => one.Failed == 0
                     ? new SharedFinding("east", one)
-                    : new SharedFinding("west", one) { ComparedAge = one.From, Better = requests[0] }),
+                    : new SharedFinding("west", one) { Better = requests[0] }),
+                Runs = requests.Count == 0 ? [] : [new SharedRun(new JobId(1, 2), "east", requests)],
             }),
         ResourceGens.AnyView.List[0, 4].Select(views => new Message.ResourcesGossiped(
             [.. views.DistinctBy(view => view.Manager).OrderBy(view => view.Manager)])));

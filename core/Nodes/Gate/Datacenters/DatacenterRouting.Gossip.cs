@@ -30,6 +30,8 @@ public sealed partial class DatacenterRouting
 
         if (told.Findings.Where(one => _names.ContainsKey(one.Datacenter)).ToList() is [_, ..] findings)
             Step(new SloInput.FindingsHeard(findings), turn);
+        foreach (var run in told.Runs.Where(one => _names.ContainsKey(one.Datacenter)))
+            Step(new SloInput.Ended(run), turn);
         return Step(new CapacityInput.DebitsHeard(told.Debits), turn.Now) == CapacityVerdict.Accepted;
     }
 
@@ -38,19 +40,21 @@ public sealed partial class DatacenterRouting
     {
         if (_topology.Gates.Count == 1) return;
         if (_repeatAt <= turn.Now) TellAll(turn);
-        if (_routes.Lessons != _toldLessons) Tell(new CapacityInput.Gossiping(), [], [], turn);
-        if (_capacity.NextDeadline <= turn.Now) Tell(new CapacityInput.Tick(), [], [], turn);
+        if (_routes.Lessons != _toldLessons) Tell(new CapacityInput.Gossiping(), turn);
+        if (_capacity.NextDeadline <= turn.Now) Tell(new CapacityInput.Tick(), turn);
     }
 
     /// <summary>A gate has started, or this one is about to stop.</summary>
     public void TellAll(Turn turn)
     {
         _repeatAt = Instant.Never;
-        if (HasLearned(turn.Now)) Tell(new CapacityInput.Gossiping(), [], _slo.Share(turn.Now), turn);
+        if (!HasLearned(turn.Now)) return;
+        var (findings, runs) = (_slo.ShareFindings(turn.Now), _slo.ShareRuns(turn.Now));
+        Tell(new CapacityInput.Gossiping(), turn, told => told with { Findings = findings, Runs = runs });
     }
 
     public void SendBids(IReadOnlyList<CoreBid> bids, Turn turn) =>
-        Tell(new CapacityInput.Gossiping(), bids, [], turn);
+        Tell(new CapacityInput.Gossiping(), turn, told => told with { Bids = bids });
 
     /// <summary>A heartbeat has come, so the gate may know something that is worth a repeat.</summary>
     private void RepeatLater(Instant now)
@@ -59,10 +63,11 @@ public sealed partial class DatacenterRouting
             _repeatAt = now + RepeatInterval;
     }
 
-    private bool HasLearned(Instant now) => !_slo.IsEmpty || _routes.Share(now).Any();
+    private bool HasLearned(Instant now) => !_slo.IsEmpty(now) || _routes.Share(now).Any();
 
+    /// <param name="add">Adds what not every letter has.</param>
     private void Tell(
-        CapacityInput input, IReadOnlyList<CoreBid> bids, IReadOnlyList<SharedFinding> findings, Turn turn)
+        CapacityInput input, Turn turn, Func<Message.DebitsTold, Message.DebitsTold>? add = null)
     {
         Step(input, turn.Now);
         foreach (var effect in _debits)
@@ -70,10 +75,9 @@ public sealed partial class DatacenterRouting
             _toldLessons = _routes.Lessons;
             var told = new Message.DebitsTold(effect.Debits)
             {
-                Bids = bids,
                 Delays = [.. _routes.Share(turn.Now).Take(RoutingReport.DatacentersMax)],
-                Findings = findings,
             };
+            told = add?.Invoke(told) ?? told;
             foreach (var gate in _topology.Gates.Where(gate => gate != _self)) turn.Send(gate, told);
         }
     }

@@ -43,17 +43,18 @@ public sealed partial class DatacenterRouting
 
     /// <summary>What the router must know of a job.</summary>
     public static RoutingRequest RequestOf(JobSpec spec) =>
-        RequestOf(spec, JobShape.Of(spec.Workflows).CoresAtOnce, isPlaced: false);
+        RequestOf(spec, spec.Datacenters, JobShape.Of(spec.Workflows).CoresAtOnce);
 
     /// <inheritdoc cref="RequestOf(JobSpec)"/>
-    /// <param name="cores">Needed at once, in each of the job's datacenters.</param>
-    private static RoutingRequest RequestOf(JobSpec spec, int cores, bool isPlaced)
+    /// <param name="cores">Needed at once, in each of the datacenters.</param>
+    public static RoutingRequest RequestOf(JobSpec spec, DatacenterChoice choice, int cores)
     {
-        var (count, preferred, only) = spec.Datacenters.AtStart();
-        return new(count, cores, preferred, only, WorkflowRequests.ListNames(spec.Workflows))
+        var (count, preferred, only) = choice.AtStart();
+        return new(count, cores, preferred, only, WorkflowRequests.ListNames(spec.AllWorkflows))
         {
+            Work = WorkflowRequests.IdentifyWork(spec.Workflows),
             HasSlo = spec.Slo is not null,
-            IsPlaced = isPlaced,
+            Baseline = spec.Baseline,
             WaitsForWorkers = spec.MaxWait is not null,
         };
     }
@@ -109,6 +110,7 @@ public sealed partial class DatacenterRouting
             SloLevel = slo?.Level,
             SlowTargets = _slo.ListSlowTargets(datacenter.Name, request.Targets, now),
             Targets = _slo.StandingOf(datacenter.Name, request.Targets, now),
+            Hint = _slo.GetHint(request.Work, datacenter.Name, now),
             Signals = signals,
         };
     }

@@ -101,10 +101,6 @@ public sealed partial class DatacenterRouting
     public RoutingDecision Preview(RoutingRequest request, Instant now) =>
         _routes.Preview(request, ViewOf(request, isPreview: true, now), now);
 
-    /// <summary>The datacenters that a job can use, best first, as things are now.</summary>
-    public RoutingDecision DecisionFor(JobSpec spec, JobShape shape, Instant now) =>
-        Preview(RequestOf(spec, shape.CoresAtOnce, isPlaced: true), now);
-
     /// <summary>The datacenter is asked to reserve the slot. Repeats of that question do not count.</summary>
     public void OnDispatched(SlotDispatch dispatch, DatacenterTopology datacenter, Instant now)
     {

@@ -74,7 +74,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
     {
         foreach (var name in decision.Order.Except(Spilled))
         {
-            if (FindCandidate(name) is not { Targets: TargetStanding.Slow } slow) continue;
+            if (FindCandidate(name) is not { Targets: not TargetStanding.Unblamed } slow) continue;
             var what = slow.SlowTargets is [var first, ..]
                 ? first.Describe($"in {name}")
                 : $"every target that was compared does worse in {name} than elsewhere";
@@ -85,10 +85,20 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
                     ? ". The job runs there all the same"
                     : $", so {name} is not chosen first"));
         }
-        foreach (var (left, to, why) in decision.Detours)
-            if (why is DetourReason.Uncompared or DetourReason.Predicted && chosen.Contains(to))
-                yield return Note(DecisionNote.Slo, $"slo: the job goes to {to} in place of {left}, "
-                    + (why == DetourReason.Uncompared ? "to compare latencies" : "whose workers are busier"));
+
+        foreach (var (left, to, why) in decision.Detours.Where(one => chosen.Contains(one.For)))
+        {
+            if (why == DetourReason.Predicted)
+                yield return Note(
+                    DecisionNote.Slo,
+                    $"slo: the job goes to {to} in place of {left}, whose workers are busier");
+            if (why == DetourReason.Guess && FindCandidate(left)?.Hint is { } hint)
+                yield return Note(
+                    DecisionNote.Slo,
+                    $"slo: the same work {(hint.HasFailed ? "failed" : "missed its slo")} in {left} "
+                    + $"{SlowTarget.DescribeAge(hint.Age)}, so the job goes to {to}. This is a guess: "
+                    + "the target may have been bad for all");
+        }
     }
 
     private IEnumerable<DecisionNote> DescribeDegraded() =>

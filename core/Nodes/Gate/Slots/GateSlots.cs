@@ -38,7 +38,7 @@ internal sealed partial class GateSlots
         Works = new JobWorks(config, replicas);
         Broken = new BrokenJobs(topology, config, jobs, replicas, Works, releases);
         Targets = new SharedTargets(config, jobs);
-        Eligibility = new SlotEligibility(Works, board, routing);
+        Eligibility = new SlotEligibility(jobs, Works, board, routing);
         var clocks = new BestEffortManager(config.BestEffort, config.ResendInterval, SlotContact.SilentAfter);
         LoadEnds = new LoadEnds(replicas, clocks);
         _withdrawals = new JobWithdrawals(config, jobs, replicas, Works);

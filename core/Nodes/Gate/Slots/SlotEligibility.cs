@@ -8,7 +8,8 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>Makes the list of <see cref="EligibleDatacenters"/> for a new job or for a slot.</summary>
-internal sealed class SlotEligibility(JobWorks works, DatacenterBoard board, DatacenterRouting routing)
+internal sealed class SlotEligibility(
+    JobLedger jobs, JobWorks works, DatacenterBoard board, DatacenterRouting routing)
 {
     /// <summary>The only datacenter for a slot whose share names one; else null.</summary>
     public static string? FindHome(LedgerJob job, LedgerSlot slot) =>
@@ -79,9 +80,11 @@ internal sealed class SlotEligibility(JobWorks works, DatacenterBoard board, Dat
         LedgerJob job, DatacenterChoice choice, List<string> taken, IReadOnlyList<SlotRefusal> refusals,
         Instant now)
     {
-        var spec = job.Spec with { Datacenters = choice };
-        var decision = routing.DecisionFor(spec, works.GetOrAdd(job).GetShape(job), now);
-        return List(spec, decision, taken, refusals, now);
+        // The steps around a load avoid what their job avoids.
+        var request = DatacenterRouting.RequestOf(
+            jobs.RootOf(job).Spec, choice, works.GetOrAdd(job).GetShape(job).CoresAtOnce);
+        return List(
+            job.Spec with { Datacenters = choice }, routing.Preview(request, now), taken, refusals, now);
     }
 
     private EligibleDatacenters List(

@@ -52,6 +52,10 @@ internal sealed class SlotResults(
             return NodeVerdict.Overloaded;
 
         routing.OnFinished(key.Job, key.Slot, slot.Datacenter, finished.Held, turn.Now);
+        // Of the steps around a load, only a failed before says something about its job.
+        var root = jobs.RootOf(slot.Job);
+        if (slot.Job.Parent is null || (root.AwaitsBefore && outcome.State == SlotState.Failed))
+            routing.OnMeasured(key.Job, root.Spec, slot.Datacenter, finished.Requests, turn);
         return NodeVerdict.Accepted;
     }
 

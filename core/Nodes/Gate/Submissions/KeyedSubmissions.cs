@@ -34,6 +34,9 @@ internal sealed partial class KeyedSubmissions(
 
     public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, IdempotencyKey key, Turn turn)
     {
+        // A cached answer does not say who made the job.
+        if (submit.Spec.Submitter is not null && !replicas.Leads(topology.GroupOfKey(key)))
+            return forwarding.Pass(asked, topology.GroupOfKey(key), turn);
         var payload = Keys.NeedsPayload(key) ? PayloadOf(submit.Spec) : default;
         var verdict = Step(new KeyInput.Submitted(asked.Caller, key, payload, load.HasRoom), turn);
         return verdict switch
@@ -181,6 +184,7 @@ internal sealed partial class KeyedSubmissions(
             new ClientResponse.Accepted(job, isRepeat, IsDeduplicated: true)
             {
                 Notes = statuses.ListNotes(job, now),
+                Submitter = isRepeat && jobs.TryGet(job, out var made) ? made.Spec.Submitter : null,
             },
         KeyAnswer.Rejected(var reason, var isRepeat) => new ClientResponse.Rejected(reason, isRepeat),
         KeyAnswer.Pending => new ClientResponse.Pending(Refusals.RetryAfter),

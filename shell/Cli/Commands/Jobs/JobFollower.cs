@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -10,6 +11,7 @@ using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -21,21 +23,26 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     /// <summary>How long a cancelled job may take to end.</summary>
     public static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
 
+    // CI kills a command some seconds after its signal, and the job must be cancelled by then.
+    private static readonly TimeSpan LastTryMax = TimeSpan.FromSeconds(3);
+
     // A search for a limit submits many jobs with the same notes.
     private readonly HashSet<string> _told = [];
 
     /// <param name="key">Null for a new key.</param>
     /// <param name="changed">A changed job file to send in its place.</param>
     public async Task<AcceptedJson> SubmitAsync(
-        LocalJob file, string? target, IdempotencyKey? key, byte[]? changed = null)
+        LocalJob file, string? target, IdempotencyKey? key, byte[]? changed = null, Baseline? baseline = null)
     {
         gates.OnWait = context.WriteError;
         try
         {
             await gates.SendFilesAsync(file.Files, interrupts.Asked);
-            var accepted = await gates.SubmitAsync(
-                changed is null ? file.Bytes : changed, target,
-                key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
+            var marks = SubmissionMarks.Draw(isKeyShared: key is not null, baseline?.Datacenters);
+            var used = key ?? ClientKeys.OfUser().Next(context.WriteError);
+            var accepted = await FindJobAsync(
+                cancellation => gates.SubmitAsync(
+                    changed is null ? file.Bytes : changed, target, used, marks, cancellation));
             var ofGate = accepted.Notes.Where(note => note.Path is JobSecrets.Path or JobHosts.NotePath);
             foreach (var note in ofGate)
                 if (_told.Add(note.Message)) context.WriteError(note.Message);
@@ -125,6 +132,28 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         {
             // A file that cannot be written does not cost the conclusion.
             ConclusionText.Draw(report, context);
+        }
+    }
+
+    /// <summary>Only a job whose id is known can be cancelled. So after a signal, it asks once more.
+    /// </summary>
+    private async Task<AcceptedJson> FindJobAsync(Func<CancellationToken, Task<AcceptedJson>> submit)
+    {
+        try
+        {
+            return await submit(interrupts.Asked);
+        }
+        catch (InterruptedInDoubtException doubt)
+        {
+            using var limit = new CancellationTokenSource(LastTryMax, context.Time);
+            try
+            {
+                return await submit(limit.Token);
+            }
+            catch (Exception e) when (e is OperationCanceledException or CliException)
+            {
+                throw new InterruptedInDoubtException(doubt.Message, doubt);
+            }
         }
     }
 

@@ -91,7 +91,7 @@ internal static class RunCommand
         {
             var baseline = await EarlierRun.OpenBaselineAsync(order.Baseline, spec, files, client);
             var follower = new JobFollower(client, interrupts, context);
-            var accepted = await follower.SubmitAsync(job.File, job.Target, job.Key);
+            var accepted = await follower.SubmitAsync(job.File, job.Target, job.Key, baseline: baseline);
             Announce(job.LoadAt(accepted), context);
             var code = await job.FinishAsync(accepted, follower, files, baseline, context);
             await JobFollower.SendLastSeriesAsync(client, accepted.Id, context);

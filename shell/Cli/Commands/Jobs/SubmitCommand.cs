@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -73,7 +74,8 @@ internal static class SubmitCommand
         var key = order.Key ?? ClientKeys.OfUser().Next(context.WriteError);
         client.OnWait = context.WriteError;
         await client.SendFilesAsync(order.File.Files, cancellation);
-        var accepted = await client.SubmitAsync(order.File.Bytes, order.Target, key, cancellation);
+        var marks = SubmissionMarks.Draw(isKeyShared: order.Key is not null);
+        var accepted = await client.SubmitAsync(order.File.Bytes, order.Target, key, marks, cancellation);
         accepted = accepted with { Load = LoadJson.Of(order.Spec) };
         Announce(order.LoadAt(accepted), context);
         Submission.TellNotes(accepted, context);
@@ -90,7 +92,7 @@ internal static class SubmitCommand
     {
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         var follower = new JobFollower(client, interrupts, context);
-        var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key);
+        var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key, baseline: baseline);
         Announce(order.LoadAt(accepted), context);
         if (!order.IsJson) context.WriteError($"page: {client.PageOf(accepted.Id)}");
         return (int)await order.FinishAsync(accepted, follower, files, baseline, context);

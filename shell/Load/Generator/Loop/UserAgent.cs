@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
@@ -13,9 +14,6 @@ namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 /// </summary>
 internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamListener
 {
-    // More than a browser opens to one host; further ones replace the oldest.
-    private const int ConnectionsMax = 8;
-
     private readonly StepExchange _exchange = new(loop.Host, user);
     private readonly List<LoadConnection> _connections = new(1);
 
@@ -112,7 +110,7 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
     {
         foreach (var known in _connections)
             if (known.Origin == origin) return known;
-        var oldest = _connections.Count == ConnectionsMax ? _connections[0] : null;
+        var oldest = _connections.Count == WorkflowLimits.ServersOfUserMax ? _connections[0] : null;
         if (loop.AddConnection(origin, this, loop.Http2Options, oldest) is not { } connection) return null;
         if (oldest is not null) _connections.RemoveAt(0);
         _connections.Add(connection);

@@ -30,6 +30,21 @@ internal sealed record ModelJob(
     public Instant End => Start == Instant.Never ? Instant.Never : Start + Work.Duration;
 
     public bool Fails { get; init; }
+
+    public (long, Instant) Dispatch => (Id.Op, Sent);
+
+    public string Request => RequestName.Of(Work.Http!.Method, Work.Http.Url);
+
+    public LatencySlo? Wanted => Spec.Slo is { } slo ? new(slo.P50Ms, slo.P95Ms, slo.P99Ms) : null;
+
+    /// <summary>Its requests, as the target answers its datacenter at the end.</summary>
+    public RequestLatency Measure(Instant now)
+    {
+        var (latency, failed) = Place.Answer();
+        return RequestLatency.Of(
+            Request, Wanted ?? default, LatencyObservation.Of(latency.ToDigest()), failed,
+            (now - Start, Duration.Longer(now - End, Duration.Zero)), GateConfig.Default.Slo);
+    }
 }
 
 /// <param name="Truth">Null unless the manager leads.</param>
@@ -157,6 +172,11 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
         return heartbeats;
     }
 
+    /// <summary>What the target makes of a thousand requests.</summary>
+    public (LatencyDigest Succeeded, long Failed) Answer() => IsRefused
+        ? (LatencyDigest.Empty, 1000)
+        : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 990)]), Slowness > 1 ? 10 : 0);
+
     public void OnEchoed(NodeId gate, Message.HeartbeatEchoed echo) =>
         _place.Observe(gate, echo.Coordinate, roundTrip);
 
@@ -171,7 +191,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
 
     private Message.ManagerHeartbeat AddWork(Message.ManagerHeartbeat message, ModelBeat truth, Instant now)
     {
-        foreach (var job in RunningAt(now).Where(job => job.Spec.Slo is not null)) Measure(job, now);
+        foreach (var job in RunningAt(now)) Measure(job, now);
         List<ActiveDispatch> active = [.. RunningAt(now).Select(job =>
             new ActiveDispatch(job.Id, 0, Leader, job.Work.Cores, job.Start, job.Work.Duration, default))];
         List<PendingWorkflow> pending = [.. Jobs.Where(job => job.Start == Instant.Never)
@@ -191,13 +211,11 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
 
     private void Measure(ModelJob job, Instant now)
     {
-        var (slo, http) = (job.Spec.Slo!, job.Work.Http!);
-        var (latency, failed) = IsRefused
-            ? (LatencyDigest.Empty, 1000)
-            : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 990)]), Slowness > 1 ? 10 : 0);
-        var measured = new LatencyInput.Measured(
-            RequestName.Of(http.Method, http.Url), new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms), latency,
-            failed, RouterWorld.Beat);
+        var (latency, failed) = Answer();
+        var measured = new LatencyInput.Measured(job.Request, job.Wanted, latency, failed, RouterWorld.Beat)
+        {
+            Work = WorkflowRequests.IdentifyWork(job.Spec.Workflows),
+        };
         _latencies.Step(measured, now, new());
     }
 }

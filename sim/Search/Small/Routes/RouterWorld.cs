@@ -219,12 +219,17 @@ internal sealed class RouterWorld : SmallWorld
         var bad = Datacenters[0];
         bad.Overhead = Second * 3;
         SlowTarget([bad], 10);
-        foreach (var one in Datacenters[..2]) Submit(JobOf(1, Second * 20, Wanted, [], [one.Name]));
-        Pass(Second * 30);
+        for (var round = 0; round < 2; round++)
+        {
+            foreach (var one in Datacenters[..2]) Submit(JobOf(1, Second * 40, Wanted, [], [one.Name]));
+            Pass(Second * 50);
+        }
+
         _letters.ForEach(Deliver);
         Pass(Duration.FromMinutes(7));
         for (var gate = 0; gate < _gates.Count; gate++)
         {
+            _gates[gate].TellAll().ForEach(Deliver);
             Restart(gate);
             _gates.SelectMany(one => one.TellAll()).ToList().ForEach(Deliver);
         }
@@ -383,7 +388,7 @@ internal sealed class RouterWorld : SmallWorld
         foreach (var job in results.OrderBy(job => job.End + job.Overhead).ToList())
         {
             _now = Instant.Later(_now, job.End + job.Overhead);
-            Remove(job).OnResult(job, job.Place.Name);
+            _letters.AddRange(Remove(job).OnResult(job, job.Place.Name));
         }
 
         _now = until;

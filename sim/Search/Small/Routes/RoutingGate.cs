@@ -161,7 +161,7 @@ internal sealed class RoutingGate
         Routing.OnReserved(job.Id, 0, job.Place.Name, hasCores, Now);
         var rttMs = Routing.Preview(new RoutingRequest(1, 1, [], []), Now).View.Datacenters
             .First(one => one.Name.Text == job.Place.Name).RttMs;
-        if (_sent.Contains(job.Id)) _delays[job.Place.Name].OnReserved(job.Id.Op, Now - job.Sent, rttMs, Now);
+        if (_sent.Contains(job.Id)) _delays[job.Place.Name].OnReserved(job.Dispatch, rttMs, Now);
         if (hasCores) GetCores(job.Place).OnAdmitted(job.Slot);
         else GetCores(job.Place).OnReleased(job.Slot);
     }
@@ -176,7 +176,7 @@ internal sealed class RoutingGate
     {
         Routing.OnReleased(job.Id, 0, job.Place.Name, why, Now);
         if (Release(job) && why is Departure.Unconfirmed or Departure.Lost)
-            _delays[job.Place.Name].OnUnanswered(job.Id.Op, Now);
+            _delays[job.Place.Name].OnUnanswered(job.Dispatch, Now);
     }
 
     /// <summary>A deadline says nothing about a datacenter that is heard.</summary>
@@ -184,19 +184,23 @@ internal sealed class RoutingGate
     {
         Routing.OnEndedWithout(job.Id, 0, job.Place.Name, isTimeout, Now);
         if (Release(job) && isTimeout && !GetCores(job.Place).IsFresh(Now))
-            _delays[job.Place.Name].OnUnanswered(job.Id.Op, Now);
+            _delays[job.Place.Name].OnUnanswered(job.Dispatch, Now);
     }
 
     /// <param name="datacenter">A gate learns only from the datacenter that it has sent the job to.</param>
-    public void OnResult(ModelJob job, string datacenter)
+    /// <returns>What it sends to the other gates.</returns>
+    public List<DebitLetter> OnResult(ModelJob job, string datacenter)
     {
         var turn = NewTurn();
         var held = Duration.Longer(Now - job.Sent - job.Overhead, Duration.Zero);
         Routing.OnFinished(job.Id, 0, datacenter, held, Now);
         Routing.OnReported(job.Id, 0, datacenter, job.Fails ? SlotState.Failed : SlotState.Completed, turn);
+        if (datacenter == job.Place.Name && job.Start != Instant.Never)
+            Routing.OnMeasured(job.Id, job.Spec, datacenter, [job.Measure(Now)], turn);
+        JudgeBlame(turn);
         var delays = _delays[job.Place.Name];
         if (Release(job) && datacenter == job.Place.Name && !job.Fails)
-            delays.OnResult(job.Id.Op, job.Overhead, Now);
+            delays.OnResult(job.Dispatch, job.Overhead, Now);
         foreach (var effect in turn.Outbox)
         {
             if (effect is not NodeEffect.Emit(
@@ -205,6 +209,10 @@ internal sealed class RoutingGate
             var error = delays.FindError(meanMs, samples, Now);
             Rules.Require(LearnsTheTruth, error is null, () => $"{Name} has learned in {datacenter} {error}");
         }
+
+        var letters = ListLetters(turn);
+        if (letters.Count > 0) _untoldSince = null;
+        return letters;
     }
 
     /// <summary>Compares all that the router would use for a job with the model.</summary>
@@ -272,7 +280,7 @@ internal sealed class RoutingGate
     [
         .. turn.Outbox.Effects.OfType<NodeEffect.Send>().Select(send => new DebitLetter(
             send.To, (Starts, ++_letters), (Message.DebitsTold)send.Message,
-            _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits()),
+            _cores.ToDictionary(one => one.Key, one => one.Value.ListOwnDebits(Now)),
             [.. _delays.Select(one => one.Value.Share(one.Key, Now)).OfType<SharedDelay>()])),
     ];
 

@@ -86,7 +86,7 @@ public sealed class ResourceTrackingTests
     public void What_rides_along_fits_its_room_begins_with_the_sender_and_takes_turns()
     {
         var piggyback = new HealthPiggyback(A, membersMax: 40);
-        piggyback.Set(new StateVersion(1, 1), 0.5, 0.9, Noon);
+        piggyback.Set(new(A, new StateVersion(1, 1), 500, 900, Duration.Zero), Noon);
         piggyback.Receive(
             [.. Enumerable.Range(0, 20).Select(i => Record($"m{i}"))], Noon);
 
@@ -107,7 +107,7 @@ public sealed class ResourceTrackingTests
     public void Those_that_turn_up_late_do_not_keep_the_others_from_being_told()
     {
         var piggyback = new HealthPiggyback(A, membersMax: 40);
-        piggyback.Set(new StateVersion(1, 1), 0.5, 0.9, Noon);
+        piggyback.Set(new(A, new StateVersion(1, 1), 500, 900, Duration.Zero), Noon);
         piggyback.Receive([Record("old1"), Record("old2")], Noon);
         for (var i = 0; i < 1000; i++) piggyback.Take(HealthPiggyback.BytesMax, Noon);
         piggyback.Receive([.. Enumerable.Range(0, 6).Select(i => Record($"new{i}"))], Noon);
@@ -123,7 +123,7 @@ public sealed class ResourceTrackingTests
     public void A_record_ages_on_its_way_by_the_clocks_of_those_who_keep_it()
     {
         var (first, second) = (new HealthPiggyback(A, 8), new HealthPiggyback(B, 8));
-        first.Set(new StateVersion(1, 1), 0.5, 0.9, Noon);
+        first.Set(new(A, new StateVersion(1, 1), 500, 900, Duration.Zero), Noon);
         var records = first.Take(HealthPiggyback.BytesMax, Noon + Duration.FromSeconds(12));
         Assert.Equal(Duration.FromSeconds(12), records[0].Age);
 
@@ -137,7 +137,7 @@ public sealed class ResourceTrackingTests
     public void Nobody_is_told_how_it_is_itself()
     {
         var piggyback = new HealthPiggyback(A, 8);
-        piggyback.Set(new StateVersion(1, 1), 0.5, 0.5, Noon);
+        piggyback.Set(new(A, new StateVersion(1, 1), 500, 500, Duration.Zero), Noon);
 
         Assert.Empty(piggyback.Receive([Record("a") with { Version = new StateVersion(9, 9) }], Noon));
         Assert.Equal(500, piggyback.Of(A, Noon)!.CpuPermille);

@@ -30,16 +30,18 @@ public sealed class GateJobManagerTests
 
     [Theory]
     [InlineData(750, 0)]
-    [InlineData(749, 1)]
+    [InlineData(749, 2)]
     public void A_reservation_counts_at_once_if_it_takes_over_250_ms_more_than_its_way(int rttMs, int samples)
     {
         var name = DatacenterName.Of("a");
-        var slot = new SentSlot(new JobId(0, 1), 0, name);
-        _gate.Step(new RouteInput.Dispatched(slot, At(60)), At(0), new());
+        for (var job = 1; job <= 2; job++)
+        {
+            var slot = new SentSlot(new JobId(0, job), 0, name);
+            _gate.Step(new RouteInput.Dispatched(slot, At(60)), At(job), new());
+            _gate.Step(new RouteInput.Reserved(slot, rttMs), At(job + 1), new());
+        }
 
-        _gate.Step(new RouteInput.Reserved(slot, rttMs), At(1), new());
-
-        Assert.Equal(samples, _gate.EstimateOf(name, rttMs, At(1)).Samples);
+        Assert.Equal(samples, _gate.EstimateOf(name, rttMs, At(3)).Samples);
     }
 
     [Fact]

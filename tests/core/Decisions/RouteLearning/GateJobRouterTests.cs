@@ -293,7 +293,7 @@ public sealed class GateJobRouterTests
         Assert.Equal(RoutingReason.SloForced, decision.Reason);
         Assert.Equal(["b", "a", "c"], decision.Ranking.Select(score => score.Datacenter));
         Assert.Equal(
-            "a would get the job if the target responded to it as fast as others",
+            "a would get the job if the target responded to it as well as to others",
             RoutingExplanation.Alternatives(decision)[0].Text);
         Assert.Equal(["a"], Route(Request(), Dc("a", 10), Dc("b", 50), Dc("c", 90)).Primaries);
     }
@@ -319,7 +319,7 @@ public sealed class GateJobRouterTests
     }
 
     [Theory]
-    [InlineData(DatacenterHealth.Degraded, TargetStanding.Unknown)]
+    [InlineData(DatacenterHealth.Degraded, TargetStanding.Unblamed)]
     [InlineData(DatacenterHealth.Healthy, TargetStanding.Slow)]
     public void Latencies_send_no_job_to_where_it_is_worse_or_as_slow(
         DatacenterHealth health, TargetStanding targets)
@@ -332,23 +332,44 @@ public sealed class GateJobRouterTests
         Assert.Empty(decision.Detours);
     }
 
-    [Fact]
-    public void To_compare_latencies_a_job_goes_elsewhere_unless_it_runs_in_several_datacenters()
-    {
-        DatacenterCandidate[] all =
-            [Dc("a", 10, targets: TargetStanding.Uncompared), Dc("b", 50), Dc("c", 90)];
-        var judged = new RoutingRequest(1, 1, [], []) { HasSlo = true };
-        Assert.Equal(["b"], _router.Preview(judged, View(all), At(0)).Primaries);
-        var placed = new RoutingRequest(1, 1, [], []) { HasSlo = true, IsPlaced = true };
-        Assert.Equal(["a"], _router.Preview(placed, View(all), At(0)).Primaries);
+    [Theory]
+    [InlineData(HintKind.Untried, HintKind.Better, "c")]
+    [InlineData(HintKind.Untried, HintKind.Untried, "b")]
+    [InlineData(HintKind.None, HintKind.Untried, "c")]
+    [InlineData(HintKind.None, HintKind.None, "a")]
+    public void A_guess_leads_to_where_the_work_did_better_or_else_to_an_untried_datacenter(
+        HintKind b, HintKind c, string chosen) => Assert.Equal(
+        [chosen],
+        Route(Request(), Hinted("a", 10, HintKind.Bad), Hinted("b", 50, b), Hinted("c", 90, c)).Primaries);
 
-        var decision = Route(judged, all);
-        Assert.Equal((RoutingReason.Probe, "b"), (decision.Reason, decision.Primaries.Single()));
-        Assert.Equal(
-            "a would get the job if its latencies were compared with others already",
-            RoutingExplanation.Alternatives(decision)[0].Text);
-        Assert.Equal(["a", "b"], Route(new(2, 1, [], []) { HasSlo = true }, all).Primaries);
+    [Fact]
+    public void A_guess_makes_no_job_wait_and_overrules_no_preference_and_no_baseline()
+    {
+        var (bad, untried) = (Hinted("a", 10, HintKind.Bad), Hinted("b", 50, HintKind.Untried));
+
+        Assert.Equal(["a"], Route(Request(), bad, Full("b", 50) with { Hint = untried.Hint }).Primaries);
+        Assert.Equal(["a"], Route(new(1, 1, ["a"], []), bad, untried).Primaries);
+        Assert.Equal(["a"], Route(new(1, 1, [], []) { Baseline = ["a"] }, bad, untried).Primaries);
+        Assert.Equal(RoutingReason.Probe, Route(new(1, 1, [], []) { Baseline = ["b"] }, bad, untried).Reason);
     }
+
+    [Fact]
+    public void A_job_rather_waits_than_go_where_its_target_fails()
+    {
+        var (failing, full) = (Dc("b", 5, targets: TargetStanding.Failing), Full("a", 10));
+
+        var decision = Route(Request(), failing, full);
+
+        Assert.Equal((RoutingReason.SloForced, "a"), (decision.Reason, decision.Primaries.Single()));
+        Assert.Equal(["a"], new EligibleDatacenters(decision, [], [], _ => false)
+            .ForMoves.Select(one => one.Name));
+        Assert.Equal(["b"], new EligibleDatacenters(decision, ["a"], [], _ => false)
+            .ForMoves.Select(one => one.Name));
+        Assert.Equal(["b"], Route(new(1, 1, ["b"], []), failing, full).Primaries);
+    }
+
+    private static DatacenterCandidate Hinted(string name, double rtt, HintKind hint) =>
+        Dc(name, rtt) with { Hint = new(hint) };
 
     private static DatacenterCandidate Nearer(DatacenterCandidate dc, double scale) => dc with
     {

@@ -31,23 +31,66 @@ public sealed class ObservedLatencyTrackerTests
     }
 
     [Fact]
+    public void One_late_job_among_prompt_ones_changes_nothing()
+    {
+        Observe(30);
+        Assert.Equal(ObservationVerdict.Held, ObserveAs(++_sequence, 5000));
+        Observe(30);
+        Assert.Equal(ObservationVerdict.Held, _tracker.Penalize(Job(++_sequence), At(0)));
+        Observe(30);
+
+        Assert.Equal(30, Mean());
+    }
+
+    [Fact]
+    public void Two_prompt_jobs_in_a_row_end_a_delay()
+    {
+        foreach (var ms in (int[])[4000, 4000, 0]) Observe(ms);
+        Assert.Equal(3200, Mean());
+
+        Observe(30);
+        Assert.Equal(30, Mean());
+    }
+
+    [Fact]
+    public void Jobs_that_were_under_way_together_prove_no_lasting_delay()
+    {
+        for (var job = 1; job <= 5; job++)
+            _tracker.Observe(Job(job, sent: 0), Duration.FromSeconds(9), At(10));
+        Assert.Empty(_tracker.States);
+
+        _tracker.Observe(Job(6, sent: 10), Duration.FromSeconds(2), At(20));
+        Assert.Equal((2000, 2), (Mean(), _tracker.SamplesIn(East)));
+    }
+
+    [Fact]
+    public void A_late_job_is_forgotten_when_another_gate_has_counted_a_later_one()
+    {
+        ObserveAs(1, 5000);
+        _tracker.Merge(new SharedDelay("east", Duration.FromMilliseconds(30), 1, Duration.Zero), At(0));
+
+        Assert.Equal(ObservationVerdict.Held, ObserveAs(2, 5000));
+    }
+
+    [Fact]
     public void A_slow_reservation_counts_at_once_and_its_result_is_no_second_job()
     {
-        _tracker.ObserveAtLeast(East, 1, Duration.FromSeconds(1), At(0));
-        _tracker.ObserveAtLeast(East, 2, Duration.FromMilliseconds(900), At(0));
-        Assert.Equal(1000, Mean());
-
+        _tracker.ObserveAtLeast(Job(1), Duration.FromSeconds(1), At(0));
         ObserveAs(1, 6000);
-        Assert.Equal((2000, 1), (Mean(), _tracker.SamplesIn(East)));
+        Assert.Empty(_tracker.States);
+
+        _tracker.ObserveAtLeast(Job(2), Duration.FromMilliseconds(900), At(0));
+        ObserveAs(2, 1000);
+        Assert.Equal((920, 2), (Mean(), _tracker.SamplesIn(East)));
     }
 
     [Fact]
     public void An_old_mean_counts_less_against_a_new_sample()
     {
-        ObserveAs(1, 1000);
+        ObserveAs(1, 200);
         ObserveAs(2, 0, at: 150);
 
-        Assert.Equal(400, Mean(), precision: 6);
+        Assert.Equal(80, Mean(), precision: 6);
     }
 
     [Theory]
@@ -71,7 +114,7 @@ public sealed class ObservedLatencyTrackerTests
     [Fact]
     public void What_comes_back_from_another_gate_does_not_become_younger()
     {
-        ObserveAs(1, 500);
+        ObserveAs(1, 200);
         var told = Assert.Single(_tracker.Share(At(100)));
 
         Assert.Equal(ObservationVerdict.Older, _tracker.Merge(told, At(200)));
@@ -83,7 +126,7 @@ public sealed class ObservedLatencyTrackerTests
     {
         Assert.Equal(ObservationVerdict.Accepted, ObserveAs(5, 100));
         Assert.Equal(ObservationVerdict.Older, ObserveAs(4, 900, at: 10));
-        Assert.Equal(ObservationVerdict.Older, _tracker.Penalize(East, 3, At(10)));
+        Assert.Equal(ObservationVerdict.Older, _tracker.Penalize(Job(3), At(10)));
 
         var state = Assert.Single(_tracker.States).State;
         Assert.Equal((100.0, 1L, At(0)), (state.EwmaMs, state.SampleCount, state.LastUpdate));
@@ -92,10 +135,11 @@ public sealed class ObservedLatencyTrackerTests
     [Fact]
     public void A_datacenter_that_does_not_answer_counts_as_the_cap_and_nothing_as_more()
     {
-        _tracker.Penalize(East, 1, At(0));
+        _tracker.Penalize(Job(1), At(0));
+        _tracker.Penalize(Job(2), At(0));
         Assert.Equal(60_000, Mean());
 
-        _tracker.Observe(East, 2, Duration.FromMinutes(60), At(0));
+        _tracker.Observe(Job(3), Duration.FromMinutes(60), At(0));
         Assert.Equal(60_000, Mean());
     }
 
@@ -103,12 +147,13 @@ public sealed class ObservedLatencyTrackerTests
     public void A_mean_is_a_penalty_until_it_is_near_what_jobs_measure()
     {
         var other = new ObservedLatencyTracker(AdaptiveRoutingConfig.Default);
-        _tracker.Penalize(East, 1, At(0));
-        for (var job = 2; Mean() > 200; job++)
+        _tracker.Penalize(Job(1), At(0));
+        _tracker.Penalize(Job(2), At(0));
+        for (var job = 3; Mean() > 600; job++)
         {
             other.Merge(Assert.Single(_tracker.Share(At(0))), At(0));
             Assert.True(other.GetBlendedLatency(East, 1, At(0)).IsPenalized);
-            ObserveAs(job, 100);
+            ObserveAs(job, 300);
         }
 
         ObserveAs(1000, 10);
@@ -143,13 +188,13 @@ public sealed class ObservedLatencyTrackerTests
                 for (var i = 0; i < samples.Count; i++)
                 {
                     tracker.Observe(
-                        East, i + 1, new Duration((long)(samples[i] * 1_000_000)),
+                        Job(i + 1), new Duration((long)(samples[i] * 1_000_000)),
                         At(0));
                 }
 
                 tracker.CheckInvariants();
                 var blended = tracker.GetBlendedLatency(East, predicted, At(age));
-                var observed = samples.Count == 0 ? predicted : blended.ObservedMs;
+                var observed = blended.Samples == 0 ? predicted : blended.ObservedMs;
                 Assert.InRange(
                     blended.BlendedMs, Math.Min(observed, predicted), Math.Max(observed, predicted));
                 if (!(blended.Confidence > 0)) Assert.Equal(predicted, blended.BlendedMs);
@@ -164,7 +209,7 @@ public sealed class ObservedLatencyTrackerTests
 
         var off = new ObservedLatencyTracker(AdaptiveRoutingConfig.Default with { IsEnabled = false });
         for (var i = 1; i < 20; i++)
-            off.Observe(East, i, Duration.FromSeconds(1), At(0));
+            off.Observe(Job(i), Duration.FromSeconds(1), At(0));
         Assert.Equal(37.3, off.GetBlendedLatency(East, 37.3, At(0)).BlendedMs);
     }
 
@@ -174,9 +219,9 @@ public sealed class ObservedLatencyTrackerTests
         {
             var tracker = new ObservedLatencyTracker(AdaptiveRoutingConfig.Default);
             for (var i = 1; i <= 200; i++)
-                tracker.Observe(East, i, Duration.FromMilliseconds(before), At(0));
+                tracker.Observe(Job(i), Duration.FromMilliseconds(before), At(0));
             for (var i = 201; i <= 211; i++)
-                tracker.Observe(East, i, Duration.FromMilliseconds(after), At(0));
+                tracker.Observe(Job(i), Duration.FromMilliseconds(after), At(0));
 
             var blended = tracker.GetBlendedLatency(East, 50, At(0)).BlendedMs;
             Assert.InRange(Math.Abs(blended - after), 0, (Math.Abs(after - before) / 10.0) + 1e-6);
@@ -186,9 +231,10 @@ public sealed class ObservedLatencyTrackerTests
     public void Of_too_many_datacenters_the_one_updated_least_lately_is_dropped()
     {
         for (var i = 0; i < ObservedLatencyTracker.DatacentersMax; i++)
-            _tracker.Penalize(DatacenterName.Of($"dc{i}"), ++_sequence, At(0));
-        _tracker.Penalize(DatacenterName.Of("dc0"), ++_sequence, At(0));
-        _tracker.Penalize(DatacenterName.Of("new"), ++_sequence, At(0));
+            _tracker.Observe(
+                Job(++_sequence) with { Datacenter = DatacenterName.Of($"dc{i}") }, default, At(0));
+        _tracker.Observe(Job(++_sequence) with { Datacenter = DatacenterName.Of("dc0") }, default, At(0));
+        _tracker.Observe(Job(++_sequence) with { Datacenter = DatacenterName.Of("new") }, default, At(0));
 
         Assert.Equal(ObservedLatencyTracker.DatacentersMax, _tracker.States.Count());
         Assert.True(_tracker.ConfidenceIn(DatacenterName.Of("dc0"), At(0)) > 0);
@@ -197,10 +243,12 @@ public sealed class ObservedLatencyTrackerTests
         _tracker.CheckInvariants();
     }
 
+    private static RecordedDispatch Job(long sequence, int sent = 0) => new(East, sequence, At(sent), null);
+
     private double Mean() => Assert.Single(_tracker.States).State.EwmaMs;
 
     private void Observe(int milliseconds) => ObserveAs(++_sequence, milliseconds);
 
     private ObservationVerdict ObserveAs(long sequence, int milliseconds, int at = 0) => _tracker.Observe(
-        East, sequence, Duration.FromMilliseconds(milliseconds), At(at));
+        Job(sequence), Duration.FromMilliseconds(milliseconds), At(at));
 }

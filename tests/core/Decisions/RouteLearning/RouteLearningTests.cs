@@ -109,6 +109,6 @@ public sealed class RouteLearningTests
     }
 
     private void Learn(string datacenter, double overheadMs) => _tracker.Observe(
-        DatacenterName.Of(datacenter), ++_sequence, new Duration((long)(overheadMs * 1_000_000)),
-        At(_second));
+        new(DatacenterName.Of(datacenter), ++_sequence, At(_second), null),
+        new Duration((long)(overheadMs * 1_000_000)), At(_second));
 }

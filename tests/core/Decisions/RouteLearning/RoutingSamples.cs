@@ -15,7 +15,7 @@ internal static class RoutingSamples
         .Select((name, health, rtt, free, pending, managers, isStale, targets) => Dc(
             $"dc{name}", rtt, free, health, pending: pending, managers: managers, circuits: managers / 2,
             isHealthStale: isStale && rtt % 5 == 0,
-            targets: (TargetStanding)targets))
+            targets: targets > 2 ? TargetStanding.Slow : TargetStanding.Unblamed))
         // Two of three that are busy are full, the others busy for another reason.
         .Select(dc => dc.Capacity.Health == DatacenterHealth.Busy && !dc.IsHealthStale
             && dc.Capacity.PendingWorkflowCount % 3 != 0
@@ -34,7 +34,7 @@ internal static class RoutingSamples
         int circuits = 0,
         bool isHealthStale = false,
         bool isFresh = true,
-        TargetStanding targets = TargetStanding.Unknown)
+        TargetStanding targets = TargetStanding.Unblamed)
     {
         return new DatacenterCandidate(
             DatacenterName.Of(name),

@@ -1,310 +1,211 @@
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
+using static Hyperscale.Det.Tests.Core.Decisions.SloHealth.SloBench;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 
-/// <summary>Who is slow: the datacenter or what it loads.</summary>
+/// <summary>Datacenters that differ at the same time, and what follows from such evidence.</summary>
 public sealed class LatencyComparisonsTests
 {
-    private const string Shop = "http://shop:80";
-    private const string Mail = "http://mail:80";
-
-    private static readonly SloSummary Summary = new(1, 1, 1, 100, 1, Duration.Zero);
-
-    private readonly LatencyComparisons _slo = new(SloConfig.Default);
-
-    [Fact]
-    public void A_target_that_is_slow_for_everybody_is_nobodys_fault()
-    {
-        Hear("east", 0, Met(Shop, p95: 900));
-        Hear("west", 1, Met(Shop, p95: 800));
-        Hear("east", 5, Met(Shop, p95: 900));
-
-        Assert.Equal(TargetStanding.Alike, StandingOf("east", 6));
-        Assert.Equal(TargetStanding.Alike, StandingOf("west", 6));
-    }
-
-    [Fact]
-    public void A_datacenter_is_slow_for_a_target_that_answers_another_one_faster()
-    {
-        Hear("west", 0, Met(Shop, p95: 150));
-        var told = Hear("east", 1, Met(Shop, p95: 400));
-
-        Assert.Equal(new TargetFinding("east", Shop, IsSlow: true), Assert.Single(told));
-        Assert.Equal(TargetStanding.Slow, StandingOf("east", 2));
-        Assert.Equal(TargetStanding.Met, StandingOf("west", 2));
-        // Jobs on other targets are not concerned.
-        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 2, Mail));
-    }
-
-    [Fact]
-    public void A_measurement_that_is_mostly_from_before_the_trouble_blames_nobody()
-    {
-        Hear("east", 0, Met(Shop, p95: 10));
-        Hear("east", 10, Met(Shop, p95: 900));
-
-        // The target may be slow for all, and only a few of these latencies would show it.
-        Hear("west", 29, Met(Shop, p95: 10));
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 29));
-
-        Hear("west", 30, Met(Shop, p95: 10));
-        Assert.Equal(TargetStanding.Slow, StandingOf("east", 30));
-    }
-
-    [Fact]
-    public void A_slow_target_that_gets_slower_blames_nobody_by_an_older_measurement()
-    {
-        Hear("east", 0, Met(Shop, p95: 500));
-        Hear("west", 0, Met(Shop, p95: 500));
-
-        Hear("east", 100, Met(Shop, p95: 2000));
-
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 100));
-    }
+    private readonly SloBench _gate = new();
 
     // The target of p95 is 200 ms, and it may be exceeded twice.
     [Theory]
-    [InlineData(399, 10, TargetStanding.Met)]
+    [InlineData(399, 10, TargetStanding.Unblamed)]
     [InlineData(400, 10, TargetStanding.Slow)]
-    [InlineData(599, 300, TargetStanding.Alike)]
+    [InlineData(599, 300, TargetStanding.Unblamed)]
     [InlineData(600, 300, TargetStanding.Slow)]
-    public void What_counts_is_the_ratio_to_the_target_or_to_the_best_of_the_others_if_that_is_more(
-        float own, float best, TargetStanding standing)
+    [InlineData(900, 800, TargetStanding.Unblamed)]
+    public void What_counts_is_the_ratio_to_the_target_or_to_another_datacenter_if_that_is_more(
+        float own, float other, TargetStanding standing)
     {
-        Hear("south", 0, Met(Shop, p95: best + 500));
-        Hear("west", 0, Met(Shop, p95: best));
-        Hear("east", 0, Met(Shop, p95: own));
+        _gate.RunBoth(10, Met(own), Met(other));
 
-        Assert.Equal(standing, StandingOf("east", 1));
-    }
-
-    [Fact]
-    public void Both_sides_need_enough_latencies()
-    {
-        Hear("west", 0, Met(Shop, p95: 10, samples: 99));
-        Hear("east", 0, Met(Shop, p95: 900));
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
-
-        Hear("west", 1, Met(Shop, p95: 10));
-        Hear("south", 1, Met(Shop, p95: 900, samples: 99));
-        Assert.Equal(TargetStanding.Unknown, StandingOf("south", 2));
-        Hear("east", 2, Met(Shop, p95: 900));
-        Assert.Equal(TargetStanding.Slow, StandingOf("east", 2));
-    }
-
-    [Fact]
-    public void Datacenters_are_compared_by_the_same_request_only()
-    {
-        Hear("west", 0, Met(Shop, p95: 10, path: "/list"));
-        Hear("east", 0, Met(Shop, p95: 900, path: "/search"));
-
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1, path: "/search"));
-    }
-
-    [Fact]
-    public void What_others_met_before_a_target_became_slow_is_no_comparison()
-    {
-        Hear("west", 0, Met(Shop, p95: 10, from: 300, until: 120));
-        Hear("east", 0, Met(Shop, p95: 900, from: 120));
-
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1));
+        Assert.Equal(standing, _gate.StandingOf("east", 11));
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("west", 11));
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("east", 11, Mail));
     }
 
     [Theory]
-    [InlineData(10, TargetStanding.Slow, TargetStanding.Met)]
-    [InlineData(800, TargetStanding.Alike, TargetStanding.Alike)]
-    public void A_job_that_runs_elsewhere_minutes_later_makes_the_comparison(
-        float later, TargetStanding east, TargetStanding west)
+    [InlineData(9, 0, 100, false)]
+    [InlineData(10, 0, 100, true)]
+    [InlineData(24, 5, 100, false)]
+    [InlineData(26, 5, 100, true)]
+    [InlineData(100, 100, 100, false)]
+    [InlineData(9, 0, 20, false)]
+    [InlineData(10, 0, 20, true)]
+    [InlineData(9, 0, 9, false)]
+    public void Failures_count_by_comparison_and_few_requests_need_a_larger_difference(
+        int own, int other, int samples, bool isBlamed)
     {
-        Hear("east", 0, Met(Shop, p95: 900));
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1000));
+        _gate.RunBoth(10, Met(10, own, samples), Met(10, other, samples));
 
-        Hear("west", 1000, Met(Shop, later));
-
-        Assert.Equal((east, west), (StandingOf("east", 1001), StandingOf("west", 1001)));
-    }
-
-    [Fact]
-    public void Only_jobs_that_send_a_request_go_elsewhere_to_compare_it()
-    {
-        Hear("east", 0, Met(Shop, p95: 900, path: "/export"));
-
-        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 1));
-        Assert.Equal(TargetStanding.Uncompared, StandingOf("east", 1, path: "/export"));
-    }
-
-    [Fact]
-    public void A_target_that_recovers_for_all_blames_no_datacenter_that_shows_it_later()
-    {
-        Hear("west", 120, Met(Shop, p95: 900, from: 120));
-        Hear("east", 120, Met(Shop, p95: 900, from: 120));
-
-        Assert.Empty(Hear("west", 180, Met(Shop, p95: 10, from: 50)));
-        Assert.Empty(Hear("east", 180, Met(Shop, p95: 900, from: 110)));
-        Assert.Equal(TargetStanding.Alike, StandingOf("east", 181));
-    }
-
-    [Fact]
-    public void Two_slow_datacenters_do_not_excuse_each_other_before_a_third_that_was_fast_meanwhile()
-    {
-        Hear("east", 60, Met(Shop, p95: 900));
-        Hear("south", 60, Met(Shop, p95: 900));
-
-        Assert.Equal(2, Hear("west", 61, Met(Shop, p95: 10)).Count);
+        Assert.Equal(
+            isBlamed ? TargetStanding.Failing : TargetStanding.Unblamed, _gate.StandingOf("east", 11));
     }
 
     [Theory]
-    [InlineData(9, 0, TargetStanding.Met)]
-    [InlineData(10, 0, TargetStanding.Slow)]
-    [InlineData(24, 5, TargetStanding.Alike)]
-    [InlineData(26, 5, TargetStanding.Slow)]
-    [InlineData(100, 0, TargetStanding.Slow)]
-    [InlineData(100, 100, TargetStanding.Alike)]
-    public void Failures_count_like_slowness_by_comparison(int own, int other, TargetStanding standing)
+    [InlineData(0, 100, 100)]
+    [InlineData(10, 0, 49)]
+    public void Failed_requests_do_not_look_fast_and_few_prove_no_latency(float p95, int failed, int samples)
     {
-        Hear("west", 0, Met(Shop, p95: 10) with { Failed = other });
-        Hear("east", 0, Met(Shop, p95: 10) with { Failed = own });
+        _gate.RunBoth(10, Met(900), Met(p95, failed, samples));
 
-        Assert.Equal(standing, StandingOf("east", 1));
-        Assert.All(_slo.ListSlowTargets("east", null, At(1)), slow => Assert.True(slow.IsFailing));
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("east", 11));
+    }
+
+    [Theory]
+    [InlineData(2, TargetStanding.Slow)]
+    [InlineData(3, TargetStanding.Unblamed)]
+    public void The_parts_of_a_job_are_compared_only_if_they_began_together(
+        int later, TargetStanding standing)
+    {
+        _gate.RunBoth(10, [Met(900)], [Met(10)], later);
+
+        Assert.Equal(standing, _gate.StandingOf("east", 20));
+    }
+
+    [Theory]
+    [InlineData(999, TargetStanding.Unblamed)]
+    [InlineData(1000, TargetStanding.Slow)]
+    public void A_slow_tail_alone_needs_many_requests(int samples, TargetStanding standing)
+    {
+        var good = Met(10, samples: samples);
+
+        _gate.RunBoth(10, good with { Summary = good.Summary with { P95Ms = 900, P99Ms = 900 } }, good);
+
+        Assert.Equal(standing, _gate.StandingOf("east", 11));
     }
 
     [Fact]
-    public void A_datacenter_whose_requests_all_fail_does_not_look_fast()
+    public void Two_short_jobs_are_not_compared()
     {
-        Hear("west", 0, Met(Shop, p95: 0) with { Failed = 100 });
-        Hear("east", 0, Met(Shop, p95: 900));
+        _gate.Run("west", 10, Met(10));
+        _gate.Run("east", 10, Met(900));
 
-        Assert.Equal(TargetStanding.Alike, StandingOf("east", 1));
+        Assert.Empty(_gate.Told);
+    }
+
+    [Fact]
+    public void Running_loads_of_any_work_are_compared_once_they_share_two_batches()
+    {
+        HearBoth(10, Met(900), Met(10, work: 2));
+        _gate.Hear("east", 15, Met(900) with { From = Duration.FromSeconds(15) });
+        Assert.Empty(_gate.Told);
+
+        HearBoth(20, Met(900), Met(10, work: 2));
+        Assert.Equal([new TargetFinding("east", Shop, IsSlow: true)], _gate.Told);
+    }
+
+    [Theory]
+    [InlineData(10, 900)]
+    [InlineData(900, 10)]
+    public void A_change_for_all_blames_no_datacenter_that_shows_it_sooner_or_later(float before, float after)
+    {
+        for (var at = 10; at <= 100; at += 10)
+        {
+            _gate.Hear("east", at, Met(at < 50 ? before : after));
+            _gate.Hear("west", at + 5, Met(at < 60 ? before : after));
+        }
+
+        Assert.Empty(_gate.Told);
+    }
+
+    [Fact]
+    public void A_short_heavy_load_is_not_compared_with_the_long_batches_of_a_light_one()
+    {
+        var light = Met(10) with { From = Duration.FromSeconds(100) };
+        _gate.Hear("west", 100, light);
+        foreach (var at in (int[])[100, 110]) _gate.Hear("east", at, Met(900));
+        _gate.Hear("west", 200, light);
+
+        Assert.Empty(_gate.Told);
+    }
+
+    [Fact]
+    public void Loads_that_take_turns_are_not_compared()
+    {
+        foreach (var at in (int[])[10, 20]) _gate.Hear("east", at, Met(900));
+        foreach (var at in (int[])[30, 40]) _gate.Hear("west", at, Met(10));
+        foreach (var at in (int[])[50, 60]) _gate.Hear("east", at, Met(900));
+
+        Assert.Empty(_gate.Told);
     }
 
     [Fact]
     public void A_script_is_steered_by_a_host_that_its_job_does_not_name()
     {
-        Hear("west", 0, Met(Mail, p95: 10) with { Script = "script a.js" });
-        Hear("east", 0, Met(Mail, p95: 900) with { Script = "script a.js" });
+        _gate.RunBoth(10, Met(900) with { Script = "script a.js" }, Met(10) with { Script = "script a.js" });
 
-        Assert.Equal(TargetStanding.Slow, _slo.StandingOf("east", [Shop, "script a.js"], At(1)));
-        Assert.Equal(TargetStanding.Unknown, _slo.StandingOf("east", [Shop, "script b.js"], At(1)));
+        Assert.Equal(TargetStanding.Slow, _gate.StandingOf("east", 11, "script a.js"));
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("east", 11, "script b.js"));
     }
 
     [Fact]
-    public void A_gate_that_starts_gets_a_finding_with_its_age_and_no_longer_life()
+    public void A_finding_holds_for_half_an_hour()
     {
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-        var started = new LatencyComparisons(SloConfig.Default);
+        _gate.RunBoth(10, Met(900), Met(10));
 
-        started.Step(new SloInput.FindingsHeard(_slo.Share(At(600))), At(5), new());
+        Assert.Equal(TargetStanding.Slow, _gate.StandingOf("east", 1809));
+        _gate.Hear("east", 1810);
+        Assert.Equal([true, false], _gate.Told.Select(one => one.IsSlow));
+    }
+
+    // The later job wants a p95 of 5 s.
+    [Theory]
+    [InlineData(399, 100, TargetStanding.Unblamed)]
+    [InlineData(400, 100, TargetStanding.Slow)]
+    [InlineData(10, 49, TargetStanding.Slow)]
+    public void A_finding_ends_when_enough_later_requests_meet_its_own_target(
+        float later, int samples, TargetStanding standing)
+    {
+        _gate.RunBoth(10, Met(900), Met(10));
+
+        _gate.Run("east", 60, Met(later, samples: samples, work: 2) with { Target = new(null, 5000, null) });
+
+        Assert.Equal(standing, _gate.StandingOf("east", 61));
+    }
+
+    [Fact]
+    public void A_gate_that_starts_gets_a_finding_with_its_age_but_none_of_an_older_release()
+    {
+        _gate.RunBoth(10, Met(900), Met(10));
+        var (started, told) = (new SloBench(), _gate.Slo.ShareFindings(At(610)));
+
+        started.Step(
+            new SloInput.FindingsHeard([told[0] with { Latency = told[0].Latency with { Work = 0 } }]), 5);
+        Assert.Empty(started.Told);
+        started.Step(new SloInput.FindingsHeard(told), 5);
 
         Assert.Equal(
             [new SlowTarget(Shop, IsFailing: false, Duration.FromSeconds(1799))],
-            started.ListSlowTargets("east", null, At(1204)));
-        Assert.Empty(started.ListSlowTargets("east", null, At(1205)));
-    }
-
-    [Fact]
-    public void A_gate_that_hears_the_datacenter_first_still_takes_the_comparison()
-    {
-        var other = new LatencyComparisons(SloConfig.Default);
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-        other.Step(new SloInput.Reported("east", new(Summary, [Met(Shop, p95: 900)])), At(600), new());
-
-        other.Step(new SloInput.FindingsHeard(_slo.Share(At(600))), At(600), new());
-
-        Assert.Equal(TargetStanding.Slow, other.StandingOf("east", [Shop], At(601)));
+            started.Slo.ListSlowTargets("east", null, At(1204)));
+        Assert.Empty(started.Slo.ListSlowTargets("east", null, At(1205)));
     }
 
     [Fact]
     public void An_old_finding_of_another_gate_does_not_take_back_a_recovery()
     {
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-        var old = _slo.Share(At(100));
-        Hear("east", 90, Met(Shop, p95: 10));
+        _gate.RunBoth(10, Met(900), Met(10));
+        var old = _gate.Slo.ShareFindings(At(100));
+        _gate.Hear("east", 90, Met(10));
 
-        _slo.Step(new SloInput.FindingsHeard(old), At(100), new());
+        _gate.Step(new SloInput.FindingsHeard(old), 100);
 
-        Assert.Equal(TargetStanding.Met, StandingOf("east", 101));
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("east", 101));
     }
 
     [Fact]
-    public void A_result_holds_for_half_an_hour_though_no_latencies_come()
+    public void A_datacenter_is_slow_for_all_jobs_if_two_works_on_two_targets_say_so_and_none_otherwise()
     {
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-        Hear("west", 50, Met(Shop, p95: 10, from: 110, until: 50));
-        Hear("east", 50, Met(Shop, p95: 900, from: 110, until: 50));
+        const string other = "http://other:80";
+        _gate.RunBoth(10, [Met(900), Met(900, target: Mail)], [Met(10), Met(10, target: Mail)]);
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("east", 11, other));
 
-        Assert.Equal(TargetStanding.Slow, StandingOf("east", 1799));
-        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 1800));
-        Assert.Equal(new TargetFinding("east", Shop, IsSlow: false), Assert.Single(Hear("east", 1800)));
-    }
-
-    [Fact]
-    public void A_newer_comparison_takes_the_place_of_an_older_one()
-    {
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-        var told = Hear("east", 5, Met(Shop, p95: 20));
-        Assert.Equal(new TargetFinding("east", Shop, IsSlow: false), Assert.Single(told));
-
-        Assert.Equal(TargetStanding.Met, StandingOf("east", 6));
-    }
-
-    // Jobs want a p95 of 200 ms first, and of 5 s later.
-    [Theory]
-    [InlineData(400, 1799, TargetStanding.Slow)]
-    [InlineData(399, 1799, TargetStanding.Met)]
-    [InlineData(400, 1800, TargetStanding.Met)]
-    public void A_job_with_a_looser_target_takes_back_no_finding_for_half_an_hour(
-        float later, int second, TargetStanding standing)
-    {
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-
-        Hear("west", second, Met(Shop, p95: 10));
-        Hear("east", second, Met(Shop, later) with { Target = new LatencySlo(null, 5000, null) });
-
-        Assert.Equal(standing, StandingOf("east", second));
-    }
-
-    [Fact]
-    public void A_datacenter_is_slow_for_all_jobs_if_at_least_two_targets_say_so_and_none_otherwise()
-    {
-        Hear("west", 0, Met(Shop, p95: 10), Met(Mail, p95: 10), Met("http://news:80", p95: 10));
-        Hear("east", 0, Met(Shop, p95: 900));
-        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 1, "http://other:80"));
-        Hear("east", 1, Met(Shop, p95: 900), Met(Mail, p95: 900));
-        Assert.Equal(TargetStanding.Slow, StandingOf("east", 2, "http://other:80"));
-        Hear("east", 2, Met("http://news:80", p95: 10));
-        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 3, "http://other:80"));
-    }
-
-    [Fact]
-    public void What_is_known_of_a_datacenter_is_told_with_its_age_while_it_counts()
-    {
-        Hear("west", 0, Met(Shop, p95: 10));
-        Hear("east", 1, Met(Shop, p95: 900));
-
-        var view = _slo.ViewOf("east", At(4))!;
-        Assert.Equal((Duration.FromSeconds(3), Duration.FromSeconds(27)), (view.Summary.Age, view.Left));
-        Assert.Equal([new SlowTarget(Shop, IsFailing: false, Duration.FromSeconds(3))], view.SlowTargets);
-        Assert.NotNull(_slo.ViewOf("east", At(31)));
-        Assert.Null(_slo.ViewOf("east", At(32)));
-        Assert.Null(_slo.ViewOf("nowhere", At(4)));
-    }
-
-    [Fact]
-    public void Of_too_many_targets_the_one_judged_longest_ago_makes_room()
-    {
-        for (var i = 0; i <= SloLimits.FindingsMax; i++)
-            Hear("east", i, Met($"http://t{i}:80", p95: 10));
-        _slo.CheckInvariants();
-
-        Assert.Equal(TargetStanding.Unknown, StandingOf("east", 1001, "http://t0:80"));
-        Assert.Equal(TargetStanding.Met, StandingOf("east", 1001, "http://t1:80"));
+        _gate.RunBoth(30, Met(900, target: Mail, work: 2), Met(10, target: Mail, work: 2));
+        Assert.Equal(TargetStanding.Slow, _gate.StandingOf("east", 31, other));
+        _gate.Run("east", 40, Met(10, target: "http://news:80", work: 3));
+        Assert.Equal(TargetStanding.Unblamed, _gate.StandingOf("east", 41, other));
     }
 
     [Theory]
@@ -314,31 +215,40 @@ public sealed class LatencyComparisonsTests
     public void Only_a_datacenter_that_is_slow_for_all_targets_loses_health(
         float mail, float elsewhere, SloRule broken)
     {
-        foreach (var at in (int[])[0, 180])
-        {
-            Hear("west", at, Met(Mail, elsewhere), Met(Shop, elsewhere));
-            Hear("east", at, Met(Mail, mail), Met(Shop, p95: 900));
-        }
+        _gate.RunBoth(10, Met(900), Met(elsewhere));
+        _gate.RunBoth(10, Met(mail, target: Mail, work: 2), Met(elsewhere, target: Mail, work: 2));
+        foreach (var at in (int[])[10, 190]) _gate.Hear("east", at);
 
-        Assert.Equal(broken, _slo.HealthOf("east", At(180)).Broken);
+        Assert.Equal(broken, _gate.Slo.HealthOf("east", At(190)).Broken);
     }
 
-    private TargetStanding StandingOf(string datacenter, int at, string target = Shop, string path = "/") =>
-        _slo.StandingOf(datacenter, [target, $"GET {target}{path}"], At(at));
-
-    private IReadOnlyList<TargetFinding> Hear(string datacenter, int at, params RequestLatency[] requests)
+    [Fact]
+    public void What_is_known_of_a_datacenter_is_told_with_its_age_while_it_counts()
     {
-        var told = new Outbox<TargetFinding>();
-        _slo.Step(new SloInput.Reported(datacenter, new DatacenterSlo(Summary, requests)), At(at), told);
-        _slo.CheckInvariants();
-        return told.Effects;
+        _gate.RunBoth(11, Met(900), Met(10));
+        _gate.Hear("east", 11);
+
+        var view = _gate.Slo.ViewOf("east", At(14))!;
+        Assert.Equal((Duration.FromSeconds(3), Duration.FromSeconds(27)), (view.Summary.Age, view.Left));
+        Assert.Equal([new SlowTarget(Shop, IsFailing: false, Duration.FromSeconds(3))], view.SlowTargets);
+        Assert.NotNull(_gate.Slo.ViewOf("east", At(41)));
+        Assert.Null(_gate.Slo.ViewOf("east", At(42)));
     }
 
-    private static RequestLatency Met(
-        string target, float p95, int samples = 100, string path = "/", int from = 60, int until = 0) =>
-        new(
-            $"GET {target}{path}", new LatencySlo(null, 200, null), 1, p95, p95, samples,
-            Duration.FromSeconds(from), Duration.FromSeconds(until));
+    [Fact]
+    public void Many_healthy_targets_and_works_push_out_no_blame()
+    {
+        _gate.RunBoth(10, Met(900), Met(10));
 
-    private static Instant At(int seconds) => Instant.Zero + Duration.FromSeconds(seconds);
+        for (var i = 0; i <= SloLimits.WorksMax; i++)
+            _gate.Run("east", 20 + i, Met(10, target: $"http://t{i}:80", work: 2 + i));
+
+        Assert.Equal(TargetStanding.Slow, _gate.StandingOf("east", 1000));
+    }
+
+    private void HearBoth(int at, RequestLatency east, RequestLatency west)
+    {
+        _gate.Hear("east", at, east);
+        _gate.Hear("west", at, west);
+    }
 }

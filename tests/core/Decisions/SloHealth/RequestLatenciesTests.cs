@@ -54,17 +54,38 @@ public sealed class RequestLatenciesTests
     }
 
     [Fact]
-    public void As_much_is_told_as_it_takes_for_enough_and_how_long_ago_it_was()
+    public void A_batch_grows_until_a_heartbeat_has_told_it_with_enough_requests_and_time()
     {
-        for (var minute = 0; minute < 5; minute++)
-            Put("a", ms: 10 * (minute + 1), samples: 40, at: 60 * minute);
+        var told = new List<(long, Duration)>();
+        for (var second = 1; second <= 25; second++)
+        {
+            Put("a", ms: 10, samples: 8, at: second);
+            if (second % 5 == 0)
+                told.AddRange(Report(At(second)).Requests.Select(one => (one.Samples, one.From)));
+        }
 
-        var told = Assert.Single(Report(At(299)).Requests);
-        Assert.Equal((120, 50f), (told.Samples, told.P99Ms));
-        Assert.Equal((S(180), S(59)), (told.From, told.Until));
-        // The newest are two windows old.
-        told = Assert.Single(Report(At(360)).Requests);
-        Assert.Equal((120, S(120)), (told.Samples, told.Until));
+        Assert.Equal([(40, S(5)), (80, S(10)), (120, S(15)), (40, S(5)), (80, S(10))], told);
+    }
+
+    [Fact]
+    public void A_pause_in_the_load_begins_a_new_batch()
+    {
+        Put("a", ms: 900, samples: 50, at: 1);
+        Put("a", ms: 10, samples: 7, at: 13);
+
+        var told = Assert.Single(Report(At(14)).Requests);
+        Assert.Equal((7, 10f, S(2), S(1)), (told.Samples, told.Summary.P99Ms, told.From, told.Summary.Age));
+    }
+
+    [Fact]
+    public void A_job_without_an_slo_has_batches_but_no_part_in_the_summary()
+    {
+        _latencies.Step(new LatencyInput.Measured("a", null, LatencyDigest.Empty, 9, S(1)), At(1), new());
+
+        var report = Report(At(31));
+        Assert.Equal((0u, 9, true),
+            (report.Summary.Samples, report.Requests[0].Failed, report.Requests[0].Target.IsNone));
+        Assert.Empty(Report(At(32)).Requests);
     }
 
     [Fact]
@@ -100,19 +121,10 @@ public sealed class RequestLatenciesTests
     }
 
     [Fact]
-    public void An_older_window_is_left_out_once_the_newer_ones_have_just_enough()
-    {
-        var half = SloConfig.Default.MinSampleCount / 2;
-        for (var minute = 0; minute < 3; minute++) Put("a", ms: 10, samples: half, at: 60 * minute);
-
-        Assert.Equal(2 * half, Assert.Single(Report(At(121)).Requests).Samples);
-    }
-
-    [Fact]
     public void A_latency_that_lacks_a_number_is_refused() => Assert.All((int[])[1, 5, 6, 7, 8], field =>
     {
         var writer = new FieldWriter();
-        RequestLatency.Write(writer, new("a", Target, 1, 2, 3, 4, S(6), S(5)));
+        RequestLatency.Write(writer, new("a", Target, new(1, 2, 3, 4, 1, S(5)), S(6)));
         var reader = new FieldReader(RawFields.Without(writer.ToArray(), field));
 
         Assert.Null(RequestLatency.Read(ref reader));

@@ -21,10 +21,13 @@ internal static class SloGens
         Gen.Int[0, 60_000], Gen.Int[0, 60_000], (i, target, latency, samples, from, until) =>
             new RequestLatency(
                 $"GET http://target-{i}:80/", new LatencySlo(target.Item1, target.Item2, target.Item3),
-                latency.P50Ms, latency.P95Ms, latency.P99Ms, samples, Duration.FromMilliseconds(from),
-                Duration.FromMilliseconds(until))
+                new SloSummary(
+                    latency.P50Ms, latency.P95Ms, latency.P99Ms, (uint)samples, i / 4f,
+                    Duration.FromMilliseconds(until)),
+                Duration.FromMilliseconds(from))
             {
                 Failed = samples / (i + 1) * (i % 2),
+                Work = i,
                 Script = i % 3 == 0 ? $"script {i}.js" : null,
             });
 

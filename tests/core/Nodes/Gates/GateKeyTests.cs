@@ -32,6 +32,23 @@ public sealed class GateKeyTests
         Assert.Equal(GateBench.GateA, _bench.Gate.Ledger.Look(0, Key).Entry!.SourceGate);
     }
 
+    [Theory]
+    [InlineData("first", false)]
+    [InlineData("second", true)]
+    [InlineData(null, true)]
+    public void A_command_that_asks_again_knows_its_own_job_also_after_a_restart(
+        string? submitter, bool isRepeat)
+    {
+        Submit(1, Specs.Job() with { Submitter = "first" });
+        Start(_bench.Reserve(Job, 0, GateBench.East));
+        _bench.Restart();
+        var again = Specs.Job() with { Submitter = submitter, Baseline = ["west"] };
+
+        var accepted = Only<ClientResponse.Accepted>(Submit(2, again)).For(again);
+
+        Assert.Equal((Job, isRepeat), (accepted.Job, accepted.WasDuplicate));
+    }
+
     [Fact]
     public void Without_a_key_every_submission_is_a_job_of_its_own_and_the_answer_says_so()
     {

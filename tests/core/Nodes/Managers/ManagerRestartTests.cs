@@ -144,7 +144,7 @@ public sealed class ManagerRestartTests
         _bench.Join(Worker1);
         _bench.Run(Job());
         _bench.Finish(Worker1, Attempt());
-        var before = Content.Of(_bench.SentTo<Message.SlotFinished>(Gate)[0]);
+        var before = Content.Of(_bench.SentTo<Message.SlotFinished>(Gate)[0] with { Requests = [] });
         Restart();
 
         _bench.Pass(Duration.FromMilliseconds(1));

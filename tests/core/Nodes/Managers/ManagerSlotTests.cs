@@ -290,7 +290,8 @@ public sealed class ManagerSlotTests
             NodeVerdict.Unknown, _bench.Receive(Gate, new Message.SlotResultCommitted(Slot(), 1)));
 
         IEnumerable<Message> Outcomes() =>
-            _bench.SentTo<Message.SlotFinished>(Gate).Select(told => told with { Held = Duration.Zero });
+            _bench.SentTo<Message.SlotFinished>(Gate)
+                .Select(told => told with { Held = Duration.Zero, Requests = [] });
     }
 
     [Fact]

@@ -46,6 +46,32 @@ public sealed class WorkerGuardTests
         Assert.Equal("cgroup-v9", told.Kill.Enforcer);
     }
 
+    [Theory]
+    [InlineData(false, 200, null, false)]
+    [InlineData(true, 100, null, false)]
+    [InlineData(true, 200, 400, false)]
+    [InlineData(true, 200, null, true)]
+    public void A_command_without_a_budget_is_throttled_but_not_killed_for_taking_the_cores_of_a_neighbour(
+        bool hasNeighbour, int usedPercent, int? budget, bool isThrottled)
+    {
+        var bench = new WorkerBench(WorkerConfig.Default(cores: 2));
+        bench.Start(Attempt(), Small with { Budget = new ResourceBudget(budget, null, null) });
+        if (hasNeighbour) bench.Start(Attempt() with { Workflow = 1 }, Small);
+
+        for (var second = 1L; second <= 60; second++)
+        {
+            bench.Pass(Seconds(1), isAnswered: true);
+            var used = new GroupReading(second * usedPercent * 10_000_000, 1, 1, 1);
+            bench.When(
+                new NodeInput.ResourcesSampled([new(Attempt(), new TreeReading(bench.Now, [], used))], null));
+        }
+
+        var orders = bench.Told.OfType<TelemetryEvent.WorkloadThrottled>()
+            .Select(one => one.Order!.Value.CpuPercent);
+        Assert.Equal(isThrottled ? 111 : 0, orders.FirstOrDefault());
+        Assert.Empty(bench.Workloads.OfType<NodeEffect.StopWorkload>());
+    }
+
     [Fact]
     public void A_workload_that_ended_at_the_kernels_limit_of_memory_was_killed_by_its_guard()
     {

@@ -28,7 +28,7 @@ public sealed class GateClientTests
         var asked = Refuse(api, times: 1, seconds: 7);
         using var gates = new GateClient([api.Url], _time);
 
-        await gates.SubmitAsync(Job, null, Key, Api.Cancellation);
+        await gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation);
 
         Assert.Equal([0, 7], asked);
     }
@@ -41,7 +41,7 @@ public sealed class GateClientTests
         var (askedOfFull, askedOfBusy) = (Refuse(full, 1, seconds: 9), Refuse(busy, 2, seconds: 2));
         using var gates = new GateClient([full.Url, busy.Url], _time);
 
-        await gates.SubmitAsync(Job, null, Key, Api.Cancellation);
+        await gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation);
 
         Assert.Equal([0], askedOfFull);
         Assert.Equal([0, 2, 4], askedOfBusy);
@@ -55,7 +55,7 @@ public sealed class GateClientTests
         using var gates = new GateClient([api.Url], _time);
 
         var fault = await Assert.ThrowsAsync<CliException>(
-            () => gates.SubmitAsync(Job, null, Key, Api.Cancellation));
+            () => gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation));
 
         Assert.Equal(ExitCode.Unreachable, fault.Code);
         Assert.Equal(0, asked[0]);
@@ -84,10 +84,10 @@ public sealed class GateClientTests
         await using var api = await Api.StartAsync(Api.Options with { Tokens = samples.Open() });
         var asked = Refuse(api, times: 0, seconds: 0);
         using var gates = new GateClient([api.Url], _time, token: "ci");
-        await gates.SubmitAsync(Job, null, Key, Api.Cancellation);
+        await gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation);
 
         var fault = await Assert.ThrowsAsync<CliException>(() => gates.SubmitAsync(
-            Job, null, IdempotencyKey.Of("other", 1, 1), Api.Cancellation));
+            Job, null, IdempotencyKey.Of("other", 1, 1), new(null, []), Api.Cancellation));
 
         Assert.Equal(ExitCode.Usage, fault.Code);
         Assert.Contains("'ci' may submit 1 job a minute", fault.Message, StringComparison.Ordinal);
@@ -118,7 +118,7 @@ public sealed class GateClientTests
         using var gates = new GateClient([new Uri(url)], _time);
 
         var fault = await Assert.ThrowsAsync<CliException>(
-            () => gates.SubmitAsync(Job, null, Key, Api.Cancellation));
+            () => gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation));
 
         Assert.Equal([$"no cluster reachable: {url}: Connection refused"], fault.Messages);
         Assert.Equal(TimeSpan.Zero, _time.Passed);
@@ -137,7 +137,7 @@ public sealed class GateClientTests
         var asked = Refuse(api, times: 0, seconds: 0);
         using var gates = new GateClient([proxy.Url, api.Url], _time);
 
-        await gates.SubmitAsync(Job, null, Key, Api.Cancellation);
+        await gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation);
 
         Assert.Equal([0], asked);
     }
@@ -226,7 +226,7 @@ public sealed class GateClientTests
         using var gates = new GateClient([new Uri($"http://{address}")], TimeProvider.System);
 
         var fault = await Assert.ThrowsAsync<CliException>(
-            () => gates.SubmitAsync(Job, null, Key, Api.Cancellation));
+            () => gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation));
 
         Assert.Equal(
             [$"no cluster reachable: http://{address}: no connection within 3 s"], fault.Messages);
@@ -242,7 +242,7 @@ public sealed class GateClientTests
         Refuse(api, times: 0, seconds: 0);
         using var gates = new GateClient([new Uri($"http://{listener.LocalEndpoint}"), api.Url], _time);
 
-        var accepted = await gates.SubmitAsync(Job, null, Key, Api.Cancellation);
+        var accepted = await gates.SubmitAsync(Job, null, Key, new(null, []), Api.Cancellation);
 
         await cut;
         Assert.Equal(JobSamples.Id, accepted.Id);
@@ -251,7 +251,7 @@ public sealed class GateClientTests
 
     private static Task Change(GateClient gates, bool isSubmission, CancellationToken cancellation) =>
         isSubmission
-            ? gates.SubmitAsync(Job, null, Key, cancellation)
+            ? gates.SubmitAsync(Job, null, Key, new(null, []), cancellation)
             : gates.CancelAsync(JobSamples.Id, cancellation);
 
     /// <summary>Has a gate refuse a few times and then accept; when it was asked, in whole

@@ -26,7 +26,8 @@ public sealed class WaitNoticeTests
         using var gates = ClientOf(busy, hanging);
 
         var submitting = gates.SubmitAsync(
-            Encoding.UTF8.GetBytes(Api.JobFile), null, IdempotencyKey.Of("client", 1, 2), Api.Cancellation);
+            Encoding.UTF8.GetBytes(Api.JobFile), null, IdempotencyKey.Of("client", 1, 2), new(null, []),
+            Api.Cancellation);
         await ToldAsync($"{GateClient.Name(hanging.Url)} has not answered");
         answer.SetResult(new ClientResponse.Accepted(JobSamples.Id));
 

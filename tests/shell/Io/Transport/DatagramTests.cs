@@ -107,7 +107,8 @@ public sealed class DatagramTests
         var gossip = new Gossip();
         var health = new HealthPiggyback(NodeId.Of($"{longest}00"), membersMax: 100);
         var version = new StateVersion(uint.MaxValue, long.MaxValue);
-        health.Set(version, 1, 1, Instant.Zero);
+        var own = new HealthRecord(NodeId.Of($"{longest}00"), version, 1000, 1000, Duration.Zero);
+        health.Set(own with { WorkersHeard = ushort.MaxValue, ReachesGates = true }, Instant.Zero);
         var claim = new Incarnation(Incarnation.NumberMax, new BootId(ulong.MaxValue));
         for (var i = 10; i < 100; i++)
         {

@@ -25,6 +25,24 @@ public sealed class SubmissionKeyTests
     }
 
     [Theory]
+    [InlineData("me", HttpStatusCode.Accepted, "\"was_duplicate\":false")]
+    [InlineData("other", HttpStatusCode.Accepted, "\"was_duplicate\":true")]
+    [InlineData("m e", HttpStatusCode.BadRequest, "the Hyperscale-Submitter header is invalid")]
+    public async Task The_job_of_the_same_submitter_is_no_duplicate(
+        string mark, HttpStatusCode status, string text)
+    {
+        await using var api = await Api.StartAsync();
+        api.Gate.Answers(new ClientResponse.Accepted(JobSamples.Id, true, true) { Submitter = "me" });
+        api.Client.DefaultRequestHeaders.Add(SubmissionMarks.SubmitterHeader, mark);
+
+        using var response = await SubmitAsync(api, "order-1");
+
+        Assert.Equal(status, response.StatusCode);
+        Assert.Contains(
+            text, await response.Content.ReadAsStringAsync(Api.Cancellation), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("order-1")]
     [InlineData("\"order-1\"")]
     public async Task A_repeat_is_answered_with_the_job_of_the_first(string header)

@@ -100,7 +100,7 @@ public sealed class ToolSituationTests : IDisposable
         deadline.CancelAfter(Patience);
         await client.SendFilesAsync(job.Files, deadline.Token);
         var key = IdempotencyKey.Of("test", 1, (ulong)Random.Shared.NextInt64());
-        var id = (await client.SubmitAsync(job.Bytes, url, key, deadline.Token)).Id;
+        var id = (await client.SubmitAsync(job.Bytes, url, key, new(null, []), deadline.Token)).Id;
         StatusJson status;
         while (!(status = await client.GetAsync(id, deadline.Token, isPatient: true)).IsTerminal)
             await Task.Delay(300, deadline.Token);

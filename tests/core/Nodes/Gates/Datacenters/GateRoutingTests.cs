@@ -195,16 +195,18 @@ public sealed class GateRoutingTests
             Routing = AdaptiveRoutingConfig.Default with { MaxStaleness = Duration.FromSeconds(300) },
         });
         Locate(bench, eastRttMs: 10, westRttMs: 60);
-        Assert.Equal("east", Preview(bench, cores: 2).Ranking[0].Datacenter);
-        var key = bench.Run(Specs.Job());
-        // The datacenter had the job for ten seconds of them.
-        bench.Pass(Duration.FromSeconds(15));
-        Locate(bench, eastRttMs: 10, westRttMs: 60, rounds: 1);
-
-        bench.Receive(East, new Message.SlotFinished(key, Specs.Outcome(state))
+        for (var job = 0; job < 2; job++)
         {
-            Held = Duration.FromSeconds(10),
-        });
+            Assert.Equal("east", Preview(bench, cores: 2).Ranking[0].Datacenter);
+            var key = bench.Run(Specs.Job());
+            bench.Pass(Duration.FromSeconds(15));
+            Locate(bench, eastRttMs: 10, westRttMs: 60, rounds: 1);
+            // The datacenter had the job for ten seconds of them.
+            bench.Receive(East, new Message.SlotFinished(key, Specs.Outcome(state))
+            {
+                Held = Duration.FromSeconds(10),
+            });
+        }
 
         var learned = Preview(bench, cores: 2).Ranking;
         string[] ranking = teaches ? ["west", "east"] : ["east", "west"];
@@ -244,17 +246,23 @@ public sealed class GateRoutingTests
     }
 
     [Fact]
-    public void A_datacenter_that_loses_its_part_counts_as_slow()
+    public void A_datacenter_that_loses_two_parts_in_turn_counts_as_slow()
     {
         var bench = LearningAtOnce();
-        var key = bench.Run(Movable);
-
-        for (var i = 0; i < 10 && bench.Job(key.Job).Slots.Count == 1; i++)
+        var key = default(SlotKey);
+        for (var job = 0; job < 2; job++)
         {
-            bench.Pass(Duration.FromSeconds(10));
-            Locate(bench, eastRttMs: 10, westRttMs: 60, rounds: 1);
+            Assert.Equal(0, ObservedInEast(bench));
+            key = bench.Run(Movable);
+            for (var i = 0; i < 10 && bench.Job(key.Job).Slots.Count == 1; i++)
+            {
+                bench.Pass(Duration.FromSeconds(10));
+                Locate(bench, eastRttMs: 10, westRttMs: 60, rounds: 1);
+            }
         }
 
+        // Any answer closes the manager's circuit.
+        bench.Receive(East, new Message.SlotStarted(key));
         Assert.InRange(ObservedInEast(bench), 1000, double.MaxValue);
     }
 

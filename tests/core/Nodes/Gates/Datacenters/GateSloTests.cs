@@ -20,8 +20,7 @@ public sealed class GateSloTests
     [Fact]
     public void Jobs_on_a_target_that_is_slow_from_one_datacenter_go_to_the_other_and_no_other_jobs_do()
     {
-        Beat(GateBench.West, p95Ms: 20);
-        Beat(GateBench.East, p95Ms: 900);
+        ProveEastSlow();
 
         var decision = RouteOf(JudgedJob());
         Assert.Equal((RoutingReason.SloForced, "west"), (decision.Reason, decision.Primaries.Single()));
@@ -33,33 +32,33 @@ public sealed class GateSloTests
     [Fact]
     public void A_job_never_waits_for_cores_because_another_datacenter_was_slow()
     {
-        Beat(GateBench.West, p95Ms: 20, free: 0);
-        Beat(GateBench.East, p95Ms: 900);
+        ProveEastSlow(freeInWest: 0);
 
         Assert.Equal("east", RouteOf(JudgedJob()).Primaries.Single());
     }
 
     [Fact]
-    public void Where_nothing_can_be_compared_a_later_job_goes_elsewhere()
+    public void After_a_bad_job_only_the_same_work_goes_elsewhere_whatever_its_name()
     {
         Beat(GateBench.West, p95Ms: null);
-        Beat(GateBench.East, p95Ms: 900);
+        Beat(GateBench.East, p95Ms: null);
+        var (job, slot) = (JudgedJob(), _bench.Run(JudgedJob()));
 
-        // Nobody would measure this one.
-        Assert.Equal("east", RouteOf(JudgedJob() with { Slo = null }).Primaries.Single());
-        var compared = RouteOf(JudgedJob());
-        Assert.Equal((RoutingReason.Probe, "west"), (compared.Reason, compared.Primaries.Single()));
-        // The target was slow for that one, too.
-        Beat(GateBench.West, p95Ms: 900);
-        Beat(GateBench.East, p95Ms: 900);
-        Assert.Equal("east", RouteOf(JudgedJob()).Primaries.Single());
+        _bench.Receive(
+            GateBench.East,
+            new Message.SlotFinished(slot, Specs.Outcome()) { Requests = [Measure(p95Ms: 900)] });
+
+        var heavier = job with { Workflows = [job.Workflows[0] with { Vus = 777 }] };
+        Assert.Equal("east", RouteOf(heavier).Primaries.Single());
+        var next = RouteOf(job with { Name = "build-2" });
+        Assert.Equal((RoutingReason.Probe, "west"), (next.Reason, next.Primaries.Single()));
+        Assert.Empty(_bench.Told.OfType<TelemetryEvent.TargetJudged>());
     }
 
     [Fact]
     public void A_status_and_an_explanation_tell_how_long_a_jobs_requests_take_where_it_runs()
     {
-        Beat(GateBench.West, p95Ms: 20, free: 0);
-        Beat(GateBench.East, p95Ms: 900);
+        ProveEastSlow(freeInWest: 0);
         var job = _bench.Submit(JudgedJob());
 
         var explained = Assert.IsType<ClientResponse.Explained>(Reply(new ClientRequest.ExplainJob(job)));
@@ -67,7 +66,7 @@ public sealed class GateSloTests
 
         Assert.Equal(
             [
-                $"east: {Pay}: p50 1.0 ms, p95 900.0 ms, p99 900.0 ms of 100 recent requests of all jobs",
+                $"east: {Pay}: p50 450.0 ms, p95 900.0 ms, p99 900.0 ms of 100 recent requests of all jobs",
                 "east: http://shop.test:80 responds slower here than elsewhere (measured 0 s ago)",
             ],
             status.Job.Slo);
@@ -77,8 +76,7 @@ public sealed class GateSloTests
     [Fact]
     public void An_ended_job_shows_no_latencies_of_later_jobs()
     {
-        Beat(GateBench.West, p95Ms: 20, free: 0);
-        Beat(GateBench.East, p95Ms: 900);
+        ProveEastSlow(freeInWest: 0);
         var slot = _bench.Run(JudgedJob());
         _bench.Receive(GateBench.East, new Message.SlotFinished(slot, Specs.Outcome()));
 
@@ -89,10 +87,9 @@ public sealed class GateSloTests
     public void A_gate_tells_what_it_has_found_when_it_stops_and_now_and_then()
     {
         _bench = new GateBench(GateBench.OneManagerEach with { Gates = GateBench.TwoGates.Gates });
-        Beat(GateBench.West, p95Ms: 20);
-        Beat(GateBench.East, p95Ms: 900);
+        ProveEastSlow();
 
-        _bench.Pass(Seconds(29));
+        _bench.Pass(Seconds(19));
         Assert.Equal(0, CountTold());
         _bench.Pass(Seconds(1));
         Assert.Equal(1, CountTold());
@@ -108,11 +105,27 @@ public sealed class GateSloTests
 
     private RoutingDecision RouteOf(JobSpec spec) => _bench.Gate.RoutingOf(_bench.Submit(spec))!;
 
+    private static RequestLatency Measure(float p95Ms) => RequestLatency.Of(
+        Pay, new LatencySlo(null, 200, null), new(p95Ms / 2, p95Ms, p95Ms, 100), failed: 0,
+        (Seconds(10), Seconds(0)),
+        SloConfig.Default) with
+    {
+        Work = 1,
+    };
+
+    private void ProveEastSlow(int freeInWest = 4)
+    {
+        for (var batch = 0; batch < 2; batch++)
+        {
+            _bench.Pass(Seconds(10 * batch));
+            Beat(GateBench.West, p95Ms: 20, freeInWest);
+            Beat(GateBench.East, p95Ms: 900);
+        }
+    }
+
     private void Beat(NodeId manager, float? p95Ms, int free = 4)
     {
-        RequestLatency[] requests = p95Ms is { } p95
-            ? [new(Pay, new LatencySlo(null, 200, null), 1, p95, p95, 100, Seconds(60), Seconds(0))]
-            : [];
+        RequestLatency[] requests = p95Ms is { } p95 ? [Measure(p95)] : [];
         _bench.Receive(manager, new Message.ManagerHeartbeat(
             manager == GateBench.East ? "east" : "west", new BootId(1), ++_version, IsPrimary: true, 1,
             Workers: 1, CoresTotal: 4, free, LargestWorkerCores: 4, QueuedWorkflows: 0)

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -19,7 +17,7 @@ namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
 
 /// <summary>What becomes of the latencies of a job on 64 workers on their way to a gate, in messages of which
 /// some are lost and told again, some come twice and most out of turn (AD-42).</summary>
-public sealed partial class LatencyRankTests
+public sealed class LatencyRankTests
 {
     private const int Workers = 64;
     private const int RoundsOfReports = 4;
@@ -49,13 +47,13 @@ public sealed partial class LatencyRankTests
         Assert.True(_lost > Workers);
 
         TellGate(_manager.SentTo<Message.ManagerHeartbeat>(Gate)[^1]);
-        var told = Told().Match(Assert.Single(_gate.Status(job).Slo));
+        var told = _gate.Gate.SloOf("east", _gate.Now)!.Summary;
         TellGate(Assert.Single(_manager.SentTo<Message.SlotFinished>(Gate).DistinctBy(told => told.Slot)));
 
         var exact = microseconds.Select(value => value * 1e3).Order().ToArray();
         var status = _gate.Status(job);
-        Assert.Equal($"{microseconds.Length}", told.Groups[2].Value);
-        IsNear(exact, double.Parse(told.Groups[1].Value, CultureInfo.InvariantCulture) * 1e6);
+        Assert.Equal(microseconds.Length, (int)told.Samples);
+        IsNear(exact, told.P99Ms * 1e6);
         var totals = JobReport.Of(status).Totals.Stats.Latency;
         Assert.Equal(microseconds.Length, totals.Count);
         var p99 = exact[(int)Math.Ceiling(exact.Length * 0.99) - 1];
@@ -65,9 +63,6 @@ public sealed partial class LatencyRankTests
     // Workers count latencies in buckets, which moves each by up to 0.4%.
     private static void IsNear(double[] exact, double nanoseconds) => Assert.InRange(
         nanoseconds, exact[exact.Length * 989 / 1000] * 0.996, exact[exact.Length * 991 / 1000] * 1.004);
-
-    [GeneratedRegex(@"p99 ([0-9.]+) ms of ([0-9]+) recent requests")]
-    private static partial Regex Told();
 
     private static Message Through(Message message)
     {

@@ -108,15 +108,20 @@ public sealed class RoutingNotesTests
         });
 
     [Theory]
-    [InlineData(DetourReason.Uncompared, "to compare latencies")]
-    [InlineData(DetourReason.Predicted, "whose workers are busier")]
+    [InlineData(DetourReason.Predicted, "the job goes to b in place of a, whose workers are busier")]
+    [InlineData(
+        DetourReason.Guess,
+        "the same work failed in a 2 min ago, so the job goes to b. This is a guess: the target may "
+        + "have been bad for all")]
     public void A_detour_says_why(DetourReason why, string text)
     {
-        var decision = Route(_latencies, Request(), [Dc("b", 10)]) with { Detours = [new("a", "b", why)] };
+        var hint = new WorkHint(HintKind.Bad) { HasFailed = true, Age = Duration.FromMinutes(2) };
+        var decision = Route(_latencies, Request(), [Dc("b", 10), Dc("a", 50) with { Hint = hint }]);
 
         Assert.Equal(
-            $"slo: the job goes to b in place of a, {text} (AD-42)",
-            Assert.Single(NotesOf(decision).All(withUnused: true)).ToLine());
+            $"slo: {text} (AD-42)",
+            Assert.Single(NotesOf(decision with { Detours = [new("a", "b", why)] }).All(withUnused: true))
+                .ToLine());
     }
 
     private static RoutingNotes NotesOf(RoutingDecision decision) => new(decision, [.. decision.Primaries]);
