@@ -6,6 +6,7 @@ using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Cluster.Versions;
 
 namespace Hyperscale.Det.Sim.Cluster;
@@ -49,7 +50,9 @@ public sealed record NodePlace(int Index, NodeId Id, NodeRole Role, string Datac
     {
         NodeRole.Gate => new GateNode(Id, topology, options.Gate),
         NodeRole.Manager => new ManagerNode(Id, Datacenter, topology, options.Manager),
-        NodeRole.Worker => new WorkerNode(Id, Datacenter, topology, options.Worker with { Cores = Cores }),
+        NodeRole.Worker => new WorkerNode(
+            Id, Datacenter, topology,
+            options.Worker with { Cores = Cores, MemoryBytes = ResourceTable.MemoryOf(options) }),
         NodeRole.Client => new ClientNode(Id, topology, options.Client),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {Role}"),
     };

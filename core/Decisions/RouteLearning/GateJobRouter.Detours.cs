@@ -10,11 +10,7 @@ public sealed partial class GateJobRouter
     /// <summary>Whether the job starts there, whatever the scores are.</summary>
     private bool IsWanted(DatacenterCandidate candidate, RoutingRequest request) =>
         request.Prefers(candidate.Name) && (candidate.HasCoresFor(request) || !capacity.IsSpilloverEnabled)
-        && HealthOf(candidate) < DatacenterHealth.Degraded;
-
-    private static DatacenterHealth HealthOf(DatacenterCandidate candidate) =>
-        (DatacenterHealth)Math.Max(
-            (int)CandidateFilter.BucketOf(candidate), (int)candidate.Signals.LatencyHealth);
+        && DetourRule.HealthOf(candidate) < DatacenterHealth.Degraded;
 
     /// <summary>Puts preferred datacenters first that have free cores and are not degraded. True if that
     /// changes the primaries.</summary>
@@ -66,7 +62,7 @@ public sealed partial class GateJobRouter
                 var other = view.Datacenters[_ranked[j].Index];
                 if (!other.HasCoresFor(request)) continue;
                 if (IsWanted(home, request) && !IsWanted(other, request)) continue;
-                if (DetourOf(home, other, request) is not { } why) continue;
+                if (DetourRule.Between(home, other, request) is not { } why) continue;
                 // An untried datacenter comes after one where this work has done better.
                 var isUntried = other.Hint.Kind == HintKind.Untried;
                 if (best is null || !isUntried) best = (j, why);
@@ -77,26 +73,5 @@ public sealed partial class GateJobRouter
             detours.Add(new(_ranked[i].Name, _ranked[place].Name, reason));
             (_ranked[i], _ranked[place]) = (_ranked[place], _ranked[i]);
         }
-    }
-
-    /// <summary>Why the job is better off in the other one; null if it is not.</summary>
-    private static DetourReason? DetourOf(
-        DatacenterCandidate home, DatacenterCandidate other, RoutingRequest request)
-    {
-        // A degraded datacenter may never start the job, which is worse than any latency.
-        var bucket = CandidateFilter.BucketOf(other);
-        if (bucket > CandidateFilter.BucketOf(home) && bucket > DatacenterHealth.Busy) return null;
-        if (HealthOf(other) > HealthOf(home)) return null;
-        if (home.Targets != other.Targets) return other.Targets < home.Targets ? DetourReason.Slow : null;
-        if (other.Signals.LatencyHealth < home.Signals.LatencyHealth) return DetourReason.LatencyHealth;
-        if (other.Hint.Kind == HintKind.Bad) return null;
-        var mustStay = (request.Prefers(home.Name) && !request.Prefers(other.Name))
-            || request.Baseline.Contains(home.Name.Text);
-        if (home.Hint.Kind == HintKind.Bad && other.Hint.Kind != HintKind.None && !mustStay)
-            return DetourReason.Guess;
-        if (home.Signals.Prediction is not { IsCrowded: true } predicted) return null;
-        // A datacenter without a prediction counts as one that just meets its targets.
-        var gain = predicted.Score - (other.Signals.Prediction?.Score ?? 1);
-        return request.HasSlo && gain >= ResourceAwareSloPredictor.Margin ? DetourReason.Predicted : null;
     }
 }

@@ -108,10 +108,11 @@ public sealed partial class LatencyComparisons(SloConfig config)
         foreach (var measured in slo.Requests.Select(one => new Measurement(one, now)))
         {
             var batches = before.GetValueOrDefault(measured.Request);
-            var isNews = config.IsWholeBatch(measured.Latency.Samples, measured.Length)
-                && (batches ??= new RequestBatches()).Add(measured);
-            if (batches is not null) known.Batches[measured.Request] = batches;
-            if (isNews) Compare(known, batches!, now);
+            var isWhole = config.IsWholeBatch(measured.Latency.Samples, measured.Length);
+            if (isWhole) batches ??= new RequestBatches();
+            if (batches is null) continue;
+            known.Batches[measured.Request] = batches;
+            if (isWhole && batches.Add(measured)) Compare(known, batches, now);
         }
 
         known.Health.Observe(known.FindBlame(now) ?? default, now);

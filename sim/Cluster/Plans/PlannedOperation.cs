@@ -184,8 +184,8 @@ public sealed record PlannedWorkflow(
             ? new HttpSpec("GET", $"http://{target}/", [], null, [200], Duration.FromSeconds(1))
             : null,
         Kind == WorkflowKind.Exec ? new ExecSpec(["run"]) : null,
-        // Every second workflow is retried after its guard killed it.
-        Budget: index % 2 == 1 ? new ResourceBudget(null, null, null, RetryKilled: true) : null)
+        // Every second workflow limits its files, and is retried after its guard killed it.
+        Budget: index % 2 == 1 ? new ResourceBudget(null, null, 10_000, RetryKilled: true) : null)
     {
         Pause = Pause,
         Tool = Kind == WorkflowKind.Tool ? new ToolSpec(LoadTool.Wrk, null, $"http://{target}/", []) : null,

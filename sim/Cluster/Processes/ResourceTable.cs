@@ -52,8 +52,10 @@ public sealed class ResourceTable
     }
 
     /// <summary>The memory of each worker.</summary>
-    public static long MemoryOf(Plan plan) =>
-        plan.Options.Worker.MemoryBytes is > 0 and var bytes ? bytes : MachineBytes;
+    public static long MemoryOf(Plan plan) => MemoryOf(plan.Options);
+
+    public static long MemoryOf(PlanOptions options) =>
+        options.Worker.MemoryBytes is > 0 and var bytes ? bytes : MachineBytes;
 
     /// <summary>Null for a large machine, which swaps and never runs out.</summary>
     public SmallMachine? SmallMachineOf(int place) => _small[place];

@@ -19,11 +19,8 @@ public sealed class SloTests
     private const int SlowFrom = 30;
     private const int SlowUntil = 130;
 
-    // A window of latencies, a heartbeat, a job that makes the comparison, and another heartbeat.
-    private const int FoundWithin = 25;
-
-    // Jobs go elsewhere until the first of them has its latencies.
-    private const int ProbesMax = 2;
+    // Jobs that are sent before the result of an earlier one is in.
+    private const int UnderWayMax = 2;
 
     [Fact]
     public void Jobs_leave_a_datacenter_that_their_target_answers_slowly_for_half_an_hour()
@@ -33,14 +30,13 @@ public sealed class SloTests
         var decisions = Run([.. EachSecond(SlowUntil), .. later], Slow(SlowFrom, SlowUntil, First, 100));
 
         Assert.All(decisions[..SlowFrom], decision => Assert.Equal([First], decision.Primaries));
-        Assert.InRange(decisions.Count(decision => decision.Reason == RoutingReason.Probe), 1, ProbesMax);
-        Assert.All(decisions[(SlowFrom + FoundWithin)..(SlowUntil + (HalfAnHour / 25) - 5)], decision =>
-            Assert.Equal((Second, RoutingReason.SloForced), (decision.Primaries.Single(), decision.Reason)));
+        Assert.All(decisions[(SlowFrom + UnderWayMax)..(SlowUntil + (HalfAnHour / 25) - 5)], decision =>
+            Assert.Equal((Second, RoutingReason.Probe), (decision.Primaries.Single(), decision.Reason)));
         Assert.All(decisions[^20..], decision => Assert.Equal([First], decision.Primaries));
     }
 
     [Fact]
-    public void Where_a_target_is_slow_for_everybody_only_the_jobs_that_compare_go_elsewhere()
+    public void Where_a_target_is_slow_for_everybody_jobs_go_elsewhere_only_until_that_is_known()
     {
         var decisions = Run(
             [.. EachSecond(SlowUntil)], Slow(SlowFrom, SlowUntil, First, 100),
@@ -48,7 +44,7 @@ public sealed class SloTests
 
         Assert.All(decisions, decision => Assert.Equal(
             decision.Reason == RoutingReason.Probe ? Second : First, decision.Primaries.Single()));
-        Assert.InRange(decisions.Count(decision => decision.Reason == RoutingReason.Probe), 1, ProbesMax);
+        Assert.InRange(decisions.Count(decision => decision.Reason == RoutingReason.Probe), 1, UnderWayMax);
     }
 
     [Fact]
