@@ -874,10 +874,10 @@ public sealed class Budget : JobPart
     /// <summary>CPU limit; 100 is one core. Default: 200 for each of cores, at least 800.</summary>
     public int? CpuPercent { get => Get<int?>("cpuPercent"); set => Set("cpuPercent", value); }
 
-    /// <summary>Memory limit in bytes. Default: 17179869184 (16 GiB).</summary>
+    /// <summary>Memory limit in bytes. Default: 16 GiB, or its cores' share of the worker.</summary>
     public long? MemoryBytes { get => Get<long?>("memoryBytes"); set => Set("memoryBytes", value); }
 
-    /// <summary>Limit of open files and sockets. Default: 2 for each user and host, at least 10000.</summary>
+    /// <summary>Limit of open files and sockets. Default: what its users can hold, twice.</summary>
     public int? FileDescriptors { get => Get<int?>("fileDescriptors"); set => Set("fileDescriptors", value); }
 
     /// <summary>Retries the workflow after such a kill. Default: false.</summary>

@@ -13,7 +13,6 @@ namespace Hyperscale.Det.Sim.Mutation;
 public sealed class MutatedSimulator
 {
     private readonly MutatedContext _context;
-    private readonly Assembly _simulator;
     private readonly Type? _switches;
 
     /// <param name="images">The assemblies that differ from the built ones.</param>
@@ -22,7 +21,7 @@ public sealed class MutatedSimulator
     {
         _context = new MutatedContext(tests);
         var loaded = Array.ConvertAll(images, image => _context.LoadFromStream(new MemoryStream(image)));
-        _simulator = _context.LoadFromAssemblyPath(typeof(MutatedSimulator).Assembly.Location);
+        _context.LoadFromAssemblyPath(typeof(MutatedSimulator).Assembly.Location);
         _switches = loaded[0].GetType(MutantSwitches.Type);
         if (_switches is null) return;
         // A mutant that computed a static value would leave it to all later ones.
@@ -104,7 +103,7 @@ public sealed class MutatedSimulator
     /// <summary>Calls a static method of the copy. The two copies have different types, so only common types
     /// can be passed.</summary>
     internal object? Call(Type type, string method, params object[] arguments) =>
-        _simulator.GetType(type.FullName!, throwOnError: true)!
+        _context.LoadFromAssemblyName(type.Assembly.GetName()).GetType(type.FullName!, throwOnError: true)!
             .GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
             .Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null);
 

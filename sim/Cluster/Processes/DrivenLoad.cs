@@ -39,8 +39,17 @@ internal abstract class DrivenLoad
     }
 
     /// <summary>When it needs its next turn; never once it is over.</summary>
-    public Instant NextTurn => _isOver ? Instant.Never
-        : _underWay.Select(request => request.ReadAt).Append(_machine.NextDeadline).Append(_heldAt).Min();
+    public Instant NextTurn
+    {
+        get
+        {
+            if (_isOver) return Instant.Never;
+            // LINQ took a fifth of a simulated day here.
+            var next = Instant.Sooner(_machine.NextDeadline, _heldAt);
+            foreach (var request in _underWay) next = Instant.Sooner(next, request.ReadAt);
+            return next;
+        }
+    }
 
     protected ScenarioSpec Scenario { get; }
 

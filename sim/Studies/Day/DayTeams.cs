@@ -21,12 +21,13 @@ internal sealed class DayTeams(DayWorld world, DayVariant variant)
 
     public void Start()
     {
+        var keys = new IdempotencyKeyGenerator("builds", firstSequence: 0, nonce: 0);
         foreach (var job in world.Plan.Jobs)
         {
-            var key = $"build-{job.Number}";
+            var (key, other) = (keys.Next(), keys.Next());
             world.At(job.At, () => Submit(job, key));
             if (job.RepeatedAt is { } at)
-                world.At(at, () => Submit(job, variant == DayVariant.WithoutKeys ? $"{key}-again" : key));
+                world.At(at, () => Submit(job, variant == DayVariant.WithoutKeys ? other : key));
         }
     }
 
@@ -49,11 +50,8 @@ internal sealed class DayTeams(DayWorld world, DayVariant variant)
     private void AskLater(DayJob job, JobId id) =>
         world.At(world.Now + AskEvery, () => Call(job, new ClientRequest.GetJob(id)));
 
-    private void Submit(DayJob job, string key)
-    {
-        Invariant.Holds(IdempotencyKey.TryParse(key, out var parsed));
-        Call(job, new ClientRequest.SubmitJob(job.Work.ToSpec(job.Number), parsed));
-    }
+    private void Submit(DayJob job, IdempotencyKey key) =>
+        Call(job, new ClientRequest.SubmitJob(job.Work.ToSpec(job.Number), key));
 
     private void Call(DayJob job, ClientRequest request)
     {

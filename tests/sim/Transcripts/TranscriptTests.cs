@@ -4,9 +4,10 @@ namespace Hyperscale.Det.Tests.Sim.Transcripts;
 public sealed class TranscriptTests
 {
     private static readonly bool Updates = Environment.GetEnvironmentVariable("UPDATE_TRANSCRIPTS") == "1";
-    private static readonly string Folder = FindFolder();
+    internal static readonly string Root = FindRoot();
+    private static readonly string Folder = Path.Combine(Root, "tests", "sim", "Transcripts");
 
-    private static readonly IReadOnlyList<Scenario> All =
+    internal static readonly IReadOnlyList<Scenario> All =
         [.. JobScenarios.All, .. WorkloadScenarios.All, .. KeyScenarios.All, .. FaultScenarios.All];
 
     public static TheoryData<string> Names => [.. All.Select(scenario => scenario.Name)];
@@ -39,10 +40,10 @@ public sealed class TranscriptTests
             + $"  is:  {current.ElementAtOrDefault(line)}";
     }
 
-    private static string FindFolder()
+    private static string FindRoot()
     {
         var root = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(root, "Hyperscale.Det.sln"))) root = Path.GetDirectoryName(root)!;
-        return Path.Combine(root, "tests", "sim", "Transcripts");
+        return root;
     }
 }

@@ -88,7 +88,7 @@ public sealed class RunawayTests
         Assert.All(probes, probe => Assert.True(result.Coverage.Count(probe) > 0, $"{probe}"));
     }
 
-    private static Plan PlanWith(WorkloadOptions options)
+    internal static Plan PlanWith(WorkloadOptions options)
     {
         var calm = CalmPlan.Smallest;
         var work = new PlannedWorkflow(

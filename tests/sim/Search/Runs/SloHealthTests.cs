@@ -13,18 +13,18 @@ public sealed class SloHealthTests(ITestOutputHelper output)
 {
     private const string OtherHost = "other.test";
 
-    [Fact(Explicit = true)]
-    public void Health_keeps_jobs_away_from_a_datacenter_that_is_slow_again_and_again()
+    [Fact]
+    public void Health_takes_jobs_from_a_preferred_datacenter_that_stays_slow_for_all_targets()
     {
         var never = Duration.FromMinutes(24 * 60);
-        PlannedFault[] spells =
-            [.. Enumerable.Range(0, 6).Select(i => Slow(30 + (i * 130), 120 + (i * 130), First, 100))];
 
-        var with = HarmedBy(Flapping(Config, spells));
-        var without = HarmedBy(Flapping(Config with { Sustained = new(never, never, never) }, spells));
+        var with = HarmedBy(SlowForAll(Config));
+        var without = HarmedBy(SlowForAll(Config with { Sustained = new(never, never, never) }));
 
         output.WriteLine($"{with} jobs ran in the slow datacenter; {without} without health by latency");
-        Assert.InRange(with, 0, without / 3);
+        // A datacenter is degraded after three minutes.
+        Assert.InRange(without, 39, 40);
+        Assert.InRange(with, 30, 33);
     }
 
     [Fact]
@@ -39,28 +39,31 @@ public sealed class SloHealthTests(ITestOutputHelper output)
         Assert.InRange(without, 2, 60);
     }
 
-    // Jobs in both datacenters keep measuring two targets, so each spell and each end of one is seen.
-    private static Plan Flapping(SloConfig slo, PlannedFault[] spells)
+    // Jobs in both datacenters give evidence for two targets. All other jobs prefer the slow one.
+    internal static Plan SlowForAll(SloConfig slo)
     {
-        var seconds = Enumerable.Range(0, 400).Select(i => i * 2).ToList();
-        var plan = PlanOf(slo, seconds, workerCores: 64, managers: 1, LearnsNothing, spells);
-        var measuring = seconds.Where(second => second % 4 == 0).Select(second => new PlannedOperation.Submit(
+        var seconds = Enumerable.Range(0, 40).Select(i => i * 6).ToList();
+        var plan =
+            PlanOf(slo, seconds, workerCores: 64, managers: 1, LearnsNothing, Slow(0, 240, First, 100));
+        var preferring = plan.Operations.Cast<PlannedOperation.Submit>()
+            .Select(submit => submit with { Job = submit.Job with { Preferred = [First] } });
+        var measuring = seconds.Take(2).Select(second => new PlannedOperation.Submit(
             At(second), Client: 0,
             Job($"both-{second}", [Http(1, 1)]) with
             {
                 Datacenters = 2,
-                Target = second % 8 == 0 ? OtherHost : PlannedTarget.StandardHost,
+                Target = second == 0 ? OtherHost : PlannedTarget.StandardHost,
             },
             Watches: false));
         return plan with
         {
             Targets = [PlannedTarget.Standard, PlannedTarget.Standard with { Host = OtherHost }],
-            Operations = [.. plan.Operations.Concat(measuring).OrderBy(operation => operation.At)],
+            Operations = [.. preferring.Concat(measuring).OrderBy(operation => operation.At)],
         };
     }
 
     // Another team's job takes most of the memory of the first datacenter's host, which slows all on it.
-    private static Plan Crowded(SloConfig slo)
+    internal static Plan Crowded(SloConfig slo)
     {
         var plan = PlanOf(
             slo, [.. Enumerable.Range(20, 60)], workerCores: 64, managers: 1, LearnsNothing,

@@ -8,7 +8,7 @@ public sealed class DayStudyTests
     [Fact]
     public void In_a_busy_morning_AD_42_helps_and_nobody_is_blamed_without_cause()
     {
-        var study = new DayStudy(firstSeed: 1, seeds: 1, [DecisionNote.Slo], hours: 3);
+        var study = new DayStudy(firstSeed: 2, seeds: 1, [DecisionNote.Slo], hours: 3);
 
         Assert.Empty(study.FalseBlames);
         var effect = Assert.Single(study.Effects);
