@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Decisions.SloHealth;
 /// </summary>
 public enum HintKind : byte
 {
-    /// <summary>The work has not been bad lately, or has been as bad in two datacenters.</summary>
+    /// <summary>The work has not been bad lately, or has been as bad in two datacenters, and no better since.
+    /// </summary>
     None,
 
     /// <summary>It was bad in another one, and last did better here.</summary>
@@ -15,7 +16,7 @@ public enum HintKind : byte
     /// <summary>It was bad in another one, and has not run here.</summary>
     Untried,
 
-    /// <summary>It was worse here than anywhere else.</summary>
+    /// <summary>It was as bad here as anywhere, and can do better.</summary>
     Bad,
 }
 
@@ -69,11 +70,14 @@ internal sealed partial class WorkRuns(SloConfig config)
         var worst = runs.Where(one =>
             one.Grade > RequestGrade.Well && now - one.Until < LatencyComparisons.HoldsFor)
             .GroupBy(one => one.Grade).MaxBy(same => same.Key)?.ToList();
-        if (worst is not [var bad]) return default;
-        if (bad.Datacenter == datacenter)
+        if (worst?.MinBy(one => one.Until) is not { } first) return default;
+        // Two bad runs may be one red build, unless the work has done better since the first.
+        if (worst.Count > 1 && !runs.Exists(one => one.Grade < first.Grade && one.Until > first.Until))
+            return default;
+        if (worst.Find(one => one.Datacenter == datacenter) is { } bad)
             return new(HintKind.Bad) { HasFailed = bad.Grade == RequestGrade.Failing, Age = now - bad.Until };
         return runs.Find(one => one.Datacenter == datacenter) is not { } own ? new(HintKind.Untried)
-            : own.Grade < bad.Grade ? new(HintKind.Better)
+            : own.Grade < first.Grade ? new(HintKind.Better)
             : default;
     }
 

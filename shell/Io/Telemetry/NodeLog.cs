@@ -106,7 +106,7 @@ internal static partial class NodeLog
 
     [LoggerMessage(148, LogLevel.Warning,
         "{Node}: {Target} is slower or fails more often in {Datacenter} than elsewhere; jobs on this "
-        + "target prefer the others while they have free cores")]
+        + "target avoid it")]
     public static partial void TargetSlow(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(149, LogLevel.Information,

@@ -247,19 +247,21 @@ public sealed class ExitCodeTests : IDisposable
         Assert.Contains($"{running.Id} 'checkout' cancelled", result.Out, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_signal_does_not_cancel_the_job_of_a_repeat()
+    [Theory]
+    [InlineData("submit", "--wait")]
+    [InlineData("run", "--verbose")]
+    public async Task A_signal_does_not_cancel_the_job_of_a_repeat(string command, string option)
     {
         var running = JobSamples.Status(JobState.Running, 1);
         await using var api = await GateOfAsync(running, isRepeat: true);
         await using var submit = CliProcess.Start(
-            "submit", _job, "--wait", "--idempotency-key", "commit-1", "--gate", $"{api.Url}");
+            command, _job, option, "--idempotency-key", "commit-1", "--gate", $"{api.Url}");
         await submit.LineAsync("running");
         submit.Signal(PosixSignal.SIGTERM);
         var result = await submit.EndAsync();
 
         Assert.Equal(4, result.Code);
-        Assert.Contains($"job {running.Id} goes on", result.Complaints, StringComparison.Ordinal);
+        Assert.Contains($"job {running.Id} is left alone", result.Complaints, StringComparison.Ordinal);
         Assert.Empty(api.Gate.Asked.OfType<ClientRequest.CancelJob>());
     }
 

@@ -50,7 +50,9 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         }
         catch (InterruptedInDoubtException e)
         {
-            throw new CliException(ExitCode.JobCancelled, $"interrupted; {e.Message}");
+            throw new CliException(
+                ExitCode.JobCancelled,
+                $"interrupted; {e.Message}\nIts load may be running: look for it with 'hyperscale jobs'");
         }
         catch (OperationCanceledException)
         {
@@ -164,7 +166,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         throw new CliException(
             ExitCode.JobCancelled,
-            $"stopped waiting; job {job} goes on, because an earlier submission made it. "
+            $"stopped waiting; job {job} is left alone, because an earlier submission made it. "
             + $"To end it, run 'hyperscale cancel {job}'");
     }
 

@@ -79,7 +79,7 @@ internal static class RunCommand
         var job = new Submission(order.File, spec, url, order.Key, order.IsJson)
         {
             IsTestTarget = target is not null,
-            HasOwnCluster = true,
+            HasOwnCluster = cluster.GatesOf(parsed) is null,
         };
         Announce(job.LoadAt(accepted: null), context);
         List<ReportFile> files = [.. order.Reports.Select(ReportFile.At)];

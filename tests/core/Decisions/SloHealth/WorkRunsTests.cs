@@ -33,6 +33,16 @@ public sealed class WorkRunsTests
     }
 
     [Fact]
+    public void A_red_build_that_is_over_does_not_excuse_a_later_failure_elsewhere()
+    {
+        _gate.Run("south", 10, Red);
+        _gate.Run("east", 100, Met(10));
+        _gate.Run("west", 200, Red);
+
+        Assert.Equal([HintKind.Better, HintKind.Bad, HintKind.Bad], ListHints(201));
+    }
+
+    [Fact]
     public void A_work_that_is_always_slow_is_not_sent_again_to_where_it_has_failed()
     {
         _gate.Run("east", 10, Met(900));

@@ -24,7 +24,7 @@ public sealed class SloTelemetryTests
 
         Assert.Equal(
             "manager-1: http://shop.test:80 is slower or fails more often in dc-a than elsewhere; jobs on "
-            + "this target prefer the others while they have free cores",
+            + "this target avoid it",
             await lines.NextAsync(""));
         Assert.Equal(
             "manager-1: http://shop.test:80 no longer counts as worse in dc-a than elsewhere",

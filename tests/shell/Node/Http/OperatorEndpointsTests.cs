@@ -173,7 +173,7 @@ public sealed class OperatorEndpointsTests
 
         Assert.Equal(
             [
-                "hyperscale_datacenter_cores_wanted{datacenter=\"dc-a\",node=\"gate-1\"} 0",
+                "hyperscale_datacenter_cores_wanted{datacenter=\"dc-a\",node=\"gate-1\"} 3",
                 "hyperscale_datacenter_heartbeat_age_seconds{datacenter=\"dc-a\",node=\"gate-1\"} 40",
             ],
             text.Split('\n').Where(line => line.Contains("\"dc-a\"", StringComparison.Ordinal)));
