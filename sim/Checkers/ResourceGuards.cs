@@ -109,7 +109,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
             other != watched && other.Process.Host == host && other.Process.IsRunning)
             .Sum(other => other.Process.Workflow.Cores);
         var room = 100 * Math.Max(watched.Process.Workflow.Cores, host.Place.Cores - taken);
-        watched.Note(workload.Reading.At, taken > 0 ? room : null, Config);
+        watched.Note(workload.Reading.At, taken > 0 && !host.IsOtherBuild ? room : null, Config);
     }
 
     /// <summary>Compares what the host does to the workload with what the workload uses. What its worker

@@ -65,7 +65,7 @@ public sealed class ProcessTable(World world)
             world.Now)
         {
             MemoryLimit = _resources.HasKernelLimits(host) ? memoryLimit : null,
-            Limits = _resources.LimitsOf(workflow, host.Place.Cores),
+            Limits = _resources.LimitsOf(workflow, host),
         };
         if (memoryLimit is { } limit) SmallMachineOf(host.Place.Index)?.Add(process, limit);
         if (!_all.TryGetValue(attempt, out var processes)) _all.Add(attempt, processes = []);

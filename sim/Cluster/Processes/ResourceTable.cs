@@ -60,8 +60,16 @@ public sealed class ResourceTable
     /// <summary>Null for a large machine, which swaps and never runs out.</summary>
     public SmallMachine? SmallMachineOf(int place) => _small[place];
 
-    internal ResourceLimits LimitsOf(WorkflowSpec workflow, int workerCores) => ResourceConfig.Fit(
-        WorkflowLimits.Of(workflow, MemoryOf(_world.Plan) / workerCores), MemoryOf(_world.Plan));
+    internal ResourceLimits LimitsOf(WorkflowSpec workflow, SimHost worker)
+    {
+        var memory = MemoryOf(_world.Plan);
+        // Releases before 0.10.0 have the same default budget for all that a plan has.
+        var files = workflow.Budget?.FileDescriptors ?? ResourceLimits.Default.FileDescriptors;
+        var budget = worker.IsOtherBuild
+            ? WorkflowLimits.Of(workflow) with { FileDescriptors = files }
+            : WorkflowLimits.Of(workflow, memory / worker.Place.Cores);
+        return ResourceConfig.Fit(budget, memory);
+    }
 
     public EnforcerKind KindOf(int place) => _enforcers[place].Kind;
 
@@ -76,7 +84,7 @@ public sealed class ResourceTable
 
     internal SimHeldTree Start(SimHost host, ResourceShape shape, WorkflowSpec workflow, bool isStubborn)
     {
-        var program = shape.ProgramFor(LimitsOf(workflow, host.Place.Cores));
+        var program = shape.ProgramFor(LimitsOf(workflow, host));
         if (isStubborn) program = program.Deaf();
         var isCommand = workflow.Kind != WorkflowKind.Http;
         var place = host.Place.Index;
