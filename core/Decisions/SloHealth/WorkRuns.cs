@@ -93,7 +93,7 @@ internal sealed partial class WorkRuns(SloConfig config)
         foreach (var own in run.Requests)
         {
             if (other.Find(own.Request) is not { } there) continue;
-            var isSameTime = run.Job == other.Job && BeganTogether(own, there);
+            var isSameTime = BeganTogether(own, there);
             if (isSameTime && IsWorse(there, own)) yield return (other.Datacenter, new(there, own.Latency));
             if (IsWorse(own, there)
                 && (isSameTime || IsBadAgain(run, before?.Find(own.Request), there, own, now)))
@@ -101,7 +101,7 @@ internal sealed partial class WorkRuns(SloConfig config)
         }
     }
 
-    // Two parts of a job then meet the same target, although a bad datacenter may end earlier.
+    // Two runs of a work then meet the same target, although a bad datacenter may end earlier.
     private static bool BeganTogether(Measurement a, Measurement b) =>
         Instant.Later(a.From, b.From) - Instant.Sooner(a.From, b.From)
         <= Duration.Longer(Measurement.Blur, Duration.Shorter(a.Length, b.Length) / 25);

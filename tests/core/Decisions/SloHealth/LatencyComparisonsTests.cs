@@ -77,13 +77,16 @@ public sealed class LatencyComparisonsTests
         Assert.Equal(standing, _gate.StandingOf("east", 11));
     }
 
-    [Fact]
-    public void Two_short_jobs_are_not_compared()
+    [Theory]
+    [InlineData(1, TargetStanding.Slow)]
+    [InlineData(2, TargetStanding.Unblamed)]
+    public void Two_short_jobs_side_by_side_are_compared_only_if_they_are_the_same_work(
+        int work, TargetStanding standing)
     {
-        _gate.Run("west", 10, Met(10));
+        _gate.Run("west", 10, Met(10, work: work));
         _gate.Run("east", 10, Met(900));
 
-        Assert.Empty(_gate.Told);
+        Assert.Equal(standing, _gate.StandingOf("east", 20));
     }
 
     [Fact]
