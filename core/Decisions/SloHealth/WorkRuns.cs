@@ -93,7 +93,7 @@ internal sealed partial class WorkRuns(SloConfig config)
         foreach (var own in run.Requests)
         {
             if (other.Find(own.Request) is not { } there) continue;
-            var isSameTime = BeganTogether(own, there);
+            var isSameTime = BeganTogether(own, there, isOneJob: run.Job == other.Job);
             if (isSameTime && IsWorse(there, own)) yield return (other.Datacenter, new(there, own.Latency));
             if (IsWorse(own, there)
                 && (isSameTime || IsBadAgain(run, before?.Find(own.Request), there, own, now)))
@@ -102,9 +102,13 @@ internal sealed partial class WorkRuns(SloConfig config)
     }
 
     // Two runs of a work then meet the same target, although a bad datacenter may end earlier.
-    private static bool BeganTogether(Measurement a, Measurement b) =>
-        Instant.Later(a.From, b.From) - Instant.Sooner(a.From, b.From)
-        <= Duration.Longer(Measurement.Blur, Duration.Shorter(a.Length, b.Length) / 25);
+    private static bool BeganTogether(Measurement a, Measurement b, bool isOneJob)
+    {
+        var apart = Instant.Later(a.From, b.From) - Instant.Sooner(a.From, b.From);
+        var length = Duration.Shorter(a.Length, b.Length);
+        // Two very short jobs may have run one after the other.
+        return apart <= Duration.Longer(Measurement.Blur, length / 25) && (isOneJob || apart <= length / 4);
+    }
 
     /// <summary>Whether a request was bad here, then good elsewhere, and then bad here again.</summary>
     private bool IsBadAgain(Run run, Measurement? first, Measurement good, Measurement again, Instant now) =>
