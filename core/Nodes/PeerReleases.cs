@@ -56,6 +56,9 @@ internal sealed partial class PeerReleases
     // The one that lets the part of any job go on under new managers, and stores who submitted a job.
     private const int Histories = 19;
 
+    // The one that books cores for later workflows, and tells waits worker by worker.
+    private const int Bookings = 20;
+
     // Longer than a restart, or an outage that running jobs survive.
     private static readonly Duration GoneAfter = Duration.FromMinutes(10);
 
@@ -153,6 +156,10 @@ internal sealed partial class PeerReleases
     /// <summary>Whether the manager can read an entry with the numbers of a running attempt. One that was not
     /// heard yet counts as older, because such an entry would stop it for good.</summary>
     public bool KnowsSavedNumbers(NodeId manager) => _minors.GetValueOrDefault(manager) >= WholeLoads;
+
+    /// <summary>Whether the manager keeps how long a workflow has waited. One that was not heard yet counts
+    /// as older, because its ledger would differ from ours.</summary>
+    public bool KnowsWaits(NodeId manager) => _minors.GetValueOrDefault(manager) >= Bookings;
 
     /// <summary>The terms as all nodes apply them. An older gate would keep another conclusion for the job,
     /// and an older manager does not tell which load is unknown.</summary>

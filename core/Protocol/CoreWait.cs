@@ -10,4 +10,7 @@ public readonly record struct CoreWait(Duration Wait, int Ahead)
 {
     /// <summary>The wait where nobody can tell, because no worker is large enough.</summary>
     public static readonly Duration Unknown = Duration.FromSeconds(JobLimits.DurationSecondsMax);
+
+    /// <summary>Whether it would get its cores at once if the job's other datacenters had theirs.</summary>
+    public bool HasRoom { get; init; }
 }

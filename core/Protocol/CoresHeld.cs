@@ -5,9 +5,9 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 
-/// <summary>Free cores that a datacenter keeps for its first waiting job. Jobs that were submitted earlier
-/// may have them, and so may jobs that end before they are needed.</summary>
-/// <param name="Submitted">When the job was submitted that they are kept for.</param>
+/// <summary>Free cores that a datacenter has booked for later. Jobs that were submitted earlier may have
+/// them, and so may jobs that end before they are needed.</summary>
+/// <param name="Submitted">Of the waiting job that they are for; the earliest time if for a started one.</param>
 [Encoded]
 public sealed partial record CoresHeld(
     [Field(1, Min = 1, Max = CapacityLimits.CoresMax)] int Cores,

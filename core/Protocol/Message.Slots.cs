@@ -66,6 +66,8 @@ public abstract partial record Message
     }
 
     /// <summary>Answers <see cref="SlotHeld"/>: the slot is wanted, or was when it was asked.</summary>
+    /// <remarks>A gate also sends it without a question, when the job's other slots have got their cores. It
+    /// then has no boot, and confirms nothing.</remarks>
     public sealed record SlotWanted(
         [Field(1)] SlotKey Slot,
         [Field(2)] long Fence,
@@ -87,7 +89,13 @@ public abstract partial record Message
     public sealed record HeartbeatEchoed(
         [Field(1)] BootId Boot,
         [Field(2)] long Version,
-        [Field(3)] NetworkCoordinate Coordinate) : Message;
+        [Field(3)] NetworkCoordinate Coordinate) : Message
+    {
+        /// <summary>Whether the gate reads <see cref="HeartbeatCapacity.Steps"/>; never before protocol 4.20.
+        /// </summary>
+        [Field(4)]
+        public bool ReadsSteps { get; init; }
+    }
 
     // Gate to gate.
 
@@ -149,6 +157,13 @@ public abstract partial record Message
             init => Cores = Cores is { } cores ? cores with { Ahead = value ?? 0 } : null;
         }
 
+        [Field(8)]
+        internal bool HasRoom
+        {
+            get => Cores?.HasRoom == true;
+            init => Cores = Cores is { } cores ? cores with { HasRoom = value } : null;
+        }
+
         /// <summary>Of each running workflow, if the slot's part may move.</summary>
         [Field(6, CountMax = JobLimits.WorkflowsMax)]
         public IReadOnlyList<IterationBound> Bounds { get; init; } = [];
@@ -166,6 +181,10 @@ public abstract partial record Message
         /// <summary>Workflows ahead of it in the queue.</summary>
         [Field(3)]
         public int Ahead { get; init; }
+
+        /// <inheritdoc cref="CoreWait.HasRoom"/>
+        [Field(4)]
+        public bool HasRoom { get; init; }
     }
 
     public sealed record SlotRefused(

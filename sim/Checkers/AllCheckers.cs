@@ -126,7 +126,7 @@ public static class AllCheckers
     private static Checker[] OfTurns() =>
     [
         new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait(),
-        new TrueWaits(),
+        new TrueWaits(), new KeptTurns(),
     ];
 
     private static Checker[] OfLastingFaults() =>

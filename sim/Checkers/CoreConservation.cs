@@ -62,10 +62,9 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
             .First(datacenter => datacenter.Name == host.Place.Datacenter).WorkerCores.Sum();
         Require(told.CoresFree >= 0 && told.CoresFree <= told.CoresTotal && told.CoresTotal <= cores,
             $"{host.Id} tells of {told.CoresFree} free cores of {told.CoresTotal}; there are {cores}");
-        if (told.Capacity?.Freeing is not { } freeing) return;
-        Require(freeing.FreeNow <= told.CoresFree && freeing.Total <= told.CoresTotal,
-            $"{host.Id} tells of {told.CoresFree} free cores of {told.CoresTotal}, and that "
-            + $"{freeing.FreeNow} are free now and {freeing.Total} in the end");
+        var most = told.Capacity?.Steps.Max(step => (int?)(step.Idle ?? step.Free).Total)
+            ?? told.Capacity?.PooledSteps.Sum(step => step.Cores);
+        Require(!(most > told.CoresTotal), $"{host.Id} has {told.CoresTotal} cores, and tells that {most} become free");
     }
 
     private string Describe(SimHost host, int cores)

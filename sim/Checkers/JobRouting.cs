@@ -106,9 +106,8 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     {
         if (IsRefused(decision, detour.Left, beside: detour.For)) return;
         var there = CandidateOf(decision, detour.For).Capacity;
-        Require(there.IsFresh && there.AvailableCores >= decision.Request.CoresRequired,
-            $"{job} leaves {detour.Left} for its latencies; {detour.For} has {there.AvailableCores} cores, "
-            + $"and {decision.Request.CoresRequired} are needed");
+        Require(there is { IsFresh: true, HasCores: true },
+            $"{job} leaves {detour.Left} for its latencies, and waits for {there.EstimatedWait} in {detour.For}");
         Require(MayPrecede(decision, detour.For, detour.Left),
             $"{job} leaves {detour.Left} for its latencies, and {detour.For} is "
             + $"{BucketOf(decision, detour.For)}");
@@ -165,8 +164,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         && spec.Workflows.All(workflow => workflow.Part.Count == 1);
 
     private static bool HasCores(RoutingDecision decision, string datacenter) =>
-        CandidateOf(decision, datacenter).Capacity is { IsFresh: true } capacity
-        && capacity.AvailableCores >= decision.Request.CoresRequired;
+        CandidateOf(decision, datacenter).Capacity is { IsFresh: true, HasCores: true };
 
     private bool IsWanted(RoutingDecision decision, string datacenter) =>
         decision.Request.Preferred.Contains(datacenter)

@@ -19,7 +19,7 @@ public sealed class StopsWithoutGate()
 
     public override void OnReceived(SimHost host, NodeId from, Message message)
     {
-        if (message is Message.StartSlot or Message.SlotWanted)
+        if (message is Message.StartSlot or Message.SlotWanted { Boot.Value: not 0 })
             _confirmedAt[((ISlotCommand)message).Slot] = World.Now;
     }
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -14,7 +13,7 @@ internal sealed class FalseHeartbeats
     /// <summary>The next stale heartbeats repeat a new one.</summary>
     public void Reset() => _stale = null;
 
-    public Message Falsify(Message.ManagerHeartbeat beat, CapacityLie? lie, Instant now) => lie switch
+    public Message Falsify(Message.ManagerHeartbeat beat, CapacityLie? lie) => lie switch
     {
         null => beat,
         CapacityLie.Stale => (_stale ??= beat) with
@@ -30,7 +29,7 @@ internal sealed class FalseHeartbeats
             Free = beat.Sizes,
             Held = null,
             QueuedWorkflows = 0,
-            Capacity = HeartbeatCapacity.Of(beat.CoresTotal, [], [], now),
+            Capacity = HeartbeatCapacity.None,
         },
         CapacityLie.Full => beat with
         {

@@ -102,7 +102,7 @@ public sealed partial class SimHost
     }
 
     private Message Falsified(Message message) => message is Message.ManagerHeartbeat { IsPrimary: true } beat
-        ? _lies.Falsify(beat, Strike<PlannedFault.FalseCapacity>()?.Lie, LocalNow)
+        ? _lies.Falsify(beat, Strike<PlannedFault.FalseCapacity>()?.Lie)
         : message;
 
     private void OpenAs(NodeId wrong)

@@ -58,7 +58,7 @@ internal sealed class StandInManager(NodeId id, Topology topology) : INode
             topology.Datacenters[0].Name, _boot, ++_version, IsPrimary: true, View: 1, Workers: 1, Cores,
             Cores, Cores, QueuedWorkflows: 0)
         {
-            Capacity = HeartbeatCapacity.Of(Cores, [], [], now),
+            Capacity = HeartbeatCapacity.None,
         };
         foreach (var gate in topology.Gates) Send(gate, heartbeat, outbox);
     }

@@ -49,7 +49,8 @@ public abstract record SpillInput
     public sealed record Left(JobId Job) : SpillInput;
 
     /// <summary>A datacenter has reported its cores.</summary>
-    public sealed record Reported : SpillInput;
+    /// <param name="HasMoreRoom">Whether they may be enough for a job that they were not enough for.</param>
+    public sealed record Reported(bool HasMoreRoom) : SpillInput;
 
     /// <summary>A datacenter has reported that it has no workers.</summary>
     public sealed record Emptied(string Datacenter) : SpillInput;
@@ -95,6 +96,9 @@ public interface ISpilloverView
 
     bool HasIdleCores(Instant now);
 
+    /// <summary>Whether the job may use more datacenters than it has slots. Otherwise none can move.</summary>
+    bool HasChoice(JobId job);
+
     /// <summary>The datacenters with idle cores, less the debits. They are copies to try moves on.</summary>
     List<IDraftRoom> DraftRooms(Instant now);
 
@@ -105,7 +109,7 @@ public interface ISpilloverView
     IEnumerable<string> ListEligible(QueuedSlot slot, Instant now);
 
     /// <summary>What <see cref="GateCapacity.MayLeave"/> says of the move.</summary>
-    bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now);
+    bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait);
 }
 
 /// <summary>The idle cores of a datacenter by its last heartbeat.</summary>

@@ -17,8 +17,7 @@ public enum DatacenterHealth : byte
 /// <param name="TotalCores">Includes cores of silent managers.</param>
 /// <param name="AvailableCores">Free cores that were reported lately, minus dispatches that no heartbeat
 /// shows yet.</param>
-/// <param name="EstimatedWait">How long until enough cores are free for the request; null if never or
-/// unknown.</param>
+/// <param name="Estimate">For the job that is routed; null if its wait is endless or unknown.</param>
 /// <param name="Utilization">1 - available / total; 1 without cores.</param>
 /// <param name="Age">Since the newest heartbeat; null if there was none.</param>
 /// <param name="IsFresh">Whether the numbers are valid.</param>
@@ -26,11 +25,14 @@ public sealed record DatacenterCapacity(
     string Datacenter,
     int TotalCores,
     int AvailableCores,
-    long PendingWorkflowCount,
-    Duration PendingDuration,
-    Duration ActiveDuration,
-    Duration? EstimatedWait,
+    CoreEstimate? Estimate,
     double Utilization,
     DatacenterHealth Health,
     Duration? Age,
-    bool IsFresh);
+    bool IsFresh)
+{
+    /// <summary>All the time that the job would wait for cores.</summary>
+    public Duration? EstimatedWait => Estimate?.Total;
+
+    public bool HasCores => EstimatedWait == Duration.Zero;
+}

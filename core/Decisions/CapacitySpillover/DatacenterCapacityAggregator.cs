@@ -15,9 +15,6 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
     /// <summary>How long a silent manager is remembered, in multiples of the staleness threshold.</summary>
     private const int GoneAfter = 10;
 
-    // Joining the schedules of many managers takes long, so it is done less often.
-    private static readonly Duration JoinPerManager = Duration.FromMicroseconds(100);
-
     // Ordered by their last report. Silent managers have their own lane.
     private readonly LaneTable<NodeId, Entry> _managers = new(lanes: 2);
     private readonly LaneTable<DatacenterName, Datacenter> _datacenters = new(lanes: 1);
@@ -59,25 +56,20 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
 
         Count(_managers.ValueAt(slot), Fresh);
         datacenter.HeardAt = now;
-        datacenter.IsJoined = false;
         if (isOtherView) DropShownIn(report.Datacenter);
         DropShown(report.Manager);
         return CapacityVerdict.Accepted;
     }
 
     /// <summary>The capacity of a datacenter.</summary>
-    /// <param name="cores">Cores that the job needs at once. The estimated wait is for these.</param>
     /// <param name="health">The datacenter's health, passed through.</param>
-    /// <param name="isKept">Whether to keep joined schedules for later calls. If not, the call changes no
-    /// later answer.</param>
-    public DatacenterCapacity View(
-        DatacenterName name, int cores, DatacenterHealth health, Instant now, bool isKept = true)
+    public DatacenterCapacity View(DatacenterName name, ICoreDemand job, DatacenterHealth health, Instant now)
     {
         // Reports also become outdated without a call, so this changes no result.
         ForgetSilent(now);
         var slot = _datacenters.Find(name);
         if (slot < 0 || _datacenters.ValueAt(slot) is not { HeardAt: { } heardAt } datacenter)
-            return new(name.Text, 0, 0, 0, default, default, null, 1, health, null, IsFresh: false);
+            return new(name.Text, 0, 0, null, 1, health, null, IsFresh: false);
         var debited = DebitedIn(name, now);
         var available = (int)Math.Clamp(datacenter.Free - debited, 0, CapacityLimits.CoresMax);
         var age = now - heardAt;
@@ -85,10 +77,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
             name.Text,
             (int)Math.Min(datacenter.Total, CapacityLimits.CoresMax),
             available,
-            datacenter.Pending,
-            Seconds(datacenter.PendingSeconds),
-            Seconds(datacenter.ActiveSeconds),
-            available >= cores ? Duration.Zero : WaitIn(datacenter, cores, debited, now, isKept),
+            Estimate(datacenter, job, debited, now),
             datacenter.Total == 0 ? 1 : 1 - ((double)available / datacenter.Total),
             health,
             age,
@@ -104,7 +93,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
         foreach (var (_, datacenter) in _datacenters.In(0))
         {
             Invariant.Holds(datacenter.Members.Count > 0);
-            long total = 0, free = 0, pending = 0;
+            long total = 0, free = 0;
             foreach (var manager in datacenter.Members)
             {
                 var slot = _managers.Find(manager);
@@ -112,13 +101,11 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
                 if (report.View < datacenter.View) continue;
                 total += report.TotalCores;
                 if (_managers.LaneOf(slot) == Silent) continue;
-                free += report.AvailableCores;
-                pending += report.Details?.PendingWorkflowCount ?? 0;
+                free += report.FreeCores;
             }
 
             Invariant.Holds(datacenter.Total == total);
             Invariant.Holds(datacenter.Free == free);
-            Invariant.Holds(datacenter.Pending == pending);
         }
 
         CheckDebits();
@@ -137,8 +124,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
     private static void BeginView(Datacenter datacenter, long view)
     {
         datacenter.View = view;
-        datacenter.Total = datacenter.Free = datacenter.Pending = 0;
-        datacenter.PendingSeconds = datacenter.ActiveSeconds = 0;
+        datacenter.Total = datacenter.Free = 0;
     }
 
     private void ForgetSilent(Instant now)
@@ -151,7 +137,6 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
             Uncount(entry, Fresh);
             _managers.Move(slot, Silent);
             Count(entry, Silent);
-            entry.Datacenter.IsJoined = false;
         }
 
         for (var slot = _managers.OldestIn(Silent);
@@ -183,7 +168,6 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
         var entry = _managers.ValueAt(slot);
         Uncount(entry, _managers.LaneOf(slot));
         entry.Datacenter.Members.Remove(entry.Report.Manager);
-        entry.Datacenter.IsJoined = false;
         if (entry.Datacenter.Members.Count == 0) _datacenters.Remove(entry.Datacenter.Name);
         _managers.Remove(slot);
     }
@@ -197,63 +181,23 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
         var (datacenter, report) = (entry.Datacenter, entry.Report);
         if (report.View < datacenter.View) return;
         datacenter.Total += sign * report.TotalCores;
-        if (lane == Silent) return;
-        datacenter.Free += sign * report.AvailableCores;
-        if (report.Details is not { } details) return;
-        datacenter.Pending += sign * details.PendingWorkflowCount;
-        datacenter.PendingSeconds += sign * (Int128)details.PendingDurationSeconds;
-        datacenter.ActiveSeconds += sign * (Int128)details.ActiveRemainingSeconds;
+        if (lane == Fresh) datacenter.Free += sign * report.FreeCores;
     }
 
-    private Duration? WaitIn(Datacenter datacenter, int cores, long debited, Instant now, bool isKept)
+    /// <summary>A job runs on the workers of one manager.</summary>
+    private CoreEstimate? Estimate(Datacenter datacenter, ICoreDemand job, long debited, Instant now)
     {
-        var isDue = datacenter.Schedule.Total == 0
-            || now - datacenter.JoinedAt >= JoinPerManager * (datacenter.Members.Count - 1);
-        var (schedule, joinedAt) = (datacenter.Schedule, datacenter.JoinedAt);
-        if (!datacenter.IsJoined && isDue)
-        {
-            (schedule, joinedAt) = (Joined(datacenter, now), now);
-            if (isKept)
-                (datacenter.Schedule, datacenter.JoinedAt, datacenter.IsJoined) = (schedule, now, true);
-        }
-
-        if (cores > schedule.Total) return null;
-        // Debits take their cores first. After the last step the wait is unknown, but not shorter.
-        return schedule.WaitFor((int)Math.Min(cores + debited, schedule.Total), now - joinedAt);
-    }
-
-    private FreeingSchedule Joined(Datacenter datacenter, Instant now)
-    {
-        var steps = new List<FreeingStep>();
+        CoreEstimate? best = null;
         foreach (var manager in datacenter.Members)
         {
             var slot = _managers.Find(manager);
-            var entry = _managers.ValueAt(slot);
-            if (_managers.LaneOf(slot) == Silent || entry.Report.View < datacenter.View) continue;
-            if (entry.Report.Details is not { } details) continue;
-            foreach (var step in details.Freeing.Steps)
-            {
-                var offset = Duration.Longer(step.Offset - (now - entry.At), Duration.Zero);
-                steps.Add(new FreeingStep(offset, step.Cores));
-            }
+            var (_, report, at) = _managers.ValueAt(slot);
+            if (_managers.LaneOf(slot) == Silent || report.View < datacenter.View) continue;
+            if (report.Estimate(job, debited, now - at) is { } its && !(best?.Total <= its.Total)) best = its;
         }
 
-        if (datacenter.Members.Count > 1) steps.Sort((a, b) => a.Offset.CompareTo(b.Offset));
-        return FreeingSchedule.Of(Bounded(steps));
+        return best;
     }
-
-    private static IEnumerable<FreeingStep> Bounded(List<FreeingStep> steps)
-    {
-        var room = CapacityLimits.CoresMax;
-        foreach (var step in steps)
-        {
-            yield return step with { Cores = Math.Min(step.Cores, room) };
-            room -= Math.Min(step.Cores, room);
-        }
-    }
-
-    private static Duration Seconds(Int128 seconds) => Duration.FromSeconds(
-        (long)Int128.Min(seconds, CapacityLimits.WaitMax.Nanoseconds / 1_000_000_000));
 
     private readonly record struct Entry(
         [field: NotInFingerprint("follows from Report")] Datacenter Datacenter,
@@ -278,20 +222,5 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
 
         [field: NotInFingerprint("follows from _managers")]
         public long Free { get; set; }
-
-        [field: NotInFingerprint("follows from _managers")]
-        public long Pending { get; set; }
-
-        [field: NotInFingerprint("follows from _managers")]
-        public Int128 PendingSeconds { get; set; }
-
-        [field: NotInFingerprint("follows from _managers")]
-        public Int128 ActiveSeconds { get; set; }
-
-        public FreeingSchedule Schedule { get; set; } = FreeingSchedule.Empty;
-
-        public Instant JoinedAt { get; set; } = Instant.Zero;
-
-        public bool IsJoined { get; set; }
     }
 }

@@ -21,8 +21,8 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
     /// <inheritdoc cref="DatacenterCapacityAggregator.View"/>
-    public DatacenterCapacity View(DatacenterName name, int cores, Instant now, bool isKept) =>
-        _cores.View(name, cores, DatacenterHealth.Healthy, now, isKept);
+    public DatacenterCapacity View(DatacenterName name, ICoreDemand job, Instant now) =>
+        _cores.View(name, job, DatacenterHealth.Healthy, now);
 
     /// <inheritdoc cref="DatacenterCapacityAggregator.DebitedIn"/>
     public long DebitedIn(DatacenterName datacenter, Instant now) => _cores.DebitedIn(datacenter, now);
@@ -30,14 +30,15 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
     /// <summary>Whether a waiting slot may move to idle cores that the router ranks lower. If the job
     /// prefers only the first one, the shorter wait must be worth it.</summary>
     /// <param name="wait">Time waited so far plus the expected wait.</param>
-    public bool MayLeave(SpilloverPlace from, SpilloverPlace to, int cores, Duration wait, Instant now)
+    public bool MayLeave(SpilloverPlace from, SpilloverPlace to, Duration wait)
     {
         if (!from.IsPreferred || to.IsPreferred) return true;
         // Only cores and distance count here; the list of eligible datacenters has judged health.
-        var home = View(from.Name, cores, now, isKept: false);
-        var full = home with { AvailableCores = 0, EstimatedWait = wait, IsFresh = true };
-        SpilloverCandidate other = new(View(to.Name, cores, now, isKept: false), to.RttMs);
-        return SpilloverEvaluator.Evaluate(config, cores, new(full, from.RttMs), [other]).ShouldSpill;
+        return SpilloverEvaluator.Evaluate(config, Describe(from, wait), [Describe(to, Duration.Zero)])
+            .ShouldSpill;
+
+        static SpilloverCandidate Describe(SpilloverPlace place, Duration wait) => new(
+            new(place.Name.Text, 0, 0, new(wait), 1, DatacenterHealth.Healthy, null, IsFresh: true), place.RttMs);
     }
 
     public CapacityVerdict Step(CapacityInput input, Instant now, Outbox<CapacityEffect> outbox)

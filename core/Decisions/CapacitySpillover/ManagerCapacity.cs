@@ -18,15 +18,55 @@ public sealed record ManagerCapacity(
     int FreeCores,
     HeartbeatCapacity? Details)
 {
-    /// <summary>Cores that new work can use at once.</summary>
-    public int AvailableCores =>
-        Details is null ? FreeCores : Math.Min(FreeCores, Details.Freeing.FreeNow);
+    // Cores that should be free by now are not given away before a heartbeat shows them.
+    private static readonly Duration Soon = Duration.FromMilliseconds(1);
+
+    /// <summary>What a new job finds at once; null if only the sum is known.</summary>
+    public FreeingStep? Room { get; init; }
+
+    /// <summary>All cores of each worker; null if unknown.</summary>
+    public CoresByWorker? Sizes { get; init; }
+
+    /// <summary>The wait of a new job; null if it is endless or unknown.</summary>
+    /// <param name="debited">Cores that gates have dispatched since. They come first.</param>
+    /// <param name="age">Of this report.</param>
+    public CoreEstimate? Estimate(ICoreDemand job, long debited, Duration age)
+    {
+        var room = Room ?? new FreeingStep(Duration.Zero, CoresByWorker.Of([FreeCores]));
+        room = room with { NeededIn = room.NeededIn - age };
+        if (Starts(room)) return AddLater(new CoreEstimate(Duration.Zero), job, room, age);
+        if (Details is not { } work || TotalCores == 0 || (Sizes is not null && !job.CanEverStart(Sizes)))
+            return null;
+        if (work.Steps.FirstOrDefault(Starts) is { } step)
+            return AddLater(new(Left(step, age), IsAtLeast: step.IsJoined || debited > 0), job, room, age);
+        // The plan has no time for it, so it needs workers that take no work.
+        if (debited == 0 && (work.Steps.Count > 0 || work.IsIdle))
+            return null;
+        var wait = work.Steps.Count > 0 ? work.EstimatedCoresFreeAt + work.Steps[^1].Offset
+            : job.CoresAtPeak + debited <= FreeCores + work.EstimatedCoresFreeing ? work.EstimatedCoresFreeAt
+            : work.EstimateQueue(TotalCores);
+        return new CoreEstimate(Duration.Longer(wait - age, Soon), IsAtLeast: true);
+
+        bool Starts(FreeingStep cores) =>
+            (debited == 0 || job.CoresAtPeak + debited <= cores.Free.Total) && job.CanStartOn(cores, Sizes);
+    }
 
     /// <summary>Whether this report is newer than another one of the same manager.</summary>
     /// <remarks>A manager that has lost its disk counts its starts anew, but leads only a higher view.
     /// </remarks>
     public bool IsNewerThan(ManagerCapacity other) => View > other.View
         || (Incarnation != other.Incarnation ? Incarnation > other.Incarnation : Version > other.Version);
+
+    private CoreEstimate AddLater(CoreEstimate estimate, ICoreDemand job, FreeingStep room, Duration age)
+    {
+        if (job.PeakAfter == Duration.Zero || job.HasPeakOn(room)) return estimate;
+        if (Details?.Steps.FirstOrDefault(job.HasPeakOn) is not { } step) return estimate;
+        var later = Left(step, age) - estimate.Start - job.PeakAfter;
+        return estimate with { Later = Duration.Longer(later, Duration.Zero) };
+    }
+
+    private Duration Left(FreeingStep step, Duration age) =>
+        Duration.Longer(Details!.EstimatedCoresFreeAt + step.Offset - age, Soon);
 }
 
 public enum CapacityVerdict : byte

@@ -30,7 +30,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
-    /// <summary>The jobs with a slot that waits.</summary>
+    /// <summary>The jobs with a slot that waits and could move.</summary>
     public IEnumerable<JobId> Waiting => _submitted.Keys;
 
     public SpillVerdict Step(SpillInput input, Instant now, Outbox<SpillEffect> outbox)
@@ -40,7 +40,9 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
             case SpillInput.Queued queued: return OnQueued(queued, now, outbox);
             case SpillInput.Left left: OnLeft(left.Job); break;
             // While it waits for the bids of others, only its timer ends that wait.
-            case SpillInput.Reported when _own.Count == 0: Look(now, outbox); break;
+            case SpillInput.Reported(var hasMore) when _own.Count == 0 && (hasMore || NextDeadline == Instant.Never):
+                Look(now, outbox);
+                break;
             case SpillInput.Emptied emptied: OnEmptied(emptied.Datacenter, now, outbox); break;
             case SpillInput.BidsHeard heard: _bids[heard.Gate] = (heard.Bids, now + BidTerm); break;
             case SpillInput.Tick when NextDeadline <= now: Look(now, outbox); break;
@@ -61,6 +63,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
     private SpillVerdict OnQueued(SpillInput.Queued queued, Instant now, Outbox<SpillEffect> outbox)
     {
         var (job, submitted) = queued;
+        if (!gate.HasChoice(job)) return SpillVerdict.Accepted;
         if (_submitted.TryAdd(job, submitted)) _queue.Add((submitted, job));
         NextDeadline = Instant.Sooner(NextDeadline, now + LookInterval);
         if (Choose([(submitted, job)], now).Count == 0) return SpillVerdict.Accepted;
@@ -148,7 +151,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
         {
             if (name == slot.Datacenter) ranksHigher = false;
             if (open.Find(room => room.Name == name) is not { } to) continue;
-            if (ranksHigher || isDrained || gate.MayLeave(slot, to, slot.Waited + left, now)) return to;
+            if (ranksHigher || isDrained || gate.MayLeave(slot, to, slot.Waited + left)) return to;
         }
 
         return null;

@@ -3,28 +3,24 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Decisions.CapacitySpillover;
 
 /// <summary>A datacenter that spillover considers.</summary>
-/// <param name="Capacity">Its estimated wait is for the cores that the job needs.</param>
+/// <param name="Capacity">Its estimated wait is for the job.</param>
 /// <param name="RttMs">Predicted round trip from the gate.</param>
 public readonly record struct SpilloverCandidate(DatacenterCapacity Capacity, double RttMs);
 
 /// <summary>Decides whether a job leaves its primary for a shorter wait.</summary>
 public static class SpilloverEvaluator
 {
-    /// <param name="cores">Cores that the job needs at once in a datacenter.</param>
     /// <param name="candidates">The other datacenters that the job may use, in any order.</param>
     public static SpilloverDecision Evaluate(
-        CapacityConfig config,
-        int cores,
-        in SpilloverCandidate primary,
-        ReadOnlySpan<SpilloverCandidate> candidates)
+        CapacityConfig config, in SpilloverCandidate primary, ReadOnlySpan<SpilloverCandidate> candidates)
     {
         var home = primary.Capacity;
         if (!config.IsSpilloverEnabled) return Stay(SpilloverReason.Disabled, home);
         if (!home.IsFresh) return Stay(SpilloverReason.CapacityStale, home);
-        if (home.AvailableCores >= cores) return Stay(SpilloverReason.PrimaryHasCapacity, home);
+        if (home.HasCores) return Stay(SpilloverReason.PrimaryHasCapacity, home);
         if (home.EstimatedWait <= config.MaxWait) return Stay(SpilloverReason.PrimaryWaitAcceptable, home);
 
-        var best = Best(config, cores, primary, candidates, out var wait);
+        var best = Best(config, primary, candidates, out var wait);
         if (best < 0) return Stay(SpilloverReason.NoSpilloverWithCapacity, home);
         ref readonly var found = ref candidates[best];
         Invariant.Holds(found.Capacity.IsFresh);
@@ -45,7 +41,6 @@ public static class SpilloverEvaluator
     /// if none qualifies.</summary>
     private static int Best(
         CapacityConfig config,
-        int cores,
         in SpilloverCandidate primary,
         ReadOnlySpan<SpilloverCandidate> candidates,
         out Duration bestWait)
@@ -62,7 +57,7 @@ public static class SpilloverEvaluator
             if (!there.IsFresh || there.Health > home.Health) continue;
             var penalty = candidate.RttMs - primary.RttMs;
             if (penalty > config.MaxLatencyPenaltyMs) continue;
-            if (WaitOf(there, cores) is not { } its || its > longest) continue;
+            if (there.EstimatedWait is not { } its || its > longest) continue;
             if (best >= 0 && !IsBetter(its, penalty, there, bestWait, bestPenalty, candidates[best].Capacity))
                 continue;
             (best, bestWait, bestPenalty) = (i, its, penalty);
@@ -83,9 +78,6 @@ public static class SpilloverEvaluator
         if (penalty < bestPenalty) return true;
         return !(penalty > bestPenalty) && string.CompareOrdinal(there.Datacenter, best.Datacenter) < 0;
     }
-
-    private static Duration? WaitOf(DatacenterCapacity there, int cores) =>
-        there.AvailableCores >= cores ? Duration.Zero : there.EstimatedWait;
 
     /// <summary>The share of the wait that is saved; all of it if the wait would never end.</summary>
     private static double Saved(Duration? wait, Duration instead) =>

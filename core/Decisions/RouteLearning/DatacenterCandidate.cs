@@ -4,8 +4,7 @@ using Hyperscale.Det.Decisions.SloHealth;
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
 /// <summary>A datacenter as a gate sees it when routing a job.</summary>
-/// <param name="Capacity">Its health leaves latencies out. Its estimated wait is for the cores that the job
-/// needs.</param>
+/// <param name="Capacity">Its health leaves latencies out. Its estimated wait is for the job.</param>
 /// <param name="HealthReason">Why its health is not better.</param>
 /// <param name="IsHealthStale">Whether the health was not confirmed lately.</param>
 /// <param name="Managers">How many managers are configured.</param>
@@ -45,8 +44,7 @@ public sealed record DatacenterCandidate(
     public bool IsShunnedBy(RoutingRequest request) =>
         Targets == TargetStanding.Failing && !request.Prefers(Name);
 
-    public bool HasCoresFor(RoutingRequest request) =>
-        Capacity.IsFresh && Capacity.AvailableCores >= request.CoresRequired;
+    public bool HasCores => Capacity is { IsFresh: true, HasCores: true };
 }
 
 /// <summary>All datacenters as a gate sees them.</summary>

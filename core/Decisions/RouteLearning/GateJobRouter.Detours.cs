@@ -9,7 +9,7 @@ public sealed partial class GateJobRouter
 {
     /// <summary>Whether the job starts there, whatever the scores are.</summary>
     private bool IsWanted(DatacenterCandidate candidate, RoutingRequest request) =>
-        request.Prefers(candidate.Name) && (candidate.HasCoresFor(request) || !capacity.IsSpilloverEnabled)
+        request.Prefers(candidate.Name) && (candidate.HasCores || !capacity.IsSpilloverEnabled)
         && DetourRule.HealthOf(candidate) < DatacenterHealth.Degraded;
 
     /// <summary>Puts preferred datacenters first that have free cores and are not degraded. True if that
@@ -60,7 +60,7 @@ public sealed partial class GateJobRouter
             for (var j = primaries; j < eligible; j++)
             {
                 var other = view.Datacenters[_ranked[j].Index];
-                if (!other.HasCoresFor(request)) continue;
+                if (!other.HasCores) continue;
                 if (IsWanted(home, request) && !IsWanted(other, request)) continue;
                 if (DetourRule.Between(home, other, request) is not { } why) continue;
                 // An untried datacenter comes after one where this work has done better.

@@ -37,7 +37,7 @@ public sealed partial class GateJobRouter
     }
 
     /// <summary>Sorts by the current state. True if this replaces a full incumbent for this job.</summary>
-    private bool GoesAround(RoutingRequest request, RoutingView view, int eligible, int primaries)
+    private bool GoesAround(RoutingView view, int eligible, int primaries)
     {
         var ranked = _ranked.AsSpan(0, eligible);
         if (!IsAnyFull(ranked)) return false;
@@ -46,13 +46,13 @@ public sealed partial class GateJobRouter
         for (var i = eligible - 1; i >= 0; i--)
             if (IsFull(ranked[i])) Sink(ranked[i..]);
         foreach (var home in homes)
-            if (ranked[primaries..].Contains(home)) RecordFull(home, ranked[primaries - 1], request, view);
+            if (ranked[primaries..].Contains(home)) RecordFull(home, ranked[primaries - 1], view);
         return IsAnyFull(ranked[primaries..]);
     }
 
     /// <summary>Records who has lost its place in the ranking only by being full, or by its delays.
     /// </summary>
-    private void RecordOutranked(RoutingRequest request, RoutingView view, int eligible, int primaries)
+    private void RecordOutranked(RoutingView view, int eligible, int primaries)
     {
         foreach (var left in _ranked.AsSpan(primaries..eligible))
         {
@@ -60,7 +60,7 @@ public sealed partial class GateJobRouter
             foreach (var chosen in _ranked.AsSpan(0, primaries))
             {
                 ref readonly var winner = ref _scores[chosen.Index];
-                if (loser.IsFull && loser.Score < winner.Score) RecordFull(left, chosen, request, view);
+                if (loser.IsFull && loser.Score < winner.Score) RecordFull(left, chosen, view);
                 var hasLearned = loser.ObservedConfidence + winner.ObservedConfidence > 0;
                 if (hasLearned && winner.Bucket == loser.Bucket && winner.Score < loser.Score
                     && RoutingScorer.WinsUnlearned(loser, winner, view.IsBootstrap))
@@ -79,18 +79,18 @@ public sealed partial class GateJobRouter
         {
             if (!request.Preferred.Contains(left.Name)) continue;
             var passed = new PassedOver(left.Name, _ranked[other].Name, PassReason.Full);
-            if (LacksCores(left, request, view))
-                Record(passed with { SavedWait = GetSavedWait(left, _ranked[other], request, view) });
+            if (LacksCores(left, view))
+                Record(passed with { SavedWait = GetSavedWait(left, _ranked[other], view) });
             else if (left.Bucket >= DatacenterHealth.Degraded)
                 Record(passed with { Why = PassReason.Degraded });
         }
     }
 
     // A datacenter whose wait is no longer has not lost for its cores.
-    private void RecordFull(in Ranked left, in Ranked chosen, RoutingRequest request, RoutingView view)
+    private void RecordFull(in Ranked left, in Ranked chosen, RoutingView view)
     {
-        var saved = GetSavedWait(left, chosen, request, view);
-        if (LacksCores(left, request, view) && !(saved <= Duration.Zero))
+        var saved = GetSavedWait(left, chosen, view);
+        if (LacksCores(left, view) && !(saved <= Duration.Zero))
             Record(new PassedOver(left.Name, chosen.Name, PassReason.Full) { SavedWait = saved });
     }
 
@@ -101,19 +101,12 @@ public sealed partial class GateJobRouter
             _passed.Add(passed);
     }
 
-    private static Duration? GetSavedWait(
-        Ranked left, Ranked chosen, RoutingRequest request, RoutingView view)
-    {
-        return GetWait(left) - (GetWait(chosen) ?? Duration.Zero);
+    private static Duration? GetSavedWait(Ranked left, Ranked chosen, RoutingView view) =>
+        view.Datacenters[left.Index].Capacity.EstimatedWait
+        - (view.Datacenters[chosen.Index].Capacity.EstimatedWait ?? Duration.Zero);
 
-        Duration? GetWait(Ranked one) =>
-            LacksCores(one, request, view)
-                ? view.Datacenters[one.Index].Capacity.EstimatedWait
-                : Duration.Zero;
-    }
-
-    private static bool LacksCores(in Ranked ranked, RoutingRequest request, RoutingView view) =>
-        view.Datacenters[ranked.Index] is { Capacity.IsFresh: true } there && !there.HasCoresFor(request);
+    private static bool LacksCores(in Ranked ranked, RoutingView view) =>
+        view.Datacenters[ranked.Index].Capacity is { IsFresh: true, HasCores: false };
 
     /// <summary>Moves the first one to its place among the others, which are sorted by their current
     /// state.</summary>
@@ -136,7 +129,7 @@ public sealed partial class GateJobRouter
 
     /// <summary>Replaces each primary that has no cores soon with a datacenter that has. Replaced ones become
     /// the first fallbacks.</summary>
-    private SpilloverDecision[] Spill(RoutingRequest request, RoutingView view, int eligible, int primaries)
+    private SpilloverDecision[] Spill(RoutingView view, int eligible, int primaries)
     {
         var decisions = new SpilloverDecision[primaries];
         var next = primaries;
@@ -144,15 +137,14 @@ public sealed partial class GateJobRouter
         {
             var primary = SpilloverOf(view, i);
             var others = 0;
-            for (var j = next; j < eligible && primary.Capacity.AvailableCores < request.CoresRequired; j++)
+            for (var j = next; j < eligible && !primary.Capacity.HasCores; j++)
                 if (_ranked[j].Bucket <= _ranked[i].Bucket) _others[others++] = SpilloverOf(view, j);
-            decisions[i] = SpilloverEvaluator.Evaluate(
-                capacity, request.CoresRequired, primary, _others.AsSpan(0, others));
+            decisions[i] = SpilloverEvaluator.Evaluate(capacity, primary, _others.AsSpan(0, others));
             if (!decisions[i].ShouldSpill) continue;
             var there = next;
             while (_ranked[there].Name != decisions[i].SpilloverDatacenter) there++;
             var (home, other) = (_ranked[i], _ranked[there]);
-            RecordFull(home, other, request, view);
+            RecordFull(home, other, view);
             _ranked.AsSpan(next, there - next).CopyTo(_ranked.AsSpan(next + 1));
             (_ranked[i], _ranked[next++]) = (other, home);
         }
@@ -166,15 +158,14 @@ public sealed partial class GateJobRouter
         return new SpilloverCandidate(candidate.Capacity, candidate.RttMs);
     }
 
-    private RoutingOutcome OutcomeOf(
-        ReadOnlySpan<DatacenterRoutingScore> primaries, int cores, RoutingView view)
+    private RoutingOutcome OutcomeOf(ReadOnlySpan<DatacenterRoutingScore> primaries, RoutingView view)
     {
         if (primaries.Length == 0) return RoutingOutcome.Failed;
         var (worst, isQueued) = (DatacenterHealth.Healthy, false);
         for (var i = 0; i < primaries.Length; i++)
         {
             if (primaries[i].Bucket > worst) worst = primaries[i].Bucket;
-            isQueued |= view.Datacenters[_ranked[i].Index].Capacity.AvailableCores < cores;
+            isQueued |= !view.Datacenters[_ranked[i].Index].Capacity.HasCores;
         }
 
         if (worst >= DatacenterHealth.Degraded) return RoutingOutcome.Degraded;

@@ -80,13 +80,13 @@ public sealed partial class GateJobRouter(
         _passed.Clear();
         var detours = new List<LatencyDetour>();
         var usable = SetShunnedAside(request, view, eligible, primaries, detours);
-        var isDetour = GoesAround(request, view, usable, primaries);
-        RecordOutranked(request, view, usable, primaries);
+        var isDetour = GoesAround(view, usable, primaries);
+        RecordOutranked(view, usable, primaries);
         if (isDetour && reason is RoutingReason.HoldDownRetained or RoutingReason.BelowThresholdRetained)
             reason = RoutingReason.FullDetour;
         if (TakePreferred(request, view, usable, primaries)) reason = RoutingReason.Preferred;
         var toBeat = primaries == 0 ? (PlaceToBeat?)null : PlaceOf(_ranked[primaries - 1]);
-        var spillovers = Spill(request, view, usable, primaries);
+        var spillovers = Spill(view, usable, primaries);
         AvoidSlow(request, view, usable, primaries, detours);
         if (detours.Count > 0) reason = RoutingReasons.Of(detours[^1].Why);
         RecordPreferred(request, view, eligible, primaries);
@@ -98,7 +98,7 @@ public sealed partial class GateJobRouter(
             view,
             now,
             reason,
-            OutcomeOf(ranking.AsSpan(0, primaries), request.CoresRequired, view),
+            OutcomeOf(ranking.AsSpan(0, primaries), view),
             ranking,
             primaries,
             _excluded.AsSpan(0, excluded).ToArray(),

@@ -34,6 +34,10 @@ public sealed record RoutingDecision(
     public IEnumerable<string> Primaries => Ranking.Take(PrimaryCount).Select(score => score.Datacenter);
 
     public IEnumerable<string> Fallback => Ranking.Skip(PrimaryCount).Select(score => score.Datacenter);
+
+    /// <summary>The job's wait for cores there; null if it is endless or unknown.</summary>
+    public CoreEstimate? FindWait(string datacenter) =>
+        View.Datacenters.First(there => there.Name.Text == datacenter).Capacity.Estimate;
 }
 
 /// <summary>The router has put one datacenter in the place of another.</summary>

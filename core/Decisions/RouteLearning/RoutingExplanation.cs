@@ -104,7 +104,7 @@ public static class RoutingExplanation
         // A job that spillover lets stay can leave for another reason.
         foreach (var spillover in decision.Spillovers)
             if (spillover.ShouldSpill || current.Contains(spillover.PrimaryDatacenter))
-                lines.Add($"{spillover.PrimaryDatacenter}: {Describe(spillover)}");
+                lines.Add($"{spillover.PrimaryDatacenter}: {Describe(spillover, decision)}");
         foreach (var alternative in Alternatives(decision)) lines.Add(alternative.Text);
         return [.. lines, .. Signals(decision)];
     }
@@ -127,7 +127,7 @@ public static class RoutingExplanation
             if (!spillover.ShouldSpill || spillover.PrimaryDatacenter != name) continue;
             return new(
                 name, AlternativeKind.CoresInTime, decision.Request.CoresRequired, 0,
-                Wait(spillover.PrimaryWait));
+                WaitIn(name, decision));
         }
 
         foreach (var detour in decision.Detours)
@@ -176,15 +176,24 @@ public static class RoutingExplanation
         ? $"{score.Bucket}"
         : $"{score.Bucket} ({RoutingTexts.Of(score.Reason)})";
 
-    private static string Describe(in SpilloverDecision spillover) => spillover.SpilloverDatacenter is null
-        ? $"{RoutingTexts.Of(spillover.Reason)} (wait here: {Wait(spillover.PrimaryWait)})"
-        : string.Create(
-            CultureInfo.InvariantCulture,
-            $"{RoutingTexts.Of(spillover.Reason)} (wait here: {Wait(spillover.PrimaryWait)}; in "
-            + $"{spillover.SpilloverDatacenter}: {Wait(spillover.SpilloverWait)}, with "
-            + $"{spillover.LatencyPenaltyMs:F1} ms more latency)");
+    private static string Describe(in SpilloverDecision spillover, RoutingDecision decision)
+    {
+        var here = $"{RoutingTexts.Of(spillover.Reason)} (wait here: {WaitIn(spillover.PrimaryDatacenter, decision)}";
+        return spillover.SpilloverDatacenter is not { } there
+            ? $"{here})"
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{here}; in {there}: {WaitIn(there, decision)}, with {spillover.LatencyPenaltyMs:F1} ms more "
+                + $"latency)");
+    }
+
+    private static string WaitIn(string datacenter, RoutingDecision decision) =>
+        decision.FindWait(datacenter) is not { } wait ? Wait(null)
+        : Wait(wait.Start, wait.IsAtLeast)
+            + (wait.Later > Duration.Zero ? $", and {Wait(wait.Later)} more for a later workflow" : "");
 
     /// <summary>In whole seconds, rounded up.</summary>
-    public static string Wait(Duration? wait) =>
-        wait is { } known ? $"{Duration.FromSeconds((known.Milliseconds + 999) / 1000)}" : "unknown";
+    public static string Wait(Duration? wait, bool isAtLeast = false) => wait is { } known
+        ? $"{(isAtLeast ? "at least " : "")}{Duration.FromSeconds((known.Milliseconds + 999) / 1000)}"
+        : "unknown";
 }

@@ -20,13 +20,17 @@ public sealed partial record RoutingReport(
     [Field(7, CountMax = RoutingReport.DatacentersMax, Max = RoutingReport.TextLengthMax)]
     IReadOnlyList<string> Alternatives)
 {
-    /// <summary>The wait for cores in each datacenter of the ranking; null if unknown.</summary>
+    /// <summary>The wait until the job starts in each datacenter of the ranking; null if unknown.</summary>
     [Field(8, CountMax = DatacentersMax, Codec = typeof(RoutingFields))]
     public IReadOnlyList<Duration?> Waits { get; init; } = [];
 
     /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
     [Field(9, CountMax = DatacentersMax, Max = TextLengthMax)]
     public IReadOnlyList<string> Signals { get; init; } = [];
+
+    /// <summary>The datacenters in which the wait may well be longer.</summary>
+    [Field(10, CountMax = DatacentersMax, Max = CapacityLimits.NameLengthMax)]
+    public IReadOnlyList<string> WaitsAtLeast { get; init; } = [];
 
     public const int DatacentersMax = 1024;
 
@@ -44,9 +48,11 @@ public sealed partial record RoutingReport(
                 .Select(alternative => ClippedText.Of(alternative.Text, TextLengthMax)),
         ])
     {
-        Waits =
+        Waits = [.. decision.Ranking.Take(DatacentersMax).Select(one => decision.FindWait(one.Datacenter)?.Start)],
+        WaitsAtLeast =
         [
-            .. decision.Ranking.Take(DatacentersMax).Select(score => WaitIn(decision, score.Datacenter)),
+            .. decision.Ranking.Take(DatacentersMax).Select(one => one.Datacenter)
+                .Where(name => decision.FindWait(name)?.IsAtLeast == true),
         ],
         Signals = [.. RoutingExplanation.Signals(decision).Take(DatacentersMax)],
     };
@@ -55,13 +61,5 @@ public sealed partial record RoutingReport(
     {
         if (PrimaryCount > Ranking.Count)
             reader.Fail($"{PrimaryCount} primaries of {Ranking.Count} datacenters");
-    }
-
-    private static Duration? WaitIn(RoutingDecision decision, string datacenter)
-    {
-        var capacity = decision.View.Datacenters.First(there => there.Name.Text == datacenter).Capacity;
-        return capacity.AvailableCores >= decision.Request.CoresRequired
-            ? Duration.Zero
-            : capacity.EstimatedWait;
     }
 }

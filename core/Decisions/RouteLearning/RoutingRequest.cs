@@ -66,6 +66,7 @@ public sealed partial class RoutingRequest
         Targets = targets ?? [];
         Invariant.Holds(count >= 1);
         (Count, CoresRequired, Preferred, Only) = (count, coresRequired, preferred, only);
+        Demand = new PooledCores(coresRequired);
         Class = JobClass.Of(count, coresRequired, preferred, only);
         _preferred = [.. preferred.Select(DatacenterName.Of)];
         _only = [.. only.Select(DatacenterName.Of)];
@@ -74,6 +75,10 @@ public sealed partial class RoutingRequest
     public int Count { get; }
 
     public int CoresRequired { get; }
+
+    /// <summary>The same worker by worker, if the job is known.</summary>
+    [field: NotInFingerprint("follows from the job")]
+    public ICoreDemand Demand { get; init; }
 
     public IReadOnlyList<string> Preferred { get; }
 

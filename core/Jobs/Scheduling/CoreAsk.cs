@@ -3,38 +3,48 @@ using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Jobs.Scheduling;
 
-/// <summary>An item in a datacenter's queue: a ready workflow, or what a reserved slot begins with.</summary>
-/// <param name="Key">The workflow's next attempt. Attempt 0 stands for the beginning of a slot.</param>
-/// <param name="OthersAt">When the job's other datacenters expect cores; null if it waits for none.</param>
-public readonly record struct CoreAsk(AttemptKey Key, IReadOnlyList<CoreNeed> Needs, Instant? OthersAt = null)
+/// <summary>A reserved slot in a datacenter's queue.</summary>
+/// <param name="Needs">What it begins with.</param>
+public sealed record CoreAsk(
+    SlotKey Slot,
+    WallTime Submitted,
+    [field: NotInFingerprint("follows from the slot")] JobNeeds Job,
+    IReadOnlyList<CoreNeed> Needs)
 {
-    /// <summary>For a part that is tried again alone, the index of its workflow's first part.</summary>
-    public int? PartOf { get; init; }
+    /// <summary>When the job's other datacenters expect cores; null if it waits for none.</summary>
+    public Instant? OthersAt { get; init; }
 
-    public bool IsBeginning => Key.Attempt == 0;
+    /// <summary>Its place in the queue.</summary>
+    public (WallTime Submitted, SlotKey Slot) Turn => (Submitted, Slot);
 
-    /// <summary>How many workflows start with it.</summary>
-    public int Workflows => Needs.Sum(need => need.Workers);
-
-    /// <summary>All cores of such work.</summary>
-    public static long CoresOf(IReadOnlyList<CoreNeed> needs)
-    {
-        var cores = 0L;
-        for (var i = 0; i < needs.Count; i++) cores += (long)needs[i].Cores * needs[i].Workers;
-        return cores;
-    }
-
-    /// <summary>Whether such work would give its cores back in less than this time.</summary>
-    public static bool EndsWithin(IReadOnlyList<CoreNeed> needs, Duration time)
-    {
-        for (var i = 0; i < needs.Count; i++)
-            if (needs[i].Length >= time) return false;
-        return true;
-    }
+    /// <summary>The workflows that it does not begin with.</summary>
+    internal IEnumerable<LaterWork> Later => Job.Whole.Count == Needs.Count
+        ? []
+        : Job.Whole.Where(need => !Needs.Any(first => first.Workflow == need.Workflow))
+            .Select(need => new LaterWork([need]));
 }
 
-/// <summary>Cores that an item of the queue gets now.</summary>
-public readonly record struct CoreGrant(CoreAsk Ask, IReadOnlyList<Seat> Seats);
+/// <summary>Cores that a slot or a ready workflow gets now.</summary>
+public readonly record struct CoreGrant(SlotKey Slot, IReadOnlyList<Seat> Seats);
 
-/// <summary>Cores that the first waiting item gets at a later time.</summary>
-public sealed record KeptCores(AttemptKey For, IReadOnlyList<Seat> Seats, Instant At);
+/// <summary>What gets the free cores of a datacenter.</summary>
+/// <param name="Starts">Ready workflows of started slots.</param>
+/// <param name="Holds">Reserved slots that take their cores.</param>
+/// <param name="Offers">Slots that wait for other datacenters, and could start on what is left. The next plan
+/// may give these cores to others, so that jobs do not block each other.</param>
+public sealed record CoreGrants(List<CoreGrant> Starts, List<CoreGrant> Holds, List<CoreGrant> Offers);
+
+/// <summary>A workflow, or a part of one, that has its cores.</summary>
+public readonly record struct RunningWork(int Workflow, NodeId Worker, CoreUse Use);
+
+/// <summary>Workflows that will start together, when those have ended that they depend on.</summary>
+/// <param name="NotBefore">The end of a pause or a backoff that has begun.</param>
+/// <param name="IsReady">Whether they wait for nothing but cores.</param>
+public readonly record struct LaterWork(
+    IReadOnlyList<CoreNeed> Needs, Instant NotBefore = default, bool IsReady = false)
+{
+    public int Workflow => Needs[0].Workflow;
+}
+
+/// <summary>Keeps a workflow of a slot away from workers that should not run it.</summary>
+public delegate CoreNeed Steering(SlotKey slot, CoreNeed need);

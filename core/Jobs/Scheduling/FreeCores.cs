@@ -1,208 +1,192 @@
-using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scheduling;
 
-/// <summary>A worker that takes work.</summary>
-/// <param name="IsPressed">Whether it is under high pressure.</param>
-public readonly record struct WorkerCores(NodeId Id, int Cores, int Free, bool IsPressed = false)
+/// <summary>The cores of one worker that a workflow, or a part of it, gets.</summary>
+public readonly record struct Seat(NodeId Worker, CoreNeed Need)
 {
-    /// <summary>How many cores work may take that lasts until the kept ones are needed.</summary>
-    public int Spare { get; init; } = int.MaxValue;
-
-    /// <summary>Cores in use beyond its own, such as those of <c>after</c> steps.</summary>
-    public int Excess { get; init; }
-
-    /// <summary>Free cores that are kept for nobody.</summary>
-    public int Unkept => Math.Clamp(Spare, 0, Free);
+    /// <summary>Each seat with its index in the job, where the parts of a workflow follow each other.
+    /// </summary>
+    public static IEnumerable<(int Workflow, Seat Seat)> NumberParts(IReadOnlyList<Seat> seats)
+    {
+        for (var (i, part) = (0, 0); i < seats.Count; i++)
+        {
+            part = i > 0 && seats[i].Need.Workflow == seats[i - 1].Need.Workflow ? part + 1 : 0;
+            yield return (seats[i].Need.Workflow + part, seats[i]);
+        }
+    }
 }
 
-/// <summary>The cores of one worker that a workflow, or a part of it, gets.</summary>
-public readonly record struct Seat(NodeId Worker, CoreNeed Need);
-
-/// <summary>The free cores of a datacenter, worker by worker. Managers, their forecast and gates all ask this
-/// type whether work fits.</summary>
+/// <summary>The free cores of a datacenter, worker by worker, now and later. Managers, their estimate and
+/// gates all ask this type whether work fits.</summary>
 /// <remarks>Work goes to the workers with the most free cores, then by name. This spreads load generators
 /// over hosts, because they disturb each other's measurements. Workers under pressure come last.</remarks>
-/// <param name="workers">In the order of their names.</param>
 [Fingerprinted]
-public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
+public sealed partial class FreeCores
 {
-    private readonly WorkerCores[] _workers = [.. workers];
+    /// <summary>The rank of work that gives way to all bookings.</summary>
+    public const long Last = long.MaxValue;
 
-    // What did not fit since cores were last given back. So a long queue needs no cut-off.
-    [NotInFingerprint("follows from _workers")]
-    private readonly List<(int Cores, int Workers, bool MayUseKept)> _lacking = [];
-    [NotInFingerprint("follows from _workers")]
-    private int? _total;
+    private readonly WorkerCores[] _workers;
 
-    public int Total => _total ??= _workers.Sum(worker => worker.Free);
+    /// <param name="workers">In the order of their names.</param>
+    public FreeCores(IEnumerable<WorkerCores> workers, Instant now = default)
+    {
+        (_workers, Now) = ([.. workers], now);
+        foreach (var worker in _workers) Total += worker.Free;
+    }
+
+    private FreeCores(FreeCores other) =>
+        (_workers, Now, Total) = ([.. other._workers], other.Now, other.Total);
+
+    public Instant Now { get; set; }
+
+    /// <summary>Cores that nothing runs on, booked or not.</summary>
+    [field: NotInFingerprint("follows from _workers")]
+    public int Total { get; private set; }
 
     public IReadOnlyList<WorkerCores> Workers => _workers;
 
-    /// <summary>What a job begins with on such workers: its first workflows, or only one of them if they
-    /// never fit together.</summary>
-    /// <param name="sizes">The cores of each worker, largest first.</param>
-    public static IReadOnlyList<CoreNeed> BeginningOf(JobNeeds job, IEnumerable<int> sizes)
+    /// <summary>Idle workers without names.</summary>
+    public static FreeCores Of(IEnumerable<int> sizes) =>
+        new(sizes.Select(size => new WorkerCores(default, size)));
+
+    public FreeCores Copy() => new(this);
+
+    public WorkerCores? FindWorker(NodeId worker) => IndexOf(worker) is >= 0 and var at ? _workers[at] : null;
+
+    /// <summary>Ignores a worker that takes no work.</summary>
+    public void Add(NodeId worker, CoreUse use)
     {
-        if (job.First.Count == 1) return job.First;
-        var idle = new FreeCores(sizes.Take(job.First.Sum(need => need.Workers))
-            .Select(size => new WorkerCores(default, size, size)));
-        if (idle.Fits(job.First)) return job.First;
-        // The others follow it before any waiting job.
-        var first = job.First.MinBy(need => need.Workflow);
-        var cores = Math.Max(idle.Total, job.First.Max(need => need.Cores * need.Workers));
-        var all = job.First.Aggregate(
-            Instant.Zero, (end, need) => end + (need.Length / cores * (need.Cores * need.Workers)));
-        var length = Duration.Shorter(all - Instant.Zero, CapacityLimits.WaitMax);
-        return [first with { Length = Duration.Longer(first.Length, length) }];
+        if (IndexOf(worker) is >= 0 and var at) Replace(at, _workers[at].With(use));
     }
 
-    public FreeCores Copy() => new(_workers);
-
-    /// <summary>The same workers when nothing runs on them.</summary>
-    public FreeCores Idle() => new(_workers.Select(worker => worker with { Free = worker.Cores }));
-
-    /// <summary>Takes cores for all the needs. Takes nothing and returns null if they do not fit.</summary>
-    public IReadOnlyList<Seat>? TryTake(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true) =>
-        SeatsOf(Take(needs, mayUseKept));
-
-    public bool Fits(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true) =>
-        Find(needs, mayUseKept) is not null;
-
-    /// <summary>The cores that the needs would get; null if they do not fit. It takes nothing.</summary>
-    public IReadOnlyList<Seat>? SeatsFor(IReadOnlyList<CoreNeed> needs, bool mayUseKept) =>
-        SeatsOf(Find(needs, mayUseKept));
-
-    public bool AreFree(IReadOnlyList<Seat> seats) => seats.GroupBy(seat => seat.Worker).All(on =>
-        IndexOf(on.Key) is var at and >= 0 && _workers[at].Free >= on.Sum(seat => seat.Need.Cores));
-
-    /// <summary>Takes exactly these cores. Takes nothing and returns false if some are not free.</summary>
-    public bool TryTake(IReadOnlyList<Seat> seats, bool mayUseKept = true)
+    /// <inheritdoc cref="Add"/>
+    public void Remove(NodeId worker, CoreUse use)
     {
-        if (!AreFree(seats)) return false;
-        foreach (var seat in seats) Change(IndexOf(seat.Worker), -seat.Need.Cores, mayUseKept);
-        return true;
+        if (IndexOf(worker) is >= 0 and var at) Replace(at, _workers[at].Without(use));
     }
 
-    /// <summary>Work has ended. Returns the free cores of its worker.</summary>
-    public int Give(NodeId worker, int cores)
+    /// <summary>Whether all the needs could start now.</summary>
+    public bool Fits(IReadOnlyList<CoreNeed> needs, long rank = Last)
     {
-        _lacking.Clear();
-        if (IndexOf(worker) is not (>= 0 and var at)) return 0;
-        var before = _workers[at];
-        var excess = Math.Min(cores, before.Excess);
-        _workers[at] = before with { Excess = before.Excess - excess };
-        Change(at, Math.Min(cores - excess, before.Cores - before.Free), mayUseKept: true);
-        return _workers[at].Free;
+        if (needs is not [var need]) return Place(needs, Now, rank) is not null;
+        var lacking = need.Workers;
+        for (var at = 0; at < _workers.Length && lacking > 0 && Total >= need.Cores; at++)
+            if (CountRoom(_workers[at], need, Now, rank) >= need.Cores) lacking--;
+        return lacking == 0;
     }
 
-    /// <summary>Keeps these cores instead of the earlier ones.</summary>
-    /// <param name="then">What is free at the time when they are needed.</param>
-    public void Keep(IReadOnlyList<Seat> seats, FreeCores then)
+    /// <summary>Starts all the needs now, or none of them.</summary>
+    public bool TryTake(IReadOnlyList<CoreNeed> needs, long rank = Last)
     {
-        _lacking.Clear();
-        for (var at = 0; at < _workers.Length; at++)
-            _workers[at] = _workers[at] with { Spare = int.MaxValue };
-        foreach (var seat in seats)
+        var places = Place(needs, Now, rank);
+        foreach (var (at, need) in places ?? [])
+            Replace(at, _workers[at].With(new CoreUse(need.Cores, Now + need.Length)));
+        return places is not null;
+    }
+
+    /// <summary>The cores that the needs would get at that time; null if they do not fit.</summary>
+    public IReadOnlyList<Seat>? FindSeats(IReadOnlyList<CoreNeed> needs, Instant at, long rank) =>
+        Place(needs, at, rank)?.ConvertAll(one => new Seat(_workers[one.At].Id, one.Need));
+
+    /// <summary>The first time from then on at which the needs fit; null if they never do.</summary>
+    public (Instant At, IReadOnlyList<Seat> Seats)? FindFirst(
+        IReadOnlyList<CoreNeed> needs, Instant at, long rank)
+    {
+        while (at != Instant.Never)
         {
-            var at = IndexOf(seat.Worker);
-            var spare = Math.Min(_workers[at].Spare, then._workers[at].Free);
-            _workers[at] = _workers[at] with { Spare = spare - seat.Need.Cores };
+            if (FindSeats(needs, at, rank) is { } seats) return (at, seats);
+            var from = at;
+            foreach (var need in needs) at = Instant.Later(at, FindStart(need, from, rank));
+            // Each of them fits alone.
+            if (at == from) at = _workers.Min(worker => worker.FindEndAfter(from, Now));
         }
+
+        return null;
     }
 
-    private List<Seat>? SeatsOf(List<(int At, CoreNeed Need)>? places) =>
-        places?.Select(one => new Seat(_workers[one.At].Id, one.Need)).ToList();
+    /// <summary>Whether nothing runs on these cores.</summary>
+    public bool AreFree(IReadOnlyList<Seat> seats) => seats.GroupBy(seat => seat.Worker)
+        .All(on => FindWorker(on.Key)?.Free >= on.Sum(seat => seat.Need.Cores));
 
-    private List<(int At, CoreNeed Need)>? Find(IReadOnlyList<CoreNeed> needs, bool mayUseKept)
+    private int CountRoom(WorkerCores worker, in CoreNeed need, Instant at, long rank)
     {
-        var taken = Take(needs, mayUseKept);
-        if (taken is not null) Undo(taken, mayUseKept);
-        return taken;
+        if ((at == Now ? worker.Free : worker.Cores) < need.Cores) return 0;
+        if (need.Except.Count > 0 && need.Except.Contains(worker.Id)) return 0;
+        return worker.CountRoom(at, at + need.Length, rank, Now);
     }
 
-    private List<(int At, CoreNeed Need)>? Take(IReadOnlyList<CoreNeed> needs, bool mayUseKept)
+    /// <summary>Before that time, too few workers have had room for the need.</summary>
+    private Instant FindStart(CoreNeed need, Instant from, long rank)
     {
-        if (IsLacking(needs, mayUseKept)) return null;
+        var starts = new List<Instant>(_workers.Length);
+        foreach (var worker in _workers)
+            if (!need.Except.Contains(worker.Id)) starts.Add(worker.FindStart(need, from, rank, Now));
+        if (starts.Count < need.Workers) return Instant.Never;
+        return need.Workers == 1 ? starts.Min() : starts.Order().ElementAt(need.Workers - 1);
+    }
+
+    private List<(int At, CoreNeed Need)>? Place(IReadOnlyList<CoreNeed> needs, Instant at, long rank)
+    {
+        if (at == Now && CoreNeed.CountCores(needs) > Total) return null;
         // The better worker for one need may be the only one for the next. That must not make a job wait.
-        return Pack(needs, mayUseKept, ranksWorkers: true)
-            ?? (needs.Count > 1 && RanksAnyLast(needs) ? Pack(needs, mayUseKept, ranksWorkers: false) : null);
+        return Pack(needs, at, rank, ranksWorkers: true)
+            ?? (needs.Count > 1 ? Pack(needs, at, rank, ranksWorkers: false) : null);
     }
-
-    private bool RanksAnyLast(IReadOnlyList<CoreNeed> needs) =>
-        Array.Exists(_workers, worker => worker.IsPressed) || needs.Any(need => need.Avoids.Count > 0);
 
     private List<(int At, CoreNeed Need)>? Pack(
-        IReadOnlyList<CoreNeed> needs, bool mayUseKept, bool ranksWorkers)
+        IReadOnlyList<CoreNeed> needs, Instant at, long rank, bool ranksWorkers)
     {
-        var taken = new List<(int At, CoreNeed Need)>();
+        var left = needs.Count == 1 ? this : Copy();
+        var places = new List<(int At, CoreNeed Need)>();
         foreach (var need in needs)
         {
-            var best = BestFor(need, mayUseKept, ranksWorkers);
-            if (best.Count < need.Workers)
+            var best = left.ChooseWorkers(need, at, rank, ranksWorkers);
+            if (best.Count < need.Workers) return null;
+            var use = new CoreUse(need.Cores, at + need.Length) { From = at, Rank = long.MinValue };
+            foreach (var (_, worker) in best)
             {
-                if (taken.Count == 0 && need.Except.Count == 0)
-                    _lacking.Add((need.Cores, need.Workers, mayUseKept));
-                Undo(taken, mayUseKept);
-                return null;
+                places.Add((worker, need));
+                if (left != this) left.Replace(worker, left._workers[worker].With(use));
             }
-
-            Invariant.Holds(best.Count == need.Workers);
-            foreach (var at in best) Change(at, -need.Cores, mayUseKept);
-            taken.AddRange(best.Select(at => (at, need)));
         }
 
-        return taken;
+        return places;
     }
 
-    private void Undo(List<(int At, CoreNeed Need)> taken, bool mayUseKept) =>
-        taken.ForEach(one => Change(one.At, one.Need.Cores, mayUseKept));
-
-    private bool IsLacking(IReadOnlyList<CoreNeed> needs, bool mayUseKept)
+    private List<(Cost Cost, int At)> ChooseWorkers(in CoreNeed need, Instant at, long rank, bool ranksWorkers)
     {
-        for (var i = 0; i < needs.Count; i++)
+        var best = new List<(Cost Cost, int At)>();
+        for (var i = 0; i < _workers.Length; i++)
         {
-            var need = needs[i];
-            foreach (var (cores, count, couldUseKept) in _lacking)
-                if (need.Cores >= cores && need.Workers >= count && (couldUseKept || !mayUseKept))
-                    return true;
+            var room = CountRoom(_workers[i], need, at, rank);
+            if (room < need.Cores) continue;
+            var cost = ranksWorkers ? CostOn(_workers[i], need, room, at, rank) : new(0, false, 0, 0, -room);
+            var place = best.Count;
+            while (place > 0 && cost.IsBelow(best[place - 1].Cost)) place--;
+            if (place == need.Workers) continue;
+            if (best.Count == need.Workers) best.RemoveAt(best.Count - 1);
+            best.Insert(place, (cost, i));
         }
 
-        return CoreAsk.CoresOf(needs) > Total;
+        return best;
     }
 
-    private List<int> BestFor(CoreNeed need, bool mayUseKept, bool ranksWorkers)
+    private Cost CostOn(WorkerCores worker, in CoreNeed need, int room, Instant at, long rank)
     {
-        var fitting = new List<(int Doubts, bool IsPressed, int Lack, int At)>();
-        for (var at = 0; at < _workers.Length; at++)
-        {
-            var worker = _workers[at];
-            var cores = mayUseKept ? worker.Free : worker.Unkept;
-            if (cores < need.Cores || need.Except.Contains(worker.Id)) continue;
-            var doubts = ranksWorkers ? Doubts(need, worker.Id) : 0;
-            fitting.Add((doubts, ranksWorkers && worker.IsPressed, -cores, at));
-        }
+        var (id, end) = (worker.Id, at + need.Length);
+        var displaces = rank != Last && worker.CountRoom(at, end, Last, Now) < need.Cores;
+        var freedLater = at == Now ? 0 : room - worker.CountRoom(Now, end, rank, Now);
+        return new Cost(
+            need.Avoids.Count == 0 ? 0 : CountOf(need.Avoids, id), worker.IsPressed,
+            !displaces ? 0 : need.Booked.Contains(id) ? 1 : 2, Math.Max(0, need.Cores - freedLater), -room);
 
-        fitting.Sort();
-        return [.. fitting.Take(need.Workers).Select(one => one.At)];
+        static int CountOf(IEnumerable<NodeId> workers, NodeId id) => workers.Count(one => one == id);
     }
 
-    private static int Doubts(CoreNeed need, NodeId worker) =>
-        need.Avoids.Count == 0 ? 0 : need.Avoids.Count(avoided => avoided == worker);
-
-    // Work that may use kept cores is gone when they are needed, so it leaves the spare ones as they are.
-    private void Change(int at, int cores, bool mayUseKept)
-    {
-        _total += cores;
-        var worker = _workers[at];
-        Invariant.Holds(cores >= 0 || worker.Free + cores >= 0);
-        _workers[at] = worker with
-        {
-            Free = worker.Free + cores,
-            Spare = mayUseKept ? worker.Spare : worker.Spare + cores,
-        };
-    }
+    private void Replace(int at, WorkerCores worker) =>
+        (Total, _workers[at]) = (Total + worker.Free - _workers[at].Free, worker);
 
     private int IndexOf(NodeId worker)
     {
@@ -216,5 +200,18 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
         }
 
         return -1;
+    }
+
+    /// <summary>What speaks against a worker, the weightiest first.</summary>
+    /// <param name="Displaces">Above 0 if later jobs have booked the cores.</param>
+    /// <param name="Blocks">Cores that could take long work now, and no longer could.</param>
+    private readonly record struct Cost(int Doubts, bool IsPressed, int Displaces, int Blocks, int Lack)
+    {
+        public bool IsBelow(in Cost other) =>
+            Doubts != other.Doubts ? Doubts < other.Doubts
+            : IsPressed != other.IsPressed ? other.IsPressed
+            : Displaces != other.Displaces ? Displaces < other.Displaces
+            : Blocks != other.Blocks ? Blocks < other.Blocks
+            : Lack < other.Lack;
     }
 }

@@ -29,10 +29,6 @@ internal sealed partial class WorkerPool
     [field: NotInFingerprint("follows from _members")]
     public int CoresTotal { get; private set; }
 
-    /// <summary>All cores but the idle ones of workers that take no work.</summary>
-    public int CoresOffered =>
-        CoresTotal - _members.Values.Where(m => !m.TakesWork).Sum(m => Math.Max(0, m.Cores - m.Used));
-
     /// <summary>All cores of the workers that take work, busy or not.</summary>
     public int CoresWorking => _workingBySize.Sum(size => size.Key * size.Value);
 
@@ -106,12 +102,12 @@ internal sealed partial class WorkerPool
     /// <summary>The boot of the worker that new attempts are for.</summary>
     public BootId BootOf(NodeId worker) => _members[worker].Boot;
 
-    /// <summary>The cores that nothing runs on, of the workers that take work.</summary>
-    public FreeCores Free() => new(_members.Where(m => m.Value.TakesWork).Select(m =>
-        new WorkerCores(m.Key, m.Value.Cores, m.Value.Free, m.Value.Standing == WorkerStanding.Pressed)
-        {
-            Excess = Math.Max(0, m.Value.Used - m.Value.Cores),
-        }));
+    /// <summary>The workers that take work, as if nothing ran on them.</summary>
+    public List<WorkerCores> ListWorking() =>
+    [
+        .. _members.Where(one => one.Value.TakesWork)
+            .Select(one => new WorkerCores(one.Key, one.Value.Cores, one.Value.Standing == WorkerStanding.Pressed)),
+    ];
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
     public bool IsLargeEnoughFor(CoreNeed need) => Meets(_bySize, need);

@@ -21,8 +21,8 @@ public sealed partial class GateNode : IServingNode
                       where !job.IsEnded && !job.IsHeld
                       from slot in job.Slots
                       where slot.IsOpen
-                      let shape = _slots.Works.Find(job.Id)?.GetShape(job)
-                      select (slot.Datacenter, Cores: shape?.CoresAtOnce ?? 0)).ToList();
+                      let needs = _slots.Works.Find(job.Id)?.GetDemand(job).Needs
+                      select (slot.Datacenter, Cores: needs?.CoresAtPeak ?? 0)).ToList();
         return
         [
             .. _topology.Datacenters.Select(one =>

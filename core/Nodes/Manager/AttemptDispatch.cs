@@ -297,12 +297,25 @@ internal sealed partial class AttemptDispatch(
         var worker = context.Ledger[attempt].Worker;
         var order = GetOrder(context.Ledger[attempt.Slot], attempt.Workflow);
         var unknown = lives[attempt].EstimateUnknown(order, outcome, isAwaited, context.Now);
-        outcome = AddResumePoint(attempt, outcome with { Unknown = unknown });
+        outcome = AddResumePoint(attempt, AddWait(attempt, outcome) with { Unknown = unknown });
         var backoff = retries.BackoffAfter(attempt, outcome);
         var command = new DispatchCommand.AttemptEnded(attempt, worker, outcome, backoff);
         if (!context.Propose(command)) return false;
         lives[attempt].OnEndProposed(isAwaited);
         return true;
+    }
+
+    /// <summary>A gap in a job changes what it measures, for example by a target that has cooled down.
+    /// </summary>
+    private AttemptOutcome AddWait(AttemptKey attempt, AttemptOutcome outcome)
+    {
+        var seconds = (context.Ledger[attempt].Waited.Milliseconds + 500) / 1000;
+        if (seconds == 0) return outcome;
+        var note = new NoteCount(
+            $"it waited {Duration.FromSeconds(seconds)} for its cores in {context.Datacenter}, after the job had "
+            + "started",
+            Count: 0);
+        return outcome with { Stats = outcome.Stats with { Notes = NoteCount.Merge(outcome.Stats.Notes, [note]) } };
     }
 
     /// <summary>Adds where the next attempt begins. Leaves out what an older manager would apply

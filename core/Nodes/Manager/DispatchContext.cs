@@ -74,6 +74,9 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     public bool AllKnowSavedNumbers =>
         Managers.All(manager => manager == self || releases.KnowsSavedNumbers(manager));
 
+    /// <summary>Whether every manager keeps how long a workflow has waited.</summary>
+    public bool AllKnowWaits => Managers.All(manager => manager == self || releases.KnowsWaits(manager));
+
     /// <summary>Whether every manager lets after steps run beside the cores of a worker.</summary>
     public bool AllKnowSpareCore =>
         Managers.All(manager => manager == self || releases.KnowsSpareCore(manager, ifUnheard: false));

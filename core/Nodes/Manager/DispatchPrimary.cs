@@ -53,7 +53,8 @@ internal sealed partial class DispatchPrimary
         _starts = new ProposedStarts(context, _workers);
         _pauses = new Pauses(context);
         _lives = new AttemptLives(context);
-        _placement = new CorePlacement(context, _workers, _starts, _pauses, _lives);
+        _placement = new CorePlacement(
+            context, _workers, _starts, _pauses, new SlotWorks(context, _starts, _pauses, _lives));
         _waits = new ExpectedWaits(context, _workers, _starts, _placement, _pauses);
         _answers = new ReservationAnswers(context, _placement, _waits);
         _progress = new ProgressTimes(context);
@@ -107,6 +108,7 @@ internal sealed partial class DispatchPrimary
     {
         _watch.Start();
         _lives.InheritAll();
+        _placement.Start();
         _slots.Start();
         _outcomes.Start();
         _retries.Start();
@@ -163,7 +165,7 @@ internal sealed partial class DispatchPrimary
         Message.WorkerHeartbeat heartbeat => OnWorkerHeartbeat(from, heartbeat),
         Message.AttemptAccepted accepted => _attempts.OnAttemptAccepted(from, accepted),
         Message.AttemptRefused refused => _attempts.OnAttemptRefused(from, refused),
-        Message.AttemptProgressed progressed => _attempts.OnAttemptProgressed(from, progressed),
+        Message.AttemptProgressed progressed => OnAttemptProgressed(from, progressed),
         Message.AttemptFinished finished => _attempts.OnAttemptFinished(from, finished),
         _ => throw new UnreachableException($"unhandled {message}"),
     };
@@ -195,9 +197,9 @@ internal sealed partial class DispatchPrimary
             default: throw new UnreachableException($"unhandled {command}");
         }
 
-        if (verdict == DispatchVerdict.Accepted && ChangesLoads(command)) _heartbeats.SendNews(Context.Now);
+        if (verdict == DispatchVerdict.Accepted && IsNews(command)) _heartbeats.SendNews(Context.Now);
         if (LetsWorkBegin(command, verdict)) _placement.SetDue();
-        if (ReadiedBy(command) is { } slot) _placement.Follow(slot, _contacts.WantedUntil(slot));
+        FollowSlots(command);
     }
 
     /// <summary>Gives free cores to waiting work.</summary>
@@ -209,29 +211,29 @@ internal sealed partial class DispatchPrimary
     /// <summary>Tells gates of their reservations, when the step is otherwise done.</summary>
     public void AnswerReservations() => _answers.Send();
 
-    /// <summary>Free cores, including those that are kept for the oldest slot.</summary>
-    public int CoresFree() => _placement.Left.Total;
+    /// <summary>Free cores, including those that are booked.</summary>
+    public int CoresFree() => _placement.Plan.Free.Total;
 
     /// <summary>What the gates are told about the datacenter.</summary>
     public Message.ManagerHeartbeat Heartbeat()
     {
-        var kept = _placement.CoresKept();
-        var free = _placement.Left.Workers.Select(worker => worker.Unkept).ToList();
+        _placement.Refresh();
+        var room = _placement.Plan.DescribeRoom();
         List<RunningLoad> loads = [.. _lives.ListLoads().Distinct().Take(RunningLoad.CountMax)];
         return new Message.ManagerHeartbeat(
             Context.Datacenter, Context.Boot, Version: 0, IsPrimary: true, Context.Fence,
-            _workers.Count, _workers.CoresTotal, free.Sum(), _workers.LargestCores, _waits.Queued)
+            _workers.Count, _workers.CoresTotal, room.Free.Total, _workers.LargestCores, _waits.Queued)
         {
-            Held = kept,
+            Held = _placement.DescribeBooked(room),
             Loads = loads,
             JobsWithoutHost =
                 [.. _lives.ListJobs().Except(loads.Select(load => load.Job)).Take(RunningLoad.CountMax)],
             DiskTrouble = Context.DiskTrouble,
             Offered = [.. _placement.Offered().Take(CoreBid.CountMax)],
-            LargestFree = free.DefaultIfEmpty(0).Max(),
+            LargestFree = room.Free.Each().FirstOrDefault(),
             Sizes = CoresByWorker.Of(_workers.Sizes),
-            Free = CoresByWorker.Of(free),
-            Capacity = Context.IsGathering ? null : _waits.Capacity(kept),
+            Free = room.Free,
+            Capacity = Context.IsGathering ? null : _waits.Capacity(room),
             Slo = Context.IsGathering ? null : _latencies.Report(),
         };
     }
@@ -265,12 +267,33 @@ internal sealed partial class DispatchPrimary
         return verdict;
     }
 
-    private bool ChangesLoads(DispatchCommand command) => command switch
+    private NodeVerdict OnAttemptProgressed(NodeId from, Message.AttemptProgressed progressed)
+    {
+        var verdict = _attempts.OnAttemptProgressed(from, progressed);
+        // Only iterations let work end sooner than planned.
+        if (verdict == NodeVerdict.Accepted && Context.Ledger.SpecOf(progressed.Attempt).Iterations is not null)
+            _placement.OnChanged(progressed.Attempt.Slot);
+        return verdict;
+    }
+
+    /// <summary>Whether the entry changes the loads that run here, or the wait of a new job.</summary>
+    private bool IsNews(DispatchCommand command) => command switch
     {
         DispatchCommand.AttemptStarted started => Context.Ledger.SpecOf(started.Attempt).MakesLoad,
         DispatchCommand.AttemptEnded ended => Context.Ledger.SpecOf(ended.Attempt).MakesLoad,
+        DispatchCommand.SlotReserved or DispatchCommand.SlotCancelled => true,
         _ => false,
     };
+
+    /// <summary>A newer epoch of a slot replaces one that is only reserved.</summary>
+    private void FollowSlots(DispatchCommand command)
+    {
+        if (ReadiedBy(command) is { } slot) _placement.Follow(slot, _contacts.WantedUntil(slot));
+        if (command is DispatchCommand.ReservationExpired expired) _placement.OnChanged(expired.Slot);
+        if (command is not DispatchCommand.SlotReserved { Slot: var reserved }) return;
+        for (var epoch = 1; epoch <= reserved.Epoch; epoch++)
+            _placement.OnChanged(reserved with { Epoch = epoch });
+    }
 
     /// <summary>Whether waiting work may begin after the entry.</summary>
     private static bool LetsWorkBegin(DispatchCommand command, DispatchVerdict verdict) => command switch
@@ -281,7 +304,7 @@ internal sealed partial class DispatchPrimary
         DispatchCommand.ReservationExpired => true,
         // The attempt did not start, so its cores are free.
         DispatchCommand.AttemptStarted => verdict != DispatchVerdict.Accepted,
-        DispatchCommand.AttemptEnded => verdict == DispatchVerdict.Accepted,
+        DispatchCommand.AttemptEnded or DispatchCommand.RetryDenied => verdict == DispatchVerdict.Accepted,
         _ => false,
     };
 

@@ -7,7 +7,7 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>How long reserved slots wait for cores, and how much work waits in all.</summary>
+/// <summary>How long reserved slots wait for cores, and how long a new job would.</summary>
 [Fingerprinted]
 internal sealed partial class ExpectedWaits(
     DispatchContext context,
@@ -19,90 +19,101 @@ internal sealed partial class ExpectedWaits(
     /// <summary>How old a forecast may be.</summary>
     private static readonly Duration AgeMax = Duration.FromSeconds(2);
 
+    // Zero would mean that the cores are held.
+    private static readonly Duration Soon = Duration.FromMilliseconds(1);
+
     private readonly SortedMap<SlotKey, (Instant At, int Ahead)> _expected = [];
     private Instant _madeAt;
 
-    // The end of the queue: when its cores are free, and how many workflows it has.
-    private Instant _end;
-    private int _workflows;
-    private int _items;
+    // What the last forecast knew: when its last slot starts, and what runs and waits.
+    private Instant _lastStart;
+    private long _activeSeconds;
+    [NotInFingerprint("the sum of the slots in _expected")]
+    private WaitingWork _ahead;
 
-    private int PlayedMax => context.Config.ForecastMax;
+    // The same forecast, played to its end, and the revision of the plan that it is for.
+    private (CoreForecast Forecast, long Revision)? _forNewJobs;
 
     /// <summary>Workflows of started slots that wait for cores, without those being placed.</summary>
     public int Queued => context.Ledger.Ready.Count - pauses.Count - starts.Placings.Keys.Count(attempt =>
         context.Ledger[attempt.Slot].Workflows[attempt.Workflow].State == WorkflowState.Ready);
 
+    private CorePlan Plan => placement.Plan;
+
+    private int PlayedMax => context.Config.ForecastMax;
+
+    private bool IsOld => context.Now - _madeAt > AgeMax;
+
     /// <summary>What the gates are told about running and waiting work.</summary>
-    /// <param name="kept">Idle cores that a new job would not get.</param>
-    public HeartbeatCapacity Capacity(CoresHeld? kept)
+    /// <param name="room">What a new job finds now.</param>
+    public HeartbeatCapacity Capacity(FreeingStep room)
     {
-        List<ActiveDispatch> active = [.. placement.Active().Select(one => one.Work)];
-        if (kept is not null)
-            active.Add(new(default, 0, default, kept.Cores, context.Now, kept.NeededIn, default));
-        var pending = placement.Queue()
-            .ToLookup(ask => ask.OthersAt is null || placement.Kept?.For == ask.Key);
-        return HeartbeatCapacity.Of(
-            workers.CoresOffered, active,
-            [.. pending[true].SelectMany(WorkOf)], context.Now, [.. pending[false].SelectMany(WorkOf)]);
+        var waiting = Plan.Queue.Work.Add([.. Plan.Ready]);
+        if (Plan.Queue.InOrder.Count > PlayedMax)
+        {
+            if (IsOld || _expected.Count < PlayedMax) Forecast(isForNewJobs: false);
+            return waiting.ToHeartbeat(Plan.CountActiveSeconds(), Until(_lastStart));
+        }
+
+        if (_forNewJobs is not var (forecast, revision) || revision != placement.Revision
+            || context.Now - forecast.MadeAt > AgeMax)
+            _forNewJobs = (forecast = Forecast(isForNewJobs: true), placement.Revision);
+        return forecast.AddSteps(waiting.ToHeartbeat(Plan.CountActiveSeconds(), default), room, context.Now);
     }
 
     /// <summary>When the slot gets cores for its first workflows. Zero if it has them.</summary>
     public CoreWait WaitOf(SlotRecord slot)
     {
         if (!slot.IsReserved || placement.HasCores(slot.Key)) return default;
+        // The plan hears of it in the next step.
+        if (Plan.Queue.Find(slot.Key) is not { } ask) return new CoreWait(Soon, 0);
+        Plan.Free.Now = context.Now;
+        if (Plan.Queue.GetOthers(slot.Key) > OtherSlots.Ready && Plan.HasRoomFor(ask))
+            return new CoreWait(Soon, 0) { HasRoom = true };
+
         var isKnown = _expected.ContainsKey(slot.Key);
-        if (context.Now - _madeAt > AgeMax || (!isKnown && IsPlayed(slot))) Forecast();
-        else if (!isKnown) Estimate([placement.AskOf(slot)]);
-        var (at, ahead) = _expected[slot.Key];
-        // Kept cores keep their time. Other datacenters let work pass until then, so it must not slip.
-        if (placement.Kept is { } kept && kept.For.Slot == slot.Key) at = Instant.Sooner(at, kept.At);
-        if (at == Instant.Never) return new CoreWait(CoreWait.Unknown, ahead);
-        // Zero would mean that the cores are held.
-        var wait = Duration.Longer(at - context.Now, Duration.FromMilliseconds(1));
-        return new CoreWait(Duration.Shorter(wait, CapacityLimits.WaitMax), ahead);
+        if (IsOld || (!isKnown && IsPlayed(slot))) Forecast(isForNewJobs: false);
+        else if (!isKnown) Append(ask, Estimate(ask));
+        var (at, ahead) = _expected.GetValueOrDefault(slot.Key);
+        // A booking keeps its time. Other datacenters let work pass until then, so it must not slip.
+        if (Plan.First?.Key == slot.Key) at = Instant.Sooner(at, Plan.FirstAt!.Value);
+        return new CoreWait(at == Instant.Never ? CoreWait.Unknown : Until(at), ahead);
     }
 
     /// <summary>The slot lost its cores, so the last forecast no longer holds for it.</summary>
     public void Forget(SlotKey slot) => _expected.Remove(slot);
 
+    private Duration Until(Instant at) =>
+        Duration.Shorter(Duration.Longer(at - context.Now, Soon), CapacityLimits.WaitMax);
+
     /// <summary>Whether the slot is near the front. It may be, also in a long queue: if it has lost its
     /// cores, or has moved here with its age.</summary>
     private bool IsPlayed(SlotRecord slot) =>
-        _items < PlayedMax || context.Ledger.Reserved.Take(PlayedMax).Any(one => one.Key == slot.Key);
+        Plan.Queue.InOrder.Count <= PlayedMax || _expected.Count < PlayedMax
+        || Plan.Queue.InOrder.Take(PlayedMax).Any(ask => ask.Slot == slot.Key);
 
-    private void Forecast()
+    private CoreForecast Forecast(bool isForNewJobs)
     {
+        placement.Refresh();
+        List<CoreAsk> front = [.. Plan.Queue.InOrder.Take(PlayedMax)];
+        var forecast = ExecutionTimeEstimator.Play(Plan, front, isForNewJobs, context.Now);
         _expected.Clear();
-        (_madeAt, _end, _workflows, _items) = (context.Now, context.Now, 0, 0);
-        List<CoreAsk> queue = [.. placement.Queue()];
-        var played = CoreForecast.Of(
-            placement.Left.Copy(), placement.Busy(), queue.Take(PlayedMax), placement.Kept, context.Now);
-        foreach (var ask in queue.Take(PlayedMax))
-            Append(ask, played.TryGetValue(ask.Key, out var at) ? at : Instant.Never);
-        if (queue.Count > PlayedMax) Estimate(queue.Skip(PlayedMax));
+        (_madeAt, _lastStart) = (context.Now, forecast.LastStart);
+        _activeSeconds = front.Count == PlayedMax ? Plan.CountActiveSeconds() : 0;
+        _ahead = default(WaitingWork).Add([.. Plan.Ready]);
+        foreach (var ask in front) Append(ask, forecast.Starts.GetValueOrDefault(ask.Slot, Instant.Never));
+        foreach (var ask in Plan.Queue.InOrder.Skip(front.Count)) Append(ask, Estimate(ask));
+        return forecast;
     }
 
-    /// <summary>Far back in the queue, all workers that take work count as one large one.</summary>
-    private void Estimate(IEnumerable<CoreAsk> asks)
-    {
-        var cores = workers.CoresWorking;
-        foreach (var ask in asks)
-        {
-            var fits = ask.Needs.All(workers.CanWorkOn);
-            Append(ask, fits ? _end : Instant.Never);
-            if (!fits) continue;
-            foreach (var need in ask.Needs) _end += need.Length / cores * (need.Cores * need.Workers);
-        }
-    }
+    /// <summary>Far back in the queue, a slot is told what a gate would tell a new job.</summary>
+    private Instant Estimate(CoreAsk ask) => ask.Needs.All(workers.CanWorkOn)
+        ? _madeAt + _ahead.ToHeartbeat(_activeSeconds, _lastStart - _madeAt).EstimateQueue(workers.CoresWorking)
+        : Instant.Never;
 
     private void Append(CoreAsk ask, Instant at)
     {
-        if (at < Instant.Never) _end = Instant.Later(_end, at);
-        if (ask.IsBeginning) _expected.Add(ask.Key.Slot, (at, _workflows));
-        (_workflows, _items) = (_workflows + ask.Workflows, _items + 1);
+        _expected.Add(ask.Slot, (at, (int)Math.Min(_ahead.Workflows, int.MaxValue)));
+        _ahead = _ahead.Add(ask.Job.Whole);
     }
-
-    private static IEnumerable<PendingWorkflow> WorkOf(CoreAsk ask) => ask.Needs.SelectMany(
-        need => Enumerable.Repeat(new PendingWorkflow(need.Cores, need.Length), need.Workers));
 }

@@ -14,7 +14,7 @@ internal sealed class PartLacks(
 {
     /// <summary>Whether a worker that takes work is large enough for the workflow's next attempt.</summary>
     public bool HasWorkerFor(SlotRecord slot, int workflow) =>
-        placement.Left.Idle().Fits(NeedOf(slot, workflow));
+        placement.Plan.Idle.Fits(NeedOf(slot, workflow));
 
     /// <summary>Only a part that may move lacks anything. Null while a new leader may still find workers for
     /// it.</summary>
@@ -39,12 +39,11 @@ internal sealed class PartLacks(
             return new LocalWorkflow.Resting();
         return new LocalWorkflow.Due(
             HasWorkerFor(slot, index),
-            HasCores: placement.Left.Fits(NeedOf(slot, index)),
+            HasCores: placement.Plan.HasRoomFor(slot.Key, NeedOf(slot, index)),
             NeedsRetry: workflow.State == WorkflowState.Retrying,
             WasLost: workflow.Failure?.State == AttemptState.Lost,
             WasUnheard: lives.IsUnheard(next with { Attempt = workflow.Attempts }));
     }
 
-    private CoreNeed[] NeedOf(SlotRecord slot, int workflow) =>
-        [starts.NeedOf(new AttemptKey(slot.Key, workflow, slot.Workflows[workflow].Attempts + 1))];
+    private CoreNeed[] NeedOf(SlotRecord slot, int workflow) => [starts.NeedOf(slot, workflow)];
 }

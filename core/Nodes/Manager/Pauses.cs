@@ -21,6 +21,9 @@ internal sealed partial class Pauses(DispatchContext context)
 
     public bool IsPaused(AttemptKey attempt) => _endsAt.TryGet(attempt, out _);
 
+    /// <summary>Null unless it pauses now.</summary>
+    public Instant? FindEnd(AttemptKey attempt) => _endsAt.TryGet(attempt, out var end) ? end : null;
+
     /// <summary>When the workflow may start, if it pauses first; else when it became ready.</summary>
     public static WallTime EndOf(SlotRecord slot, int workflow)
     {

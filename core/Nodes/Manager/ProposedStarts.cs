@@ -10,6 +10,9 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool workers)
 {
+    // Work that ends a moment late lets the next one wait for less.
+    private static readonly Duration NotableWait = Duration.FromSeconds(2);
+
     private readonly SortedMap<AttemptKey, Placing> _placing = [];
 
     public IReadOnlyDictionary<AttemptKey, Placing> Placings => _placing;
@@ -68,6 +71,7 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
         var command = new DispatchCommand.AttemptStarted(attempt, bound[0].Worker, bound[0].Boot)
         {
             Others = bound[1..],
+            Waited = MeasureWait(attempt),
         };
         Invariant.Holds(bound.TrueForAll(one => workers.Contains(one.Worker)));
         Invariant.Holds(!_placing.ContainsKey(attempt));
@@ -92,15 +96,11 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
         }
     }
 
-    /// <summary>What a ready workflow needs. All its parts start together. A part that is tried
-    /// again goes on alone, and shares a worker with another part only if no other one has room.</summary>
-    public CoreNeed NeedOf(AttemptKey ready)
+    /// <summary>What the next attempt of a workflow needs.</summary>
+    public CoreNeed NeedOf(SlotRecord slot, int workflow)
     {
-        var slot = context.Ledger[ready.Slot];
-        var need = Steer(slot, slot.Needs.All[ready.Workflow]);
-        if (ready.Attempt == 1) return need;
-
-        return need with { Workers = 1, Avoids = [.. WorkersOf(slot, ready.Workflow), .. need.Avoids] };
+        var need = Steer(slot, slot.Needs.All[workflow]);
+        return slot.Workflows[workflow].Attempts == 0 ? need : need with { Workers = 1 };
     }
 
     /// <summary>No worker gets more work than it has cores, and the pool counts all that is taken.</summary>
@@ -120,16 +120,13 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
         }
     }
 
-    /// <summary>The workers that run other parts of the workflow, or are about to.</summary>
-    private IEnumerable<NodeId> WorkersOf(SlotRecord slot, int workflow)
+    /// <summary>For how long a workflow has waited in the middle of its job; zero if that is not worth
+    /// telling.</summary>
+    private Duration MeasureWait(AttemptKey attempt)
     {
-        foreach (var part in WorkflowParts.Of(slot.Spec.Workflows, workflow))
-        {
-            var record = slot.Workflows[part];
-            if (part != workflow && record.State == WorkflowState.Running) yield return record.Worker;
-            if (_placing.TryGetValue(new AttemptKey(slot.Key, part, record.Attempts + 1), out var placing))
-                yield return placing.Worker;
-        }
+        if (attempt.Attempt > 1 || !context.AllKnowWaits) return Duration.Zero;
+        var waited = context.Stamp() - Pauses.EndOf(context.Ledger[attempt.Slot], attempt.Workflow);
+        return waited < NotableWait ? Duration.Zero : Duration.Shorter(waited, new(JobLimits.NanosecondsMax));
     }
 }
 

@@ -39,9 +39,9 @@ internal sealed partial class ReservationAnswers(
     private void Send(SlotKey key, NodeId gate)
     {
         if (context.Ledger.Find(key) is not { } slot) return;
-        var (wait, ahead) = waits.WaitOf(slot);
-        if (wait == Duration.Zero) _toldHeld.Add(key);
+        var cores = waits.WaitOf(slot);
+        if (cores.Wait == Duration.Zero) _toldHeld.Add(key);
         else _toldHeld.Remove(key);
-        context.Send(gate, new Message.SlotReserved(key, wait) { Ahead = ahead });
+        context.Send(gate, new Message.SlotReserved(key, cores.Wait) { Ahead = cores.Ahead, HasRoom = cores.HasRoom });
     }
 }

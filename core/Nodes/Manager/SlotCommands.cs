@@ -295,7 +295,7 @@ internal sealed partial class SlotCommands(
                 return $"workflow '{workflow.Name}' needs {need}; {context.Datacenter} has "
                     + $"{workers.Views.Count(worker => worker.Cores >= need.Cores)}";
             var older = releases.TooOldFor(workflow, workflow is { HasUniqueValues: true, FirstRun: > 0 });
-            if (older.Count > 0 && !workers.Free().Idle().Fits([need with { Except = older }]))
+            if (older.Count > 0 && !new FreeCores(workers.ListWorking()).Fits([need with { Except = older }]))
                 return $"{older.First()} runs an older release, which does not know all fields of workflow "
                     + $"'{workflow.Name}'; upgrade the workers first";
         }

@@ -154,15 +154,16 @@ internal sealed partial class SlotContacts(
     public NodeVerdict OnWanted(Message.SlotWanted wanted)
     {
         if (!_contacts.TryGetValue(wanted.Slot, out var contact)) return NodeVerdict.Unknown;
+        var reserved = context.Ledger.Find(wanted.Slot) is { IsReserved: true } slot ? slot : null;
+        // This needs no question.
+        if (reserved is not null)
+            placement.ExpectOthers(reserved, wanted.IsStuck ? Instant.Never : context.Now + wanted.OthersIn);
         var wasWanted = contact.IsWanted(context.Now);
         if (wanted.Boot != context.Boot || !contact.Answer(new Instant(wanted.Question)))
             return NodeVerdict.Stale;
         SetStop(wanted.Slot);
-        if (context.Ledger.Find(wanted.Slot) is { IsReserved: true } reserved)
-        {
-            placement.ExpectOthers(reserved, wanted.IsStuck ? Instant.Never : context.Now + wanted.OthersIn);
-        }
-        else if (wasWanted)
+        if (reserved is not null) return NodeVerdict.Accepted;
+        if (wasWanted)
         {
             Invariant.Holds(contact.WantedUntil is not null);
             placement.Prolong(wanted.Slot, contact.WantedUntil.Value);

@@ -81,7 +81,7 @@ internal sealed partial class WorkerWatch(
     public void SetSilentAside()
     {
         while (_silentAt.TryPop(context.Now, out var worker))
-            if (workers.Judge(worker, WorkerStanding.Silent)) placement.SetDue();
+            if (workers.Judge(worker, WorkerStanding.Silent)) placement.OnWorkersChanged();
     }
 
     /// <summary>Stops waiting for the expected workers that count as dead, and tells the gates.</summary>
@@ -101,7 +101,7 @@ internal sealed partial class WorkerWatch(
         starts.Failures.Forget(worker);
         _draining.Remove(worker);
         _links.Forget(worker);
-        placement.SetDue();
+        placement.OnWorkersChanged();
         context.Tell(new TelemetryEvent.WorkerLost(worker, $"no heartbeat for {context.Config.DeadAfter}"));
         heartbeats.SendSoon(context.Now);
         return true;
@@ -131,7 +131,7 @@ internal sealed partial class WorkerWatch(
         context.ExpectedWorkers.Remove(worker);
         starts.Releases.Hear(worker, heartbeat);
         starts.Failures.Forget(worker);
-        placement.SetDue();
+        placement.OnWorkersChanged();
         context.Tell(new TelemetryEvent.WorkerJoined(worker, heartbeat.Boot, heartbeat.Cores));
         heartbeats.SendSoon(context.Now);
     }
@@ -154,7 +154,7 @@ internal sealed partial class WorkerWatch(
             _ when context.History.Contradicts(heartbeat.History) => WorkerStanding.Silent,
             _ => Pressure.ChooseStanding(heartbeat.Resources, workers.StandsBack(worker)),
         };
-        if (workers.Judge(worker, standing)) placement.SetDue();
+        if (workers.Judge(worker, standing)) placement.OnWorkersChanged();
     }
 
     private void RenewLease(NodeId worker, Message.WorkerHeartbeat heartbeat)

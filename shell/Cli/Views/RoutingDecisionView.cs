@@ -2,6 +2,7 @@ using System.Globalization;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
@@ -53,11 +54,11 @@ internal static class RoutingDecisionView
         if (chosen.Count == 0) return "No datacenter can run the job now.";
         if (routing.Outcome == RoutingOutcome.Failed)
             return $"The job would wait for workers in {string.Join(", ", chosen)}.";
-        var waits = routing.Datacenters.Where(one => chosen.Contains(one.Datacenter)).Select(one => one.Wait)
-            .ToList();
-        var start = waits.Count < chosen.Count || waits.Any(wait => wait is null) ? "after a wait for cores"
-            : waits.Max() is { Nanoseconds: > 0 } longest ? $"after about {RoutingExplanation.Wait(longest)}"
-            : "at once";
+        var places = routing.Datacenters.Where(one => chosen.Contains(one.Datacenter)).ToList();
+        var (longest, isAtLeast) = (places.Max(one => one.Wait), places.Exists(one => one.IsWaitAtLeast));
+        var start = places.Count < chosen.Count || places.Exists(one => one.Wait is null) ? "after a wait for cores"
+            : longest == Duration.Zero ? "at once"
+            : $"after {(isAtLeast ? "at least" : "about")} {RoutingExplanation.Wait(longest)}";
         return $"The job would run in {string.Join(", ", chosen)}, {start}"
             + (routing.Outcome == RoutingOutcome.Degraded ? ", but the cluster has problems there." : ".");
     }
@@ -85,7 +86,7 @@ internal static class RoutingDecisionView
             candidates.Select(one => (IReadOnlyList<string>)
             [
                 one.Datacenter, chosen.Contains(one.Datacenter) ? "chosen" : "fallback",
-                RoutingExplanation.Wait(one.Wait), Figures.Word(one.Bucket),
+                RoutingExplanation.Wait(one.Wait, one.IsWaitAtLeast), Figures.Word(one.Bucket),
                 one.Why == "none" ? Figures.None : Words(one.Why), One(one.Score),
                 One(one.LatencyMs), One(one.ObservedMs), Figures.Count(one.ObservedJobs),
                 Two(one.ObservedConfidence), One(one.PredictedRttMs), Two(one.Load), Two(one.Preference),

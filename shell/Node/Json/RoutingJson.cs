@@ -48,6 +48,7 @@ public sealed record RoutingJson(
             .. report.Ranking.Select((score, i) => CandidateJson.Of(score, i < report.PrimaryCount) with
             {
                 Wait = report.Waits.ElementAtOrDefault(i),
+                IsWaitAtLeast = report.WaitsAtLeast.Contains(score.Datacenter),
                 ObservedJobs = score.ObservedJobs,
             }),
         ],
@@ -102,6 +103,9 @@ public sealed record CandidateJson(
 
     /// <summary>Until the job would have its cores; null where that is not known.</summary>
     public Duration? Wait { get; init; }
+
+    /// <summary>Whether the gate knows only that the wait is no shorter.</summary>
+    public bool IsWaitAtLeast { get; init; }
 
     internal static CandidateJson Of(DatacenterRoutingScore score, bool isPrimary) => new(
         score.Datacenter, isPrimary, score.Bucket, HealthVerdict.NameOf(score.Reason), score.Score,

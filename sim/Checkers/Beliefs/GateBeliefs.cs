@@ -1,7 +1,7 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -47,8 +47,7 @@ internal sealed class GateBeliefs(
         if (isNews)
         {
             known.Leader = from;
-            var free = Math.Min(told.CoresFree, told.Capacity?.Freeing.FreeNow ?? int.MaxValue);
-            known.Cores.OnHeard(new(told.Version, 0, view, free, told.Capacity is null, Now));
+            known.Cores.OnHeard(new(told.Version, 0, view, told.CoresFree, told.Capacity is null, Now));
         }
 
         if (isTaken && told.Resources is { } resources) known.Pressure.OnHeard(from, resources, Now);
@@ -142,7 +141,7 @@ internal sealed class GateBeliefs(
         _dispatches[id].Key = reserve.Slot;
         var known = Get(name);
         var isFirst = last?.Datacenter != name && to == known.Leader;
-        known.Cores.OnDispatched(id, JobShape.Of(reserve.Spec.Workflows).CoresAtOnce, Now, isSure: isFirst);
+        known.Cores.OnDispatched(id, new JobNeeds(reserve.Spec.Workflows).CoresAtPeak, Now, isSure: isFirst);
         known.IsDue = true;
     }
 

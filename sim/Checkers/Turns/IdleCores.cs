@@ -21,15 +21,17 @@ internal sealed record Waiter(QueuedJob Job, IReadOnlyList<Need> Needs, int? Wor
 }
 
 /// <summary>The idle cores of one datacenter, and who must get them.</summary>
-/// <remarks>Only the first waiter keeps cores, and no more than it needs. Messages do not show which of
-/// several ready workflows is first, nor which workers the manager chose. So cores count as free only if they
-/// are free whatever it chose.</remarks>
+/// <remarks>Only started slots and the first waiting one book cores, and no more than they need. Messages do
+/// not show which workers the manager chose. So cores count as free only if they are free whatever it chose.
+/// </remarks>
 /// <param name="sizes">All cores of each worker.</param>
 /// <param name="idle">The idle cores of each worker.</param>
-/// <param name="firsts">Those that may be the first waiter.</param>
+/// <param name="firsts">The slots that may be the first to wait.</param>
+/// <param name="later">The workflows of started slots that do not run, with their earliest start.</param>
 /// <param name="shared">The waiting jobs with several datacenters, oldest first.</param>
 internal sealed class IdleCores(
-    int[] sizes, int[] idle, IReadOnlyList<Waiter> firsts, IReadOnlyList<QueuedJob> shared, Instant now)
+    int[] sizes, int[] idle, IReadOnlyList<Waiter> firsts, IReadOnlyList<Waiter> later,
+    IReadOnlyList<QueuedJob> shared, Instant now)
 {
     // The manager counts a job's length from a little later, and others' from a little earlier.
     private static readonly Duration Margin = Duration.FromSeconds(1);
@@ -52,19 +54,28 @@ internal sealed class IdleCores(
             .. shared.TakeWhile(one => one.Submitted <= job.Submitted)
                 .Where(one => one != job && one.Needs.Any(need => need.FitsOn(idle))).Take(_total + 1),
         ];
-        var ahead = firsts.Where(first => IsAhead(first, waiter, isHere)).ToList();
-        if (ahead.Count == 0) return FitsBeside([.. older.SelectMany(one => one.Needs)], waiter.Needs);
-        return ahead.All(first => FitsBeside(
+        List<Need> booked =
+        [
+            .. later.Where(one => (one.Job != job || !waiter.IsReady) && !EndsBefore(one))
+                .SelectMany(one => one.Needs),
+        ];
+        var ahead = firsts.Where(first => !waiter.IsReady && IsAhead(first, job, isHere)).ToList();
+        if (ahead.Count == 0)
+            return FitsBeside([.. booked, .. older.SelectMany(one => one.AllNeeds)], waiter.Needs);
+        // It passes the first only with all its workflows.
+        return Need.Fit(job.AllNeeds, idle) && ahead.All(first => FitsBeside(
             [
-                .. now + job.Length + Margin < first.ExpectedAt ? [] : first.Needs,
-                .. older.Where(one => one != first.Job).SelectMany(one => one.Needs),
+                .. booked,
+                .. EndsBefore(first) ? [] : first.Job.AllNeeds,
+                .. older.Where(one => one != first.Job).SelectMany(one => one.AllNeeds),
             ],
-            waiter.Needs));
+            job.AllNeeds));
+
+        bool EndsBefore(Waiter other) => now + job.Length + Margin < other.ExpectedAt;
     }
 
-    private static bool IsAhead(Waiter first, Waiter waiter, bool isHere) =>
-        (first.Job != waiter.Job || first.Workflow != waiter.Workflow)
-        && (first.IsReady || (!waiter.IsReady && (!isHere || first.Job.Submitted <= waiter.Job.Submitted)));
+    private static bool IsAhead(Waiter first, QueuedJob job, bool isHere) =>
+        first.Job != job && (!isHere || first.Job.Submitted <= job.Submitted);
 
     /// <summary>Whether the needs fit, on whichever workers the kept cores are.</summary>
     private bool FitsBeside(List<Need> kept, IReadOnlyList<Need> needs)

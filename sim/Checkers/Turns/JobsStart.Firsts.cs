@@ -37,15 +37,30 @@ public sealed partial class JobsStart
                 // A part also has to avoid the workers of the other parts.
                 IsGranted = workflow.Part.Count == 1 && !WaitsForOtherWorker(attempts)
                     && _granted.Any(retry => retry.Slot == stay.Key && retry.Workflow == index),
-                ExpectedAt = attempts.Count > 0
-                    ? World.Now
-                    : ExpectedAt(stay.Datacenter, needs, one => one.StartedAt <= readyAt),
             };
         }
 
         Instant EndOf(int workflow) =>
             processes.FirstOrDefault(one => one.Attempt.Workflow == workflow && IsComplete(one))?.EndedAt
             ?? Instant.Never;
+    }
+
+    /// <summary>The workflows of a started slot that may still start, and when at the earliest.</summary>
+    private IEnumerable<Waiter> LaterOf(SlotStay stay)
+    {
+        var processes = World.Processes.Of(stay.Job.Id, stay.Datacenter);
+        foreach (var (index, workflow) in stay.Job.Spec.Workflows.Index())
+        {
+            var attempts = processes.Where(one => one.Attempt.Workflow == index).ToList();
+            if (attempts.Exists(one => one.IsRunning || IsComplete(one))) continue;
+            if (attempts.Count == 0 && workflow.Part.Index > 0) continue;
+            // Iterations may end at any time.
+            var ends = processes.Where(one => workflow.DependsOn.Contains(one.Attempt.Workflow)).Select(one =>
+                !one.IsRunning ? one.EndedAt
+                : one.Workflow.Iterations is null ? one.StartedAt + one.Workflow.Duration : World.Now);
+            Need[] needs = [attempts.Count == 0 ? Need.Of(workflow) : new Need(workflow.Cores, 1)];
+            yield return new Waiter(stay.Job, needs, index) { ExpectedAt = ends.Append(Instant.Zero).Max() };
+        }
     }
 
     /// <summary>Whether it has lately failed for the second time on one worker.</summary>

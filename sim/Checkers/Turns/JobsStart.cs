@@ -8,8 +8,8 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a healthy cluster, no job and no ready workflow waits for 5 seconds beside idle cores that it
-/// may use. Only the first waiter of a datacenter keeps cores, and a job that ends before they are needed may
-/// use those too.</summary>
+/// may use. Only started jobs and the first waiting one book cores, and a job that ends before they are needed
+/// may use those too.</summary>
 /// <remarks>Counts the cores that machines really use, whatever managers and gates assume. The same cores
 /// must stay idle for the whole time, so it does not matter who else could have had them.</remarks>
 public sealed partial class JobsStart() : TurnChecker("jobs-start")
@@ -81,9 +81,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         _hasRoomSince = [];
         if (ready.Count + waiting.Count == 0) return;
         Judged++;
-        var cores = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name).ToDictionary(
-            name => name,
-            name => CoresOf(name, ready.Where(one => one.Datacenter == name).Select(r => r.one)));
+        var cores = World.Plan.Topology.Datacenters.ToDictionary(one => one.Name, one => CoresOf(one.Name));
         foreach (var job in waiting)
         {
             var waiter = new Waiter(job, job.Needs);
@@ -141,17 +139,18 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     /// <summary>The cores that are idle now, and those that were idle for all of
     /// <see cref="StartWithin"/>.</summary>
-    private (IdleCores Now, IdleCores Lasting) CoresOf(string datacenter, IEnumerable<Waiter> ready)
+    private (IdleCores Now, IdleCores Lasting) CoresOf(string datacenter)
     {
         var workers = WorkersOf(datacenter);
-        List<Waiter> firsts = [.. ready, .. FirstSlotsOf(datacenter)];
+        var firsts = FirstSlotsOf(datacenter);
+        List<Waiter> later = [.. _started.Where(stay => stay.Datacenter == datacenter).SelectMany(LaterOf)];
         List<QueuedJob> shared =
             [.. QueueOf(datacenter).Select(stay => stay.Job).Where(job => job.HasSeveralSlots)];
         return (Beside(UsedOn), Beside(PeakOn));
 
         IdleCores Beside(Func<SimHost, int> used) => new(
             SizesOf(workers), [.. workers.Select(one => MayRefuse(one) ? 0 : one.Place.Cores - used(one))],
-            firsts, shared, World.Now);
+            firsts, later, shared, World.Now);
 
         // The manager may as well count on it, and keep cores for a waiter that needs it.
         bool MayRefuse(SimHost worker) => World.Processes.GetStrain(worker).WasNearLimit(World.Now);

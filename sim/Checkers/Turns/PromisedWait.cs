@@ -27,7 +27,6 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
 
     private readonly SortedMap<SlotKey, List<Promise>> _promises = [];
     private readonly SortedMap<string, List<SlotStay>> _stays = [];
-    private readonly SortedMap<string, List<SimProcess>> _processes = [];
     private readonly SortedMap<SlotKey, Instant> _cancelledAt = [];
 
     public override void OnEffect(SimHost host, NodeEffect effect)
@@ -48,13 +47,6 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         _promises.TryAdd(stay.Key, []);
         var at = World.Now + (until - TrueClock.WallAt(World.Now));
         _promises[stay.Key].Add(new Promise(stay, World.Now, Instant.Later(at, World.Now)));
-    }
-
-    public override void OnProcessStarted(SimProcess process)
-    {
-        base.OnProcessStarted(process);
-        _processes.TryAdd(process.Host.Place.Datacenter, []);
-        _processes[process.Host.Place.Datacenter].Add(process);
     }
 
     // Only the end of the run shows when the jobs started that a job has passed.
@@ -79,7 +71,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         var from = Instant.Later(slot.ArrivedAt, promise.ToldAt + (Duration.Zero - EstimateAge));
         var others = _stays[slot.Datacenter]
             .Where(one => one != slot && one.ArrivedAt <= start && one.LeftAt + UnderWay >= from).ToList();
-        var processes = _processes[slot.Datacenter]
+        var processes = ProcessesIn(slot.Datacenter)
             .Where(one => one.StartedAt < start && one.EndedAt >= from).ToList();
         var since = others.Append(slot).Select(one => one.Job.SeenAt)
             .Concat(processes.Select(one => FirstAsked(one.Attempt.Slot.Job))).Min();
@@ -95,7 +87,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         if (processes.Exists(one => IsSurprise(one, from))) return;
         if (!isLate && processes.Exists(one => one.EndedAt <= start && LeftGap(one, start))) return;
         if (!isLate && _stays[slot.Datacenter].Exists(one => WasCutShort(one, from, start))) return;
-        if (!isLate && _processes[slot.Datacenter].Exists(one => MayHaveCaughtGap(slot, one))) return;
+        if (!isLate && ProcessesIn(slot.Datacenter).Exists(one => MayHaveCaughtGap(slot, one))) return;
         var hasPassed = !isLate && older.Exists(one => one.LeftAt > start);
         if (hasPassed && processes.Exists(one => HasSuccessorAfter(one, start))) return;
         if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
@@ -128,7 +120,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     private bool LeftGap(SimProcess process, Instant start) => StayOf(process) is { } stay
         && stay.Job.Spec.Workflows.Index().Any(next =>
             next.Item.Pause is null && next.Item.DependsOn.Contains(process.Attempt.Workflow)
-            && !_processes[stay.Datacenter].Exists(one =>
+            && !ProcessesIn(stay.Datacenter).Exists(one =>
                 (one.Attempt.Slot, one.Attempt.Workflow) == (process.Attempt.Slot, next.Index)
                 && one.StartedAt <= Instant.Sooner(start, process.EndedAt + UnderWay)));
 

@@ -23,6 +23,12 @@ internal sealed class QueuedJob(JobId id, JobSpec spec, WallTime submitted, Inst
             .Select(Need.Of).OrderByDescending(need => need.Cores),
     ];
 
+    /// <summary>What all its workflows need.</summary>
+    public IReadOnlyList<Need> AllNeeds { get; } =
+        [.. spec.Workflows.Where(one => one.Part.Index == 0).Select(Need.Of).OrderByDescending(need => need.Cores)];
+
+    public bool HasLater => AllNeeds.Count > 1;
+
     /// <summary>Its longest chain of planned durations and pauses.</summary>
     public Duration Length { get; } = JobShape.EndsOf(spec.Workflows, workflow => workflow.Duration).Max();
 

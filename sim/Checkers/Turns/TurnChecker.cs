@@ -23,6 +23,7 @@ public abstract class TurnChecker(string name)
     private readonly SortedKeys<JobId> _children = [];
     private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
     private readonly SortedMap<string, Instant> _freedAt = [];
+    private readonly SortedMap<string, List<SimProcess>> _processes = [];
 
     /// <summary>Open jobs of which nothing has started.</summary>
     private protected IEnumerable<QueuedJob> Unstarted => _unstarted.Values;
@@ -64,6 +65,8 @@ public abstract class TurnChecker(string name)
 
     public override void OnProcessStarted(SimProcess process)
     {
+        _processes.TryAdd(process.Host.Place.Datacenter, []);
+        _processes[process.Host.Place.Datacenter].Add(process);
         if (!_jobs.TryGetValue(process.Attempt.Slot.Job, out var job)) return;
         job.IsStarted = true;
         _unstarted.Remove(job.Id);
@@ -84,6 +87,10 @@ public abstract class TurnChecker(string name)
 
     /// <summary>When a process last ended in a datacenter.</summary>
     private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);
+
+    /// <summary>All that have ever started there.</summary>
+    private protected List<SimProcess> ProcessesIn(string datacenter) =>
+        _processes.GetValueOrDefault(datacenter) ?? [];
 
     /// <summary>A slot came to a datacenter.</summary>
     private protected virtual void OnArrived(SlotStay stay)

@@ -38,17 +38,17 @@ public sealed class RoutingCheckersTests
     [Theory]
     [InlineData(3, 1, "tells of 1 free cores of 3; there are 2")]
     [InlineData(2, 3, "tells of 3 free cores of 2")]
-    [InlineData(2, 1, "that 2 are free now")]
+    [InlineData(1, 1, "and tells that 2 become free")]
     public void Cores_that_there_are_not_are_not_told(int total, int free, string fault)
     {
         var bench = new CheckerBench(new CoreConservation());
-        var schedule = FreeingSchedule.Of([new FreeingStep(Duration.Zero, 2)]);
+        var step = new FreeingStep(Duration.Zero, CoresByWorker.Of([2]));
         bench.Nodes.Answer<NodeInput.Started>(CheckerBench.Manager, new NodeEffect.Send(
             NodeId.Of(CheckerBench.Gate),
             new Message.ManagerHeartbeat(
                 "dc-a", new BootId(1), 1, IsPrimary: true, View: 1, Workers: 1, total, free, 2, 0)
             {
-                Capacity = HeartbeatCapacity.None with { Freeing = schedule },
+                Capacity = HeartbeatCapacity.None with { Steps = [step] },
             },
             Barrier.None));
 
@@ -180,8 +180,7 @@ public sealed class RoutingCheckersTests
     private static DatacenterCandidate CandidateOf(string name, string health) => new(
         DatacenterName.Of(name),
         new DatacenterCapacity(
-            name, 4, 4, 0, Duration.Zero, Duration.Zero, Duration.Zero, 0, HealthOf(health), Duration.Zero,
-            IsFresh: true),
+            name, 4, 4, new CoreEstimate(Duration.Zero), 0, HealthOf(health), Duration.Zero, IsFresh: true),
         HealthReason.None,
         IsHealthStale: health == "s",
         Managers: 1,

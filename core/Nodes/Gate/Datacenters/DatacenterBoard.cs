@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
@@ -126,6 +127,7 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         heard.Follow(from, heartbeat.View);
         if (!heard.Order.Accept(heartbeat.Boot, heartbeat.Version)) return NodeVerdict.Stale;
 
+        heard.HasMoreRoom = heard.Room?.HasAllOf(heartbeat) != true;
         (heard.At, heard.Heartbeat, heard.Room) = (now, heartbeat, null);
         _nodes.OnLeaderHeard(heartbeat, now);
         return NodeVerdict.Accepted;
@@ -172,6 +174,9 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         && topology.Datacenter(name) is { } datacenter
         && told.Draining.Count(one => !datacenter.Managers.Contains(one.Node)) == told.Workers;
 
+    /// <summary>Whether its last heartbeat may let a job in that the one before did not.</summary>
+    internal bool HasMoreRoom(string name) => _heard.GetValueOrDefault(name)?.HasMoreRoom == true;
+
     /// <summary>The datacenters that have told of idle cores.</summary>
     internal IEnumerable<DatacenterRoom> Rooms(Instant now)
     {
@@ -211,6 +216,8 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
 
         /// <summary>Made from the heartbeat when a job waits.</summary>
         public DatacenterRoom? Room { get; set; }
+
+        public bool HasMoreRoom { get; set; }
 
         public void Follow(NodeId primary, long view)
         {

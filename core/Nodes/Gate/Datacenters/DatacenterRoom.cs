@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -12,26 +13,26 @@ internal sealed record JobDemand(WallTime Submitted, DatacenterChoice Datacenter
 [Fingerprinted]
 internal sealed partial class DatacenterRoom
 {
+    // The rank of work that may use booked cores.
+    private const long Earlier = 0;
+
     [NotInFingerprint("the board adds it")]
     private readonly Message.ManagerHeartbeat _told;
-    private readonly FreeCores _free;
+    [NotInFingerprint("follows from the heartbeat")]
+    private readonly FreeingStep _room;
+
+    // Null until work is placed.
+    private FreeCores? _left;
 
     /// <param name="told">A heartbeat that came at <paramref name="at"/>.</param>
     public DatacenterRoom(Message.ManagerHeartbeat told, Instant at)
     {
-        // Older managers do not tell their workers one by one.
-        var largest = Math.Max(1, told.LargestFree ?? told.LargestWorkerCores);
-        var unkept = told.Free?.Each() ?? Enumerable.Range(0, told.Workers)
-            .Select(worker => (int)Math.Clamp(told.CoresFree - ((long)worker * largest), 0, largest));
-        var workers = (told.Held?.Idle?.Each() ?? unkept).Zip(
-            unkept.Concat(Enumerable.Repeat(0, told.Workers)),
-            (idle, spare) => new WorkerCores(default, idle, idle) { Spare = spare });
-        (_told, _free, At) = (told, new FreeCores(workers), at);
-        Idle = _free.Total;
+        (_told, _room, At) = (told, Read(told), at);
+        Idle = (_room.Idle ?? _room.Free).Total;
     }
 
     private DatacenterRoom(DatacenterRoom room, long debited) =>
-        (_told, _free, At, Left) = (room._told, room._free.Copy(), room.At, room.Idle - debited);
+        (_told, _room, _left, At, Left) = (room._told, room._room, room._left, room.At, room.Idle - debited);
 
     public string Name => _told.Datacenter;
 
@@ -46,35 +47,65 @@ internal sealed partial class DatacenterRoom
     [field: NotInFingerprint("only limits a draft")]
     public long Left { get; private set; } = long.MaxValue;
 
+    /// <summary>What a new job finds at once.</summary>
+    public static FreeingStep Read(Message.ManagerHeartbeat told)
+    {
+        // Older managers do not tell their workers one by one.
+        var largest = Math.Max(1, told.LargestFree ?? told.LargestWorkerCores);
+        var free = told.Free ?? CoresByWorker.Of(Enumerable.Range(0, told.Workers)
+            .Select(worker => (int)Math.Clamp(told.CoresFree - ((long)worker * largest), 0, largest)));
+        return new FreeingStep(Duration.Zero, free)
+        {
+            Idle = told.Held?.Idle,
+            NeededIn = told.Held?.NeededIn ?? Duration.Zero,
+            HasWaiter = told.Capacity?.PendingWorkflowCount > 0,
+        };
+    }
+
     /// <summary>A copy to try moves on.</summary>
     /// <param name="debited">Cores that gates have dispatched there, and that no heartbeat shows yet.</param>
     public DatacenterRoom Draft(long debited) => new(this, debited);
 
+    /// <summary>Whether nothing was placed here, and the heartbeat tells of no further cores.</summary>
+    public bool HasAllOf(Message.ManagerHeartbeat next) =>
+        _left is null && _told.Offered.Count == 0 && _room.Covers(Read(next));
+
     /// <summary>What the job would begin with there.</summary>
-    public IReadOnlyList<CoreNeed> BeginningOf(JobNeeds job) =>
-        _told.Sizes is { } sizes ? FreeCores.BeginningOf(job, sizes.Each()) : job.First;
+    public IReadOnlyList<CoreNeed> BeginningOf(JobNeeds job) => job.GetBeginning(_told.Sizes?.Each());
 
     /// <summary>Whether the manager would give the job its cores at once.</summary>
     public bool Fits(JobDemand job, Instant now)
     {
         var needs = BeginningOf(job.Needs);
-        var mayUseKept = MayUseKept(needs, job.Submitted, now);
-        if (CoreAsk.CoresOf(needs) > Left || !_free.Fits(needs, mayUseKept)) return false;
-        if (job.Datacenters.Count == 1) return true;
-        var left = _free.Copy();
-        foreach (var older in _told.Offered.Where(bid => bid.Submitted <= job.Submitted))
-            left.TryTake([CoreNeed.Of(older)]);
-        return left.Fits(needs, mayUseKept);
+        var room = IsEarlier(job.Submitted)
+            ? new FreeingStep(Duration.Zero, _room.Idle ?? _room.Free)
+            : _room with { NeededIn = _room.NeededIn - (now - At) };
+        if (CoreNeed.CountCores(needs) > Left || !job.Needs.CanStartOn(room, _told.Sizes)) return false;
+        var older = _told.Offered.Where(bid => job.Datacenters.Count > 1 && bid.Submitted <= job.Submitted);
+        if (_left is null && !older.Any()) return true;
+        var left = CopyLeft(now);
+        foreach (var bid in older) left.TryTake([CoreNeed.Of(bid)], Earlier);
+        return left.Fits(needs, RankOf(job.Submitted));
     }
 
     /// <summary>Counts the work as placed, if it fits.</summary>
     public void Take(IReadOnlyList<CoreNeed> needs, WallTime submitted, Instant now)
     {
-        if (_free.TryTake(needs, MayUseKept(needs, submitted, now)) is not null)
-            Left -= CoreAsk.CoresOf(needs);
+        var left = CopyLeft(now);
+        if (left.TryTake(needs, RankOf(submitted))) (_left, Left) = (left, Left - CoreNeed.CountCores(needs));
     }
 
-    private bool MayUseKept(IReadOnlyList<CoreNeed> needs, WallTime submitted, Instant now) =>
-        _told.Held is { } held
-        && (submitted < held.Submitted || CoreAsk.EndsWithin(needs, held.NeededIn - (now - At)));
+    private bool IsEarlier(WallTime submitted) => submitted < _told.Held?.Submitted;
+
+    private long RankOf(WallTime submitted) => IsEarlier(submitted) ? Earlier : FreeCores.Last;
+
+    private FreeCores CopyLeft(Instant now)
+    {
+        var left = _left?.Copy() ?? new FreeCores((_room.Idle ?? _room.Free).Each().Zip(
+            _room.Free.Each().Concat(Enumerable.Repeat(0, _told.Workers)),
+            (idle, free) => new WorkerCores(default, idle).With(
+                new CoreUse(Math.Max(0, idle - free), Instant.Never) { From = At + _room.NeededIn })));
+        left.Now = now;
+        return left;
+    }
 }

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
@@ -43,15 +44,16 @@ public sealed partial class DatacenterRouting
 
     /// <summary>What the router must know of a job.</summary>
     public static RoutingRequest RequestOf(JobSpec spec) =>
-        RequestOf(spec, spec.Datacenters, JobShape.Of(spec.Workflows).CoresAtOnce);
+        RequestOf(spec, spec.Datacenters, new JobNeeds(spec.Workflows));
 
     /// <inheritdoc cref="RequestOf(JobSpec)"/>
-    /// <param name="cores">Needed at once, in each of the datacenters.</param>
-    public static RoutingRequest RequestOf(JobSpec spec, DatacenterChoice choice, int cores)
+    /// <param name="needs">In each of the datacenters.</param>
+    public static RoutingRequest RequestOf(JobSpec spec, DatacenterChoice choice, JobNeeds needs)
     {
         var (count, preferred, only) = choice.AtStart();
-        return new(count, cores, preferred, only, WorkflowRequests.ListNames(spec.AllWorkflows))
+        return new(count, needs.CoresAtPeak, preferred, only, WorkflowRequests.ListNames(spec.AllWorkflows))
         {
+            Demand = needs,
             Work = WorkflowRequests.IdentifyWork(spec.Workflows),
             HasSlo = spec.Slo is not null,
             Baseline = spec.Baseline,
@@ -61,34 +63,34 @@ public sealed partial class DatacenterRouting
 
     /// <summary>A datacenter as any small job would find it now. Changes nothing.</summary>
     public DatacenterCandidate LookAt(DatacenterTopology datacenter, Instant now) =>
-        CandidateOf(datacenter, new RoutingRequest(1, 1, [], []), isPreview: true, now);
+        CandidateOf(datacenter, new RoutingRequest(1, 1, [], []), now);
 
     /// <summary>Cores that gates have dispatched there, and that no heartbeat shows yet.</summary>
     public long DebitedIn(string datacenter, Instant now) => _capacity.DebitedIn(_names[datacenter], now);
 
     /// <inheritdoc cref="GateCapacity.MayLeave"/>
-    public bool MayLeave(DatacenterChoice job, string from, string to, int cores, Duration wait, Instant now)
+    public bool MayLeave(DatacenterChoice job, string from, string to, Duration wait)
     {
-        return _capacity.MayLeave(PlaceOf(from), PlaceOf(to), cores, wait, now);
+        return _capacity.MayLeave(PlaceOf(from), PlaceOf(to), wait);
 
         SpilloverPlace PlaceOf(string name) =>
             new(DatacenterName.Of(name), job.Preferred.Contains(name), PredictRttMs(name));
     }
 
-    private RoutingView ViewOf(RoutingRequest request, bool isPreview, Instant now)
+    private RoutingView ViewOf(RoutingRequest request, Instant now)
     {
         DatacenterCandidate[] candidates =
-            [.. _topology.Datacenters.Select(dc => CandidateOf(dc, request, isPreview, now))];
+            [.. _topology.Datacenters.Select(dc => CandidateOf(dc, request, now))];
         return new RoutingView(
             candidates, RoutingView.IsBootstrapping(_vivaldi.Samples, _vivaldi.Own.Error));
     }
 
     private DatacenterCandidate CandidateOf(
-        DatacenterTopology datacenter, RoutingRequest request, bool isPreview, Instant now)
+        DatacenterTopology datacenter, RoutingRequest request, Instant now)
     {
         var name = _names[datacenter.Name];
         var heard = _board.View(datacenter.Name, now);
-        var capacity = _capacity.View(name, request.CoresRequired, now, isKept: !isPreview);
+        var capacity = _capacity.View(name, request.Demand, now);
         // A leader that can commit nothing answers no command, not even with a refusal.
         var answers = heard is { IsFresh: true, DiskTrouble: null };
         var facts = new HeardDatacenter(
@@ -105,7 +107,7 @@ public sealed partial class DatacenterRouting
             !answers || IsSilent(datacenter.Name, now),
             datacenter.Managers.Count,
             datacenter.Managers.Count(manager => _routes.IsShut(manager, _board.HeardAt(manager), now)),
-            PredictRttMs(datacenter.Name))
+            PredictRttMs(datacenter))
         {
             SloLevel = slo?.Level,
             SlowTargets = _slo.ListSlowTargets(datacenter.Name, request.Targets, now),
@@ -162,9 +164,11 @@ public sealed partial class DatacenterRouting
 
     /// <summary>Upper confidence bound of the round trip that the coordinates predict, in
     /// milliseconds.</summary>
-    private double PredictRttMs(string name)
+    private double PredictRttMs(string name) =>
+        _topology.Datacenter(name) is { } datacenter ? PredictRttMs(datacenter) : DatacenterCandidate.AbsentRttMs;
+
+    private double PredictRttMs(DatacenterTopology datacenter)
     {
-        if (_topology.Datacenter(name) is not { } datacenter) return DatacenterCandidate.AbsentRttMs;
         var manager = _board.ManagerFor(datacenter, silences: 0);
         return _places.TryGetValue(manager, out var place) && _vivaldi.Samples > 0
             ? _vivaldi.Own.RttTo(place).UcbMs

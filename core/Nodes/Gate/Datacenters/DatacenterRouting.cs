@@ -91,7 +91,7 @@ public sealed partial class DatacenterRouting
     public RoutingDecision Route(JobSpec spec, Turn turn)
     {
         var request = RequestOf(spec);
-        Step(new RouteInput.Submitted(request, ViewOf(request, isPreview: false, turn.Now)), turn.Now);
+        Step(new RouteInput.Submitted(request, ViewOf(request, turn.Now)), turn.Now);
         var decision = CarryOutRouteEffects(turn);
         Invariant.Holds(decision is not null);
         return decision;
@@ -99,15 +99,15 @@ public sealed partial class DatacenterRouting
 
     /// <summary>What <see cref="Route"/> would decide. Changes nothing.</summary>
     public RoutingDecision Preview(RoutingRequest request, Instant now) =>
-        _routes.Preview(request, ViewOf(request, isPreview: true, now), now);
+        _routes.Preview(request, ViewOf(request, now), now);
 
     /// <summary>The datacenter is asked to reserve the slot. Repeats of that question do not count.</summary>
     public void OnDispatched(SlotDispatch dispatch, DatacenterTopology datacenter, Instant now)
     {
-        var ((job, slot, shape, deadline), name) = (dispatch, _names[datacenter.Name]);
+        var ((job, slot, cores, deadline), name) = (dispatch, _names[datacenter.Name]);
         var manager = _board.ManagerFor(datacenter, silences: 0);
         Step(new RouteInput.Dispatched(new SentSlot(job, slot, name), deadline), now);
-        Step(new CapacityInput.Dispatched(job, slot, name, manager, shape.CoresAtOnce), now);
+        Step(new CapacityInput.Dispatched(job, slot, name, manager, cores), now);
     }
 
     /// <summary>A command to the manager was not answered in time.</summary>
@@ -179,7 +179,9 @@ public sealed partial class DatacenterRouting
         && _links.IsOneWay(from, heartbeat.MissesEcho, now);
 
     private void Echo(NodeId manager, Message.ManagerHeartbeat heartbeat, Turn turn) =>
-        turn.Send(manager, new Message.HeartbeatEchoed(heartbeat.Boot, heartbeat.Version, _vivaldi.Own));
+        turn.Send(
+            manager,
+            new Message.HeartbeatEchoed(heartbeat.Boot, heartbeat.Version, _vivaldi.Own) { ReadsSteps = true });
 
     private void RecordPlaceAndCores(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
     {
@@ -193,7 +195,11 @@ public sealed partial class DatacenterRouting
         {
             var report = new ManagerCapacity(
                 from, _names[heartbeat.Datacenter], heartbeat.View, heartbeat.Boot.Starts, heartbeat.Version,
-                heartbeat.CoresTotal, heartbeat.CoresFree, heartbeat.Capacity);
+                heartbeat.CoresTotal, heartbeat.CoresFree, heartbeat.Capacity)
+            {
+                Room = DatacenterRoom.Read(heartbeat),
+                Sizes = heartbeat.Sizes,
+            };
             Step(new CapacityInput.Reported(report), now);
         }
     }
@@ -236,5 +242,6 @@ public sealed partial class DatacenterRouting
 }
 
 /// <summary>A slot that was sent to a datacenter.</summary>
+/// <param name="Cores">The most that it uses at once.</param>
 /// <param name="Deadline">The job's deadline.</param>
-public readonly record struct SlotDispatch(JobId Job, int Slot, JobShape Shape, Instant Deadline);
+public readonly record struct SlotDispatch(JobId Job, int Slot, int Cores, Instant Deadline);

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -21,7 +22,7 @@ internal sealed partial class JobWork
 
     // These are computed once, because a job's workflows never change.
     [NotInFingerprint("follows from the job")]
-    private JobShape? _shape;
+    private RoutingRequest? _request;
 
     [NotInFingerprint("follows from the job")]
     private JobDemand? _demand;
@@ -46,7 +47,11 @@ internal sealed partial class JobWork
     /// <summary>How many of its own and its slots' entries are proposed and not committed.</summary>
     public int Proposed => _proposed.Count + _slots.Count(slot => slot.Proposed is not null);
 
-    public JobShape GetShape(LedgerJob job) => _shape ??= JobShape.Of(job.Spec.Workflows);
+    /// <param name="root">The steps around a load avoid what their job avoids.</param>
+    public RoutingRequest GetRequest(LedgerJob job, LedgerJob root, DatacenterChoice choice) =>
+        ReferenceEquals(choice, job.Spec.Datacenters)
+            ? _request ??= DatacenterRouting.RequestOf(root.Spec, choice, GetDemand(job).Needs)
+            : DatacenterRouting.RequestOf(root.Spec, choice, GetDemand(job).Needs);
 
     public JobDemand GetDemand(LedgerJob job) =>
         _demand ??= new JobDemand(job.Submitted, job.Spec.Datacenters, new JobNeeds(job.Spec.Workflows));

@@ -21,7 +21,8 @@ public abstract record LifePhase
     /// <summary>It is reserved and waits for cores.</summary>
     /// <param name="CoresAt">When it expects them; never if the datacenter cannot tell.</param>
     /// <param name="Ahead">Workflows ahead of it in the queue.</param>
-    public sealed record Queued(Instant CoresAt, int Ahead) : LifePhase;
+    /// <param name="HasRoom">Whether it would get them at once if the job's other slots had theirs.</param>
+    public sealed record Queued(Instant CoresAt, int Ahead, bool HasRoom = false) : LifePhase;
 
     /// <summary>It has its cores, and waits for the job's other slots.</summary>
     public sealed record Holding : LifePhase;

@@ -38,7 +38,14 @@ internal sealed class SlotDriver(
     public void OnReserved(LedSlot slot, Turn turn)
     {
         works.NoteChange(slot.Job.Id);
+        WakeOthers(slot, turn);
         // A submission is not answered with a wait that a move is about to end.
         if (!reservations.TrySpill(slot, turn)) Drive(slot.Id, turn);
+    }
+
+    /// <summary>A datacenter offers its cores to a slot when it hears that the others are ready.</summary>
+    public void WakeOthers(LedSlot slot, Turn turn)
+    {
+        foreach (var other in starts.ListAwaited(slot, turn.Now)) sender.TellAwaited(other, turn);
     }
 }

@@ -45,6 +45,20 @@ internal sealed class SlotEligibility(
         return List(slot.Job, GetChoice(slot.Job, slot.Stored), ListTaken(slot), refusals, now);
     }
 
+    /// <summary>Equal for slots that get the same list from <see cref="ListForSlot"/>.</summary>
+    public ulong Identify(LedSlot slot)
+    {
+        var (job, work) = (slot.Job, works.GetOrAdd(slot.Job));
+        var needs = work.GetDemand(job).Needs;
+        var kind = default(Fingerprint);
+        work.GetRequest(job, jobs.RootOf(job), GetChoice(job, slot.Stored)).AddTo(ref kind);
+        kind.Add(needs.Shape);
+        kind.Add(needs.Length.Nanoseconds);
+        foreach (var name in ListTaken(slot).Append(slot.Datacenter)) kind.Add(name);
+        foreach (var refusal in slot.Stored.Refusals) kind.Add($"refused {refusal.Datacenter}");
+        return kind.Value;
+    }
+
     /// <summary>For a slot that must leave its datacenter.</summary>
     /// <param name="forgetsRefusals">Whether the slot's refusals are too old to count.</param>
     public EligibleDatacenters ListForFallback(LedSlot slot, bool forgetsRefusals, Instant now)
@@ -80,9 +94,7 @@ internal sealed class SlotEligibility(
         LedgerJob job, DatacenterChoice choice, List<string> taken, IReadOnlyList<SlotRefusal> refusals,
         Instant now)
     {
-        // The steps around a load avoid what their job avoids.
-        var request = DatacenterRouting.RequestOf(
-            jobs.RootOf(job).Spec, choice, works.GetOrAdd(job).GetShape(job).CoresAtOnce);
+        var request = works.GetOrAdd(job).GetRequest(job, jobs.RootOf(job), choice);
         return List(
             job.Spec with { Datacenters = choice }, routing.Preview(request, now), taken, refusals, now);
     }

@@ -162,7 +162,7 @@ public sealed partial class SlotLife
         OnHeard(now);
         var coresAt = cores.Wait < CoreWait.Unknown ? now + cores.Wait : Instant.Never;
         Become(cores.Wait == Duration.Zero ? new LifePhase.Holding() : new LifePhase.Queued(
-            coresAt, cores.Ahead));
+            coresAt, cores.Ahead, cores.HasRoom));
     }
 
     // ---- Contact with the datacenter

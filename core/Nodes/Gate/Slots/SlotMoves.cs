@@ -27,7 +27,7 @@ internal sealed partial class SlotMoves(
     public void OnCoresReported(string datacenter, Turn turn)
     {
         if (board.View(datacenter, turn.Now).HasNoWorkers) Step(new SpillInput.Emptied(datacenter), turn);
-        Step(new SpillInput.Reported(), turn);
+        Step(new SpillInput.Reported(board.HasMoreRoom(datacenter)), turn);
     }
 
     public void OnBids(NodeId gate, IReadOnlyList<CoreBid> bids, Instant now) =>

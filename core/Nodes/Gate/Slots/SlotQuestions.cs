@@ -38,9 +38,10 @@ internal sealed class SlotQuestions(
 
     private void UpdateWait(LedSlot slot, CoreWait wait, Turn turn)
     {
-        var hadCores = slot.Life.Phase is LifePhase.Holding;
+        var before = slot.Life.Phase;
         slot.Life.OnReserved(wait, turn.Now);
         // Another manager leads the datacenter since, and has given the cores to others.
-        if (hadCores) driver.OnReserved(slot, turn);
+        if (before is LifePhase.Holding) driver.OnReserved(slot, turn);
+        else if (before is LifePhase.Queued { HasRoom: false }) driver.WakeOthers(slot, turn);
     }
 }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -35,6 +36,15 @@ internal sealed class SlotSender(
     {
         if (slot.Job.IsEnded && turn.Now >= works.GetOrAdd(slot.Job).BeginCancelTerm(turn.Now)) return;
         Send(slot, SlotCommand.Cancel, turn);
+    }
+
+    /// <summary>The job's other slots are ready. If this is lost, the next answer to a question tells it.
+    /// </summary>
+    public void TellAwaited(LedSlot slot, Turn turn)
+    {
+        if (topology.Datacenter(slot.Datacenter) is not { } datacenter) return;
+        var wanted = new Message.SlotWanted(slot.Key, replicas.FenceOf(slot.Group), Boot: default, Question: 0);
+        turn.Send(board.ManagerFor(datacenter, silences: 0), wanted);
     }
 
     /// <summary>The connection to a manager broke: sends again what it did not answer.</summary>
@@ -118,9 +128,9 @@ internal sealed class SlotSender(
 
     private SlotDispatch CreateDispatch(LedgerJob job, LedgerSlot slot, Instant now)
     {
-        var shape =
-            slot.Moved is null ? works.GetOrAdd(job).GetShape(job) : JobShape.Of(job.WorkflowsOf(slot));
-        return new SlotDispatch(job.Id, slot.Slot, shape, deadlines.GetEnd(job, now));
+        var needs =
+            slot.Moved is null ? works.GetOrAdd(job).GetDemand(job).Needs : new JobNeeds(job.WorkflowsOf(slot));
+        return new SlotDispatch(job.Id, slot.Slot, needs.CoresAtPeak, deadlines.GetEnd(job, now));
     }
 
     private Message.ReserveSlot CreateReservation(LedgerJob job, LedgerSlot slot, long fence)

@@ -21,6 +21,14 @@ internal sealed class SlotStarts(GateConfig config, JobWorks works, DatacenterRo
         return true;
     }
 
+    /// <summary>The other slots that wait for cores, and could start with this one if they had them.
+    /// </summary>
+    public IEnumerable<LedSlot> ListAwaited(LedSlot slot, Instant now) =>
+        slot.Job.Slots.Count > 1 && slot.Life.Phase is LifePhase.Holding or LifePhase.Queued { HasRoom: true }
+            ? works.GetSlots(slot.Job).Where(other => other.Id != slot.Id
+                && other.Life is { Phase: LifePhase.Queued, Proposed: null } && EstimateStart(other, now) <= now)
+            : [];
+
     /// <summary>When enough other slots expect cores for this one to start; never if they have no
     /// workers.</summary>
     public Instant EstimateStart(LedSlot slot, Instant now)
@@ -35,7 +43,7 @@ internal sealed class SlotStarts(GateConfig config, JobWorks works, DatacenterRo
     {
         > SlotStage.Assigned => now,
         SlotStage.Assigned when !routing.IsGone(slot.Datacenter, now) =>
-            (slot.Life.Phase as LifePhase.Queued)?.CoresAt ?? now,
+            slot.Life.Phase is LifePhase.Queued { HasRoom: false } queued ? queued.CoresAt : now,
         _ => Instant.Never,
     };
 }

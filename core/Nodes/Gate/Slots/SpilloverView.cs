@@ -12,6 +12,9 @@ internal sealed class SpilloverView(
     Topology topology, JobLedger jobs, NodeReplicas replicas, JobWorks works, JobWithdrawals withdrawals,
     SlotEligibility eligibility, DatacenterBoard board, DatacenterRouting routing) : ISpilloverView
 {
+    // Many waiting jobs are alike, so each kind is ranked once for all moves that are tried together.
+    private readonly SortedMap<ulong, List<string>> _eligible = [];
+
     public bool LeadsAll => replicas.Led.Count == topology.LedgerGroups;
 
     public bool IsEnabled => routing.IsSpilloverEnabled;
@@ -20,8 +23,17 @@ internal sealed class SpilloverView(
 
     public bool HasIdleCores(Instant now) => board.Rooms(now).Any();
 
-    public List<IDraftRoom> DraftRooms(Instant now) =>
-        [.. board.Rooms(now).Select(room => new Draft(room.Draft(routing.DebitedIn(room.Name, now)), this))];
+    public bool HasChoice(JobId job) => !jobs.TryGet(job, out var found)
+        || found.Slots.Any(slot => slot.Moved is not null)
+        || (found.Spec.Datacenters is var choice && choice.Named.Count() < choice.Count
+            && topology.Datacenters.Count(one => choice.Allows(one.Name)) > choice.Count);
+
+    public List<IDraftRoom> DraftRooms(Instant now)
+    {
+        _eligible.Clear();
+        return
+            [.. board.Rooms(now).Select(room => new Draft(room.Draft(routing.DebitedIn(room.Name, now)), this))];
+    }
 
     public IEnumerable<QueuedSlot> QueuedOf(JobId job, Instant now)
     {
@@ -29,21 +41,21 @@ internal sealed class SpilloverView(
         var spare = found.Slots.Count - found.Terms.MinDcs;
         var waited = replicas.Clock.Since(found.Submitted, now);
         foreach (var slot in works.GetSlots(found))
-            if (slot.Life is { Phase: LifePhase.Queued queued, Proposed: null })
+            if (slot.Life is { Phase: LifePhase.Queued { HasRoom: false } queued, Proposed: null })
                 yield return new QueuedSlot(
                     job, slot.Stored.Slot, slot.Datacenter, waited, queued.CoresAt, slot.Life.MovedAt, spare);
     }
 
-    public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now) =>
-        eligibility.ListForSlot(works.GetSlot(jobs[slot.Job], slot.Slot), now)
-            .ForMoves.Select(one => one.Name);
-
-    public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now)
+    public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now)
     {
-        var demand = GetDemand(jobs[slot.Job]);
-        var cores = ((Draft)to).CountCores(demand);
-        return routing.MayLeave(demand.Datacenters, slot.Datacenter, to.Name, cores, wait, now);
+        var led = works.GetSlot(jobs[slot.Job], slot.Slot);
+        var kind = eligibility.Identify(led);
+        return _eligible.GetValueOrDefault(kind)
+            ?? (_eligible[kind] = [.. eligibility.ListForSlot(led, now).ForMoves.Select(one => one.Name)]);
     }
+
+    public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait) =>
+        routing.MayLeave(jobs[slot.Job].Spec.Datacenters, slot.Datacenter, to.Name, wait);
 
     private JobDemand GetDemand(LedgerJob job) => works.GetOrAdd(job).GetDemand(job);
 
@@ -56,8 +68,6 @@ internal sealed class SpilloverView(
         public Instant At => room.At;
 
         public bool IsUsedUp => room.Left <= 0;
-
-        public int CountCores(JobDemand job) => (int)CoreAsk.CoresOf(room.BeginningOf(job.Needs));
 
         // Allows only saves time: many jobs may wait beside a datacenter that they cannot use.
         public bool Fits(JobId job, Instant now) =>

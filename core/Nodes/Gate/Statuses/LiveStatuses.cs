@@ -131,14 +131,14 @@ internal sealed class LiveStatuses(
         {
             Confirmed = life?.Phase switch
             {
+                LifePhase.Holding or LifePhase.Queued { HasRoom: true } => Confirmation.Holding,
                 LifePhase.Queued => Confirmation.Queued,
-                LifePhase.Holding => Confirmation.Holding,
                 LifePhase.Running => Confirmation.Running,
                 _ => Confirmation.None,
             },
             Workflows = life?.Workflows ?? [],
             WhyUnplaced = (life?.Phase as LifePhase.Unplaced)?.Reason ?? "",
-            Queue = work is not null && life?.Phase is LifePhase.Queued queued
+            Queue = work is not null && life?.Phase is LifePhase.Queued { HasRoom: false } queued
                 ? GetQueuePlace(work.GetDemand(job), queued, now)
                 : null,
             LostContact = life is { Phase: LifePhase.Running } && life.IsSilent(now)
@@ -156,7 +156,7 @@ internal sealed class LiveStatuses(
     private QueuePlace GetQueuePlace(JobDemand demand, LifePhase.Queued queued, Instant now)
     {
         Duration? wait = queued.CoresAt == Instant.Never ? null : queued.CoresAt - now;
-        var cores = CoreAsk.CoresOf(demand.Needs.First);
+        var cores = CoreNeed.CountCores(demand.Needs.First);
         return new QueuePlace(cores, queued.Ahead, wait, replicas.Clock.At(now) + wait);
     }
 

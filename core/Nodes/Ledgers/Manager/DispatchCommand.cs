@@ -93,11 +93,15 @@ public abstract partial record DispatchCommand
         [Field(21, CountMax = JobLimits.WorkflowsMax - 1)]
         public IReadOnlyList<BoundWorker> Others { get; init; } = [];
 
+        /// <summary>For how long the workflow has waited for its cores, if its result should say so.</summary>
+        [Field(24, Presence.Optional, Max = JobLimits.NanosecondsMax)]
+        public Duration Waited { get; init; }
+
         /// <summary>The same as one entry for each attempt.</summary>
         public IEnumerable<AttemptStarted> Split() => Others
             .Select((other, i) => new AttemptStarted(
                 Attempt with { Workflow = Attempt.Workflow + 1 + i }, other.Worker, other.Boot))
-            .Prepend(Others.Count == 0 ? this : new AttemptStarted(Attempt, Worker, Boot));
+            .Prepend(Others.Count == 0 ? this : this with { Others = [] });
     }
 
     /// <param name="Backoff">The wait before the next attempt, if there is one.</param>

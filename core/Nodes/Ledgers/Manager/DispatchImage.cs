@@ -99,14 +99,14 @@ internal sealed partial record WorkflowImage(
         one.State, one.ReadySequence, one.WaitingSince,
         one.Attempts == 0 ? null : new AttemptsImage(
             one.Attempts, one.Worker, one.Boot, one.StartedAt, one.Outcome, one.Failure, one.RetryAt,
-            one.Earlier, one.Handovers, one.Saved));
+            one.Earlier, one.Handovers, one.Saved, one.Waited));
 
     public void CopyTo(WorkflowRecord one)
     {
         (one.State, one.ReadySequence, one.WaitingSince) = (State, ReadySequence, WaitingSince);
         if (Attempts is null) return;
         (one.Attempts, one.Worker, one.Boot, one.StartedAt, one.Outcome, one.Failure, one.RetryAt,
-            one.Earlier, one.Handovers, one.Saved) = Attempts;
+            one.Earlier, one.Handovers, one.Saved, one.Waited) = Attempts;
     }
 }
 
@@ -122,4 +122,5 @@ internal sealed record AttemptsImage(
     [Field(7, Presence.Optional, Min = long.MinValue)] WallTime RetryAt,
     [Field(8, CountMax = EarlierAttempt.CountMax)] IReadOnlyList<EarlierAttempt> Earlier,
     [Field(10, Presence.Optional, Min = 1, Max = JobLimits.AttemptMax)] int Handovers,
-    [Field(11)] SavedNumbers? Saved);
+    [Field(11)] SavedNumbers? Saved,
+    [Field(12, Presence.Optional, Max = JobLimits.NanosecondsMax)] Duration Waited);

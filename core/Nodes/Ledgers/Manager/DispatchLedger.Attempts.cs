@@ -59,6 +59,7 @@ public sealed partial class DispatchLedger
         workflow.Worker = started.Worker;
         workflow.Boot = started.Boot;
         workflow.StartedAt = stamp;
+        workflow.Waited = started.Waited;
         Load(slot, key, workflow);
     }
 

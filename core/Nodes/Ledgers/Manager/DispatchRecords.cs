@@ -67,6 +67,9 @@ public sealed partial class WorkflowRecord
     /// <summary>When the newest attempt started.</summary>
     public WallTime StartedAt { get; internal set; }
 
+    /// <inheritdoc cref="DispatchCommand.AttemptStarted.Waited"/>
+    public Duration Waited { get; internal set; }
+
     /// <summary>How the last attempt ended.</summary>
     public AttemptOutcome? Outcome
     {

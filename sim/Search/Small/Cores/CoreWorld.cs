@@ -1,6 +1,6 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Sim.Search.Small.Cores;
 
@@ -10,11 +10,12 @@ internal sealed class CoreWorld : SmallWorld
 {
     public static readonly string[] Counted =
     [
-        CoreTruth.NoCoreTwice, CoreTruth.NoIdleCores, CoreTruth.NoStarvation, TrueForecast, Backfilled,
-        Overrun,
+        CoreTruth.NoCoreTwice, CoreTruth.NoIdleCores, CoreTruth.NoStarvation, CoreTruth.KeepsTurn,
+        TrueForecast, OneEstimate, Backfilled, Overrun,
     ];
 
     private const string TrueForecast = "true-forecast";
+    private const string OneEstimate = "one-estimate";
     private const string Backfilled = "work passes the first in the queue";
     private const string Overrun = "work runs too long";
     private const int QueueMax = 10;
@@ -23,10 +24,13 @@ internal sealed class CoreWorld : SmallWorld
 
     private readonly int[] _sizes;
     private readonly NodeId[] _workers;
+    private readonly bool _hasStages;
     private readonly CoreTruth _truth;
+    private readonly CorePlan _plan = new((_, need) => need);
     private readonly List<Work> _queue = [];
-    private readonly List<Work> _running = [];
-    private KeptCores? _kept;
+    private readonly List<Work> _started = [];
+    private readonly List<Part> _ended = [];
+    private readonly Rng _last;
     private Instant _now;
     private long _submitted;
 
@@ -36,18 +40,19 @@ internal sealed class CoreWorld : SmallWorld
         var rng = Rng.Stream(seed, "settings");
         _sizes = [.. Enumerable.Range(0, (int)rng.Between(1, 5)).Select(_ => rng.Pick([1, 2, 4, 4, 8]))];
         _workers = [.. _sizes.Select((_, i) => NodeId.Of($"worker-{i}"))];
-        _truth = new CoreTruth(_sizes, _queue, _running, rules);
-        Offer("a small job comes", 30, HasRoom, dice => Submit(1, 1, dice));
-        Offer("a job comes", 20, HasRoom, dice => Submit(dice.Between(1, 4), dice.Between(1, 2), dice));
-        Offer("a large job comes", 8, HasRoom, dice => Submit(dice.Pick(_sizes), dice.Between(1, 4), dice));
-        Offer(
-            "a waiting job is cancelled", 2, () => _queue.Count > 0, dice => Cancel(dice.Pick(_queue)));
+        (_hasStages, _last) = (rng.Chance(2, 3), Rng.Stream(seed, "the last job"));
+        _truth = new CoreTruth(_sizes, _queue, _started, rules);
+        _plan.SetWorkers([.. _sizes.Select((cores, i) => new WorkerCores(_workers[i], cores))]);
+        Offer("a small job comes", 30, HasRoom, dice => Submit(Draw(1, 1, dice)));
+        Offer("a job comes", 20, HasRoom, dice => Submit(Draw(dice.Between(1, 4), dice.Between(1, 2), dice)));
+        Offer("a large job comes", 8, HasRoom, dice => Submit(Draw(dice.Pick(_sizes), dice.Between(1, 4), dice)));
+        Offer("a waiting job is cancelled", 2, () => _queue.Count > 0, dice => Cancel(dice.Pick(_queue)));
         Offer("time passes", 30, dice => PassUntil(_now + dice.Between(Duration.Zero, Second * 6)));
-        Offer("work ends early", 5, IsBusy, dice => MoveEnd(dice.Pick(_running), _now));
-        Offer("work is late", 5, IsBusy, dice => Prolong(dice.Pick(_running), dice));
+        Offer("work ends early", 5, IsBusy, dice => MoveEnd(dice.Pick(Running), _now));
+        Offer("work is late", 5, IsBusy, dice => Prolong(dice.Pick(Running), dice));
 
         bool HasRoom() => _queue.Count < QueueMax;
-        bool IsBusy() => _running.Count > 0;
+        bool IsBusy() => Running.Count > 0;
     }
 
     public override int Length => 120;
@@ -56,23 +61,34 @@ internal sealed class CoreWorld : SmallWorld
 
     public override Instant Now => _now;
 
-    /// <summary>From now on all work takes its time, and no more comes. So the forecast must be exact.
-    /// </summary>
+    private List<Part> Running => [.. _truth.RunningAt(_now)];
+
+    /// <summary>From now on all work takes its time, and only one more job comes. So the forecast must be
+    /// exact, and a gate must tell that job its true wait.</summary>
     public override void Finish()
     {
-        foreach (var work in _running) work.End = Instant.Later(work.PlannedEnd, _now);
-        PassUntil(_now);
-        var waiting = _queue.ToList();
-        var expected = CoreForecast.Of(Free(), Busy(), _queue.Select(work => work.Ask), _kept, _now);
-        // A forecast begins with a new plan. That can keep other cores than the last one, and start more.
+        foreach (var part in Running.Where(part => part.End != part.PlannedEnd))
+        {
+            _truth.OnSurprise(part.Job, isLate: false);
+            part.End = Instant.Later(part.PlannedEnd, _now);
+        }
+
         Plan();
-        while (_running.Count > 0) PassUntil(_running.Min(work => work.End));
+        var last = new Work(++_submitted, [DrawStage(_last.Between(1, 4), _last.Between(1, 2), default, _last)]);
+        var (told, askedAt) = (AskGate(last), _now);
+        Submit(last);
+        var waiting = _queue.ToList();
+        var expected = ExecutionTimeEstimator.Play(_plan, [.. _plan.Queue.InOrder], isForNewJobs: false, _now);
+        // A forecast begins with a new plan. That can book other cores than the last one, and start more.
+        Plan();
+        while (FindNextChange() is var next && next != Instant.Never) PassUntil(next);
         foreach (var work in waiting)
         {
-            var at = expected.GetValueOrDefault(work.Ask.Key, Instant.Never);
-            Rules.Require(
-                TrueForecast, work.Start == at, () => $"{work} has started at {work.Start}, and not at {at}");
+            var (start, at) = (work.First.Start, expected.Starts.GetValueOrDefault(work.Key, Instant.Never));
+            Rules.Require(TrueForecast, start == at, () => $"{work} has started at {start}, and not at {at}");
         }
+
+        JudgeGate(told, last, askedAt);
     }
 
     public override void AddTo(ref Fingerprint fingerprint)
@@ -81,12 +97,57 @@ internal sealed class CoreWorld : SmallWorld
         fingerprint.Add(_submitted);
     }
 
-    private void Submit(long cores, long workers, Rng rng)
+    private static Stage DrawStage(long cores, long workers, Duration pause, Rng rng) =>
+        new((int)cores, (int)workers, Second * rng.Between(1, rng.Pick([3, 10, 40])), pause);
+
+    private Work Draw(long cores, long workers, Rng rng)
     {
-        var length = Second * rng.Between(1, rng.Pick([3, 10, 40]));
-        var key = new AttemptKey(new SlotKey(new JobId(0, ++_submitted), 0, 1), 0, 0);
-        _queue.Add(new Work(new CoreAsk(key, [new CoreNeed((int)cores, (int)workers) { Length = length }])));
-        Rules.Trace?.Write($"    {_queue[^1]} comes\n");
+        List<Stage> stages = [DrawStage(cores, workers, default, rng)];
+        while (_hasStages && rng.Chance(1, 4))
+        {
+            var size = rng.Between(1, rng.Pick(_sizes));
+            var spread = rng.Between(1, _sizes.Count(worker => worker >= size));
+            stages.Add(DrawStage(size, spread, Second * rng.Pick([0, 0, 0, 5]), rng));
+        }
+
+        return new Work(++_submitted, stages);
+    }
+
+    /// <summary>What a gate makes of a heartbeat that is sent now.</summary>
+    private CoreEstimate? AskGate(Work job)
+    {
+        var room = _plan.DescribeRoom();
+        var forecast = ExecutionTimeEstimator.Play(_plan, [.. _plan.Queue.InOrder], isForNewJobs: true, _now);
+        var work = _plan.Queue.Work.ToHeartbeat(_plan.CountActiveSeconds(), default);
+        var report = new ManagerCapacity(
+            default, default, 0, 0, 0, _sizes.Sum(), room.Free.Total, forecast.AddSteps(work, room, _now))
+        {
+            Room = room,
+            Sizes = CoresByWorker.Of(_sizes),
+        };
+        return report.Estimate(job.Needs, debited: 0, age: Duration.Zero);
+    }
+
+    private void JudgeGate(CoreEstimate? told, Work job, Instant askedAt)
+    {
+        Duration? wait = job.First.Start == Instant.Never ? null : job.First.Start - askedAt;
+        var blur = (wait / 20) + Second;
+        // A step tells only when the first of its booked cores are needed, so a gate can miss a gap.
+        var mayMissGap = _hasStages && told?.Start > wait;
+        // The job's own booking can turn later workflows of others to other workers.
+        var soonest = _hasStages ? wait - blur : wait;
+        var isRight = told is not { } estimate
+            ? wait is null
+            : estimate.Start <= wait + blur && (estimate.IsAtLeast || estimate.Start >= soonest);
+        Rules.Require(
+            OneEstimate, isRight || mayMissGap, () => $"a gate tells {job} of {told}; it waits for {wait}");
+    }
+
+    private void Submit(Work work)
+    {
+        _queue.Add(work);
+        _plan.Enqueue(new CoreAsk(work.Key, default, work.Needs, work.Needs.First));
+        Rules.Trace?.Write($"    {work} comes\n");
         Plan();
     }
 
@@ -94,30 +155,34 @@ internal sealed class CoreWorld : SmallWorld
     {
         Rules.Trace?.Write($"    {work} leaves\n");
         _queue.Remove(work);
+        _plan.Remove(work.Key);
         Plan();
     }
 
-    private void Prolong(Work work, Rng rng)
+    private void Prolong(Part part, Rng rng)
     {
         Rules.Meet(Overrun);
-        MoveEnd(work, work.End + rng.Between(Second, Second * 30));
+        MoveEnd(part, part.End + rng.Between(Second / 10, rng.Pick([Second, Second * 30])));
     }
 
-    private void MoveEnd(Work work, Instant end)
+    private void MoveEnd(Part part, Instant end)
     {
-        Rules.Trace?.Write($"    {work} will end at {end}\n");
-        work.End = end;
-        PassUntil(_now);
+        Rules.Trace?.Write($"    {part} will end at {end}\n");
+        _truth.OnSurprise(part.Job, isLate: end > part.End);
+        part.End = end;
+        if (end == _now) Plan();
     }
+
+    /// <summary>When work ends, or a pause does.</summary>
+    private Instant FindNextChange() => Running.Select(part => part.End)
+        .Concat(_started.Where(work => work.Next is not null).Select(work => work.GetReadyAt(work.Next!)))
+        .Where(at => at > _now).DefaultIfEmpty(Instant.Never).Min();
 
     private void PassUntil(Instant until)
     {
-        while (_running.Count > 0 && _running.Min(work => work.End) is var end && end <= until)
+        while (FindNextChange() is var next && next <= until)
         {
-            _now = end;
-            Rules.Trace?.Write(
-                $"    {end} ends: {string.Join(", ", _running.Where(one => one.End == end))}\n");
-            _running.RemoveAll(work => work.End == end);
+            _now = next;
             Plan();
         }
 
@@ -126,27 +191,41 @@ internal sealed class CoreWorld : SmallWorld
 
     private void Plan()
     {
-        var plan = CorePlan.Schedule(Free(), Busy(), _queue.Select(work => work.Ask), _kept, _now);
-        _kept = plan.Kept;
-        foreach (var (ask, seats) in plan.Grants)
+        // As a manager does, it tells the plan only of what has changed.
+        var overdue = _plan.ListOverdue(_now);
+        foreach (var work in _started.FindAll(one => overdue.Contains(one.Key) || HasJustEnded(one))) Update(work);
+        _ended.AddRange(_started.SelectMany(work => work.Parts).Where(part => part.End <= _now).Except(_ended));
+        var grants = _plan.Schedule(_now);
+        _plan.CheckInvariants();
+        foreach (var (slot, seats) in grants.Starts.Concat(grants.Holds))
         {
-            var work = _queue.Find(one => one.Ask.Key == ask.Key)!;
-            work.Begin(_now, [.. seats.Select(seat => Array.IndexOf(_workers, seat.Worker))]);
-            Rules.Trace?.Write($"    {_now} {work} starts on workers {string.Join(", ", work.Workers)}\n");
-            if (_truth.First is { } first && first != work) Rules.Meet(Backfilled);
-            _truth.OnStart(work, _now);
+            var work = _queue.Concat(_started).First(one => one.Key == slot);
+            List<int> workers = [.. seats.Select(seat => Array.IndexOf(_workers, seat.Worker))];
+            Rules.Trace?.Write($"    {_now} {work} starts {work.Next} on workers {string.Join(", ", workers)}\n");
+            if (_queue.Contains(work) && _truth.First != work) Rules.Meet(Backfilled);
+            _truth.OnStart(work, work.Next!, workers, _now);
         }
 
         _truth.OnPlanned(_now);
     }
 
-    private FreeCores Free() =>
-        new(_sizes.Select((cores, i) => new WorkerCores(_workers[i], cores, _truth.FreeOn(i, _running))));
+    private bool HasJustEnded(Work work) => work.Parts.Any(part => part.End <= _now && !_ended.Contains(part));
 
-    // Work that is late is expected to end in a moment.
-    private BusyCores Busy() => new(
-        from work in _running
-        from worker in work.Workers
-        let end = work.PlannedEnd > _now ? work.PlannedEnd : _now + Duration.FromMilliseconds(1)
-        select new CoreUse(end, _workers[worker], work.Need.Cores));
+    /// <summary>Work that is late is expected to end in a moment.</summary>
+    private void Update(Work work)
+    {
+        var running =
+            from one in work.Parts.Index()
+            where one.Item.End > _now
+            let end = Instant.Later(one.Item.PlannedEnd, _now + CoreNeed.LengthMin)
+            select new RunningWork(one.Index, _workers[one.Item.Worker], new CoreUse(one.Item.Cores, end));
+        var isPausing = !running.Any();
+        var later =
+            from stage in work.Stages.Index()
+            where stage.Item.Parts.Count == 0
+            let ready = isPausing && stage.Item == work.Next ? work.GetReadyAt(stage.Item) : (Instant?)null
+            select new LaterWork([work.Needs.Whole[stage.Index]], ready ?? default, ready <= _now);
+        if (!isPausing || later.Any()) _plan.Set(work.Key, work.Needs, running, later);
+        else if (_started.Remove(work)) _plan.Remove(work.Key);
+    }
 }

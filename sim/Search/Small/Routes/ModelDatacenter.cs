@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -192,18 +193,28 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
     private Message.ManagerHeartbeat AddWork(Message.ManagerHeartbeat message, ModelBeat truth, Instant now)
     {
         foreach (var job in RunningAt(now)) Measure(job, now);
-        List<ActiveDispatch> active = [.. RunningAt(now).Select(job =>
-            new ActiveDispatch(job.Id, 0, Leader, job.Work.Cores, job.Start, job.Work.Duration, default))];
-        List<PendingWorkflow> pending = [.. Jobs.Where(job => job.Start == Instant.Never)
-            .Select(job => new PendingWorkflow(job.Work.Cores, job.Work.Duration))];
         var told = new Outbox<LatencyEffect>();
         _latencies.Step(new LatencyInput.HeartbeatDue(), now, told);
         return message with
         {
             CoresFree = truth.Free,
-            Capacity = truth.IsGathering ? null : HeartbeatCapacity.Of(Cores, active, pending, now),
+            Capacity = truth.IsGathering ? null : DescribeWork(now),
             Slo = told[0].Latencies,
         };
+    }
+
+    /// <summary>As a manager whose queue is too long to play.</summary>
+    private HeartbeatCapacity DescribeWork(Instant now)
+    {
+        List<CoreNeed> waiting =
+        [
+            .. Jobs.Where(job => job.Start == Instant.Never)
+                .Select(job => new CoreNeed(job.Work.Cores) { Length = job.Work.Duration }),
+        ];
+        var running = RunningAt(now).ToList();
+        return default(WaitingWork).Add(waiting).ToHeartbeat(
+            running.Sum(job => (job.End - now).Milliseconds * job.Work.Cores / 1000),
+            running.Select(job => job.End - now).DefaultIfEmpty().Min());
     }
 
     private IEnumerable<ModelJob> RunningAt(Instant now) =>

@@ -146,8 +146,8 @@ internal sealed class RoutingGate
 
     public void Dispatch(ModelJob job)
     {
-        var shape = JobShape.Of(job.Spec.Workflows);
-        Routing.OnDispatched(new(job.Id, 0, shape, Now + Duration.FromMinutes(600)), job.Place.Topology, Now);
+        Routing.OnDispatched(
+            new(job.Id, 0, job.Work.Cores, Now + Duration.FromMinutes(600)), job.Place.Topology, Now);
         GetCores(job.Place).OnDispatched(job.Slot, job.Work.Cores, Now);
         _sent.Add(job.Id);
         _untoldSince ??= Now;

@@ -6,23 +6,19 @@ namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 public sealed class ActiveDispatchTests
 {
     private static readonly ActiveDispatch Dispatch = new(
-        new JobId(0, 1), 0, NodeId.Of("w"), Cores: 2, Instant.Zero + Duration.FromSeconds(100),
-        Duration.FromSeconds(60), Timeout: Duration.FromSeconds(30));
+        Instant.Zero + Duration.FromSeconds(100), Duration.FromSeconds(60), Timeout: Duration.FromSeconds(30));
 
-    /// <summary>Seconds on the clock; left of the duration; expected to end in.</summary>
     [Theory]
-    [InlineData(100, 60, 60)]
-    [InlineData(130, 30, 30)]
-    [InlineData(160, 0, 30)]
-    [InlineData(175, 0, 15)]
-    [InlineData(190, 0, 0)]
-    [InlineData(10_000, 0, 0)]
-    public void What_is_overdue_is_expected_to_end_with_its_timeout_and_after_that_now(
-        int at, int remaining, int end)
+    [InlineData(100, 60_000)]
+    [InlineData(130, 30_000)]
+    [InlineData(160, 1)]
+    [InlineData(162, 2_000)]
+    [InlineData(180, 10_000)]
+    [InlineData(10_000, 1)]
+    public void Late_work_is_expected_to_be_as_late_again_until_its_timeout(int atSeconds, int leftMs)
     {
-        var now = Instant.Zero + Duration.FromSeconds(at);
+        var now = Instant.Zero + Duration.FromSeconds(atSeconds);
 
-        Assert.Equal(Duration.FromSeconds(remaining), Dispatch.RemainingAt(now));
-        Assert.Equal(Duration.FromSeconds(end), Dispatch.ExpectedEndAfter(now));
+        Assert.Equal(now + Duration.FromMilliseconds(leftMs), Dispatch.ExpectEnd(now));
     }
 }

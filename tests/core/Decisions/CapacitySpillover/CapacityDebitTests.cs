@@ -95,8 +95,7 @@ public sealed class CapacityDebitTests
     [Fact]
     public void The_wait_is_longer_by_what_was_dispatched()
     {
-        var details = HeartbeatCapacity.Of(
-            4, [CapacityGens.Work(2, 10, 0), CapacityGens.Work(2, 50, 0)], [], Instant.Zero);
+        var details = CapacityGens.Freeing((2, 10), (4, 50));
         _gate.Accept(new ManagerCapacity(Manager, East, 0, 1, 1, 4, 0, details), Instant.Zero);
         Assert.Equal(Duration.FromSeconds(10), View(_gate, cores: 2).EstimatedWait);
 
@@ -229,5 +228,5 @@ public sealed class CapacityDebitTests
     private static int Available(DatacenterCapacityAggregator gate) => View(gate, cores: 1).AvailableCores;
 
     private static DatacenterCapacity View(DatacenterCapacityAggregator gate, int cores) =>
-        gate.View(East, cores, DatacenterHealth.Healthy, Instant.Zero);
+        gate.View(East, new PooledCores(cores), DatacenterHealth.Healthy, Instant.Zero);
 }

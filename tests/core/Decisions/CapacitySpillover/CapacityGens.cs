@@ -1,38 +1,22 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Tests.Core.Jobs.Scheduling;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 
 /// <summary>Arbitrary work of one manager, with times in whole seconds.</summary>
 internal static class CapacityGens
 {
-    /// <summary>Cores, and what runs on at most so many of them.</summary>
-    public static readonly Gen<(int Total, List<ActiveDispatch> Active)> Running =
-        Gen.Select(Gen.Int[1, 40], Gen.Select(Gen.Int[1, 12], Gen.Int[0, 90], Gen.Int[0, 120]).List[0, 12])
-            .Select((total, work) =>
-            {
-                var active = new List<ActiveDispatch>();
-                var used = 0;
-                foreach (var (cores, duration, elapsed) in work)
-                {
-                    if (used + cores > total) continue;
-                    used += cores;
-                    active.Add(Work(cores, duration, elapsed));
-                }
-
-                return (total, active);
-            });
-
-    public static readonly Gen<List<PendingWorkflow>> Waiting =
-        Gen.Select(Gen.Int[1, 20], Gen.Int[0, 90])
-            .Select((cores, duration) => new PendingWorkflow(cores, Duration.FromSeconds(duration)))
-            .List[0, 12];
-
     /// <summary>Whatever a manager may report.</summary>
-    public static readonly Gen<HeartbeatCapacity> Heartbeat = Gen.Select(Running, Waiting)
-        .Select((running, waiting) =>
-            HeartbeatCapacity.Of(running.Total, running.Active, waiting, Instant.Zero));
+    public static readonly Gen<ManagerCapacity> Report =
+        from sizes in Gen.Int[1, 12].Array[1, 3]
+        from jobs in Gen.Select(Gen.Int[1, 12], Gen.Int[1, 90]).Array[1, 2].Array[0, 12]
+        select jobs.Aggregate(new PlanBench(sizes), (bench, job) => bench.Submit(PlanBench.Chain(job))).Report();
+
+    /// <summary>For gates of any release.</summary>
+    public static readonly Gen<HeartbeatCapacity> Heartbeat = Gen.Select(Report, Gen.Bool, (report, isOlder) =>
+        isOlder ? report.Details!.ForOlderGate(report.FreeCores, report.TotalCores) : report.Details!);
 
     /// <summary>Whatever a gate may tell of what it dispatched.</summary>
     public static readonly Gen<DebitReport> Debits =
@@ -46,9 +30,16 @@ internal static class CapacityGens
                 cores)).List[0, 5]
         select new DebitReport(NodeId.Of($"gate-{gate}"), incarnation, revision, shares);
 
-    public static ActiveDispatch Work(int cores, int duration, int elapsed, int timeout = 20) => new(
-        new JobId(0, 1), 0, NodeId.Of("w"), cores, Instant.Zero - Duration.FromSeconds(elapsed),
-        Duration.FromSeconds(duration), Duration.FromSeconds(timeout));
+    /// <summary>On one worker, so many cores are free after so many seconds.</summary>
+    public static HeartbeatCapacity Freeing(params (int Cores, int Seconds)[] steps) =>
+        new(0, 0, 0, 1, Duration.FromSeconds(steps[0].Seconds), steps[0].Cores)
+        {
+            Steps =
+            [
+                .. steps.Select(step => new FreeingStep(
+                    Duration.FromSeconds(step.Seconds - steps[0].Seconds), CoresByWorker.Of([step.Cores]))),
+            ],
+        };
 
     public static Duration? Seconds(int? seconds) =>
         seconds is { } value ? Duration.FromSeconds(value) : null;

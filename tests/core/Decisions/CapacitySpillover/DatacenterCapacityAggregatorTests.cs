@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
+using static Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover.CapacityGens;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 
@@ -111,24 +112,24 @@ public sealed class DatacenterCapacityAggregatorTests
     [Fact]
     public void The_wait_is_for_the_cores_that_are_asked_for_and_shrinks_with_time()
     {
-        Accept("m", total: 8, free: 1, details: Freeing(8, (3, 10), (4, 40)));
+        Accept("m", total: 8, free: 1, details: Freeing((4, 10), (8, 40)));
 
         Assert.Equal(Duration.Zero, View(cores: 1).EstimatedWait);
         Assert.Equal(Duration.FromSeconds(10), View(cores: 2).EstimatedWait);
         Assert.Equal(Duration.FromSeconds(25), View(cores: 5, at: 15).EstimatedWait);
-        // Due and not confirmed: no wait, and no available core either.
-        Assert.Equal((Duration.Zero, 1), (View(cores: 2, at: 15).EstimatedWait, View(at: 15).AvailableCores));
+        // Due and not confirmed.
+        Assert.Equal(Duration.FromMilliseconds(1), View(cores: 2, at: 15).EstimatedWait);
         Assert.Null(View(cores: 9).EstimatedWait);
     }
 
     [Fact]
-    public void Schedules_of_several_managers_are_joined_whenever_they_came()
+    public void A_job_waits_for_the_manager_that_has_its_cores_first()
     {
-        Accept("a", total: 3, free: 0, details: Freeing(3, (3, 30)));
-        Accept("b", total: 3, free: 0, details: Freeing(3, (3, 10)), at: 5);
+        Accept("a", total: 3, free: 0, details: Freeing((3, 30)));
+        Accept("b", total: 3, free: 0, details: Freeing((3, 10)), at: 5);
 
         Assert.Equal(Duration.FromSeconds(10), View(cores: 3, at: 5).EstimatedWait);
-        Assert.Equal(Duration.FromSeconds(25), View(cores: 4, at: 5).EstimatedWait);
+        Assert.Null(View(cores: 4, at: 5).EstimatedWait);
     }
 
     [Fact]
@@ -156,18 +157,18 @@ public sealed class DatacenterCapacityAggregatorTests
     public void Sums_are_those_of_the_reports_after_any_history() =>
         Gen.Select(
                 Gen.Int[0, 5], Gen.Int[0, 2], Gen.Int[0, 3], Gen.Int[0, 6], Gen.Int[0, 40],
-                CapacityGens.Heartbeat)
+                CapacityGens.Report)
             .List[1, 40].Sample(history =>
             {
                 var aggregator = new DatacenterCapacityAggregator(CapacityConfig.Default);
                 var now = Instant.Zero;
-                foreach (var (manager, datacenter, view, version, later, details) in history)
+                foreach (var (manager, datacenter, view, version, later, told) in history)
                 {
                     now += Duration.FromSeconds(later);
                     aggregator.Accept(
                         new ManagerCapacity(
                             NodeId.Of($"m{manager}"), DatacenterName.Of($"dc{datacenter}"), view, 1, version,
-                            details.Freeing.Total, details.Freeing.FreeNow, details),
+                            told.TotalCores, told.FreeCores, told.Details),
                         now);
                     aggregator.Dispatched(
                         new JobId(0, version), manager, DatacenterName.Of($"dc{datacenter}"),
@@ -197,16 +198,11 @@ public sealed class DatacenterCapacityAggregatorTests
     [InlineData(0, 40)]
     public void Cores_that_a_replaced_or_silent_manager_expected_shorten_no_wait(long view, int at)
     {
-        Accept("old", free: 0, total: 4, details: Freeing(4, (4, 5)));
-        Accept("new", free: 0, total: 4, view, at: at, details: Freeing(4, (4, 50)));
+        Accept("old", free: 0, total: 4, details: Freeing((4, 5)));
+        Accept("new", free: 0, total: 4, view, at: at, details: Freeing((4, 50)));
 
         Assert.Equal(Duration.FromSeconds(50), View(cores: 4, at).EstimatedWait);
     }
-
-    private static HeartbeatCapacity Freeing(int total, params (int Cores, int Seconds)[] work) =>
-        HeartbeatCapacity.Of(
-            total, [.. work.Select(w => CapacityGens.Work(w.Cores, w.Seconds, elapsed: 0))], [],
-            Instant.Zero);
 
     private CapacityVerdict Accept(
         string manager,
@@ -229,5 +225,6 @@ public sealed class DatacenterCapacityAggregatorTests
 
     private DatacenterCapacity View(int cores = 1, int at = 0, DatacenterName? datacenter = null) =>
         _aggregator.View(
-            datacenter ?? East, cores, DatacenterHealth.Healthy, Instant.Zero + Duration.FromSeconds(at));
+            datacenter ?? East, new PooledCores(cores), DatacenterHealth.Healthy,
+            Instant.Zero + Duration.FromSeconds(at));
 }

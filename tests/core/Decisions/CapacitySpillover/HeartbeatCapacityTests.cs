@@ -2,37 +2,70 @@ using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Tests.Core.Jobs.Scheduling;
 using Hyperscale.Det.Tests.Core.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 
 public sealed class HeartbeatCapacityTests
 {
+    // 8 cores. 200 workflows of a minute and 4 cores wait, and the first of them starts in 40 seconds.
+    private static readonly HeartbeatCapacity LongQueue =
+        new(200, 200 * 60, 200 * 60 * 4, 160, Duration.FromSeconds(40), EstimatedCoresFreeing: 0);
+
     [Fact]
     public void What_runs_and_waits_is_added_up()
     {
-        var capacity = HeartbeatCapacity.Of(
-            10,
-            [CapacityGens.Work(4, 90, 30), CapacityGens.Work(4, 20, 0)],
-            [new PendingWorkflow(8, Duration.FromMilliseconds(1500))],
-            Instant.Zero);
+        var bench = new PlanBench(10).Run(4, until: 60).Run(4, until: 20).Submit(cores: 8, seconds: 2);
 
-        Assert.Equal(1, capacity.PendingWorkflowCount);
-        Assert.Equal((2, 12), (capacity.PendingDurationSeconds, capacity.PendingCoreSeconds));
-        Assert.Equal(80, capacity.ActiveRemainingSeconds);
-        Assert.Equal(Duration.FromMilliseconds(61_500), capacity.EstimatedCoresFreeAt);
-        Assert.Equal((8, 2), (capacity.EstimatedCoresFreeing, capacity.Freeing.FreeNow));
+        var capacity = bench.Report().Details!;
+
+        Assert.Equal(
+            new HeartbeatCapacity(1, 2, 16, 320, Duration.FromSeconds(20), 0) { Steps = capacity.Steps },
+            capacity);
     }
 
-    [Theory]
-    [InlineData(1_000_000_000, 1)]
-    [InlineData(1_000_000_001, 2)]
-    public void A_part_of_a_second_counts_as_a_whole_one(long nanoseconds, long seconds)
+    [Fact]
+    public void Each_sum_counts_for_the_least_wait_behind_a_queue_that_is_too_long_to_play()
     {
-        var capacity = HeartbeatCapacity.Of(1, [], [new(1, new Duration(nanoseconds))], Instant.Zero);
+        Assert.Equal(20 + 6000 - 60, Wait(LongQueue));
+        Assert.Equal(20 + 6000 - 120, Wait(LongQueue with { PendingWorkflowCount = 100 }));
+        Assert.Equal(20 + 6000 - 30, Wait(LongQueue with { PendingDurationSeconds = 200 * 30 }));
+        Assert.Equal(20 + 3000 - 60, Wait(LongQueue with { PendingCoreSeconds = 200 * 60 * 2 }));
+        Assert.Equal(10 + 6000 - 60, Wait(LongQueue with { ActiveRemainingSeconds = 80 }));
+        Assert.Equal(7000, Wait(LongQueue with { EstimatedCoresFreeAt = Duration.FromSeconds(7000) }));
+        Assert.Equal(40, Wait(LongQueue with { EstimatedCoresFreeing = 2 }));
 
-        Assert.Equal(seconds, capacity.PendingDurationSeconds);
+        static long Wait(HeartbeatCapacity work)
+        {
+            var told = new ManagerCapacity(default, default, 0, 1, 1, TotalCores: 8, FreeCores: 0, work)
+                .Estimate(new PooledCores(2), debited: 0, age: default)!.Value;
+            Assert.True(told.IsAtLeast);
+            return told.Start.Milliseconds / 1000;
+        }
     }
+
+    [Fact]
+    public void An_older_gate_is_told_how_many_cores_each_step_adds()
+    {
+        var told = CapacityGens.Freeing((3, 10), (8, 40)).ForOlderGate(free: 1, total: 8);
+
+        Assert.Equal(
+            [new(default, 1), new(Duration.FromSeconds(10), 2), new(Duration.FromSeconds(40), 5)],
+            told.PooledSteps);
+        Assert.Empty(told.Steps);
+    }
+
+    // An older gate refuses any other.
+    [Fact]
+    public void Steps_for_an_older_gate_are_few_and_ever_later() => CapacityGens.Report.Sample(report =>
+    {
+        var steps = report.Details!.ForOlderGate(report.FreeCores, report.TotalCores).PooledSteps;
+
+        Assert.InRange(steps.Count, 1, CapacityLimits.StepsMax);
+        Assert.Equal(steps.Select(step => step.Offset).Distinct().Order(), steps.Select(step => step.Offset));
+        Assert.Equal(report.TotalCores, steps.Sum(step => step.Cores));
+    });
 
     [Fact]
     public void Every_report_comes_back() => CapacityGens.Heartbeat.Sample(capacity =>
@@ -60,24 +93,6 @@ public sealed class HeartbeatCapacityTests
 
     [Fact]
     public void Any_bytes_are_judged() => Gen.Byte.Array[0, 200].Sample(bytes => { Read(bytes, out _); });
-
-    [Theory]
-    [InlineData(33, 1, 1, "freeing has more than 32 elements")]
-    [InlineData(2, 0, 1, "freeing[1] is not later")]
-    [InlineData(1, 1, 0, "freeing[0]: cores is 0; 1 to 67108864 is allowed")]
-    [InlineData(2, 1, CapacityLimits.CoresMax, "freeing has 134217728 cores")]
-    public void A_schedule_that_is_none_is_refused(int steps, int apart, int cores, string fault)
-    {
-        var writer = new FieldWriter();
-        HeartbeatCapacity.Write(writer, HeartbeatCapacity.None);
-        for (var i = 0; i < steps; i++)
-        {
-            var offset = Duration.FromMilliseconds(i * apart);
-            writer.Nested(7, new FreeingStep(offset, cores), FreeingStep.Write);
-        }
-
-        Assert.Equal(fault, Read(writer.Written, out _));
-    }
 
     private static byte[] Bytes(HeartbeatCapacity capacity)
     {

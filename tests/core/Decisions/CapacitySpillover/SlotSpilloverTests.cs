@@ -17,6 +17,17 @@ public sealed class SlotSpilloverTests
     public void Without_spillover_a_slot_only_leaves_drained_workers(string drained, int[] moved) =>
         Assert.Equal(moved, ListMoved(new TwoSlots { Spare = 1, Drained = [drained] }));
 
+    [Fact]
+    public void A_job_without_a_choice_is_not_looked_at()
+    {
+        var spillover = new SlotSpillover(new TwoSlots { Spare = 1, IsEnabled = true, IsBound = true });
+
+        spillover.Step(new SpillInput.Queued(default, default), Instant.Zero, new Outbox<SpillEffect>());
+
+        Assert.Empty(spillover.Waiting);
+        Assert.Equal(Instant.Never, spillover.NextDeadline);
+    }
+
     private static IEnumerable<int> ListMoved(TwoSlots gate)
     {
         var outbox = new Outbox<SpillEffect>();
@@ -31,11 +42,15 @@ public sealed class SlotSpilloverTests
 
         public bool IsEnabled { get; init; }
 
+        public bool IsBound { get; init; }
+
         public IEnumerable<string> Drained { get; init; } = [];
 
         public bool LeadsAll => true;
 
         public bool HasIdleCores(Instant now) => true;
+
+        public bool HasChoice(JobId job) => !IsBound;
 
         public List<IDraftRoom> DraftRooms(Instant now) => [new IdleRoom()];
 
@@ -47,7 +62,7 @@ public sealed class SlotSpilloverTests
 
         public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now) => [slot.Datacenter, "idle"];
 
-        public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait, Instant now) => slot.Slot == 1;
+        public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait) => slot.Slot == 1;
     }
 
     private sealed class IdleRoom : IDraftRoom

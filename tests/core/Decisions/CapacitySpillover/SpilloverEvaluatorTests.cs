@@ -23,7 +23,7 @@ public sealed class SpilloverEvaluatorTests
         var stale = Dc("home", free: 0, wait: 600, isFresh: false);
         SpilloverCandidate[] good = [Dc("a", free: 8)];
 
-        AssertStays("spillover_disabled", SpilloverEvaluator.Evaluate(off, Cores, stale, good));
+        AssertStays("spillover_disabled", SpilloverEvaluator.Evaluate(off, stale, good));
         AssertStays("capacity_stale", Evaluate(stale, good));
         AssertStays("primary_has_capacity", Evaluate(Dc("home", free: 8, wait: 600), good));
         AssertStays("primary_wait_acceptable", Evaluate(Dc("home", free: 7, wait: 60), good));
@@ -86,11 +86,11 @@ public sealed class SpilloverEvaluatorTests
     {
         var strict = CapacityConfig.Default with { MinImprovementRatio = 0.9 };
         var decision = SpilloverEvaluator.Evaluate(
-            strict, Cores, Primary, [Dc("a", free: 0, wait: 61)]);
+            strict, Primary, [Dc("a", free: 0, wait: 61)]);
 
         Assert.Equal((false, "improvement_insufficient"), (decision.ShouldSpill, decision.ReasonName));
         Assert.Equal("a", decision.SpilloverDatacenter);
-        Assert.True(SpilloverEvaluator.Evaluate(strict, Cores, Primary, [Dc("a", 0, wait: 60)]).ShouldSpill);
+        Assert.True(SpilloverEvaluator.Evaluate(strict, Primary, [Dc("a", 0, wait: 60)]).ShouldSpill);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class SpilloverEvaluatorTests
 
     private static SpilloverDecision Evaluate(
         SpilloverCandidate primary, params SpilloverCandidate[] candidates) =>
-        SpilloverEvaluator.Evaluate(CapacityConfig.Default, Cores, primary, candidates);
+        SpilloverEvaluator.Evaluate(CapacityConfig.Default, primary, candidates);
 
     private static SpilloverCandidate Dc(
         string name,
@@ -144,8 +144,9 @@ public sealed class SpilloverEvaluatorTests
         DatacenterHealth health = DatacenterHealth.Busy,
         bool isFresh = true) => new(
         new DatacenterCapacity(
-            name, 100, free, 0, Duration.Zero, Duration.Zero,
-            free >= Cores ? Duration.Zero : CapacityGens.Seconds(wait), 0, health, Duration.Zero, isFresh),
+            name, 100, free,
+            CapacityGens.Seconds(free >= Cores ? 0 : wait) is { } its ? new CoreEstimate(its) : null,
+            0, health, Duration.Zero, isFresh),
         rttMs);
 
     private static void AssertStays(string reason, SpilloverDecision decision) =>

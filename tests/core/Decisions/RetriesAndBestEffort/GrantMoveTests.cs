@@ -1,5 +1,6 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
@@ -59,8 +60,8 @@ public sealed class GrantMoveTests
     public void A_grant_that_is_in_the_log_is_used_by_the_next_primary_and_takes_nothing_more()
     {
         var bench = Fail();
-        // No worker has a core for it, so the grant is committed and nothing is dispatched.
-        bench.Reserve(Job(), job: 2);
+        // A short job takes its core and overruns, so the grant is committed and nothing is dispatched.
+        bench.Reserve(Job(Workflow() with { Duration = Duration.FromMilliseconds(1) }), job: 2);
         bench.Start(job: 2);
         bench.Pass(Seconds(2), Worker1);
         Assert.Equal(WorkflowState.Ready, bench.Node.Ledger.Find(Slot())!.Workflows[0].State);

@@ -56,7 +56,7 @@ public sealed class GateJobRouterTests
     public void The_worst_bucket_that_is_accepted_decides(
         DatacenterHealth health, int free, RoutingOutcome outcome) => Assert.Equal(
             outcome,
-            Route(Request(count: 2, cores: 4), Dc("b", free: free, health: health)).Outcome);
+            Route(Request(count: 2, cores: 4), Dc("b", 20, free, health, free < 4 ? 5 : 0)).Outcome);
 
     [Fact]
     public void As_many_primaries_as_are_asked_for_come_from_lower_buckets_too()
@@ -303,7 +303,7 @@ public sealed class GateJobRouterTests
     {
         var slow = Dc("a", 10, targets: TargetStanding.Slow);
 
-        Assert.Equal(["a"], Route(Request(cores: 4), slow, Dc("b", 50, free: 3)).Primaries);
+        Assert.Equal(["a"], Route(Request(cores: 4), slow, Dc("b", 50, free: 3, wait: 5)).Primaries);
         Assert.Equal(["a"], Route(Request(cores: 4), slow, Full("b", 5)).Primaries);
         Assert.Equal(["b"], Route(Request(cores: 4), slow, Dc("b", 50, free: 4)).Primaries);
     }

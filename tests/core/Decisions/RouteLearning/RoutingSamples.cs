@@ -10,15 +10,15 @@ namespace Hyperscale.Det.Tests.Core.Decisions.RouteLearning;
 internal static class RoutingSamples
 {
     public static readonly Gen<List<DatacenterCandidate>> Any = Gen.Select(
-            Gen.Int[0, 7], Gen.Enum<DatacenterHealth>(), Gen.Int[1, 300], Gen.Int[0, 100], Gen.Int[0, 60],
+            Gen.Int[0, 7], Gen.Enum<DatacenterHealth>(), Gen.Int[1, 300], Gen.Int[0, 100],
             Gen.Int[0, 4], Gen.Bool, Gen.Int[0, 4])
-        .Select((name, health, rtt, free, pending, managers, isStale, targets) => Dc(
-            $"dc{name}", rtt, free, health, pending: pending, managers: managers, circuits: managers / 2,
+        .Select((name, health, rtt, free, managers, isStale, targets) => Dc(
+            $"dc{name}", rtt, free, health, managers: managers, circuits: managers / 2,
             isHealthStale: isStale && rtt % 5 == 0,
             targets: targets > 2 ? TargetStanding.Slow : TargetStanding.Unblamed))
         // Two of three that are busy are full, the others busy for another reason.
         .Select(dc => dc.Capacity.Health == DatacenterHealth.Busy && !dc.IsHealthStale
-            && dc.Capacity.PendingWorkflowCount % 3 != 0
+            && dc.Capacity.AvailableCores % 3 != 0
             ? Full(dc.Name.Text, dc.RttMs) with { Targets = dc.Targets }
             : dc)
         .List[0, 8].Select(all => all.DistinctBy(dc => dc.Name.Text).ToList());
@@ -29,7 +29,6 @@ internal static class RoutingSamples
         int free = 50,
         DatacenterHealth health = DatacenterHealth.Healthy,
         int? wait = null,
-        int pending = 0,
         int managers = 3,
         int circuits = 0,
         bool isHealthStale = false,
@@ -39,8 +38,8 @@ internal static class RoutingSamples
         return new DatacenterCandidate(
             DatacenterName.Of(name),
             new DatacenterCapacity(
-                name, 100, free, pending, Duration.Zero, Duration.Zero,
-                wait is { } seconds ? Duration.FromSeconds(seconds) : null,
+                name, 100, free,
+                wait is { } seconds ? new(Duration.FromSeconds(seconds)) : free > 0 ? new(default) : null,
                 1 - (free / 100.0), health, Duration.Zero, isFresh),
             health == DatacenterHealth.Unhealthy ? HealthReason.NoWorker : HealthReason.None,
             isHealthStale,

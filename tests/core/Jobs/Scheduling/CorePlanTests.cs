@@ -1,24 +1,75 @@
 using CsCheck;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
+using static Hyperscale.Det.Tests.Core.Jobs.Scheduling.PlanBench;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.Scheduling;
 
 public sealed class CorePlanTests
 {
-    private static readonly Gen<(int Cores, int Workers, int Seconds)> Shape =
-        Gen.Select(Gen.Int[1, 4], Gen.Int[1, 2], Gen.Int[1, 60]);
+    private static readonly Gen<JobNeeds> AnyJob =
+        Gen.Select(Gen.Int[1, 2], Gen.Int[1, 4], Gen.Int[1, 60], Spread);
 
     [Theory]
     [InlineData(59, true)]
     [InlineData(61, false)]
-    public void Later_work_may_use_kept_cores_if_it_ends_before_they_are_needed(int seconds, bool starts)
+    public void Later_work_may_use_booked_cores_if_it_ends_before_they_are_needed(int seconds, bool starts)
     {
-        var plan = BesideAMinute(4, Ask(1, cores: 4, seconds: 10), Ask(2, cores: 2, seconds));
+        var bench = BesideAMinute(4).Submit(cores: 4, seconds: 10).Submit(cores: 2, seconds);
 
-        Assert.Equal(At(60), plan.Kept!.At);
-        Assert.Equal(starts ? [2] : [], JobsOf(plan));
+        Assert.Equal(starts ? [2] : [], bench.ListHolds());
+        Assert.Equal(At(60), bench.Plan.FirstAt);
+    }
+
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(11, false)]
+    public void A_later_job_runs_beside_a_warm_up_only_if_it_ends_before_the_peak(int seconds, bool starts)
+    {
+        var bench = new PlanBench(4).Submit(Chain((1, 10), (4, 30))).Submit(cores: 2, seconds);
+
+        Assert.Equal(starts ? [1, 2] : [1], bench.ListHolds());
+    }
+
+    [Fact]
+    public void A_peak_on_several_workers_books_cores_on_each()
+    {
+        var job = new JobNeeds(Det.Jobs.WorkflowParts.Spread([Step(1, 10), Step(2, 30, 0)], [1, 2]));
+
+        var bench = new PlanBench(2, 2).Submit(job).Submit(cores: 1, seconds: 20).Submit(cores: 2, seconds: 5);
+
+        Assert.Equal([1, 3], bench.ListHolds());
+    }
+
+    [Fact]
+    public void A_chain_books_the_cores_that_it_has_and_leaves_other_workers_to_long_jobs()
+    {
+        var bench = new PlanBench(2, 2).Submit(Chain((2, 10), (2, 10))).Submit(cores: 2, seconds: 600);
+
+        Assert.Equal([1, 2], bench.ListHolds());
+    }
+
+    [Theory]
+    [InlineData(19, true)]
+    [InlineData(21, false)]
+    public void A_pause_is_a_gap_for_other_jobs(int seconds, bool fits)
+    {
+        var job = new JobNeeds([Step(4, 10), Step(4, 10, 0) with { Pause = Seconds(20) }]);
+
+        var bench = new PlanBench(4).Submit(job).Submit(cores: 4, seconds);
+
+        Assert.Equal([0, fits ? 10 : 40], bench.ListStarts());
+    }
+
+    [Theory]
+    [InlineData(40, true)]
+    [InlineData(60, false)]
+    public void A_job_passes_the_first_only_if_its_later_workflows_end_in_time(int seconds, bool starts)
+    {
+        var bench = BesideAMinute(4).Submit(cores: 4, seconds: 10).Submit(Chain((1, 10), (2, seconds)));
+
+        Assert.Equal(starts ? [2] : [], bench.ListHolds());
     }
 
     [Theory]
@@ -26,7 +77,7 @@ public sealed class CorePlanTests
     [InlineData(false)]
     public void A_worker_that_comes_last_is_used_if_a_job_fits_in_no_other_way(bool isPressed)
     {
-        var free = new FreeCores([new(Worker1, 4, 4, isPressed), new(Worker2, 2, 2)]);
+        var free = new FreeCores([new(Worker1, 4, isPressed), new(Worker2, 2)]);
 
         Assert.True(free.Fits([new(2) { Avoids = isPressed ? [] : [Worker1] }, new(1, Workers: 2)]));
     }
@@ -34,121 +85,81 @@ public sealed class CorePlanTests
     [Fact]
     public void Work_beside_the_cores_of_a_worker_frees_none_of_them()
     {
-        var free = new FreeCores([new(Worker1, 1, Free: 0) { Excess = 1 }]);
-        var busy = new BusyCores([new(At(1), Worker1, 1), new(At(25), Worker1, 1)]);
+        var bench = new PlanBench(1).Run(1, until: 1).Run(1, until: 25).Submit(cores: 1, seconds: 10);
 
-        var plan = CorePlan.Schedule(free, busy, [Ask(1, cores: 1, seconds: 10)], null, At(0));
-
-        Assert.Equal(At(25), plan.Kept!.At);
+        Assert.Equal([25], bench.ListStarts());
     }
 
     [Fact]
-    public void Long_work_gets_the_cores_that_the_first_does_not_need()
-    {
-        var plan = BesideAMinute(5, Ask(1, cores: 4, 10), Ask(2, cores: 1, 600), Ask(3, cores: 1, 600));
-
-        Assert.Equal([2], JobsOf(plan));
-    }
+    public void Long_work_gets_the_cores_that_the_first_does_not_need() =>
+        Assert.Equal([2], BesideAMinute(5).Submit(4, 10).Submit(1, 600).Submit(1, 600).ListHolds());
 
     [Fact]
     public void Work_behind_thousands_that_do_not_fit_starts()
     {
-        var large = Enumerable.Range(1, 5000).Select(job => Ask(job, cores: 4, seconds: 10));
+        var bench = BesideAMinute(4);
+        for (var i = 0; i < 5000; i++) bench.Submit(cores: 4, seconds: 10);
 
-        Assert.Equal([9999], JobsOf(BesideAMinute(4, [.. large, Ask(9999, cores: 1, seconds: 1)])));
+        Assert.Equal([5001], bench.Submit(cores: 1, seconds: 1).ListHolds());
     }
 
     [Fact]
     public void Work_that_runs_too_long_lets_no_more_work_pass()
     {
-        CoreAsk[] queue = [Ask(1, cores: 4, seconds: 10), Ask(2, cores: 1, seconds: 5)];
-        var kept = BesideAMinute(4, queue[0]).Kept;
+        var bench = new PlanBench(4).Submit(cores: 2, seconds: 60).Submit(cores: 4, seconds: 10);
+        bench.Schedule();
 
-        var plan = CorePlan.Schedule(
-            new FreeCores([new(Worker1, 4, Free: 2)]), new BusyCores([new(At(140), Worker1, 2)]), queue, kept,
-            At(100));
+        bench.Plan.Set(Slot(1), Chain((2, 60)), [new(0, Worker1, new CoreUse(2, At(140)))], []);
 
-        Assert.Empty(plan.Grants);
+        Assert.Empty(bench.Submit(cores: 1, seconds: 5).ListHolds(at: 100));
     }
 
     [Theory]
-    [InlineData(0, new long[] { 1 })]
-    [InlineData(60, new long[] { 1, 2 })]
-    public void An_offer_blocks_later_slots_only_if_its_other_datacenters_are_ready(int othersAt, long[] jobs)
+    [InlineData(0, 1)]
+    [InlineData(60, 2)]
+    public void An_offer_blocks_later_slots_only_if_its_other_datacenters_are_ready(int othersAt, long job)
     {
-        var plan = BesideAMinute(
-            4,
-            Ask(1, cores: 2, seconds: 10) with { OthersAt = At(othersAt) },
-            Ask(2, cores: 2, seconds: 10) with { OthersAt = At(0) });
+        var bench = BesideAMinute(4).Submit(Chain((2, 10)), othersAt).Submit(Chain((2, 10)), othersAt: 0);
 
-        Assert.Equal(jobs, plan.Offers.Select(offer => offer.Ask.Key.Slot.Job.Op));
+        Assert.Equal(job, Assert.Single(bench.Schedule().Offers).Slot.Job.Op);
     }
 
-    [Theory]
-    [InlineData(0, 10)]
-    [InlineData(60, 0)]
-    public void The_forecast_gives_cores_to_an_offer_only_if_its_other_datacenters_are_ready(
-        int othersAt, int nextAt)
+    [Fact]
+    public void Few_slots_get_an_offer_while_their_other_datacenters_are_busy()
     {
-        CoreAsk[] queue =
-        [
-            Ask(1, cores: 2, seconds: 10) with { OthersAt = At(othersAt) },
-            Ask(2, cores: 2, seconds: 10) with { OthersAt = At(0) },
-        ];
+        var bench = new PlanBench(4);
+        for (var i = 0; i < 400; i++) bench.Submit(Chain((1, 10)), othersAt: 600);
 
-        var starts = CoreForecast.Of(new([new(Worker1, 2, 2)]), new([]), queue, null, At(0));
-
-        Assert.Equal([At(0), At(nextAt)], queue.Select(ask => starts[ask.Key]));
+        Assert.Equal(CorePlan.EarlyOffersMax, bench.Schedule().Offers.Count);
     }
 
     [Fact]
     public void Parts_that_are_tried_again_together_get_different_workers()
     {
-        var part = Ask(1, cores: 1, seconds: 10) with { PartOf = 0 };
-        var free = new FreeCores([new(Worker1, 4, Free: 4), new(Worker2, 1, Free: 1)]);
+        var (bench, job) = (new PlanBench(4, 1), Spread(workers: 2, cores: 1, seconds: 10));
 
-        var plan = CorePlan.Schedule(
-            free, new BusyCores([]), [part, part with { Key = part.Key with { Workflow = 1 } }], null, At(0));
+        bench.Plan.Set(
+            Slot(), job, [], job.All.Select(need => new LaterWork([need with { Workers = 1 }], IsReady: true)));
 
-        Assert.Equal([Worker1, Worker2], plan.Grants.Select(grant => grant.Seats[0].Worker));
+        Assert.Equal([Worker1, Worker2], bench.Schedule().Starts.Select(start => start.Seats[0].Worker));
     }
 
     [Fact]
-    public void A_workflow_counts_as_long_as_the_chain_that_follows_it_without_a_pause()
-    {
-        var paused = Workflow("d", 1, 2) with { Pause = Seconds(1) };
-
-        var needs = new JobNeeds([Workflow("a"), Workflow("b", 1, 0), Workflow("c", 1, 1), paused]);
-
-        Assert.Equal(Seconds(30), Assert.Single(needs.First).Length);
-    }
-
-    [Fact]
-    public void Later_work_never_delays_the_first_and_no_worker_gets_too_much() =>
-        Gen.Select(Shape.Array[1, 30], Gen.Int[0, 4], Gen.Int[0, 3]).Sample((shapes, free1, free2) =>
+    public void Later_work_never_delays_the_first() =>
+        Gen.Select(AnyJob.Array[1, 30], Gen.Int[1, 4], Gen.Int[3, 6]).Sample((jobs, used1, used2) =>
         {
-            CoreAsk[] queue = [.. shapes.Select((one, i) => Ask(i + 1, one.Cores, one.Seconds, one.Workers))];
-            var plan = CorePlan.Schedule(Free(), Busy(), queue, null, At(0));
-            Assert.True(Free().TryTake([.. plan.Grants.SelectMany(grant => grant.Seats)]));
-            var starts = CoreForecast.Of(Free(), Busy(), queue, null, At(0));
-            Assert.Equal(queue.Length, starts.Count);
-            var first = starts.Where(one => one.Value == At(0)).Select(one => one.Key.Slot.Job.Op);
-            Assert.Equal(JobsOf(plan), first);
-            if (plan.Kept is { } kept) Assert.Equal(kept.At, starts[kept.For]);
+            var bench = new PlanBench(4, 6).Run(used1, until: 20).Run(used2, until: 45, worker: 1);
+            foreach (var job in jobs) bench.Submit(job);
 
-            FreeCores Free() => new([new(Worker1, 4, free1), new(Worker2, 6, free2)]);
-            BusyCores Busy() => new([new(At(20), Worker1, 4 - free1), new(At(45), Worker2, 6 - free2)]);
+            var starts = bench.ListStarts();
+
+            Assert.DoesNotContain(null, starts);
+            var atOnce = starts.Index().Where(one => one.Item == 0).Select(one => one.Index + 1L);
+            Assert.Equal(atOnce, bench.ListHolds());
+            if (bench.Plan.First is { } first)
+                Assert.Equal(bench.Plan.FirstAt, At((int)starts[first.Key.Job.Op - 1]!));
         });
 
-    /// <summary>The plan for one worker on which 2 cores are in use for a minute.</summary>
-    private static CorePlan BesideAMinute(int cores, params CoreAsk[] queue) => CorePlan.Schedule(
-        new FreeCores([new(Worker1, cores, cores - 2)]), new BusyCores([new(At(60), Worker1, 2)]), queue,
-        previous: null, At(0));
-
-    private static CoreAsk Ask(long job, int cores, int seconds, int workers = 1) =>
-        new(Attempt(job), [new CoreNeed(cores, workers) { Length = Seconds(seconds) }]);
-
-    private static Instant At(int seconds) => Instant.Zero + Seconds(seconds);
-
-    private static long[] JobsOf(CorePlan plan) => [.. plan.Grants.Select(one => one.Ask.Key.Slot.Job.Op)];
+    /// <summary>One worker on which 2 cores are in use for a minute.</summary>
+    private static PlanBench BesideAMinute(int cores) => new PlanBench(cores).Run(2, until: 60);
 }

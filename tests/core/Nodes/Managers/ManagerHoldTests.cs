@@ -90,6 +90,7 @@ public sealed class ManagerHoldTests
         _bench.Join(Worker1);
         _bench.Join(Worker2);
         _bench.Run(Job(), job: 1);
+        _bench.Pass(Seconds(1), Worker1, Worker2);
         _bench.Reserve(Job(Workflow("a"), Workflow("b")), job: 2);
         _bench.Reserve(Job(), job: 3);
         Assert.True(LastWait(2) > Duration.Zero && LastWait(3) > Duration.Zero);

@@ -79,6 +79,7 @@ public sealed class ManagerPartsTests
         _bench.Join(Worker2);
         _bench.Run(Job(), job: 1);
         _bench.Run(Job(), job: 2);
+        _bench.Pass(Seconds(1), Worker1, Worker2);
         _bench.Run(Spread(2, Workflow()), job: 3);
         _bench.Run(Job(), job: 4);
 

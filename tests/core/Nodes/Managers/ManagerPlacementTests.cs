@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Tests.Core.Nodes.Managers;
 
 public sealed class ManagerPlacementTests
 {
+    // Equally long work that starts a moment later does not end in time for a workflow that waits.
+    private static readonly Duration Moment = Duration.FromMilliseconds(1);
+
     private readonly ManagerBench _bench = new();
 
     [Fact]
@@ -68,6 +71,7 @@ public sealed class ManagerPlacementTests
         _bench.Join(Worker1, cores: 4);
         _bench.Join(Worker2, cores: 1);
         _bench.Run(Job(cores: 2), job: 1);
+        _bench.Pass(Moment);
         _bench.Run(Job(cores: 4), job: 2);
         _bench.Run(Job(), job: 3);
 
@@ -80,6 +84,7 @@ public sealed class ManagerPlacementTests
     {
         _bench.Join(Worker1, cores: 4);
         _bench.Run(Job(cores: 2), job: 1);
+        _bench.Pass(Moment);
         for (var job = 2; job <= 4; job++) _bench.Run(Job(cores: 4), job);
         _bench.Run(Job(), job: 5);
 
@@ -93,6 +98,7 @@ public sealed class ManagerPlacementTests
     {
         _bench.Join(Worker1, cores: 4);
         _bench.Run(Job(cores: 2), job: 1);
+        _bench.Pass(Moment);
         _bench.Run(Job(cores: 4), job: 2);
         for (var job = 3; job <= 8; job++) _bench.Run(Job(), job);
         Assert.Equal([Attempt(1)], Started(Worker1));
@@ -111,6 +117,7 @@ public sealed class ManagerPlacementTests
         _bench.Run(Job(Workflow(), Workflow()), job: 1);
         _bench.Pass(Seconds(3), Worker1, Worker2);
         _bench.Run(Job(Workflow(), Workflow()), job: 2);
+        _bench.Pass(Moment);
         // The first job's attempts, one on each worker, end first; worker-1 is held, by name.
         _bench.Run(Job(cores: 2), job: 3);
         for (var job = 4; job <= 9; job++) _bench.Run(Job(), job);
@@ -133,6 +140,7 @@ public sealed class ManagerPlacementTests
         _bench.Join(Worker2, cores: 2);
         var job = 0;
         while (job < 4) _bench.Run(Job(), ++job);
+        _bench.Pass(Moment);
         _bench.Run(Job(cores: 2), job: 100);
 
         // Whoever ends is replaced at once, so that two cores of one worker are never free by chance.
@@ -153,6 +161,7 @@ public sealed class ManagerPlacementTests
     {
         _bench.Join(Worker1, cores: 2);
         _bench.Run(Job(), job: 1);
+        _bench.Pass(Moment);
         _bench.Run(Job(cores: 2), job: 2);
         _bench.Run(Job(), job: 3);
         Assert.Equal([Attempt(1)], Started(Worker1));
@@ -273,7 +282,7 @@ public sealed class ManagerPlacementTests
         var many = Job([.. Enumerable.Repeat(month, JobLimits.WorkflowsMax)]);
         for (var job = 1; job <= 20; job++) _bench.Reserve(many, job);
 
-        Assert.Equal(CapacityLimits.WaitMax, WaitOf(20));
+Assert.Equal(CapacityLimits.WaitMax, WaitOf(20));
     }
 
     private Duration WaitOf(long job) =>

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -369,8 +370,8 @@ public sealed class ManagerSlotTests
             var heartbeat = Assert.Single(_bench.SentTo<Message.ManagerHeartbeat>(gate));
             var capacity = heartbeat.Capacity!;
             Assert.Equal((1, 3), (capacity.PendingWorkflowCount, capacity.EstimatedCoresFreeing));
-            // The three that are free are spoken for.
-            Assert.Equal((6, 0), (capacity.Freeing.Total, capacity.Freeing.FreeNow));
+            // No gate has told yet that it reads steps worker by worker.
+            Assert.Equal([3, 3], capacity.PooledSteps.Select(step => step.Cores));
             Assert.Equal(0u, heartbeat.Slo!.Summary.Samples);
             Expect.Messages(
                 [heartbeat with { Capacity = null, Coordinate = null, Slo = null, Report = null }], expected);

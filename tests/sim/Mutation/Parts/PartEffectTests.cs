@@ -46,15 +46,15 @@ public sealed partial class PartEffectTests(ITestOutputHelper output)
         new("SloConfig.IsEnabled", "false"),
 
         new("ActiveDispatch.Duration", "Duration.FromSeconds(1000)"),
-        new("ExecutionTimeEstimator.Of", "new(total, [], [], now)"),
+        new("ExecutionTimeEstimator.Play", "new(now, [], now, [])"),
         new("DatacenterCapacity.AvailableCores", "1000"),
-        new("ManagerHeartbeat.Capacity", "null"),
+        new("HeartbeatCapacity.EstimatedCoresFreeAt", "default") { Part = "ManagerHeartbeat" },
         new("SpilloverDecision.ShouldSpill", "false"),
         new("SpilloverEvaluator.Evaluate", "default"),
         new("GateJobRouter.Spill", "[]"),
         new(
             "DatacenterCapacityAggregator.View",
-            "new(name.Text, 99, 99, 0, default, default, Duration.Zero, 0, health, Duration.Zero, true)"),
+            "new(name.Text, 99, 99, new(Duration.Zero), 0, health, Duration.Zero, true)"),
         new("CapacityConfig.IsSpilloverEnabled", "false"),
 
         new("RetryBudgetState.Decide", "RetryDecision.JobExhausted"),

@@ -126,8 +126,7 @@ public sealed class DatacenterRoutingTests
         bool hasCores, int debited)
     {
         var job = new JobId(0, 1);
-        var shape = new JobShape(Duration.FromSeconds(9), CoresAtOnce: 3);
-        var dispatch = new SlotDispatch(job, 0, shape, At(60));
+        var dispatch = new SlotDispatch(job, 0, Cores: 3, At(60));
 
         _routing.OnDispatched(dispatch, Cluster.Datacenters[1], At(1));
         Assert.Equal(3, _routing.DebitedIn("west", At(1)));
@@ -202,7 +201,7 @@ public sealed class DatacenterRoutingTests
             var heartbeat = new Message.ManagerHeartbeat(
                 datacenter, new BootId(1), ++_version, isPrimary, 0, workers, 16, 16, 8, 0)
             {
-                Capacity = isPrimary && !isGathering ? HeartbeatCapacity.Of(16, [], [], At(at)) : null,
+                Capacity = isPrimary && !isGathering ? HeartbeatCapacity.None : null,
             };
             Assert.Equal(NodeVerdict.Accepted, _routing.OnHeartbeat(manager, heartbeat, new(At(at), new())));
         }

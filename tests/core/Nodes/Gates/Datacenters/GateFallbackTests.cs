@@ -82,7 +82,7 @@ public sealed class GateFallbackTests
             datacenter, new BootId(1), ++_beat, IsPrimary: true, View: 1, Workers: 1, 4, coresFree,
             LargestWorkerCores: 4, QueuedWorkflows: 0)
         {
-            Capacity = HeartbeatCapacity.Of(coresFree, [], [], _bench.Now),
+            Capacity = HeartbeatCapacity.None,
             Minor = _minor,
         });
 }

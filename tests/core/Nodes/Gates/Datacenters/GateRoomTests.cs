@@ -90,8 +90,8 @@ public sealed class GateRoomTests
     {
         _bench = new GateBench(Three);
         var key = _bench.Reserve(_bench.Submit(Specs.Job(preferred: ["east", "west"])), 0, East);
-        _bench.Heartbeat("north", North, capacity: HeartbeatCapacity.Of(4, [], [], _bench.Now), free: [4]);
-        _bench.Heartbeat("west", West, capacity: HeartbeatCapacity.Of(4, [], [], _bench.Now), free: [4]);
+        _bench.Heartbeat("north", North, free: [4]);
+        _bench.Heartbeat("west", West, free: [4]);
 
         _bench.Receive(East, new Message.SlotReserved(key, Duration.FromMinutes(30)));
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RouteLearning;
@@ -9,8 +8,10 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Tests.Core.Jobs;
+using System.Collections.Immutable;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
 
@@ -377,14 +378,7 @@ public sealed class GateRoutingTests
             manager == East ? "east" : "west", new BootId(1), _beats[manager], IsPrimary: true, View: 1,
             Workers: 1, total, free, LargestWorkerCores: total, QueuedWorkflows: 0)
         {
-            Capacity = HeartbeatCapacity.None with
-            {
-                Freeing = FreeingSchedule.Of(
-                [
-                    new FreeingStep(Duration.Zero, free),
-                    new FreeingStep(restIn ?? Duration.FromSeconds(1), total - free),
-                ]),
-            },
+            Capacity = CapacityGens.Freeing((total, (int)(restIn?.Milliseconds / 1000 ?? 1))),
             Coordinate = place?.Place,
             Rtt = place?.Rtt,
             Minor = ProtocolVersion.Current.Minor,

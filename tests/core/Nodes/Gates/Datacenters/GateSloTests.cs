@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
@@ -130,10 +131,7 @@ public sealed class GateSloTests
             manager == GateBench.East ? "east" : "west", new BootId(1), ++_version, IsPrimary: true, 1,
             Workers: 1, CoresTotal: 4, free, LargestWorkerCores: 4, QueuedWorkflows: 0)
         {
-            Capacity = HeartbeatCapacity.None with
-            {
-                Freeing = FreeingSchedule.Of([new FreeingStep(free > 0 ? Duration.Zero : Seconds(420), 4)]),
-            },
+            Capacity = CapacityGens.Freeing((4, 420)),
             Slo = new DatacenterSlo(new SloSummary(1, 900, 900, 100, 2, Duration.Zero), requests),
         });
     }

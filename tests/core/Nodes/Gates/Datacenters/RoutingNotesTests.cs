@@ -22,7 +22,7 @@ public sealed class RoutingNotesTests
     public void A_spill_names_the_wait_that_it_saves()
     {
         var full = Full("near", 10);
-        full = full with { Capacity = full.Capacity with { EstimatedWait = Duration.FromSeconds(40) } };
+        full = full with { Capacity = full.Capacity with { Estimate = new(Duration.FromSeconds(40)) } };
 
         Assert.Equal(
             [

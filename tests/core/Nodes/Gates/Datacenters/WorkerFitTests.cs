@@ -1,4 +1,5 @@
 using CsCheck;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Protocol;

@@ -67,7 +67,7 @@ public sealed class GateEligibilityTests
             manager.Name.Split('/')[0], new BootId(1), ++_beat, manager != GateBench.EastSecond, View: 1,
             Workers: 2, 8, free, LargestWorkerCores: 4, QueuedWorkflows: 0)
         {
-            Capacity = HeartbeatCapacity.Of(free, [], [], _bench.Now),
+            Capacity = HeartbeatCapacity.None,
             Resources = overBudget == 0
                 ? null
                 : new ClusterResources(VersionVector.Empty, 2, overBudget, 8, new(0, 0, 0, 0), 1_000_000),

@@ -65,7 +65,7 @@ public sealed class GateMovingTests
 
         // The second report is too early to show the first move.
         for (var report = 0; report < 2; report++)
-            _bench.Heartbeat("west", West, coresFree: 3, capacity: Free(0), free: [1]);
+            _bench.Heartbeat("west", West, coresFree: 3, free: [1]);
 
         Assert.Equal(["west", "east"], keys.Select(key => _bench.Job(key.Job).Slots[0].Datacenter));
     }
@@ -79,7 +79,7 @@ public sealed class GateMovingTests
         var later = first with { Name = "later", Cores = 2, DependsOn = [0] };
         var key = Waiting(Specs.Job() with { Workflows = [first, later] });
 
-        _bench.Heartbeat("west", West, largest: largest, capacity: Free(4));
+        _bench.Heartbeat("west", West, largest: largest);
 
         Assert.Equal(expected, _bench.Job(key.Job).Slots[0].Datacenter);
     }
@@ -93,7 +93,7 @@ public sealed class GateMovingTests
         var first = Specs.Job(cores: 2).Workflows[0];
         var key = Waiting(Specs.Job() with { Workflows = [first, first with { Name = "second" }] });
 
-        _bench.Heartbeat("west", West, capacity: Free(4), free: [one, other]);
+        _bench.Heartbeat("west", West, free: [one, other]);
 
         Assert.Equal(to, _bench.Job(key.Job).Slots[0].Datacenter);
     }
@@ -131,10 +131,10 @@ public sealed class GateMovingTests
     {
         var key = Waiting(Specs.Job(cores: 4));
 
-        _bench.Heartbeat("west", West, coresFree: 4, largestFree: 2, capacity: Free(4));
+        _bench.Heartbeat("west", West, coresFree: 4, largestFree: 2);
         Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
 
-        _bench.Heartbeat("west", West, coresFree: 4, largestFree: 4, capacity: Free(4));
+        _bench.Heartbeat("west", West, coresFree: 4, largestFree: 4);
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
@@ -144,10 +144,10 @@ public sealed class GateMovingTests
         var spec = Specs.Job();
         var key = Waiting(spec with { Workflows = WorkflowParts.Spread(spec.Workflows, [2]) });
 
-        _bench.Heartbeat("west", West, workers: 2, coresFree: 4, capacity: Free(4), free: [4, 0]);
+        _bench.Heartbeat("west", West, workers: 2, coresFree: 4, free: [4, 0]);
         Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
 
-        _bench.Heartbeat("west", West, workers: 2, coresFree: 4, capacity: Free(4), free: [3, 1]);
+        _bench.Heartbeat("west", West, workers: 2, coresFree: 4, free: [3, 1]);
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
@@ -191,7 +191,8 @@ public sealed class GateMovingTests
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
 
         _bench.Pass(Duration.FromSeconds(1));
-        Report("east", East, free: 1);
+        Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
+        Report("east", East, free: 4);
         Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
@@ -218,7 +219,7 @@ public sealed class GateMovingTests
         var bench = new GateBench(config: WithoutSpillover);
         var key = bench.Reserve(bench.Submit(Specs.Job(preferred: ["east"])), 0, East);
         bench.Receive(East, new Message.SlotReserved(key, Minute));
-        bench.Heartbeat("west", West, coresFree: free, capacity: Free(free));
+        bench.Heartbeat("west", West, coresFree: free);
 
         bench.Heartbeat("east", East, workers, coresFree: 0, draining: isManager ? East : NodeId.Of("w"));
 
@@ -243,6 +244,7 @@ public sealed class GateMovingTests
         }
 
         Report("west", West, free: 1);
+        _bench.Pass(Duration.FromSeconds(1));
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
@@ -325,11 +327,8 @@ public sealed class GateMovingTests
         Capacity = CapacityConfig.Default with { IsSpilloverEnabled = false },
     };
 
-    /// <summary>What a datacenter tells of which so many cores are free and nobody's.</summary>
-    private HeartbeatCapacity Free(int cores) => HeartbeatCapacity.Of(cores, [], [], _bench.Now);
-
-    private void Report(string datacenter, NodeId manager, int free) => _bench.Heartbeat(
-        datacenter, manager, coresFree: free, capacity: HeartbeatCapacity.Of(free, [], [], _bench.Now));
+    private void Report(string datacenter, NodeId manager, int free) =>
+        _bench.Heartbeat(datacenter, manager, coresFree: free);
 
     private SlotKey Waiting(JobSpec spec, Duration? wait = null)
     {
