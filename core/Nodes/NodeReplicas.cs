@@ -165,6 +165,10 @@ internal sealed partial class NodeReplicas(
                 log.NewLife),
             turn);
         if (verdict == ReplicaVerdict.Accepted) History.Start(started);
+        // The first messages tell the node's mark, so they must wait for its record too.
+        var effects = _effects.Effects.OrderBy(effect => effect is ReplicaEffect.Send).ToList();
+        _effects.Clear();
+        effects.ForEach(_effects.Emit);
         Settle(state, turn);
         if (verdict == ReplicaVerdict.Unreadable) Fault ??= "this release cannot read the log";
         if (Fault is not null) return NodeVerdict.Refused;

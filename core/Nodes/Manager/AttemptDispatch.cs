@@ -269,6 +269,9 @@ internal sealed partial class AttemptDispatch(
         // The worker may have accepted a repeated start after its refusal, so the outcome is unknown.
         else if (life.Phase is AttemptPhase.Offered { Refusal: { } refusal })
             End(attempt, AttemptState.Lost, $"the worker refused it for {term}: {refusal}");
+        // The worker may have told an earlier primary that it runs.
+        else if (life.IsInherited)
+            End(attempt, AttemptState.Lost, $"the worker told the new leader nothing of it within {term}");
         else
             End(attempt, AttemptState.Lost, $"the worker did not accept it within {term}");
     }

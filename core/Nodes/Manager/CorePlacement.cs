@@ -194,9 +194,10 @@ internal sealed partial class CorePlacement(
         if (slot is { Outcome: null, Spec.Workflows: [{ IsAfter: true }] }) _afterSteps.Add(key);
         else _afterSteps.Remove(key);
         var held = _held.GetValueOrDefault(key) ?? [];
-        if (slot is not { Outcome: null })
+        // A start that was proposed before the slot ended keeps its cores until the ledger refuses it.
+        if (slot is null || (slot.Outcome is not null && !works.ListRunning(slot, held).Any()))
             Plan.Remove(key);
-        else if (slot.IsStarted || held.Count > 0)
+        else if (!slot.IsReserved || held.Count > 0)
             Plan.Set(key, slot.Needs, works.ListRunning(slot, held), works.ListLater(slot, held, IsWanted(key)));
         else
             Plan.Enqueue(new CoreAsk(key, slot.Turn.Submitted, slot.Needs, slot.Needs.GetBeginning(workers.Sizes))

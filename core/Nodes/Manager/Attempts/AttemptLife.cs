@@ -29,6 +29,9 @@ public sealed partial class AttemptLife(Instant startedAt)
     /// <summary>Its workload did not start before.</summary>
     public Instant StartedAt { get; } = startedAt;
 
+    /// <summary>Whether an earlier primary started it.</summary>
+    public bool IsInherited { get; private init; }
+
     /// <summary>Whether its last command was held back.</summary>
     public bool IsHeldBack { get; private set; }
 
@@ -58,6 +61,7 @@ public sealed partial class AttemptLife(Instant startedAt)
     public static AttemptLife Inherit(
         Instant startedAt, Instant savedAt, AttemptStats? stats, long? revision) => new(startedAt)
         {
+            IsInherited = true,
             _isTouched = true,
             _reportedAt = savedAt,
             _savedAt = savedAt,

@@ -16,6 +16,21 @@ public sealed class ManagerRestartTests
 {
     private readonly ManagerBench _bench = new();
 
+    // After a crash it would draw another mark, and count as made anew for ever.
+    [Fact]
+    public void A_new_manager_tells_its_mark_only_when_that_is_on_disk()
+    {
+        var outbox = new Outbox<NodeEffect>();
+
+        new ManagerNode(Follower, Datacenter, Pair, ManagerConfig.Default).Step(
+            new NodeInput.Started(RecoveredLog.Nothing, 7, new BootId(1), new(1_000_000)), default, outbox);
+
+        var effects = outbox.Effects.ToList();
+        var told = effects.FindIndex(effect =>
+            effect is NodeEffect.Send { Message: Message.Replication { History.Members.Count: > 0 } });
+        Assert.True(told > effects.FindLastIndex(effect => effect is NodeEffect.Append));
+    }
+
     [Fact]
     public void What_was_not_on_disk_was_not_promised_and_can_be_asked_again()
     {
