@@ -11,12 +11,17 @@ internal static class CostsCommand
 
     public static Command Create()
     {
-        var command = new Command("costs", "Measures messages, bytes and CPU with 10 to 1,000 workers.");
-        command.SetAction(_ =>
+        var queues = new Option<bool>("--queues") { Description = "Measures what long queues cost instead." };
+        var command = new Command("costs", "Measures messages, bytes and CPU with 10 to 1,000 workers.")
+        {
+            queues,
+        };
+        command.SetAction(parsed =>
         {
             try
             {
-                Print();
+                if (parsed.GetValue(queues)) PrintQueues();
+                else Print();
                 return SimCommands.Ok;
             }
             catch (CheckFailedException e)
@@ -26,6 +31,27 @@ internal static class CostsCommand
             }
         });
         return command;
+    }
+
+    private static void PrintQueues()
+    {
+        // The first runs pay for compiling the code.
+        var cpu = CostMeter.ReadCpu;
+        QueueCosts.MeasureGate(datacenters: 2, waiting: 10, cpu);
+        QueueCosts.MeasureManager(workers: 10, cpu);
+        foreach (var jobs in (int[])[100, 1000])
+            Tell($"a gate with 16 datacenters and {jobs} waiting jobs", QueueCosts.MeasureGate(16, jobs, cpu));
+        foreach (var jobs in (int[])[0, 40, 400])
+            Console.WriteLine($"a short job beside {jobs} others: {QueueCosts.CountMessages(jobs)} messages");
+        foreach (var workers in (int[])[25, 250])
+        {
+            Tell(
+                $"a manager with {workers} workers and {workers * QueueCosts.JobsPerWorker} short jobs",
+                QueueCosts.MeasureManager(workers, cpu));
+        }
+
+        static void Tell(string what, TimeSpan used) => Console.WriteLine(
+            $"{what}: {100 * used.TotalMilliseconds / QueueCosts.Length.Milliseconds:F1}% of a core");
     }
 
     private static void Print()

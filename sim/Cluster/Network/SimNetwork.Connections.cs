@@ -30,14 +30,14 @@ public sealed partial class SimNetwork
     public void Heal()
     {
         _isHealed = true;
-        foreach (var path in _paths) (path.Blocks, path.Faults) = (0, null);
+        foreach (var path in _paths.Values) (path.Blocks, path.Faults) = (0, null);
         ResumeStalled();
     }
 
     /// <summary>Breaks the connections between two nodes; false if there is none.</summary>
     public bool Reset(int a, int b)
     {
-        List<Connection> connections = [.. _links[(a * _nodes) + b]?.Connections ?? []];
+        List<Connection> connections = [.. _links.GetValueOrDefault((a * _nodes) + b)?.Connections ?? []];
         foreach (var connection in connections) Reset(connection, a);
         return connections.Count > 0;
     }
@@ -47,7 +47,8 @@ public sealed partial class SimNetwork
     public void ForgetConnections()
     {
         var notice = Duration.FromSeconds(1) + _options.StallLimit;
-        foreach (var connection in _links.OfType<SimLink>().SelectMany(link => link.Connections).Distinct())
+        var links = _links.OrderBy(link => link.Key).Select(link => link.Value);
+        foreach (var connection in links.SelectMany(link => link.Connections).Distinct())
             Break(connection, notice, notice);
     }
 
@@ -57,7 +58,8 @@ public sealed partial class SimNetwork
     {
         for (var peer = 0; peer < _nodes; peer++)
         {
-            foreach (var connection in _links[(node * _nodes) + peer]?.Connections ?? [])
+            if (!_links.TryGetValue((node * _nodes) + peer, out var link)) continue;
+            foreach (var connection in link.Connections)
             {
                 connection.EndAt(node);
                 if (extent == CrashExtent.Machine || connection.IsOverAt(peer)) continue;
@@ -66,8 +68,8 @@ public sealed partial class SimNetwork
                 _scheduler.At(farewell, new EndNoticed(this, connection, peer, isBroken: false));
             }
 
-            _links[(node * _nodes) + peer]?.End();
-            _links[(node * _nodes) + peer] = null;
+            link.End();
+            _links.Remove((node * _nodes) + peer);
         }
     }
 
@@ -151,9 +153,10 @@ public sealed partial class SimNetwork
         }
     }
 
-    internal SimLink LinkOf(int from, int to) => _links[(from * _nodes) + to] ??= new SimLink(
-        this, _scheduler, PathOf(from, to), _names[to],
-        WorldNames.IsWorker(_names[from].Name) ? _workerLinkConfig : _linkConfig);
+    internal SimLink LinkOf(int from, int to) => _links.GetValueOrDefault((from * _nodes) + to)
+        ?? (_links[(from * _nodes) + to] = new SimLink(
+            this, _scheduler, PathOf(from, to), _names[to],
+            WorldNames.IsWorker(_names[from].Name) ? _workerLinkConfig : _linkConfig));
 
     private void Establish(SimLink link, Connection connection)
     {

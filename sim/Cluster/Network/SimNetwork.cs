@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
@@ -26,8 +27,12 @@ public sealed partial class SimNetwork
     private readonly INetworkEnds _ends;
     private readonly IReadOnlyList<NodeId> _names;
     private readonly CoverageBoard _coverage;
-    private readonly NetworkPath[] _paths;
-    private readonly SimLink?[] _links;
+    private readonly Plan _plan;
+    private readonly IReadOnlyList<int> _sites;
+
+    // Made on first use, because most nodes of a large cluster never meet.
+    private readonly Dictionary<int, NetworkPath> _paths = [];
+    private readonly Dictionary<int, SimLink> _links = [];
     private readonly LinkConfig _linkConfig;
     private readonly LinkConfig _workerLinkConfig;
     private readonly SortedMap<(int From, int To, long Number), DeliveryOverride> _overrides = [];
@@ -49,20 +54,9 @@ public sealed partial class SimNetwork
         (_ends, _names, _coverage) = (ends, names, coverage);
         _nodes = names.Count;
         _faultsEnd = Instant.Zero + plan.FaultsEnd;
-        _paths = new NetworkPath[_nodes * _nodes];
-        _links = new SimLink?[_nodes * _nodes];
+        (_plan, _sites) = (plan, sites);
         _linkConfig = LinkConfig.For(plan.Options.Manager.LeaseTerm);
         _workerLinkConfig = _linkConfig.AtWorker(plan.Options.Manager.LeaseTerm);
-        for (var from = 0; from < _nodes; from++)
-        {
-            for (var to = 0; to < _nodes; to++)
-            {
-                var least = NetworkPath.LeastLatency(plan, sites[from], sites[to]);
-                _paths[(from * _nodes) + to] = new NetworkPath(
-                    from, to, $"{names[from]}>{names[to]}", least, plan.Seed, _options);
-            }
-        }
-
         foreach (var change in plan.Overrides)
             _overrides[(PlaceOf(change.From), PlaceOf(change.To), change.Number)] = change;
     }
@@ -265,7 +259,10 @@ public sealed partial class SimNetwork
         ? null
         : _overrides.GetValueOrDefault((item.Path.From, item.Path.To, item.Number));
 
-    private NetworkPath PathOf(int from, int to) => _paths[(from * _nodes) + to];
+    private NetworkPath PathOf(int from, int to) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_paths, (from * _nodes) + to, out _) ??= new NetworkPath(
+            from, to, $"{_names[from]}>{_names[to]}", NetworkPath.LeastLatency(_plan, _sites[from], _sites[to]),
+            _plan.Seed, _options);
 
     private int PlaceOf(string name)
     {

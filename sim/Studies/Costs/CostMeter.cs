@@ -5,6 +5,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Network;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Costs;
@@ -12,37 +13,57 @@ namespace Hyperscale.Det.Sim.Studies.Costs;
 /// <summary>What all nodes of a role spent on one kind of work.</summary>
 /// <param name="Messages">Sent by them.</param>
 /// <param name="Cpu">For their steps, and for encoding and decoding.</param>
-public readonly record struct Cost(long Messages, long Bytes, TimeSpan Cpu);
+public readonly record struct Cost(long Messages, long Bytes, long Received, TimeSpan Cpu)
+{
+    public Cost Add(Cost other) =>
+        new(Messages + other.Messages, Bytes + other.Bytes, Received + other.Received, Cpu + other.Cpu);
+}
 
-/// <summary>Measures the nodes of a <see cref="CostPlan"/>, without the simulator's own work.</summary>
+/// <summary>Measures the nodes of a plan, without the simulator's own work.</summary>
 public sealed class CostMeter : ITrace
 {
     private readonly SortedDictionary<(NodeRole Role, CostKind Kind), Cost> _costs = [];
     private readonly FieldWriter _writer = new();
+    private readonly World _world;
+    private readonly Func<TimeSpan> _clock;
+    private readonly Instant _from;
+    private readonly Instant _until;
     private bool _isMeasuring;
     private TimeSpan _began;
 
-    private CostMeter()
+    private CostMeter(
+        Plan plan, IReadOnlyList<Checker> checkers, Duration from, Duration length, Func<TimeSpan> clock)
     {
+        (_from, _until, _clock) = (Instant.Zero + from, Instant.Zero + from + length, clock);
+        _world = new World(plan, checkers, trace: this);
+        _world.Network.Encoded = (sent, message) =>
+            OnSent(_world.Places[sent.Path.From].Role, _world.Places[sent.Path.To].Role, message);
     }
 
-    private static TimeSpan Cpu => Environment.CpuUsage.TotalTime;
+    public static TimeSpan ReadCpu() => Environment.CpuUsage.TotalTime;
 
-    /// <summary>Runs the plan to its end, with all checkers.</summary>
+    /// <summary>Runs a <see cref="CostPlan"/> to its end, with all checkers.</summary>
     public static IReadOnlyDictionary<(NodeRole Role, CostKind Kind), Cost> Run(int datacenters, int workers)
     {
-        var meter = new CostMeter();
-        var world = new World(CostPlan.Of(datacenters, workers), AllCheckers.Create(), trace: meter);
-        world.Network.Encoded = (sent, message) =>
-            meter.OnSent(world.Places[sent.Path.From].Role, world.Places[sent.Path.To].Role, message);
-        world.Run();
+        var plan = CostPlan.Of(datacenters, workers);
+        var meter = new CostMeter(plan, AllCheckers.Create(), CostPlan.Begin, CostPlan.Length, ReadCpu);
+        meter._world.Run();
         return meter._costs;
     }
 
-    void ITrace.OnEvent(Instant at, SimEvent simEvent) => _isMeasuring =
-        at - Instant.Zero >= CostPlan.Begin && at - Instant.Zero < CostPlan.Begin + CostPlan.Length;
+    /// <summary>Measures a part of a run, and ends the run there.</summary>
+    /// <param name="clock">Tells the CPU time so far, or another measure of work.</param>
+    public static IReadOnlyDictionary<(NodeRole Role, CostKind Kind), Cost> Sample(
+        Plan plan, Duration from, Duration length, Func<TimeSpan> clock)
+    {
+        var meter = new CostMeter(plan, checkers: [], from, length, clock);
+        meter._world.RunUntil(meter._until);
+        return meter._costs;
+    }
 
-    void ITrace.OnInput(SimHost host, NodeInput input) => _began = Cpu;
+    void ITrace.OnEvent(Instant at, SimEvent simEvent) => _isMeasuring = at >= _from && at < _until;
+
+    void ITrace.OnInput(SimHost host, NodeInput input) => _began = _clock();
 
     void ITrace.OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
@@ -57,19 +78,18 @@ public sealed class CostMeter : ITrace
     {
         if (!_isMeasuring) return;
         var kind = CostKinds.Of(message);
-        _began = Cpu;
+        _began = _clock();
         var bytes = MessageBytes.Of(message, _writer);
         Charge(from, kind, messages: 1, bytes.Length);
-        _began = Cpu;
+        _began = _clock();
         Invariant.Holds(bytes.TryDecode(out _));
-        Charge(to, kind);
+        Charge(to, kind, received: 1);
     }
 
-    private void Charge(NodeRole role, CostKind kind, int messages = 0, int bytes = 0)
+    private void Charge(NodeRole role, CostKind kind, int messages = 0, int bytes = 0, int received = 0)
     {
-        var used = Cpu - _began;
+        var used = _clock() - _began;
         if (role == NodeRole.Client) return;
-        var sum = _costs.GetValueOrDefault((role, kind));
-        _costs[(role, kind)] = new Cost(sum.Messages + messages, sum.Bytes + bytes, sum.Cpu + used);
+        _costs[(role, kind)] = _costs.GetValueOrDefault((role, kind)).Add(new(messages, bytes, received, used));
     }
 }

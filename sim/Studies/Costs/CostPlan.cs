@@ -25,7 +25,7 @@ public static class CostPlan
     {
         var calm = PlanGenerator.Generate(seed: 1, Profile.Performance);
         var sites = Enumerable.Range(0, datacenters).Select(i =>
-            new PlanDatacenter($"dc-{(char)('a' + i)}", Managers: 3, [.. Enumerable.Repeat(4, workers)]));
+            new PlanDatacenter(NameOf(i), Managers: 3, [.. Enumerable.Repeat(4, workers)]));
         var all = datacenters * workers;
         return calm with
         {
@@ -42,6 +42,14 @@ public static class CostPlan
             ],
         };
     }
+
+    /// <summary>The same cluster with one job that has a part on every worker.</summary>
+    public static Plan OfOneJob(int datacenters, int workers) => Of(datacenters, workers) with
+    {
+        Operations = [Submit(0, Begin, ShortJob, datacenters, workers)],
+    };
+
+    internal static string NameOf(int datacenter) => $"dc-{datacenter:00}";
 
     private static PlanOptions WithDefaults(PlanOptions options) => options with
     {

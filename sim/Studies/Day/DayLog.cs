@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
@@ -22,6 +23,10 @@ public sealed record JobFate
 
     /// <summary>From its submission to its load; null if it made none.</summary>
     public Duration? Waited { get; init; }
+
+    /// <summary>The wait that its gate expected at first; null if unknown, or if it has steps of its own around
+    /// its load.</summary>
+    public Duration? Told { get; init; }
 }
 
 /// <summary>Records what happens to the jobs of a day. But for their conclusions, it is the world's truth.
@@ -42,6 +47,14 @@ internal sealed class DayLog(DayWorld world)
 
     /// <summary>Whether every job has its result.</summary>
     public bool IsWhole => _ended.Count == _fates.Length;
+
+    public void OnRouted(DayJob job, RoutingDecision decision)
+    {
+        var waits = decision.Primaries.Select(name => decision.FindWait(name)?.Start).ToList();
+        if (waits.Contains(null) || job.Work.ToSpec(job.Number).AllWorkflows.Any(one => one.IsOnce)) return;
+        var fate = _fates[job.Number];
+        _fates[job.Number] = fate with { Told = fate.Told ?? waits.Max() + (world.Now - job.At) };
+    }
 
     public void OnBegun(DayLoad load)
     {

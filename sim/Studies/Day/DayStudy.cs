@@ -17,6 +17,7 @@ public sealed record DecisionEffect(int Ad, int Helped, int Harmed, int FalseBla
 public sealed class DayStudy
 {
     private static readonly Duration Minute = Duration.FromMinutes(1);
+    private static readonly Duration NotableWait = Duration.FromSeconds(10);
 
     private static readonly SortedDictionary<int, DayVariant> Without = new()
     {
@@ -77,7 +78,23 @@ public sealed class DayStudy
             $"\nSums of {_seeds.Count} simulated days with {jobs.Count} jobs. With all decisions, "
             + $"{jobs.Count(job => job.Waited >= Minute)} waited a minute or more, and "
             + $"{jobs.Count(job => !job.HasPassed && !job.MayFail)} failed for no reason of their own.\n")
-                .ToString();
+                .Append(DescribeTold(jobs)).ToString();
+    }
+
+    /// <summary>Jobs that start at once, as told, would only make the error look small.</summary>
+    private static string DescribeTold(List<JobFate> jobs)
+    {
+        var waits = (from job in jobs
+                     where job is { Told: not null, Waited: not null }
+                     where job.Told >= NotableWait || job.Waited >= NotableWait
+                     select (Told: job.Told!.Value.Milliseconds, True: job.Waited!.Value.Milliseconds)).ToList();
+        return waits.Count == 0 ? "" : $"{waits.Count} jobs waited {NotableWait} or more, or their gates "
+            + $"expected that. Their waits: {Describe(waits.Select(one => one.True))}. The error of the "
+            + $"gates: {Describe(waits.Select(one => Math.Abs(one.Told - one.True)))}.\n";
+
+        string Describe(IEnumerable<long> ms) =>
+            $"median {ms.Order().ElementAt(waits.Count / 2) / 1000} s, "
+            + $"p95 {ms.Order().ElementAt(waits.Count * 95 / 100) / 1000} s";
     }
 
     /// <summary>Above 0 if the job was better off with the decision. Its conclusion counts first, and then

@@ -87,7 +87,9 @@ internal sealed class DayWorld : StudyCluster
             case TelemetryEvent.JobAccepted(var id, _)
                 when host.Node is GateNode gate && gate.RoutingOf(id) is { } decision
                     && gate.Ledger.TryGet(id, out var job):
-                _judge.OnRouted(Plan.Jobs[DayWork.FindBuild(job.Spec.Workflows[0])], decision);
+                var routed = Plan.Jobs[DayWork.FindBuild(job.Spec.Workflows[0])];
+                _judge.OnRouted(routed, decision);
+                Log.OnRouted(routed, decision);
                 break;
             case TelemetryEvent.GuardLevelChanged { To: > GuardLevel.Warn } changed
                 when _machines.Find(changed.Attempt) is { } load:

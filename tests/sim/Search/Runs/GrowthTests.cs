@@ -1,3 +1,5 @@
+using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Studies.Costs;
@@ -11,6 +13,16 @@ public sealed class GrowthTests
 
     [Fact(Explicit = true)]
     public void Traffic_grows_no_faster_than_the_work_up_to_1000_workers() => Compare(10, 100);
+
+    [Fact(Explicit = true)]
+    public void One_job_runs_on_64_datacenters_of_256_workers()
+    {
+        var world = new World(CostPlan.OfOneJob(datacenters: 64, workers: 256), AllCheckers.Create());
+
+        world.Run();
+
+        Assert.Equal(64 * 256, world.Processes.StartedCount);
+    }
 
     [Fact(Explicit = true)]
     public void Large_clusters_keep_every_rule() => Assert.All(Enumerable.Range(1, 5), seed =>
