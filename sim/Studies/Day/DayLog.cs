@@ -21,6 +21,9 @@ public sealed record JobFate
     /// <summary>Whether it began in a datacenter with slow disks or slow workers.</summary>
     public bool IsDelayed { get; init; }
 
+    /// <summary>Whether it ran in a datacenter that its gate had not chosen at first.</summary>
+    public bool HasMoved { get; init; }
+
     /// <summary>From its submission to its load; null if it made none.</summary>
     public Duration? Waited { get; init; }
 
@@ -50,10 +53,12 @@ internal sealed class DayLog(DayWorld world)
 
     public void OnRouted(DayJob job, RoutingDecision decision)
     {
-        var waits = decision.Primaries.Select(name => decision.FindWait(name)?.Start).ToList();
-        if (waits.Contains(null) || job.Work.ToSpec(job.Number).AllWorkflows.Any(one => one.IsOnce)) return;
+        var spec = job.Work.ToSpec(job.Number);
+        var waits = decision.Primaries.Select(name => decision.FindWait(name)?.Start).Order().ToList();
+        if (waits.Contains(null) || spec.AllWorkflows.Any(one => one.IsOnce)) return;
+        var wait = waits.Take(spec.BestEffort?.MinDcs ?? waits.Count).LastOrDefault();
         var fate = _fates[job.Number];
-        _fates[job.Number] = fate with { Told = fate.Told ?? waits.Max() + (world.Now - job.At) };
+        _fates[job.Number] = fate with { Told = fate.Told ?? wait + (world.Now - job.At) };
     }
 
     public void OnBegun(DayLoad load)
@@ -68,6 +73,7 @@ internal sealed class DayLog(DayWorld world)
             IsDelayed = fate.IsDelayed
                 || world.Plan.Has(TroubleKind.SlowDisk, load.Datacenter, null, world.Now)
                 || world.Plan.Has(TroubleKind.SlowStart, load.Datacenter, null, world.Now),
+            HasMoved = fate.HasMoved || load.Attempt.Slot.Epoch > 1,
             Waited = fate.Waited ?? world.Now - job.At,
         };
     }

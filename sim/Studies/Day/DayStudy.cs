@@ -78,19 +78,21 @@ public sealed class DayStudy
             $"\nSums of {_seeds.Count} simulated days with {jobs.Count} jobs. With all decisions, "
             + $"{jobs.Count(job => job.Waited >= Minute)} waited a minute or more, and "
             + $"{jobs.Count(job => !job.HasPassed && !job.MayFail)} failed for no reason of their own.\n")
-                .Append(DescribeTold(jobs)).ToString();
+                .Append(DescribeTold(jobs.Where(job => !job.HasMoved), "stayed where they were sent"))
+                .Append(DescribeTold(jobs.Where(job => job.HasMoved), "moved")).ToString();
     }
 
     /// <summary>Jobs that start at once, as told, would only make the error look small.</summary>
-    private static string DescribeTold(List<JobFate> jobs)
+    private static string DescribeTold(IEnumerable<JobFate> jobs, string what)
     {
         var waits = (from job in jobs
                      where job is { Told: not null, Waited: not null }
                      where job.Told >= NotableWait || job.Waited >= NotableWait
-                     select (Told: job.Told!.Value.Milliseconds, True: job.Waited!.Value.Milliseconds)).ToList();
-        return waits.Count == 0 ? "" : $"{waits.Count} jobs waited {NotableWait} or more, or their gates "
-            + $"expected that. Their waits: {Describe(waits.Select(one => one.True))}. The error of the "
-            + $"gates: {Describe(waits.Select(one => Math.Abs(one.Told - one.True)))}.\n";
+                     select (Told: job.Told!.Value.Milliseconds, True: job.Waited!.Value.Milliseconds))
+            .ToList();
+        return waits.Count == 0 ? "" : $"Of the jobs that {what}, {waits.Count} waited or were expected to. "
+            + $"True wait: {Describe(waits.Select(one => one.True))}. "
+            + $"Error of the gate: {Describe(waits.Select(one => Math.Abs(one.Told - one.True)))}.\n";
 
         string Describe(IEnumerable<long> ms) =>
             $"median {ms.Order().ElementAt(waits.Count / 2) / 1000} s, "
