@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Protocol;
 
 /// <summary>Free cores that a datacenter has booked for later. Jobs that were submitted earlier may have
 /// them, and so may jobs that end before they are needed.</summary>
-/// <param name="Submitted">Of the waiting job that they are for; the earliest time if for a started one.</param>
+/// <param name="Submitted">Of the waiting job that they are for; the earliest time if for a started one.
+/// </param>
 [Encoded]
 public sealed partial record CoresHeld(
     [Field(1, Min = 1, Max = CapacityLimits.CoresMax)] int Cores,

@@ -64,7 +64,8 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
             $"{host.Id} tells of {told.CoresFree} free cores of {told.CoresTotal}; there are {cores}");
         var most = told.Capacity?.Steps.Max(step => (int?)(step.Idle ?? step.Free).Total)
             ?? told.Capacity?.PooledSteps.Sum(step => step.Cores);
-        Require(!(most > told.CoresTotal), $"{host.Id} has {told.CoresTotal} cores, and tells that {most} become free");
+        Require(!(most > told.CoresTotal),
+            $"{host.Id} has {told.CoresTotal} cores, and tells that {most} become free");
     }
 
     private string Describe(SimHost host, int cores)

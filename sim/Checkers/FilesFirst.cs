@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -9,8 +10,14 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// calls a file kept only if most gates have it.</summary>
 public sealed class FilesFirst() : Checker("files-first", CheckerViews.Effects)
 {
+    // An answer can wait for the disk. Meanwhile, a read can find the file damaged.
+    private readonly Dictionary<(NodeId Node, FileId File), Instant> _deletedAt = [];
+
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
+        if (effect is NodeEffect.UseFile { Order: FileEffect.Delete delete }
+            && host.Files.Kept.Contains(delete.File))
+            _deletedAt[(host.Id, delete.File)] = World.Now;
         if (effect is not NodeEffect.StartWorkload start) return;
         foreach (var file in start.Workflow.Files)
             Require(
@@ -24,7 +31,8 @@ public sealed class FilesFirst() : Checker("files-first", CheckerViews.Effects)
         if (request is not ClientRequest.KeepFile { File: var file }) return;
         if (response is not ClientResponse.FileHeld { IsKept: true }) return;
         var gates = World.Hosts.Where(one => one.Place.Role == NodeRole.Gate).ToList();
-        var copies = gates.Count(gate => gate.Files.Kept.Contains(file) || gate.DiskLosses > 0);
+        var copies = gates.Count(gate => gate.Files.Kept.Contains(file) || gate.DiskLosses > 0
+            || (_deletedAt.TryGetValue((gate.Id, file), out var at) && at > askedAt));
         Require(
             2 * copies > gates.Count, $"{file} is called kept, and {copies} of {gates.Count} gates have it");
     }

@@ -107,7 +107,8 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         if (IsRefused(decision, detour.Left, beside: detour.For)) return;
         var there = CandidateOf(decision, detour.For).Capacity;
         Require(there is { IsFresh: true, HasCores: true },
-            $"{job} leaves {detour.Left} for its latencies, and waits for {there.EstimatedWait} in {detour.For}");
+            $"{job} leaves {detour.Left} for its latencies, and waits for {there.EstimatedWait} "
+            + $"in {detour.For}");
         Require(MayPrecede(decision, detour.For, detour.Left),
             $"{job} leaves {detour.Left} for its latencies, and {detour.For} is "
             + $"{BucketOf(decision, detour.For)}");

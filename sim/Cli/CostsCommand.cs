@@ -40,7 +40,8 @@ internal static class CostsCommand
         QueueCosts.MeasureGate(datacenters: 2, waiting: 10, cpu);
         QueueCosts.MeasureManager(workers: 10, cpu);
         foreach (var jobs in (int[])[100, 1000])
-            Tell($"a gate with 16 datacenters and {jobs} waiting jobs", QueueCosts.MeasureGate(16, jobs, cpu));
+            Tell(
+                $"a gate with 16 datacenters and {jobs} waiting jobs", QueueCosts.MeasureGate(16, jobs, cpu));
         foreach (var jobs in (int[])[0, 40, 400])
             Console.WriteLine($"a short job beside {jobs} others: {QueueCosts.CountMessages(jobs)} messages");
         foreach (var workers in (int[])[25, 250])

@@ -33,7 +33,8 @@ internal sealed class GrowthBenchmark : IBenchmark
         var goals = new Goals([]);
         using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-growth-").FullName);
         var runs = new GrowthRuns(program, owned, goals);
-        if (only is null or "simulated") goals.Bound("every checker passes", Simulate());
+        if (only is null or "simulated")
+            goals.Bound("every checker passes", Simulate("costs") && Simulate("costs --queues"));
         if (only is null or "processes")
             foreach (var count in workers) await runs.OfProcessesAsync(count);
         if (only is null or "million")
@@ -41,9 +42,9 @@ internal sealed class GrowthBenchmark : IBenchmark
         return goals.ExitCode;
     }
 
-    private static bool Simulate()
+    private static bool Simulate(string arguments)
     {
-        var start = new ProcessStartInfo(Simulator, "costs");
+        var start = new ProcessStartInfo(Simulator, arguments);
         // Otherwise the small clusters would run slower code than the large ones.
         start.Environment["DOTNET_TieredCompilation"] = "0";
         start.Environment["DOTNET_ReadyToRun"] = "0";

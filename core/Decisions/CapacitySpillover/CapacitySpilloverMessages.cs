@@ -96,7 +96,8 @@ public interface ISpilloverView
 
     bool HasIdleCores(Instant now);
 
-    /// <summary>Whether the job may use more datacenters than it has slots. Otherwise none can move.</summary>
+    /// <summary>Whether the job may use more datacenters than it has slots. Otherwise none can move.
+    /// </summary>
     bool HasChoice(JobId job);
 
     /// <summary>The datacenters with idle cores, less the debits. They are copies to try moves on.</summary>

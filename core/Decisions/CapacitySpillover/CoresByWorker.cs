@@ -11,7 +11,8 @@ public sealed partial record CoresByWorker(
 {
     public const int SizesMax = 32;
 
-    public int Total => (int)Math.Min(Sizes.Sum(size => (long)size.Cores * size.Workers), CapacityLimits.CoresMax);
+    public int Total =>
+        (int)Math.Min(Sizes.Sum(size => (long)size.Cores * size.Workers), CapacityLimits.CoresMax);
 
     /// <param name="cores">One number for each worker. Workers without cores are left out.</param>
     public static CoresByWorker Of(IEnumerable<int> cores)

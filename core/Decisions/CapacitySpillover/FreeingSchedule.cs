@@ -34,17 +34,22 @@ public sealed class FreeingSchedule
     /// </summary>
     public List<FreeingStep> ToList()
     {
-        var steps = _steps.FindAll(step => step.Offset > Duration.Zero).ConvertAll(step => (From: step.Offset, Step: step));
+        var steps = _steps.Where(step => step.Offset > Duration.Zero)
+            .Select(step => (From: step.Offset, Step: step)).ToList();
         while (steps.Count >= CapacityLimits.StepsMax)
         {
-            var at = Enumerable.Range(0, steps.Count - 1)
-                .MinBy(i => (double)steps[i + 1].Step.Offset.Nanoseconds / AddBlur(steps[i].From).Nanoseconds);
+            var at = Enumerable.Range(0, steps.Count - 1).MinBy(i =>
+                (double)steps[i + 1].Step.Offset.Nanoseconds / AddBlur(steps[i].From).Nanoseconds);
             steps[at + 1] = (steps[at].From, steps[at + 1].Step);
             steps.RemoveAt(at);
         }
 
-        return steps.ConvertAll(one =>
-            one.Step.Offset <= AddBlur(one.From) ? one.Step : one.Step with { Offset = one.From, IsJoined = true });
+        return
+        [
+            .. steps.Select(one => one.Step.Offset <= AddBlur(one.From)
+                ? one.Step
+                : one.Step with { Offset = one.From, IsJoined = true }),
+        ];
     }
 
     /// <summary>Nobody minds an error of a twentieth and half a second.</summary>

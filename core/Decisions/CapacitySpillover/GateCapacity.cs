@@ -38,7 +38,8 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
             .ShouldSpill;
 
         static SpilloverCandidate Describe(SpilloverPlace place, Duration wait) => new(
-            new(place.Name.Text, 0, 0, new(wait), 1, DatacenterHealth.Healthy, null, IsFresh: true), place.RttMs);
+            new(place.Name.Text, 0, 0, new(wait), 1, DatacenterHealth.Healthy, null, IsFresh: true),
+            place.RttMs);
     }
 
     public CapacityVerdict Step(CapacityInput input, Instant now, Outbox<CapacityEffect> outbox)

@@ -38,7 +38,7 @@ public sealed record ManagerCapacity(
         if (Details is not { } work || TotalCores == 0 || (Sizes is not null && !job.CanEverStart(Sizes)))
             return null;
         if (work.Steps.FirstOrDefault(Starts) is { } step)
-            return AddLater(new(Left(step, age), IsAtLeast: step.IsJoined || debited > 0), job, room, age);
+            return AddLater(new(Left(work, step, age), step.IsJoined || debited > 0), job, room, age);
         // The plan has no time for it, so it needs workers that take no work.
         if (debited == 0 && (work.Steps.Count > 0 || work.IsIdle))
             return null;
@@ -61,12 +61,12 @@ public sealed record ManagerCapacity(
     {
         if (job.PeakAfter == Duration.Zero || job.HasPeakOn(room)) return estimate;
         if (Details?.Steps.FirstOrDefault(job.HasPeakOn) is not { } step) return estimate;
-        var later = Left(step, age) - estimate.Start - job.PeakAfter;
+        var later = Left(Details, step, age) - estimate.Start - job.PeakAfter;
         return estimate with { Later = Duration.Longer(later, Duration.Zero) };
     }
 
-    private Duration Left(FreeingStep step, Duration age) =>
-        Duration.Longer(Details!.EstimatedCoresFreeAt + step.Offset - age, Soon);
+    private static Duration Left(HeartbeatCapacity work, FreeingStep step, Duration age) =>
+        Duration.Longer(work.EstimatedCoresFreeAt + step.Offset - age, Soon);
 }
 
 public enum CapacityVerdict : byte

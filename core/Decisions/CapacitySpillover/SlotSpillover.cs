@@ -40,7 +40,8 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
             case SpillInput.Queued queued: return OnQueued(queued, now, outbox);
             case SpillInput.Left left: OnLeft(left.Job); break;
             // While it waits for the bids of others, only its timer ends that wait.
-            case SpillInput.Reported(var hasMore) when _own.Count == 0 && (hasMore || NextDeadline == Instant.Never):
+            case SpillInput.Reported(var hasMore) when _own.Count == 0
+                && (hasMore || NextDeadline == Instant.Never):
                 Look(now, outbox);
                 break;
             case SpillInput.Emptied emptied: OnEmptied(emptied.Datacenter, now, outbox); break;

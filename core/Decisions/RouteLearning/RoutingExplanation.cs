@@ -178,13 +178,14 @@ public static class RoutingExplanation
 
     private static string Describe(in SpilloverDecision spillover, RoutingDecision decision)
     {
-        var here = $"{RoutingTexts.Of(spillover.Reason)} (wait here: {WaitIn(spillover.PrimaryDatacenter, decision)}";
+        var wait = WaitIn(spillover.PrimaryDatacenter, decision);
+        var here = $"{RoutingTexts.Of(spillover.Reason)} (wait here: {wait}";
         return spillover.SpilloverDatacenter is not { } there
             ? $"{here})"
             : string.Create(
                 CultureInfo.InvariantCulture,
-                $"{here}; in {there}: {WaitIn(there, decision)}, with {spillover.LatencyPenaltyMs:F1} ms more "
-                + $"latency)");
+                $"{here}; in {there}: {WaitIn(there, decision)}, with {spillover.LatencyPenaltyMs:F1} ms "
+                + $"more latency)");
     }
 
     private static string WaitIn(string datacenter, RoutingDecision decision) =>

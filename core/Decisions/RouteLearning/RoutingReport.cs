@@ -48,7 +48,10 @@ public sealed partial record RoutingReport(
                 .Select(alternative => ClippedText.Of(alternative.Text, TextLengthMax)),
         ])
     {
-        Waits = [.. decision.Ranking.Take(DatacentersMax).Select(one => decision.FindWait(one.Datacenter)?.Start)],
+        Waits =
+        [
+            .. decision.Ranking.Take(DatacentersMax).Select(one => decision.FindWait(one.Datacenter)?.Start),
+        ],
         WaitsAtLeast =
         [
             .. decision.Ranking.Take(DatacentersMax).Select(one => one.Datacenter)

@@ -101,7 +101,8 @@ public sealed partial class CorePlan(Steering steer)
     {
         var (now, idle) = (Free.Now, Free.Workers.Where(worker => worker.Free > 0).ToList());
         var neededAt = idle.Select(worker => worker.FindFirstNeed(now)).DefaultIfEmpty(Instant.Never).Min();
-        var free = CoresByWorker.Of(idle.Select(one => one.CountRoom(now, Instant.Never, FreeCores.Last, now)));
+        var free =
+            CoresByWorker.Of(idle.Select(one => one.CountRoom(now, Instant.Never, FreeCores.Last, now)));
         var room = new FreeingStep(Duration.Zero, free) { HasWaiter = First is not null };
         return neededAt == Instant.Never ? room : room with
         {
@@ -209,7 +210,8 @@ public sealed partial class CorePlan(Steering steer)
         Detach(slot.Key);
         slot.StartReady(Free, steer, starts);
         // To book anew at each end of a job with hundreds of workflows would make a forecast slow.
-        if (_isCopy && slot.Later.Count > PlannedSlot.BookingsMax) slot.BookMore(Free, slot.Rank + 1, steer, []);
+        if (_isCopy && slot.Later.Count > PlannedSlot.BookingsMax)
+            slot.BookMore(Free, slot.Rank + 1, steer, []);
         else slot.Book(Free, slot.Rank + 1, steer);
         Attach(slot, isChanged: false);
     }
@@ -306,8 +308,9 @@ public sealed partial class CorePlan(Steering steer)
             where seats is not null
             select new CoreGrant(ask.Slot, seats)).Take(EarlyOffersMax));
 
-        bool MayGetOffer(CoreAsk ask) =>
-            ask.Slot == First?.Key ? (left ?? Free).Fits(ask.Needs, FirstWaiting) : MayPass(ask, left ?? Free);
+        bool MayGetOffer(CoreAsk ask) => ask.Slot == First?.Key
+            ? (left ?? Free).Fits(ask.Needs, FirstWaiting)
+            : MayPass(ask, left ?? Free);
     }
 
     private IReadOnlyList<Seat>? FindOffer(CoreAsk ask, FreeCores free) => JobScope.Run(ask.Slot.Job, () =>

@@ -84,7 +84,8 @@ public sealed partial class CoreQueue
     {
         SortedMap<Turn, (Line Line, IEnumerator<CoreAsk> Asks, Duration? TooLong)> heads = [];
         foreach (var (key, line) in _lines)
-            if (key.Others >= first && key.Others <= last) Advance(line, line.InOrder.Values.GetEnumerator(), null);
+            if (key.Others >= first && key.Others <= last)
+                Advance(line, line.InOrder.Values.GetEnumerator(), null);
         while (heads.Remove(heads.KeyMin, out var head))
         {
             var (line, rest, tooLong) = head;
@@ -110,7 +111,8 @@ public sealed partial class CoreQueue
     {
         Invariant.Holds(_inOrder.Count == _bySlot.Count);
         Invariant.Holds(_inOrder.Count == _lines.Values.Sum(line => line.ByLength.Count));
-        Invariant.Holds(Work == InOrder.Aggregate(default(WaitingWork), (sum, ask) => sum.Add(ask.Job.Whole)));
+        Invariant.Holds(
+            Work == InOrder.Aggregate(default(WaitingWork), (sum, ask) => sum.Add(ask.Job.Whole)));
     }
 
     private sealed class Line

@@ -47,7 +47,8 @@ public sealed class ExecutionTimeEstimator
 
     /// <param name="queue">The front of the plan's queue.</param>
     /// <param name="isForNewJobs">Whether to go on after the last start, and to record steps.</param>
-    public static CoreForecast Play(CorePlan plan, IReadOnlyList<CoreAsk> queue, bool isForNewJobs, Instant now)
+    public static CoreForecast Play(
+        CorePlan plan, IReadOnlyList<CoreAsk> queue, bool isForNewJobs, Instant now)
     {
         var (run, steps) = (new ExecutionTimeEstimator(plan, queue, now), new FreeingSchedule());
         var horizon = now + CapacityLimits.WaitMax;
@@ -61,8 +62,10 @@ public sealed class ExecutionTimeEstimator
 
         if (run._now >= horizon && run._now != Instant.Never)
         {
-            foreach (var ask in queue.Where(ask => plan.Idle.Fits(ask.Needs))) run._starts.TryAdd(ask.Slot, horizon);
-            steps.Add(new(CapacityLimits.WaitMax, CoresByWorker.Of(plan.Idle.Workers.Select(one => one.Cores))));
+            foreach (var ask in queue.Where(ask => plan.Idle.Fits(ask.Needs)))
+                run._starts.TryAdd(ask.Slot, horizon);
+            steps.Add(
+                new(CapacityLimits.WaitMax, CoresByWorker.Of(plan.Idle.Workers.Select(one => one.Cores))));
         }
 
         return new CoreForecast(now, run._starts, run._starts.Values.Append(now).Max(), steps.ToList());

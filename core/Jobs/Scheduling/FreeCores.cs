@@ -88,7 +88,7 @@ public sealed partial class FreeCores
 
     /// <summary>The cores that the needs would get at that time; null if they do not fit.</summary>
     public IReadOnlyList<Seat>? FindSeats(IReadOnlyList<CoreNeed> needs, Instant at, long rank) =>
-        Place(needs, at, rank)?.ConvertAll(one => new Seat(_workers[one.At].Id, one.Need));
+        Place(needs, at, rank)?.Select(one => new Seat(_workers[one.At].Id, one.Need)).ToList();
 
     /// <summary>The first time from then on at which the needs fit; null if they never do.</summary>
     public (Instant At, IReadOnlyList<Seat> Seats)? FindFirst(
@@ -155,7 +155,8 @@ public sealed partial class FreeCores
         return places;
     }
 
-    private List<(Cost Cost, int At)> ChooseWorkers(in CoreNeed need, Instant at, long rank, bool ranksWorkers)
+    private List<(Cost Cost, int At)> ChooseWorkers(
+        in CoreNeed need, Instant at, long rank, bool ranksWorkers)
     {
         var best = new List<(Cost Cost, int At)>();
         for (var i = 0; i < _workers.Length; i++)

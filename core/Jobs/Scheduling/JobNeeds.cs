@@ -14,7 +14,8 @@ public sealed class JobNeeds : ICoreDemand
     public JobNeeds(IReadOnlyList<WorkflowSpec> workflows)
     {
         _links = [.. workflows.Select(one => (one.DependsOn, one.Pause ?? Duration.Zero, one.Part.Index))];
-        All = [.. workflows.Select((one, i) => CoreNeed.Of(one) with { Workflow = i, Length = LengthOf(one) })];
+        All =
+            [.. workflows.Select((one, i) => CoreNeed.Of(one) with { Workflow = i, Length = LengthOf(one) })];
         var ends = JobShape.EndsOf(workflows, LengthOf);
         Length = ends.Max();
         InOrder = [.. All.OrderBy(StartOf).ThenByDescending(need => need.Cores)];

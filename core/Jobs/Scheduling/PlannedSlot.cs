@@ -130,7 +130,8 @@ public sealed partial class PlannedSlot
         {
             Invariant.Holds(free.FindWorker(seat.Worker)?.Free >= seat.Need.Cores);
             Invariant.Holds(!seat.Need.Except.Contains(seat.Worker));
-            _running.Add(new(workflow, seat.Worker, new CoreUse(seat.Need.Cores, free.Now + seat.Need.Length)));
+            _running.Add(
+                new(workflow, seat.Worker, new CoreUse(seat.Need.Cores, free.Now + seat.Need.Length)));
             free.Add(seat.Worker, _running[^1].Use);
         }
     }
@@ -202,7 +203,8 @@ public sealed partial class PlannedSlot
     [
         .. from need in work.Needs
            let steered = steer(Key, need)
-           let others = _running.Where(one => _job.GetFirstPart(one.Workflow) == _job.GetFirstPart(need.Workflow))
+           let others =
+               _running.Where(one => _job.GetFirstPart(one.Workflow) == _job.GetFirstPart(need.Workflow))
            select steered with
            {
                Avoids = [.. steered.Avoids, .. others.Select(one => one.Worker)],

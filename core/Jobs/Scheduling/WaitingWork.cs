@@ -22,7 +22,8 @@ public readonly record struct WaitingWork(long Workflows, Int128 Milliseconds, I
 
     /// <param name="activeSeconds">The core-seconds that running work still needs.</param>
     public HeartbeatCapacity ToHeartbeat(long activeSeconds, Duration freeAt) => new(
-        (int)Math.Min(Workflows, CapacityLimits.CoresMax), ToSeconds(Milliseconds), ToSeconds(CoreMilliseconds),
+        (int)Math.Min(Workflows, CapacityLimits.CoresMax), ToSeconds(Milliseconds),
+        ToSeconds(CoreMilliseconds),
         activeSeconds, freeAt, EstimatedCoresFreeing: 0);
 
     internal static long ToSeconds(Int128 milliseconds) =>

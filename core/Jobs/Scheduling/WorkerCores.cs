@@ -88,7 +88,8 @@ public sealed partial record WorkerCores(NodeId Id, int Cores, bool IsPressed = 
         var first = Instant.Never;
         if (_bookings == 0 || Free == 0) return first;
         foreach (var use in _uses)
-            if (use.From < first && CountRoomAt(Instant.Later(use.From.Value, now), long.MaxValue, now) < Free)
+            if (use.From < first
+                && CountRoomAt(Instant.Later(use.From.Value, now), long.MaxValue, now) < Free)
                 first = Instant.Later(use.From.Value, now);
         return first;
     }

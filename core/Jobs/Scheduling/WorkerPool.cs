@@ -106,7 +106,8 @@ internal sealed partial class WorkerPool
     public List<WorkerCores> ListWorking() =>
     [
         .. _members.Where(one => one.Value.TakesWork)
-            .Select(one => new WorkerCores(one.Key, one.Value.Cores, one.Value.Standing == WorkerStanding.Pressed)),
+            .Select(one =>
+                new WorkerCores(one.Key, one.Value.Cores, one.Value.Standing == WorkerStanding.Pressed)),
     ];
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>

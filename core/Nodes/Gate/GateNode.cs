@@ -148,7 +148,7 @@ public sealed partial class GateNode : IReplicaNode
 
     /// <summary>The routing decision of a job, for tests and checkers; null if this gate did not decide it
     /// since its start, or it was dropped.</summary>
-    public RoutingDecision? RoutingOf(JobId job) => _routing.DecisionOf(job);
+    public RoutingDecision? RoutingOf(JobId job) => _routing.Decisions.Find(job);
 
     /// <summary>A datacenter's latencies as this gate uses them, for tests and checkers; null if nothing is
     /// known.</summary>

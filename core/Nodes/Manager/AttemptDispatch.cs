@@ -315,10 +315,11 @@ internal sealed partial class AttemptDispatch(
         var seconds = (context.Ledger[attempt].Waited.Milliseconds + 500) / 1000;
         if (seconds == 0) return outcome;
         var note = new NoteCount(
-            $"it waited {Duration.FromSeconds(seconds)} for its cores in {context.Datacenter}, after the job had "
-            + "started",
+            $"it waited {Duration.FromSeconds(seconds)} for its cores in {context.Datacenter}, after the "
+            + "job had started",
             Count: 0);
-        return outcome with { Stats = outcome.Stats with { Notes = NoteCount.Merge(outcome.Stats.Notes, [note]) } };
+        var stats = outcome.Stats with { Notes = NoteCount.Merge(outcome.Stats.Notes, [note]) };
+        return outcome with { Stats = stats };
     }
 
     /// <summary>Adds where the next attempt begins. Leaves out what an older manager would apply

@@ -116,7 +116,9 @@ internal sealed partial class CorePlacement(
     {
         if (room.Idle is not { } idle || idle.Total <= room.Free.Total) return null;
         // What has started comes before every job that only waits.
-        var first = Plan.First is { } slot && !Plan.AreCoresBookedForStarted() ? Plan.Queue.Find(slot.Key) : null;
+        var first = Plan.First is { } slot && !Plan.AreCoresBookedForStarted()
+            ? Plan.Queue.Find(slot.Key)
+            : null;
         return new CoresHeld(idle.Total - room.Free.Total, first?.Submitted ?? default)
         {
             Idle = idle,
@@ -142,7 +144,8 @@ internal sealed partial class CorePlacement(
         Invariant.Holds(Plan.Queue.InOrder.All(ask => context.Ledger.Find(ask.Slot) is { IsReserved: true }));
         Invariant.Holds(context.Ledger.Ready.All(one => !isWanted(one.Slot) || IsWanted(one.Slot)));
         // No core is held twice, or held while work runs on it.
-        var held = _held.Values.SelectMany(seats => seats).ToLookup(seat => seat.Worker, seat => seat.Need.Cores);
+        var held =
+            _held.Values.SelectMany(seats => seats).ToLookup(seat => seat.Worker, seat => seat.Need.Cores);
         foreach (var worker in Plan.Free.Workers)
         {
             Invariant.Holds(worker.Used == workers.UsedOn(worker.Id) + held[worker.Id].Sum());
@@ -198,13 +201,17 @@ internal sealed partial class CorePlacement(
         if (slot is null || (slot.Outcome is not null && !works.ListRunning(slot, held).Any()))
             Plan.Remove(key);
         else if (!slot.IsReserved || held.Count > 0)
-            Plan.Set(key, slot.Needs, works.ListRunning(slot, held), works.ListLater(slot, held, IsWanted(key)));
+            Plan.Set(
+                key, slot.Needs, works.ListRunning(slot, held), works.ListLater(slot, held, IsWanted(key)));
         else
-            Plan.Enqueue(new CoreAsk(key, slot.Turn.Submitted, slot.Needs, slot.Needs.GetBeginning(workers.Sizes))
-            {
-                OthersAt = slot.Spec.Datacenters.Count > 1 ? _othersAt.GetValueOrDefault(key) : null,
-            });
+            Plan.Enqueue(CreateAsk(slot));
     }
+
+    private CoreAsk CreateAsk(SlotRecord slot) =>
+        new(slot.Key, slot.Turn.Submitted, slot.Needs, slot.Needs.GetBeginning(workers.Sizes))
+        {
+            OthersAt = slot.Spec.Datacenters.Count > 1 ? _othersAt.GetValueOrDefault(slot.Key) : null,
+        };
 
     /// <summary>A started slot begins on its cores, if it still has them.</summary>
     private void StartHeld(SlotKey key)

@@ -271,7 +271,8 @@ internal sealed partial class DispatchPrimary
     {
         var verdict = _attempts.OnAttemptProgressed(from, progressed);
         // Only iterations let work end sooner than planned.
-        if (verdict == NodeVerdict.Accepted && Context.Ledger.SpecOf(progressed.Attempt).Iterations is not null)
+        if (verdict == NodeVerdict.Accepted
+            && Context.Ledger.SpecOf(progressed.Attempt).Iterations is not null)
             _placement.OnChanged(progressed.Attempt.Slot);
         return verdict;
     }

@@ -76,7 +76,7 @@ internal sealed partial class ExpectedWaits(
         else if (!isKnown) Append(ask, Estimate(ask));
         var (at, ahead) = _expected.GetValueOrDefault(slot.Key);
         // A booking keeps its time. Other datacenters let work pass until then, so it must not slip.
-        if (Plan.First?.Key == slot.Key) at = Instant.Sooner(at, Plan.FirstAt!.Value);
+        if (Plan.First?.Key == slot.Key && Plan.FirstAt is { } booked) at = Instant.Sooner(at, booked);
         return new CoreWait(at == Instant.Never ? CoreWait.Unknown : Until(at), ahead);
     }
 
@@ -108,7 +108,8 @@ internal sealed partial class ExpectedWaits(
 
     /// <summary>Far back in the queue, a slot is told what a gate would tell a new job.</summary>
     private Instant Estimate(CoreAsk ask) => ask.Needs.All(workers.CanWorkOn)
-        ? _madeAt + _ahead.ToHeartbeat(_activeSeconds, _lastStart - _madeAt).EstimateQueue(workers.CoresWorking)
+        ? _madeAt + _ahead.ToHeartbeat(_activeSeconds, _lastStart - _madeAt)
+            .EstimateQueue(workers.CoresWorking)
         : Instant.Never;
 
     private void Append(CoreAsk ask, Instant at)

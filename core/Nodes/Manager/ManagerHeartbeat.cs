@@ -54,7 +54,8 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
             var capacity = _upgraded.Contains(gate)
                 ? message.Capacity
                 : message.Capacity?.ForOlderGate(message.CoresFree, message.CoresTotal);
-            turn.Send(gate, message with { Rtt = rtt, MissesEcho = !Reaches(gate, turn.Now), Capacity = capacity });
+            turn.Send(
+                gate, message with { Rtt = rtt, MissesEcho = !Reaches(gate, turn.Now), Capacity = capacity });
         }
     }
 

@@ -42,6 +42,7 @@ internal sealed partial class ReservationAnswers(
         var cores = waits.WaitOf(slot);
         if (cores.Wait == Duration.Zero) _toldHeld.Add(key);
         else _toldHeld.Remove(key);
-        context.Send(gate, new Message.SlotReserved(key, cores.Wait) { Ahead = cores.Ahead, HasRoom = cores.HasRoom });
+        context.Send(
+            gate, new Message.SlotReserved(key, cores.Wait) { Ahead = cores.Ahead, HasRoom = cores.HasRoom });
     }
 }

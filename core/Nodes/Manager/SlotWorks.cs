@@ -19,7 +19,8 @@ internal sealed class SlotWorks(
         foreach (var (index, workflow) in slot.Workflows.Index())
         {
             var attempt = new AttemptKey(slot.Key, index, workflow.Attempts);
-            if (starts.Placings.TryGetValue(attempt with { Attempt = workflow.Attempts + 1 }, out var placing))
+            if (starts.Placings.TryGetValue(
+                attempt with { Attempt = workflow.Attempts + 1 }, out var placing))
                 yield return Of(index, placing.Worker, now);
             if (workflow.State != WorkflowState.Running) continue;
             var since = now - (context.Stamp() - workflow.StartedAt);
@@ -29,7 +30,8 @@ internal sealed class SlotWorks(
         RunningWork Of(int workflow, NodeId worker, Instant since, Duration? expected = null)
         {
             var need = slot.Needs.All[workflow];
-            var work = new ActiveDispatch(since, expected ?? need.Length, slot.Spec.Workflows[workflow].Overtime);
+            var work =
+                new ActiveDispatch(since, expected ?? need.Length, slot.Spec.Workflows[workflow].Overtime);
             return new RunningWork(workflow, worker, new CoreUse(need.Cores, work.ExpectEnd(now)));
         }
     }

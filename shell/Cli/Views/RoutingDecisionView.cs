@@ -56,7 +56,8 @@ internal static class RoutingDecisionView
             return $"The job would wait for workers in {string.Join(", ", chosen)}.";
         var places = routing.Datacenters.Where(one => chosen.Contains(one.Datacenter)).ToList();
         var (longest, isAtLeast) = (places.Max(one => one.Wait), places.Exists(one => one.IsWaitAtLeast));
-        var start = places.Count < chosen.Count || places.Exists(one => one.Wait is null) ? "after a wait for cores"
+        var start = places.Count < chosen.Count || places.Exists(one => one.Wait is null)
+            ? "after a wait for cores"
             : longest == Duration.Zero ? "at once"
             : $"after {(isAtLeast ? "at least" : "about")} {RoutingExplanation.Wait(longest)}";
         return $"The job would run in {string.Join(", ", chosen)}, {start}"

@@ -8,8 +8,8 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a healthy cluster, no job and no ready workflow waits for 5 seconds beside idle cores that it
-/// may use. Only started jobs and the first waiting one book cores, and a job that ends before they are needed
-/// may use those too.</summary>
+/// may use. Only started jobs and the first waiting one book cores, and a job that ends before they are
+/// needed may use those too.</summary>
 /// <remarks>Counts the cores that machines really use, whatever managers and gates assume. The same cores
 /// must stay idle for the whole time, so it does not matter who else could have had them.</remarks>
 public sealed partial class JobsStart() : TurnChecker("jobs-start")

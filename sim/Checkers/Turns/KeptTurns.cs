@@ -40,10 +40,11 @@ public sealed class KeptTurns() : TurnChecker("kept-turns")
         {
             var attempt = new AttemptKey(finished.Slot, result.Workflow, 1);
             if (!_waits.Remove(attempt, out var wait)) continue;
-            var isTold = result.Stats.Notes.Any(note => note.Text.StartsWith("it waited", StringComparison.Ordinal));
+            var isTold =
+                result.Stats.Notes.Any(note => note.Text.StartsWith("it waited", StringComparison.Ordinal));
             Require(
                 isTold ? wait >= Unnoticed : wait < Notable,
-                $"{attempt} has waited for {wait}, and its result {(isTold ? "tells of a wait" : "does not say so")}");
+                $"{attempt} has waited for {wait}, and its result tells of {(isTold ? "a" : "no")} wait");
         }
     }
 
@@ -61,11 +62,14 @@ public sealed class KeptTurns() : TurnChecker("kept-turns")
         // A later job may run for longer than it has said.
         var inTime = before.Max(one => one.StartedAt + one.Workflow.Duration)
             + (process.Workflow.Pause ?? Duration.Zero) + Unnoticed;
-        var rivals = there.Except(own).Where(one => one.EndedAt > readyAt && one.StartedAt < World.Now - Unnoticed);
+        var rivals =
+            there.Except(own).Where(one => one.EndedAt > readyAt && one.StartedAt < World.Now - Unnoticed);
         var late = rivals.FirstOrDefault(one =>
-            one.EndedAt >= World.Now - Unnoticed && one.StartedAt + one.Workflow.Duration > inTime + Unnoticed);
+            one.EndedAt >= World.Now - Unnoticed
+                && one.StartedAt + one.Workflow.Duration > inTime + Unnoticed);
         Require(
-            late is null || rivals.Any(one => one.EndedAt > one.StartedAt + one.Workflow.Duration + Unnoticed),
+            late is null
+                || rivals.Any(one => one.EndedAt > one.StartedAt + one.Workflow.Duration + Unnoticed),
             $"{process.Attempt} was ready at {readyAt}, and has waited for {late?.Attempt} of a later job");
     }
 }

@@ -25,7 +25,8 @@ internal sealed class QueuedJob(JobId id, JobSpec spec, WallTime submitted, Inst
 
     /// <summary>What all its workflows need.</summary>
     public IReadOnlyList<Need> AllNeeds { get; } =
-        [.. spec.Workflows.Where(one => one.Part.Index == 0).Select(Need.Of).OrderByDescending(need => need.Cores)];
+        [.. spec.Workflows.Where(one => one.Part.Index == 0).Select(Need.Of)
+            .OrderByDescending(need => need.Cores)];
 
     public bool HasLater => AllNeeds.Count > 1;
 

@@ -18,7 +18,7 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
     private static readonly Duration Slack = Duration.FromSeconds(2);
 
     private readonly SortedMap<string, Instant> _changedAt = [];
-    private readonly SortedMap<JobId, (string Datacenter, Instant At, Duration Wait, Instant Since)> _told = [];
+    private readonly SortedMap<JobId, (string Place, Instant At, Duration Wait, Instant Since)> _told = [];
 
     private Instant ShownBy =>
         World.Now + (Duration.Zero - World.Plan.Options.Gate.Capacity.HeartbeatInterval - Slack);
@@ -29,7 +29,8 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.SlotEnded ended })
             _changedAt[ended.Datacenter] = World.Now;
         if (effect is not NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted }) return;
-        if (World.Now < Formed || host.Node is not GateNode gate || gate.RoutingOf(accepted.Job) is not { } decision
+        if (World.Now < Formed || host.Node is not GateNode gate
+            || gate.RoutingOf(accepted.Job) is not { } decision
             || !gate.Ledger.TryGet(accepted.Job, out var job) || job.Spec is not { Before: null } spec)
             return;
 
@@ -37,7 +38,8 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
         if (host.LocalNow - decision.At > Slack / 2) return;
 
         foreach (var candidate in decision.View.Datacenters.Where(one => one.Capacity.IsFresh))
-            Judge(host, accepted.Job, candidate.Capacity, spec, decision.Primaries.Contains(candidate.Name.Text));
+            Judge(host, accepted.Job, candidate.Capacity, spec,
+                decision.Primaries.Contains(candidate.Name.Text));
     }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -82,22 +84,25 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
             && !IsDisturbed(job, Harm.Clocks, since, Scope.WayTo(name)))
             Require(wait <= freed + Blur(freed), $"{what}; nothing waits, and they are free in {freed}");
         // A gate knows a job with several workflows only by its first ones and its peak.
-        if (isChosen && isRecent && !mayRefuse && spec.Workflows is [{ Part.Count: var parts }, ..] all && all.Count == parts
-            && spec.Datacenters.Count == 1 && told.Estimate is { IsAtLeast: false } estimate && IsQuiet(name, running))
+        var isPlain = spec.Workflows.Count == spec.Workflows[0].Part.Count && spec.Datacenters.Count == 1;
+        if (isChosen && isRecent && !mayRefuse && isPlain && told.Estimate is { IsAtLeast: false } estimate
+            && IsQuiet(name, running))
             _told[job] = (name, World.Now, estimate.Start, since);
     }
 
     /// <summary>The job's datacenter tells its wait for the first time.</summary>
     private void Compare(JobId job, string datacenter, Duration wait)
     {
-        if (!_told.Remove(job, out var told) || told.Datacenter != datacenter || World.Now - told.At > Slack)
+        if (!_told.Remove(job, out var told) || told.Place != datacenter || World.Now - told.At > Slack)
             return;
         if (FreedAt(datacenter) >= told.At || ProcessesIn(datacenter).Exists(one => one.StartedAt >= told.At)
-            || QueueOf(datacenter).Any(stay => stay.Job.HasSeveralSlots || (stay.Job.Id != job && stay.ArrivedAt >= told.At))
+            || QueueOf(datacenter)
+                .Any(stay => stay.Job.HasSeveralSlots || (stay.Job.Id != job && stay.ArrivedAt >= told.At))
             || IsDisturbed(job, Harm.Clocks | Harm.Workloads, told.Since, Scope.WayTo(datacenter)))
             return;
-        var mayMissGap = told.Wait > wait && (ProcessesIn(datacenter).Exists(one => one.IsRunning && StayOf(one)?.Job.HasLater != false)
-            || QueueOf(datacenter).Any(stay => stay.Job.HasLater));
+        var mayMissGap = told.Wait > wait
+            && (ProcessesIn(datacenter).Exists(one => one.IsRunning && StayOf(one)?.Job.HasLater != false)
+                || QueueOf(datacenter).Any(stay => stay.Job.HasLater));
         Require(
             mayMissGap || (told.Wait <= wait + Blur(wait) && wait <= told.Wait + Blur(wait)),
             $"a gate expects cores of {datacenter} for {job} in {told.Wait}; its manager tells {wait}");
@@ -109,7 +114,8 @@ public sealed class TrueWaits() : TurnChecker("true-waits")
         running.Select(LeftOf).Append(Duration.Zero).Order().First(after => need.FitsOn(
         [
             .. workers.Select(worker => worker.Cores - running
-                .Where(one => one.Host.Place == worker && LeftOf(one) > after).Sum(one => one.Workflow.Cores)),
+                .Where(one => one.Host.Place == worker && LeftOf(one) > after)
+                .Sum(one => one.Workflow.Cores)),
         ]));
 
     /// <summary>Whether nothing has changed since the heartbeat, and nothing overruns.</summary>

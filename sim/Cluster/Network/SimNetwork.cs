@@ -261,7 +261,8 @@ public sealed partial class SimNetwork
 
     private NetworkPath PathOf(int from, int to) =>
         CollectionsMarshal.GetValueRefOrAddDefault(_paths, (from * _nodes) + to, out _) ??= new NetworkPath(
-            from, to, $"{_names[from]}>{_names[to]}", NetworkPath.LeastLatency(_plan, _sites[from], _sites[to]),
+            from, to, $"{_names[from]}>{_names[to]}",
+            NetworkPath.LeastLatency(_plan, _sites[from], _sites[to]),
             _plan.Seed, _options);
 
     private int PlaceOf(string name)

@@ -90,6 +90,7 @@ public sealed class CostMeter : ITrace
     {
         var used = _clock() - _began;
         if (role == NodeRole.Client) return;
-        _costs[(role, kind)] = _costs.GetValueOrDefault((role, kind)).Add(new(messages, bytes, received, used));
+        _costs[(role, kind)] =
+            _costs.GetValueOrDefault((role, kind)).Add(new(messages, bytes, received, used));
     }
 }

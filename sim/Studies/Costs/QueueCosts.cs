@@ -1,6 +1,5 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -55,18 +54,22 @@ public static class QueueCosts
     }
 
     private static IEnumerable<PlannedOperation> BlockFirst(int waiting) => Enumerable.Range(0, waiting)
-        .Select(i => Submit($"job-{i}", CostPlan.Begin + Second + (Second * 5 * i / waiting), Second, 1, [0, 1]))
+        .Select(
+            i => Submit($"job-{i}", CostPlan.Begin + Second + (Second * 5 * i / waiting), Second, 1, [0, 1]))
         .Prepend(Submit("long", CostPlan.Begin, Hour, cores: 2, only: [0]));
 
-    private static PlannedOperation.Submit Submit(string name, Duration at, Duration length, int cores, int[] only)
+    private static PlannedOperation.Submit Submit(
+        string name, Duration at, Duration length, int cores, int[] only)
     {
         var job = new PlannedJob(
             name, only.Length, Preferred: [], [.. only.Select(CostPlan.NameOf)], RetryBudget: null,
-            RetryBudgetPerWorkflow: null, BestEffort: null, [new(WorkflowKind.Exec, cores, length, Hour, [])]);
+            RetryBudgetPerWorkflow: null, BestEffort: null,
+            [new(WorkflowKind.Exec, cores, length, Hour, [])]);
         return new PlannedOperation.Submit(at, Client: 0, job, Watches: false);
     }
 
-    private static Plan CreatePlan(int datacenters, int workers, int cores, IEnumerable<PlannedOperation> jobs)
+    private static Plan CreatePlan(
+        int datacenters, int workers, int cores, IEnumerable<PlannedOperation> jobs)
     {
         var sites = Enumerable.Range(0, datacenters).Select(i =>
             new PlanDatacenter(CostPlan.NameOf(i), Managers: 1, [.. Enumerable.Repeat(cores, workers)]));

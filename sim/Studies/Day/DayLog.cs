@@ -27,8 +27,8 @@ public sealed record JobFate
     /// <summary>From its submission to its load; null if it made none.</summary>
     public Duration? Waited { get; init; }
 
-    /// <summary>The wait that its gate expected at first; null if unknown, or if it has steps of its own around
-    /// its load.</summary>
+    /// <summary>The wait that its gate expected at first; null if unknown, or if it has <c>before</c> or
+    /// <c>after</c> steps.</summary>
     public Duration? Told { get; init; }
 }
 

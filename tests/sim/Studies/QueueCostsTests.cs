@@ -35,8 +35,9 @@ public sealed class QueueCostsTests(ITestOutputHelper output)
         0,
         file.GetRoot().DescendantNodes().SelectMany(node => node switch
         {
-            WhileStatementSyntax or ForStatementSyntax or CommonForEachStatementSyntax => MutantSwitches.Before(
-                node.ChildNodes().OfType<StatementSyntax>().Single(), $"{MutantSwitches.Hit(0)};"),
+            WhileStatementSyntax or ForStatementSyntax or CommonForEachStatementSyntax =>
+                MutantSwitches.Before(
+                    node.ChildNodes().OfType<StatementSyntax>().Single(), $"{MutantSwitches.Hit(0)};"),
             MethodDeclarationSyntax { Body: { } body } =>
                 [(body.OpenBraceToken.Span.End, $"{MutantSwitches.Hit(0)};")],
             _ => [],

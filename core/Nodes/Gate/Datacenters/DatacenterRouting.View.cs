@@ -8,39 +8,14 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
-/// <content>Datacenters as candidates for a job, and the newest routing decisions.</content>
+/// <content>Datacenters as candidates for a job.</content>
 public sealed partial class DatacenterRouting
 {
-    /// <summary>How many decisions are kept for explanations; the oldest are dropped.</summary>
-    private const int DecisionsMax = 1024;
-
-    private readonly LaneTable<JobId, RoutingDecision> _decisions = new(lanes: 1);
-
     /// <summary>After two missed heartbeats, the last known health of a datacenter no longer
     /// counts.</summary>
     public Duration SilenceMax => _config.Capacity.HeartbeatInterval * 2;
 
     public bool IsSpilloverEnabled => _config.Capacity.IsSpilloverEnabled;
-
-    /// <summary>Keeps the routing decision of a job.</summary>
-    public void Remember(JobId job, RoutingDecision decision)
-    {
-        Forget(job);
-        if (_decisions.Count == DecisionsMax) _decisions.Remove(_decisions.OldestIn(0));
-        _decisions.Add(job, decision, 0);
-    }
-
-    /// <summary>The gate lost the group's lead before the job was committed, so another job may get this
-    /// id.</summary>
-    public void Forget(JobId job)
-    {
-        if (_decisions.Find(job) is var known and >= 0) _decisions.Remove(known);
-    }
-
-    /// <summary>The routing decision of a job; null if this gate did not decide it since its start, or it was
-    /// dropped.</summary>
-    public RoutingDecision? DecisionOf(JobId job) =>
-        _decisions.Find(job) is var slot and >= 0 ? _decisions.ValueAt(slot) : null;
 
     /// <summary>What the router must know of a job.</summary>
     public static RoutingRequest RequestOf(JobSpec spec) =>
@@ -165,7 +140,7 @@ public sealed partial class DatacenterRouting
     /// <summary>Upper confidence bound of the round trip that the coordinates predict, in
     /// milliseconds.</summary>
     private double PredictRttMs(string name) =>
-        _topology.Datacenter(name) is { } datacenter ? PredictRttMs(datacenter) : DatacenterCandidate.AbsentRttMs;
+        _topology.Datacenter(name) is { } known ? PredictRttMs(known) : DatacenterCandidate.AbsentRttMs;
 
     private double PredictRttMs(DatacenterTopology datacenter)
     {
@@ -173,11 +148,5 @@ public sealed partial class DatacenterRouting
         return _places.TryGetValue(manager, out var place) && _vivaldi.Samples > 0
             ? _vivaldi.Own.RttTo(place).UcbMs
             : DatacenterCandidate.AbsentRttMs;
-    }
-
-    private void CheckDecisions()
-    {
-        _decisions.CheckInvariants();
-        Invariant.Holds(_decisions.Count <= DecisionsMax);
     }
 }

@@ -56,6 +56,8 @@ public sealed partial class DatacenterRouting
         _vivaldi = new Vivaldi(default, seed: 0);
     }
 
+    public RecentDecisions Decisions { get; } = new();
+
     public void Start(NodeId self, BootId boot, ulong seed, Instant now)
     {
         _self = self;
@@ -166,7 +168,7 @@ public sealed partial class DatacenterRouting
         _routes.CheckInvariants();
         _slo.CheckInvariants();
         foreach (var pressure in _pressures.Values) pressure.CheckInvariants();
-        CheckDecisions();
+        Decisions.CheckInvariants();
     }
 
     private SentSlot Sent(JobId job, int slot, string datacenter) =>
@@ -178,10 +180,8 @@ public sealed partial class DatacenterRouting
         _topology.Datacenter(heartbeat.Datacenter)?.Managers.Contains(from) == true
         && _links.IsOneWay(from, heartbeat.MissesEcho, now);
 
-    private void Echo(NodeId manager, Message.ManagerHeartbeat heartbeat, Turn turn) =>
-        turn.Send(
-            manager,
-            new Message.HeartbeatEchoed(heartbeat.Boot, heartbeat.Version, _vivaldi.Own) { ReadsSteps = true });
+    private void Echo(NodeId manager, Message.ManagerHeartbeat told, Turn turn) => turn.Send(
+        manager, new Message.HeartbeatEchoed(told.Boot, told.Version, _vivaldi.Own) { ReadsSteps = true });
 
     private void RecordPlaceAndCores(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
     {

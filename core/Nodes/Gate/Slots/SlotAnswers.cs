@@ -15,7 +15,8 @@ internal sealed class SlotAnswers(
             return rejection;
         if (slot.Stored.Stage != SlotStage.Assigned) return NodeVerdict.Duplicate;
 
-        slot.Life.OnReserved(new CoreWait(reserved.Wait, reserved.Ahead) { HasRoom = reserved.HasRoom }, turn.Now);
+        slot.Life.OnReserved(
+            new CoreWait(reserved.Wait, reserved.Ahead) { HasRoom = reserved.HasRoom }, turn.Now);
         var isNews = slot.Life.Proposed is null;
         var hasCores = slot.Life.Phase is LifePhase.Holding;
         if (isNews) routing.OnReserved(slot.Job.Id, slot.Stored.Slot, slot.Datacenter, hasCores, turn.Now);

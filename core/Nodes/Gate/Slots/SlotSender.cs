@@ -43,7 +43,8 @@ internal sealed class SlotSender(
     public void TellAwaited(LedSlot slot, Turn turn)
     {
         if (topology.Datacenter(slot.Datacenter) is not { } datacenter) return;
-        var wanted = new Message.SlotWanted(slot.Key, replicas.FenceOf(slot.Group), Boot: default, Question: 0);
+        var wanted =
+            new Message.SlotWanted(slot.Key, replicas.FenceOf(slot.Group), Boot: default, Question: 0);
         turn.Send(board.ManagerFor(datacenter, silences: 0), wanted);
     }
 
@@ -128,8 +129,9 @@ internal sealed class SlotSender(
 
     private SlotDispatch CreateDispatch(LedgerJob job, LedgerSlot slot, Instant now)
     {
-        var needs =
-            slot.Moved is null ? works.GetOrAdd(job).GetDemand(job).Needs : new JobNeeds(job.WorkflowsOf(slot));
+        var needs = slot.Moved is null
+            ? works.GetOrAdd(job).GetDemand(job).Needs
+            : new JobNeeds(job.WorkflowsOf(slot));
         return new SlotDispatch(job.Id, slot.Slot, needs.CoresAtPeak, deadlines.GetEnd(job, now));
     }
 

@@ -26,7 +26,8 @@ internal sealed class SlotStarts(GateConfig config, JobWorks works, DatacenterRo
     public IEnumerable<LedSlot> ListAwaited(LedSlot slot, Instant now) =>
         slot.Job.Slots.Count > 1 && slot.Life.Phase is LifePhase.Holding or LifePhase.Queued { HasRoom: true }
             ? works.GetSlots(slot.Job).Where(other => other.Id != slot.Id
-                && other.Life is { Phase: LifePhase.Queued, Proposed: null } && EstimateStart(other, now) <= now)
+                && other.Life is { Phase: LifePhase.Queued, Proposed: null }
+                && EstimateStart(other, now) <= now)
             : [];
 
     /// <summary>When enough other slots expect cores for this one to start; never if they have no

@@ -31,8 +31,8 @@ internal sealed class SpilloverView(
     public List<IDraftRoom> DraftRooms(Instant now)
     {
         _eligible.Clear();
-        return
-            [.. board.Rooms(now).Select(room => new Draft(room.Draft(routing.DebitedIn(room.Name, now)), this))];
+        var drafts = board.Rooms(now).Select(room => room.Draft(routing.DebitedIn(room.Name, now)));
+        return [.. drafts.Select(room => new Draft(room, this))];
     }
 
     public IEnumerable<QueuedSlot> QueuedOf(JobId job, Instant now)

@@ -27,7 +27,7 @@ internal sealed class JobExplanations(
             [.. job.Slots.Select(slot => Explain(job, slot, live))])
         {
             // It is about the submission, so it stays true. Only this gate has it, and only for recent jobs.
-            Routing = routing.DecisionOf(job.Id) is { } decision ? DescribeRouting(decision, job) : [],
+            Routing = routing.Decisions.Find(job.Id) is { } decision ? DescribeRouting(decision, job) : [],
         };
     }
 

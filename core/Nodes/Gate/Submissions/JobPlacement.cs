@@ -78,16 +78,16 @@ internal sealed class JobPlacement(
     }
 
     /// <summary>The entry that creates the job is proposed.</summary>
-    public void Remember(JobId id, Placement.Placed job) => routing.Remember(id, job.Decision);
+    public void Remember(JobId id, Placement.Placed job) => routing.Decisions.Remember(id, job.Decision);
 
     /// <summary>The job's entry may be lost, and another job may get this id.</summary>
-    public void Forget(JobId id) => routing.Forget(id);
+    public void Forget(JobId id) => routing.Decisions.Forget(id);
 
     /// <summary>The entry that creates the job is committed.</summary>
     public void TellCreated(JobId id, JobCommand.JobCreated created, Turn turn)
     {
         turn.Tell(new TelemetryEvent.JobAccepted(id, created.Spec.Name));
-        if (routing.DecisionOf(id) is { } decision)
+        if (routing.Decisions.Find(id) is { } decision)
             TellRouted(created.Spec, decision, created.Datacenters, turn);
         for (var slot = 0; slot < created.Datacenters.Count; slot++)
             turn.Tell(new TelemetryEvent.SlotAssigned(new SlotKey(id, slot, 1), created.Datacenters[slot]));

@@ -93,7 +93,8 @@ public abstract partial record DispatchCommand
         [Field(21, CountMax = JobLimits.WorkflowsMax - 1)]
         public IReadOnlyList<BoundWorker> Others { get; init; } = [];
 
-        /// <summary>For how long the workflow has waited for its cores, if its result should say so.</summary>
+        /// <summary>For how long the workflow has waited for its cores, if its result should say so.
+        /// </summary>
         [Field(24, Presence.Optional, Max = JobLimits.NanosecondsMax)]
         public Duration Waited { get; init; }
 

@@ -52,14 +52,7 @@ public sealed partial class DispatchLedger
             workflow.Failure = null;
         }
 
-        workflow.State = WorkflowState.Running;
-        workflow.ReadySequence = 0;
-        workflow.WaitingSince = default;
-        workflow.Attempts = key.Attempt;
-        workflow.Worker = started.Worker;
-        workflow.Boot = started.Boot;
-        workflow.StartedAt = stamp;
-        workflow.Waited = started.Waited;
+        workflow.Begin(started, stamp);
         Load(slot, key, workflow);
     }
 

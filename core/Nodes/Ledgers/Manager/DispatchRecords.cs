@@ -70,6 +70,18 @@ public sealed partial class WorkflowRecord
     /// <inheritdoc cref="DispatchCommand.AttemptStarted.Waited"/>
     public Duration Waited { get; internal set; }
 
+    internal void Begin(DispatchCommand.AttemptStarted started, WallTime stamp)
+    {
+        State = WorkflowState.Running;
+        ReadySequence = 0;
+        WaitingSince = default;
+        Attempts = started.Attempt.Attempt;
+        Worker = started.Worker;
+        Boot = started.Boot;
+        StartedAt = stamp;
+        Waited = started.Waited;
+    }
+
     /// <summary>How the last attempt ended.</summary>
     public AttemptOutcome? Outcome
     {

@@ -76,7 +76,8 @@ internal sealed class CoreTruth(int[] sizes, List<Work> queue, List<Work> starte
         if (TurnAt(now) is not var (first, at)) return;
         if (_promise?.Job != first && IsAllAsPlanned(now)) _promise = (first, FirstFit(first, now));
         var idle = queue.Find(work => Fits(work.First, running)
-            && (work == first || (work.Stages.Count + first.Stages.Count == 2 && now + work.First.Length < at)));
+            && (work == first
+                || (work.Stages.Count + first.Stages.Count == 2 && now + work.First.Length < at)));
         rules.Require(
             NoIdleCores, idle is null, () => $"{idle} waits at {now}; it fits, and would not delay {first}");
     }
@@ -96,11 +97,13 @@ internal sealed class CoreTruth(int[] sizes, List<Work> queue, List<Work> starte
 
     private Instant FirstFit(Work work, Instant now) => RunningAt(now)
         .Select(one => Instant.Later(one.PlannedEnd, Soon(now))).Append(now).Order()
-        .First(at => Fits(work.First, RunningAt(now).Where(one => Instant.Later(one.PlannedEnd, Soon(now)) > at)));
+        .First(at =>
+            Fits(work.First, RunningAt(now).Where(one => Instant.Later(one.PlannedEnd, Soon(now)) > at)));
 
     private int FreeOn(int worker, IEnumerable<Part> beside) =>
         sizes[worker] - beside.Where(part => part.Worker == worker).Sum(part => part.Cores);
 
     private bool Fits(Stage stage, IEnumerable<Part> beside) =>
-        Enumerable.Range(0, sizes.Length).Count(worker => FreeOn(worker, beside) >= stage.Cores) >= stage.Workers;
+        Enumerable.Range(0, sizes.Length)
+            .Count(worker => FreeOn(worker, beside) >= stage.Cores) >= stage.Workers;
 }

@@ -45,7 +45,7 @@ internal sealed class CoreWorld : SmallWorld
         _plan.SetWorkers([.. _sizes.Select((cores, i) => new WorkerCores(_workers[i], cores))]);
         Offer("a small job comes", 30, HasRoom, dice => Submit(Draw(1, 1, dice)));
         Offer("a job comes", 20, HasRoom, dice => Submit(Draw(dice.Between(1, 4), dice.Between(1, 2), dice)));
-        Offer("a large job comes", 8, HasRoom, dice => Submit(Draw(dice.Pick(_sizes), dice.Between(1, 4), dice)));
+        Offer("a large job comes", 8, HasRoom, dice => Submit(DrawLarge(dice)));
         Offer("a waiting job is cancelled", 2, () => _queue.Count > 0, dice => Cancel(dice.Pick(_queue)));
         Offer("time passes", 30, dice => PassUntil(_now + dice.Between(Duration.Zero, Second * 6)));
         Offer("work ends early", 5, IsBusy, dice => MoveEnd(dice.Pick(Running), _now));
@@ -53,6 +53,7 @@ internal sealed class CoreWorld : SmallWorld
 
         bool HasRoom() => _queue.Count < QueueMax;
         bool IsBusy() => Running.Count > 0;
+        Work DrawLarge(Rng dice) => Draw(dice.Pick(_sizes), dice.Between(1, 4), dice);
     }
 
     public override int Length => 120;
@@ -74,11 +75,13 @@ internal sealed class CoreWorld : SmallWorld
         }
 
         Plan();
-        var last = new Work(++_submitted, [DrawStage(_last.Between(1, 4), _last.Between(1, 2), default, _last)]);
+        var last =
+            new Work(++_submitted, [DrawStage(_last.Between(1, 4), _last.Between(1, 2), default, _last)]);
         var (told, askedAt) = (AskGate(last), _now);
         Submit(last);
         var waiting = _queue.ToList();
-        var expected = ExecutionTimeEstimator.Play(_plan, [.. _plan.Queue.InOrder], isForNewJobs: false, _now);
+        var expected =
+            ExecutionTimeEstimator.Play(_plan, [.. _plan.Queue.InOrder], isForNewJobs: false, _now);
         // A forecast begins with a new plan. That can book other cores than the last one, and start more.
         Plan();
         while (FindNextChange() is var next && next != Instant.Never) PassUntil(next);
@@ -193,15 +196,18 @@ internal sealed class CoreWorld : SmallWorld
     {
         // As a manager does, it tells the plan only of what has changed.
         var overdue = _plan.ListOverdue(_now);
-        foreach (var work in _started.FindAll(one => overdue.Contains(one.Key) || HasJustEnded(one))) Update(work);
-        _ended.AddRange(_started.SelectMany(work => work.Parts).Where(part => part.End <= _now).Except(_ended));
+        foreach (var work in _started.FindAll(one => overdue.Contains(one.Key) || HasJustEnded(one)))
+            Update(work);
+        _ended.AddRange(
+            _started.SelectMany(work => work.Parts).Where(part => part.End <= _now).Except(_ended));
         var grants = _plan.Schedule(_now);
         _plan.CheckInvariants();
         foreach (var (slot, seats) in grants.Starts.Concat(grants.Holds))
         {
             var work = _queue.Concat(_started).First(one => one.Key == slot);
             List<int> workers = [.. seats.Select(seat => Array.IndexOf(_workers, seat.Worker))];
-            Rules.Trace?.Write($"    {_now} {work} starts {work.Next} on workers {string.Join(", ", workers)}\n");
+            Rules.Trace?.Write(
+                $"    {_now} {work} starts {work.Next} on workers {string.Join(", ", workers)}\n");
             if (_queue.Contains(work) && _truth.First != work) Rules.Meet(Backfilled);
             _truth.OnStart(work, work.Next!, workers, _now);
         }
@@ -209,7 +215,8 @@ internal sealed class CoreWorld : SmallWorld
         _truth.OnPlanned(_now);
     }
 
-    private bool HasJustEnded(Work work) => work.Parts.Any(part => part.End <= _now && !_ended.Contains(part));
+    private bool HasJustEnded(Work work) =>
+        work.Parts.Any(part => part.End <= _now && !_ended.Contains(part));
 
     /// <summary>Work that is late is expected to end in a moment.</summary>
     private void Update(Work work)

@@ -17,7 +17,8 @@ internal sealed class Work
         {
             Pause = stage.Pause,
         });
-        Needs = new JobNeeds(WorkflowParts.Spread([.. workflows], [.. stages.Select(stage => stage.Workers)]));
+        Needs =
+            new JobNeeds(WorkflowParts.Spread([.. workflows], [.. stages.Select(stage => stage.Workers)]));
     }
 
     public SlotKey Key { get; }

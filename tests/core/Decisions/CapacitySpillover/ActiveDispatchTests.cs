@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 public sealed class ActiveDispatchTests
 {
     private static readonly ActiveDispatch Dispatch = new(
-        Instant.Zero + Duration.FromSeconds(100), Duration.FromSeconds(60), Timeout: Duration.FromSeconds(30));
+        Instant.Zero + Duration.FromSeconds(100), Duration.FromSeconds(60),
+        Timeout: Duration.FromSeconds(30));
 
     [Theory]
     [InlineData(100, 60_000)]

@@ -12,11 +12,14 @@ internal static class CapacityGens
     public static readonly Gen<ManagerCapacity> Report =
         from sizes in Gen.Int[1, 12].Array[1, 3]
         from jobs in Gen.Select(Gen.Int[1, 12], Gen.Int[1, 90]).Array[1, 2].Array[0, 12]
-        select jobs.Aggregate(new PlanBench(sizes), (bench, job) => bench.Submit(PlanBench.Chain(job))).Report();
+        select jobs.Aggregate(new PlanBench(sizes), (bench, job) => bench.Submit(PlanBench.Chain(job)))
+            .Report();
 
     /// <summary>For gates of any release.</summary>
-    public static readonly Gen<HeartbeatCapacity> Heartbeat = Gen.Select(Report, Gen.Bool, (report, isOlder) =>
-        isOlder ? report.Details!.ForOlderGate(report.FreeCores, report.TotalCores) : report.Details!);
+    public static readonly Gen<HeartbeatCapacity> Heartbeat =
+        from report in Report
+        from isOlder in Gen.Bool
+        select isOlder ? report.Details!.ForOlderGate(report.FreeCores, report.TotalCores) : report.Details!;
 
     /// <summary>Whatever a gate may tell of what it dispatched.</summary>
     public static readonly Gen<DebitReport> Debits =

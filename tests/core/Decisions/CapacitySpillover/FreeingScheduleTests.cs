@@ -44,8 +44,11 @@ public sealed class FreeingScheduleTests
     {
         var schedule = new FreeingSchedule();
         foreach (var (i, moment) in moments.Index())
-            if (schedule.IsDue(moment.Offset, moments.ElementAtOrDefault(i + 1)?.Offset ?? CapacityLimits.WaitMax))
-                schedule.Add(moment);
+        {
+            var next = moments.ElementAtOrDefault(i + 1)?.Offset ?? CapacityLimits.WaitMax;
+            if (schedule.IsDue(moment.Offset, next)) schedule.Add(moment);
+        }
+
         return schedule.ToList();
     }
 }

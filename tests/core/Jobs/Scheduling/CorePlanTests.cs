@@ -1,6 +1,5 @@
 using CsCheck;
 using Hyperscale.Det.Jobs.Scheduling;
-using Hyperscale.Det.Kernel;
 using static Hyperscale.Det.Tests.Core.Jobs.Scheduling.PlanBench;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
@@ -37,7 +36,8 @@ public sealed class CorePlanTests
     {
         var job = new JobNeeds(Det.Jobs.WorkflowParts.Spread([Step(1, 10), Step(2, 30, 0)], [1, 2]));
 
-        var bench = new PlanBench(2, 2).Submit(job).Submit(cores: 1, seconds: 20).Submit(cores: 2, seconds: 5);
+        var bench =
+            new PlanBench(2, 2).Submit(job).Submit(cores: 1, seconds: 20).Submit(cores: 2, seconds: 5);
 
         Assert.Equal([1, 3], bench.ListHolds());
     }
@@ -139,7 +139,8 @@ public sealed class CorePlanTests
         var (bench, job) = (new PlanBench(4, 1), Spread(workers: 2, cores: 1, seconds: 10));
 
         bench.Plan.Set(
-            Slot(), job, [], job.All.Select(need => new LaterWork([need with { Workers = 1 }], IsReady: true)));
+            Slot(), job, [],
+            job.All.Select(need => new LaterWork([need with { Workers = 1 }], IsReady: true)));
 
         Assert.Equal([Worker1, Worker2], bench.Schedule().Starts.Select(start => start.Seats[0].Worker));
     }

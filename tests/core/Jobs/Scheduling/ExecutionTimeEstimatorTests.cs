@@ -1,6 +1,5 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
-using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using static Hyperscale.Det.Tests.Core.Jobs.Scheduling.PlanBench;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;

@@ -84,7 +84,8 @@ internal sealed class PlanBench
         Schedule();
         var room = Plan.DescribeRoom();
         var forecast = ExecutionTimeEstimator.Play(Plan, [.. Plan.Queue.InOrder], true, At(0));
-        var work = forecast.AddSteps(Plan.Queue.Work.ToHeartbeat(Plan.CountActiveSeconds(), default), room, At(0));
+        var work =
+            forecast.AddSteps(Plan.Queue.Work.ToHeartbeat(Plan.CountActiveSeconds(), default), room, At(0));
         return new ManagerCapacity(Manager, default, 0, 1, 1, _sizes.Sum(), room.Free.Total, work)
         {
             Room = room,

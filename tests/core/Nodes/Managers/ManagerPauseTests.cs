@@ -42,6 +42,30 @@ public sealed class ManagerPauseTests
     }
 
     [Fact]
+    public void A_job_that_would_outlast_the_pause_waits()
+    {
+        _bench.Run(Job(Workflow() with { Duration = Seconds(31) }), job: 2);
+        _bench.Pass(Seconds(30), Worker1);
+
+        Assert.Equal(Attempt(1, 1), Assert.Single(_bench.SentTo<Message.StartAttempt>(Worker1)).Attempt);
+    }
+
+    [Theory]
+    [InlineData(31, null)]
+    [InlineData(50, "it waited 20s for its cores in east, after the job had started")]
+    public void Its_result_tells_of_a_wait_for_a_job_that_ran_too_long(int seconds, string? note)
+    {
+        _bench.Run(Job(Workflow() with { Timeout = Seconds(60) }), job: 2);
+        _bench.Accept(Worker1, Attempt(2));
+        _bench.Pass(Seconds(seconds), Worker1);
+        _bench.Finish(Worker1, Attempt(2));
+        _bench.Finish(Worker1, Attempt(1, 1));
+
+        var notes = _bench.Node.Ledger.Find(Slot())!.Outcome!.Workflows[1].Outcome.Stats.Notes;
+        Assert.Equal(note, notes.SingleOrDefault()?.Text);
+    }
+
+    [Fact]
     public void The_gate_hears_of_the_pause_and_that_nothing_waits_for_cores()
     {
         _bench.Pass(Seconds(2), Worker1);

@@ -282,7 +282,7 @@ public sealed class ManagerPlacementTests
         var many = Job([.. Enumerable.Repeat(month, JobLimits.WorkflowsMax)]);
         for (var job = 1; job <= 20; job++) _bench.Reserve(many, job);
 
-Assert.Equal(CapacityLimits.WaitMax, WaitOf(20));
+        Assert.Equal(CapacityLimits.WaitMax, WaitOf(20));
     }
 
     private Duration WaitOf(long job) =>
