@@ -54,6 +54,8 @@ public sealed partial class CorePlan(Steering steer)
     public void SetWorkers(IReadOnlyList<WorkerCores> workers)
     {
         (Free, Idle) = (new FreeCores(workers, Free.Now), new FreeCores(workers));
+        // While no core is free, nothing else would renew its booking.
+        if (First?.Bookings[0].Seats.Any(seat => Free.FindWorker(seat.Worker) is null) == true) First = null;
         First?.AddTo(Free);
         foreach (var slot in _slots.Values)
         {

@@ -120,18 +120,20 @@ public sealed class RoutingCheckersTests
     }
 
     [Theory]
-    [InlineData("h", "d", 1, "leaves dc-a for its latencies, and dc-b is Degraded")]
-    [InlineData("h", "h", 5, "dc-b has 4 cores, and 5 are needed")]
-    [InlineData("h", "h", 4, "")]
+    [InlineData("h", "d", 0, "leaves dc-a for its latencies, and dc-b is Degraded")]
+    [InlineData("h", "h", 5, "waits for 5s in dc-b")]
+    [InlineData("h", "h", 0, "")]
     public void A_job_that_leaves_for_latencies_and_finds_no_cores_or_worse_is_noticed(
-        string home, string there, int cores, string fault)
+        string home, string there, int wait, string fault)
     {
         var decision = Decision(healths: [home, there]);
+        var waiting = decision.View.Datacenters.Select(one =>
+            one with { Capacity = one.Capacity with { Estimate = new(Duration.FromSeconds(wait)) } });
         Notices(
             fault,
             decision with
             {
-                Request = new RoutingRequest(1, cores, [], []),
+                View = new RoutingView([.. waiting], false),
                 Detours = [new LatencyDetour("dc-a", "dc-b", DetourReason.Slow)],
             },
             []);

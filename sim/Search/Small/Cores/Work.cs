@@ -68,11 +68,19 @@ internal sealed class Stage(int cores, int workers, Duration length, Duration pa
 }
 
 /// <summary>What a workflow runs on one worker.</summary>
-/// <param name="PlannedEnd">By its job file.</param>
-internal sealed record Part(Work Job, int Worker, int Cores, Instant PlannedEnd)
+internal sealed class Part(Work job, int worker, int cores, Instant plannedEnd)
 {
+    public Work Job => job;
+
+    public int Worker => worker;
+
+    public int Cores => cores;
+
+    /// <summary>By its job file.</summary>
+    public Instant PlannedEnd { get; } = plannedEnd;
+
     /// <summary>The truth, which the scheduler does not know.</summary>
-    public Instant End { get; set; } = PlannedEnd;
+    public Instant End { get; set; } = plannedEnd;
 
     public override string ToString() => $"job {Job.Key.Job.Op} on worker {Worker}";
 }

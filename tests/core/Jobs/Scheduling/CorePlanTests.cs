@@ -125,6 +125,31 @@ public sealed class CorePlanTests
     }
 
     [Fact]
+    public void A_booking_leaves_a_worker_that_takes_no_more_work()
+    {
+        var (bench, job) =
+            (new PlanBench(4, 4).Run(2, until: 60).Run(3, until: 600, worker: 1), Chain((4, 10)));
+        bench.Plan.Set(Slot(9), job, [], [new(job.All, IsReady: true)]);
+        bench.Schedule();
+
+        bench.Plan.SetWorkers([new(Worker2, 4)]);
+
+        Assert.Empty(bench.Submit(cores: 1, seconds: 1000).ListHolds());
+    }
+
+    [Fact]
+    public void The_first_expects_no_cores_of_a_worker_that_has_gone()
+    {
+        var bench = new PlanBench(4, 4).Run(2, until: 60).Run(4, until: 600, worker: 1).Submit(4, 10);
+        bench.Schedule();
+
+        bench.Plan.SetWorkers([new(Worker2, 4)]);
+        bench.Schedule();
+
+        Assert.NotEqual(At(60), bench.Plan.FirstAt);
+    }
+
+    [Fact]
     public void Few_slots_get_an_offer_while_their_other_datacenters_are_busy()
     {
         var bench = new PlanBench(4);
