@@ -161,6 +161,9 @@ internal sealed partial class PeerReleases
     /// as older, because its ledger would differ from ours.</summary>
     public bool KnowsWaits(NodeId manager) => _minors.GetValueOrDefault(manager) >= Bookings;
 
+    /// <summary>Whether all gates can tell that a job ended while it waited for cores.</summary>
+    public bool KnowWaits(IEnumerable<NodeId> gates) => AllKnow(gates, Bookings, ifUnheard: false);
+
     /// <summary>The terms as all nodes apply them. An older gate would keep another conclusion for the job,
     /// and an older manager does not tell which load is unknown.</summary>
     public JobTerms ForAll(JobTerms terms) => terms with

@@ -66,7 +66,7 @@ public abstract partial record Message
     }
 
     /// <summary>Answers <see cref="SlotHeld"/>: the slot is wanted, or was when it was asked.</summary>
-    /// <remarks>A gate also sends it without a question, when the job's other slots have got their cores. It
+    /// <remarks>A gate also sends it without a question, when it has news of the job's other slots. It
     /// then has no boot, and confirms nothing.</remarks>
     public sealed record SlotWanted(
         [Field(1)] SlotKey Slot,

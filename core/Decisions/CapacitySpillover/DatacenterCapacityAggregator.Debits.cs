@@ -67,6 +67,16 @@ public sealed partial class DatacenterCapacityAggregator
         _revision++;
     }
 
+    /// <summary>The slot waits in the manager's queue. It takes no free cores, but new jobs wait behind it.
+    /// </summary>
+    public void Queued(JobId job, int slot)
+    {
+        if (_dispatches.Find(new SlotId(job, slot)) is >= 0 and var at
+            && _datacenters.Find(_dispatches.ValueAt(at).Debit.Share.Datacenter) is >= 0 and var place)
+            _datacenters.ValueAt(place).HasUnreported = true;
+        TakeBack(job, slot);
+    }
+
     /// <summary>The datacenter refused or lost the slot. Removes its debit.</summary>
     public void TakeBack(JobId job, int slot)
     {

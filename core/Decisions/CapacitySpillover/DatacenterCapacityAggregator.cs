@@ -56,6 +56,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
 
         Count(_managers.ValueAt(slot), Fresh);
         datacenter.HeardAt = now;
+        datacenter.HasUnreported = false;
         if (isOtherView) DropShownIn(report.Datacenter);
         DropShown(report.Manager);
         return CapacityVerdict.Accepted;
@@ -196,7 +197,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
             if (report.Estimate(job, debited, now - at) is { } its && !(best?.Total <= its.Total)) best = its;
         }
 
-        return best;
+        return datacenter.HasUnreported && best is { } least ? least with { IsAtLeast = true } : best;
     }
 
     private readonly record struct Entry(
@@ -216,6 +217,9 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
         public long View { get; set; }
 
         public Instant? HeardAt { get; set; }
+
+        /// <summary>Whether a slot of this gate has joined its queue since.</summary>
+        public bool HasUnreported { get; set; }
 
         [field: NotInFingerprint("follows from _managers")]
         public long Total { get; set; }

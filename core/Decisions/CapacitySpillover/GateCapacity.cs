@@ -55,7 +55,7 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
             case CapacityInput.Reserved(var job, var slot, HasCores: true):
                 _cores.Admitted(job, slot, now);
                 break;
-            case CapacityInput.Reserved waiting: _cores.TakeBack(waiting.Job, waiting.Slot); break;
+            case CapacityInput.Reserved waiting: _cores.Queued(waiting.Job, waiting.Slot); break;
             case CapacityInput.Released released: _cores.TakeBack(released.Job, released.Slot); break;
             case CapacityInput.DebitsHeard heard:
                 return _cores.Merge(heard.Debits, now) ? CapacityVerdict.Accepted : CapacityVerdict.Stale;

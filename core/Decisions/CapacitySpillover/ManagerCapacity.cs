@@ -34,7 +34,8 @@ public sealed record ManagerCapacity(
     {
         var room = Room ?? new FreeingStep(Duration.Zero, CoresByWorker.Of([FreeCores]));
         room = room with { NeededIn = room.NeededIn - age };
-        if (Starts(room)) return AddLater(new CoreEstimate(Duration.Zero), job, room, age);
+        if (Starts(room))
+            return AddLater(new(Duration.Zero, IsAtLeast: !FitsBeside(job, room, debited)), job, room, age);
         if (Details is not { } work || TotalCores == 0 || (Sizes is not null && !job.CanEverStart(Sizes)))
             return null;
         if (work.Steps.FirstOrDefault(Starts) is { } step)
@@ -56,6 +57,16 @@ public sealed record ManagerCapacity(
     /// </remarks>
     public bool IsNewerThan(ManagerCapacity other) => View > other.View
         || (Incarnation != other.Incarnation ? Incarnation > other.Incarnation : Version > other.Version);
+
+    /// <summary>Whether the job starts, on whichever workers the debited cores are.</summary>
+    private bool FitsBeside(ICoreDemand job, FreeingStep room, long debited)
+    {
+        var (taken, free) = ((int)Math.Min(debited, CapacityLimits.CoresMax), room.Free.Each());
+        return taken == 0 || job.CoresAtPeak == 1 || FitsOn(free.Skip(taken))
+            || FitsOn(free.Select(cores => cores - taken));
+
+        bool FitsOn(IEnumerable<int> left) => job.CanStartOn(new(default, CoresByWorker.Of(left)), Sizes);
+    }
 
     private CoreEstimate AddLater(CoreEstimate estimate, ICoreDemand job, FreeingStep room, Duration age)
     {

@@ -26,6 +26,9 @@ public sealed partial class SlotClock(int epoch, Instant now, Instant startedAt)
     /// <summary>When this gate last heard of the slot, or first knew of its start.</summary>
     public Instant HeardAt { get; private set; } = now;
 
+    /// <summary>Whether nothing of it ran at its last report, for lack of cores.</summary>
+    public bool OnlyWaits => _activity is { WaitsForCores: true, Works: false };
+
     internal void Hear(SlotActivity? activity, Instant now)
     {
         if (!_activity.WaitsForCores) _ran += now - HeardAt;

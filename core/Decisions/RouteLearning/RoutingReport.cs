@@ -28,9 +28,9 @@ public sealed partial record RoutingReport(
     [Field(9, CountMax = DatacentersMax, Max = TextLengthMax)]
     public IReadOnlyList<string> Signals { get; init; } = [];
 
-    /// <summary>The datacenters in which the wait may well be longer.</summary>
-    [Field(10, CountMax = DatacentersMax, Max = CapacityLimits.NameLengthMax)]
-    public IReadOnlyList<string> WaitsAtLeast { get; init; } = [];
+    /// <summary>For each datacenter of the ranking; empty before protocol 4.20.</summary>
+    [Field(10, CountMax = DatacentersMax)]
+    public IReadOnlyList<WaitDetails> Details { get; init; } = [];
 
     public const int DatacentersMax = 1024;
 
@@ -52,10 +52,11 @@ public sealed partial record RoutingReport(
         [
             .. decision.Ranking.Take(DatacentersMax).Select(one => decision.FindWait(one.Datacenter)?.Start),
         ],
-        WaitsAtLeast =
+        Details =
         [
-            .. decision.Ranking.Take(DatacentersMax).Select(one => one.Datacenter)
-                .Where(name => decision.FindWait(name)?.IsAtLeast == true),
+            .. from score in decision.Ranking.Take(DatacentersMax)
+               let wait = decision.FindWait(score.Datacenter) ?? default
+               select new WaitDetails(wait.IsAtLeast, Duration.Shorter(wait.Later, CapacityLimits.WaitMax)),
         ],
         Signals = [.. RoutingExplanation.Signals(decision).Take(DatacentersMax)],
     };
@@ -66,3 +67,9 @@ public sealed partial record RoutingReport(
             reader.Fail($"{PrimaryCount} primaries of {Ranking.Count} datacenters");
     }
 }
+
+/// <summary>What else a gate knows of a wait, as in <see cref="CoreEstimate"/>.</summary>
+[Encoded]
+public readonly partial record struct WaitDetails(
+    [Field(1)] bool IsAtLeast,
+    [Field(2, Max = CapacityLimits.WaitMsMax, InMilliseconds = true)] Duration Later);

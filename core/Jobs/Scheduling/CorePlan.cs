@@ -15,7 +15,7 @@ public sealed partial class CorePlan(Steering steer)
     /// need not ask if those become ready early. But each offer that comes or goes costs a message.</summary>
     public const int EarlyOffersMax = 4;
 
-    private const long FirstWaiting = FreeCores.Last - 1;
+    internal const long FirstWaiting = FreeCores.Last - 1;
 
     private readonly SortedMap<SlotKey, PlannedSlot> _slots = [];
     [NotInFingerprint("follows from _slots")]

@@ -95,11 +95,10 @@ public sealed partial class PlannedSlot
             if (_bookings.Exists(one => one.Workflow == work.Workflow)) continue;
             var ready = Instant.Later(free.Now, FindReadyAt(work, ends));
             var before = previous.Find(one => one.Workflow == work.Workflow);
-            if (free.FindFirst(Steer(work, before, steer), ready, rank) is not var (at, seats)) continue;
-            var booking = new Booking(seats, ready, at);
-            // The time never moves later. Otherwise work that runs too long would let ever more work pass.
-            if (booking.IsLate && at >= before?.At && CanReplace(before, booking, free))
-                booking = new Booking(before.Seats, ready, Instant.Later(before.At, ready));
+            // A worker that it needs may only be restarting. Its booking lasts until it is ready.
+            var booking = FindBooking(Steer(work, before, steer), ready, before, free, rank)
+                ?? (work.IsReady || ready == Instant.Never || Rank == CorePlan.FirstWaiting ? null : before);
+            if (booking is null) continue;
             _bookings.Add(booking);
             Add(booking, free);
             SetEnds(ends, booking);
@@ -171,6 +170,17 @@ public sealed partial class PlannedSlot
     /// <summary>Whether all workflows have ended that this one depends on.</summary>
     private bool HasEndedBefore(int workflow, Instant?[] open) =>
         _job.FindReadyAt(workflow, open) == Instant.Zero;
+
+    private static Booking? FindBooking(
+        List<CoreNeed> needs, Instant ready, Booking? before, FreeCores free, long rank)
+    {
+        if (free.FindFirst(needs, ready, rank) is not var (at, seats)) return null;
+        var booking = new Booking(seats, ready, at);
+        // The time never moves later. Otherwise work that runs too long would let ever more work pass.
+        return booking.IsLate && at >= before?.At && CanReplace(before, booking, free)
+            ? new Booking(before.Seats, ready, Instant.Later(before.At, ready))
+            : booking;
+    }
 
     private static void SetEnds(Instant?[] ends, Booking booking)
     {

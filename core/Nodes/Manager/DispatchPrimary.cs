@@ -142,7 +142,7 @@ internal sealed partial class DispatchPrimary
         Message.ReserveSlot reserve => _slots.OnReserveSlot(from, reserve),
         Message.StartSlot start => _slots.OnStartSlot(from, start),
         Message.CancelSlot cancel => _slots.OnCancelSlot(from, cancel),
-        Message.SlotWanted wanted => _slots.OnSlotWanted(from, wanted),
+        Message.SlotWanted wanted => OnSlotWanted(from, wanted),
         Message.SlotResultCommitted committed => _outcomes.OnResultCommitted(committed),
         Message.RetryAnswered answered => _retries.OnRetryAnswered(answered),
         _ => throw new UnreachableException($"unhandled {command}"),
@@ -265,6 +265,13 @@ internal sealed partial class DispatchPrimary
         var verdict = _watch.OnHeartbeat(from, heartbeat);
         if (verdict == NodeVerdict.Accepted) _attempts.Compare(from, heartbeat);
         return verdict;
+    }
+
+    private NodeVerdict OnSlotWanted(NodeId from, Message.SlotWanted wanted)
+    {
+        // What a gate tells without a question changes the wait of a new job.
+        if (wanted.Boot == default) _heartbeats.SendNews(Context.Now);
+        return _slots.OnSlotWanted(from, wanted);
     }
 
     private NodeVerdict OnAttemptProgressed(NodeId from, Message.AttemptProgressed progressed)

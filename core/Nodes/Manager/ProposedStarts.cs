@@ -124,7 +124,7 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     /// telling.</summary>
     private Duration MeasureWait(AttemptKey attempt)
     {
-        if (attempt.Attempt > 1 || !context.AllKnowWaits) return Duration.Zero;
+        if (!context.AllKnowWaits) return Duration.Zero;
         var waited = context.Stamp() - Pauses.EndOf(context.Ledger[attempt.Slot], attempt.Workflow);
         return waited < NotableWait ? Duration.Zero : Duration.Shorter(waited, new(JobLimits.NanosecondsMax));
     }

@@ -58,10 +58,14 @@ internal static class RoutingDecisionView
         var (longest, isAtLeast) = (places.Max(one => one.Wait), places.Exists(one => one.IsWaitAtLeast));
         var start = places.Count < chosen.Count || places.Exists(one => one.Wait is null)
             ? "after a wait for cores"
-            : longest == Duration.Zero ? "at once"
+            : longest == Duration.Zero ? $"at once{(isAtLeast ? " if the newest jobs leave it room" : "")}"
             : $"after {(isAtLeast ? "at least" : "about")} {RoutingExplanation.Wait(longest)}";
+        var later = places.Select(one => one.LaterWait).DefaultIfEmpty().Max();
         return $"The job would run in {string.Join(", ", chosen)}, {start}"
-            + (routing.Outcome == RoutingOutcome.Degraded ? ", but the cluster has problems there." : ".");
+            + (routing.Outcome == RoutingOutcome.Degraded ? ", but the cluster has problems there." : ".")
+            + (later > Duration.Zero
+                ? $" A later workflow would wait about {RoutingExplanation.Wait(later)} for its cores."
+                : "");
     }
 
     private static string? Disagreement(IReadOnlyList<GateChoice> choices, IReadOnlyList<string> chosen)

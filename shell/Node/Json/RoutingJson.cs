@@ -48,7 +48,8 @@ public sealed record RoutingJson(
             .. report.Ranking.Select((score, i) => CandidateJson.Of(score, i < report.PrimaryCount) with
             {
                 Wait = report.Waits.ElementAtOrDefault(i),
-                IsWaitAtLeast = report.WaitsAtLeast.Contains(score.Datacenter),
+                IsWaitAtLeast = report.Details.ElementAtOrDefault(i).IsAtLeast,
+                LaterWait = report.Details.ElementAtOrDefault(i).Later,
                 ObservedJobs = score.ObservedJobs,
             }),
         ],
@@ -106,6 +107,9 @@ public sealed record CandidateJson(
 
     /// <summary>Whether the gate knows only that the wait is no shorter.</summary>
     public bool IsWaitAtLeast { get; init; }
+
+    /// <summary>How long a later workflow would wait for cores, in the middle of the job.</summary>
+    public Duration LaterWait { get; init; }
 
     internal static CandidateJson Of(DatacenterRoutingScore score, bool isPrimary) => new(
         score.Datacenter, isPrimary, score.Bucket, HealthVerdict.NameOf(score.Reason), score.Score,

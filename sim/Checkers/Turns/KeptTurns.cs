@@ -39,7 +39,7 @@ public sealed class KeptTurns() : TurnChecker("kept-turns")
         foreach (var result in finished.Outcome.Workflows)
         {
             var attempt = new AttemptKey(finished.Slot, result.Workflow, 1);
-            if (!_waits.Remove(attempt, out var wait)) continue;
+            if (!_waits.Remove(attempt, out var wait) || result.Attempts > 1) continue;
             var isTold =
                 result.Stats.Notes.Any(note => note.Text.StartsWith("it waited", StringComparison.Ordinal));
             Require(

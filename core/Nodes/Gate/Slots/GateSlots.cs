@@ -42,7 +42,8 @@ internal sealed partial class GateSlots
         var clocks = new BestEffortManager(config.BestEffort, config.ResendInterval, SlotContact.SilentAfter);
         LoadEnds = new LoadEnds(replicas, clocks);
         _withdrawals = new JobWithdrawals(config, jobs, replicas, Works);
-        Deadlines = new JobDeadlines(clocks, config, jobs, replicas, Works, LoadEnds, _withdrawals, routing);
+        Deadlines = new JobDeadlines(
+            clocks, config, jobs, replicas, Works, LoadEnds, _withdrawals, routing, topology, releases);
         _retries = new JobRetries(topology, jobs, replicas, Works, board, Eligibility, releases);
         var view =
             new SpilloverView(topology, jobs, replicas, Works, _withdrawals, Eligibility, board, routing);

@@ -12,7 +12,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 [Fingerprinted]
 internal sealed partial class JobDeadlines(
     BestEffortManager machine, GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works,
-    LoadEnds loadEnds, JobWithdrawals withdrawals, DatacenterRouting routing)
+    LoadEnds loadEnds, JobWithdrawals withdrawals, DatacenterRouting routing, Topology topology,
+    PeerReleases releases)
 {
     // Stamps are whole milliseconds, so the end of a load is a little different each time that it is
     // computed.
@@ -130,11 +131,18 @@ internal sealed partial class JobDeadlines(
     private void ProposeDeadline(LedgerJob job, Turn turn)
     {
         var startsSteps = AreStepsDue(job) || (job.AwaitsAfter && GetLoadLeft(job, turn.Now) is null);
-        JobCommand command =
-            startsSteps ? new JobCommand.OnceStarted(job.Id) : new JobCommand.DeadlineReached(job.Id);
+        JobCommand command = startsSteps
+            ? new JobCommand.OnceStarted(job.Id)
+            : new JobCommand.DeadlineReached(job.Id) { Waiting = [.. ListWaiting(job, turn.Now)] };
         if (!TrySaveNumbers(job, turn) || !works.Propose(job.Id, command, turn))
             Step(new DeadlineInput.NotProposed(job.Id), turn.Now);
     }
+
+    private IEnumerable<string> ListWaiting(LedgerJob job, Instant now) =>
+        from slot in works.GetSlots(job)
+        where slot.Stored.IsOpen && FindClock(slot.Key)?.OnlyWaits == true && !slot.Life.IsSilent(now)
+        where releases.KnowWaits(topology.ReplicasOfGroup(job.Id.Group))
+        select slot.Datacenter;
 
     /// <summary>A job may complete without some datacenters, but not without the numbers that they have
     /// sent. These entries come before its deadline in the log.</summary>

@@ -15,11 +15,13 @@ internal sealed class SlotAnswers(
             return rejection;
         if (slot.Stored.Stage != SlotStage.Assigned) return NodeVerdict.Duplicate;
 
+        var isFirst = !slot.Life.IsReserved;
         slot.Life.OnReserved(
             new CoreWait(reserved.Wait, reserved.Ahead) { HasRoom = reserved.HasRoom }, turn.Now);
         var isNews = slot.Life.Proposed is null;
         var hasCores = slot.Life.Phase is LifePhase.Holding;
         if (isNews) routing.OnReserved(slot.Job.Id, slot.Stored.Slot, slot.Datacenter, hasCores, turn.Now);
+        if (isFirst) driver.TellWaits(slot.Job, turn);
         driver.OnReserved(slot, turn);
         return isNews ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
     }

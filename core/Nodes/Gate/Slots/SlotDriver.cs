@@ -46,6 +46,16 @@ internal sealed class SlotDriver(
     /// <summary>A datacenter offers its cores to a slot when it hears that the others are ready.</summary>
     public void WakeOthers(LedSlot slot, Turn turn)
     {
-        foreach (var other in starts.ListAwaited(slot, turn.Now)) sender.TellAwaited(other, turn);
+        foreach (var other in starts.ListAwaited(slot, turn.Now)) sender.TellOthers(other, turn.Now, turn);
+    }
+
+    /// <summary>Once all datacenters have answered, each hears how long the others wait. Until then, it plans
+    /// as if they were ready.</summary>
+    public void TellWaits(LedgerJob job, Turn turn)
+    {
+        if (job.Slots.Count == 1 || !works.GetSlots(job).All(slot => slot.Life.IsReserved)) return;
+        foreach (var slot in works.GetSlots(job))
+            if (starts.EstimateStart(slot, turn.Now) is var at && at > turn.Now)
+                sender.TellOthers(slot, at, turn);
     }
 }

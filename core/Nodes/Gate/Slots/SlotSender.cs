@@ -38,13 +38,17 @@ internal sealed class SlotSender(
         Send(slot, SlotCommand.Cancel, turn);
     }
 
-    /// <summary>The job's other slots are ready. If this is lost, the next answer to a question tells it.
-    /// </summary>
-    public void TellAwaited(LedSlot slot, Turn turn)
+    /// <summary>Tells when the job's other slots expect cores. If this is lost, the next answer to a question
+    /// tells it.</summary>
+    public void TellOthers(LedSlot slot, Instant at, Turn turn)
     {
         if (topology.Datacenter(slot.Datacenter) is not { } datacenter) return;
-        var wanted =
-            new Message.SlotWanted(slot.Key, replicas.FenceOf(slot.Group), Boot: default, Question: 0);
+        var fence = replicas.FenceOf(slot.Group);
+        var wanted = new Message.SlotWanted(slot.Key, fence, Boot: default, Question: 0)
+        {
+            IsStuck = at == Instant.Never,
+            OthersIn = at == Instant.Never ? Duration.Zero : at - turn.Now,
+        };
         turn.Send(board.ManagerFor(datacenter, silences: 0), wanted);
     }
 

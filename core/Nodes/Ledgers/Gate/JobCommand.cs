@@ -182,7 +182,12 @@ public abstract partial record JobCommand
     public sealed record OnceStarted([Field(1)] JobId Job) : JobCommand;
 
     /// <summary>The job has reached its deadline.</summary>
-    public sealed record DeadlineReached([Field(1)] JobId Job) : JobCommand;
+    public sealed record DeadlineReached([Field(1)] JobId Job) : JobCommand
+    {
+        /// <summary>The datacenters that were heard, and in which the job only waited for cores.</summary>
+        [Field(2, CountMax = JobLimits.DatacentersMax, Max = JobLimits.ReasonLengthMax)]
+        public IReadOnlyList<string> Waiting { get; init; } = [];
+    }
 
     /// <summary>No datacenter can run the job. Nothing of it has started.</summary>
     public sealed record JobUnplaceable(

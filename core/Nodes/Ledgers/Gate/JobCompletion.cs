@@ -44,7 +44,7 @@ internal sealed class JobCompletion(SpecCache specs)
         // A child has its own deadline.
         if (job.Once?.Child is not null) return JobVerdict.Conflict;
 
-        Settle(job with { ChangedOp = entry.Op }, entry, isDeadlineReached: true);
+        Settle(job with { ChangedOp = entry.Op }, entry, isDeadlineReached: true, deadline.Waiting);
         Invariant.Holds(!entry.Group.TryGet(job.Id, out var after) || after.IsEnded || after.AwaitsAfter);
         return JobVerdict.Applied;
     }
@@ -63,7 +63,8 @@ internal sealed class JobCompletion(SpecCache specs)
     }
 
     /// <summary>Stores a changed job, and ends it if it is now complete.</summary>
-    public void Settle(LedgerJob job, GroupEntry entry, bool isDeadlineReached)
+    public void Settle(
+        LedgerJob job, GroupEntry entry, bool isDeadlineReached, IReadOnlyList<string>? waiting = null)
     {
         if (job.IsCancelling)
         {
@@ -76,7 +77,7 @@ internal sealed class JobCompletion(SpecCache specs)
             EndLoad(
                 job with { Completion = check.Reason },
                 check.IsSuccess ? JobState.Completed : JobState.Failed,
-                JobReasons.Of(job, check),
+                JobReasons.Of(job, check, waiting ?? []),
                 entry);
         else
             entry.Group.Put(job);

@@ -16,7 +16,8 @@ internal static class JobReasons
     public static string WaitingFor(List<string> datacenters) =>
         JobLimits.Clip($"waiting for {string.Join(", ", datacenters.Distinct())} to stop");
 
-    public static string Of(LedgerJob job, CompletionCheck check)
+    /// <param name="waiting">As in <see cref="JobCommand.DeadlineReached.Waiting"/>.</param>
+    public static string Of(LedgerJob job, CompletionCheck check, IReadOnlyList<string> waiting)
     {
         var parts = new List<string> { Summary(job, check) };
         foreach (var slot in job.Parts)
@@ -25,6 +26,8 @@ internal static class JobReasons
                 parts.Add(Takeover(slot.Datacenter, job.Slots[moved.Part].Datacenter));
             if (slot.Outcome is { State: not SlotState.Completed } outcome)
                 parts.Add($"{slot.Datacenter}: {outcome.Reason}");
+            else if (slot.IsOpen && waiting.Contains(slot.Datacenter))
+                parts.Add($"{slot.Datacenter} had no free cores for a workflow while the job could wait");
             else if (slot.IsOpen)
                 parts.Add($"{slot.Datacenter} did not report");
             else if (slot.Stage == SlotStage.Unassigned)

@@ -2,6 +2,7 @@ using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Tests.Core.Jobs.Scheduling;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
 
@@ -210,6 +211,31 @@ public sealed class CapacityDebitTests
         Hear(other, version: 1, free: 10);
 
         Assert.Equal(6, Available(other));
+    }
+
+    [Theory]
+    [InlineData(2, new[] { 2, 2 }, true)]
+    [InlineData(1, new[] { 2, 2 }, false)]
+    [InlineData(2, new[] { 4 }, false)]
+    public void A_start_at_once_is_not_sure_if_debits_may_have_taken_a_core_of_each_worker(
+        int debited, int[] free, bool isAtLeast)
+    {
+        var told = new PlanBench(free).Report().Estimate(PlanBench.Chain((2, 10)), debited, default);
+
+        Assert.Equal(new CoreEstimate(Duration.Zero, isAtLeast), told);
+    }
+
+    [Fact]
+    public void Behind_a_slot_that_no_heartbeat_shows_the_wait_is_the_least()
+    {
+        var report = new ManagerCapacity(Manager, East, 0, 1, 1, 4, 0, CapacityGens.Freeing((4, 50)));
+        _gate.Accept(report, Instant.Zero);
+        Dispatch(_gate, slot: 0, cores: 1);
+
+        _gate.Queued(Job, slot: 0);
+        Assert.Equal(new CoreEstimate(Duration.FromSeconds(50), IsAtLeast: true), View(_gate, 1).Estimate);
+        _gate.Accept(report with { Version = 2 }, Instant.Zero);
+        Assert.Equal(new CoreEstimate(Duration.FromSeconds(50)), View(_gate, 1).Estimate);
     }
 
     private static Instant At(int seconds) => Instant.Zero + Duration.FromSeconds(seconds);

@@ -1,4 +1,5 @@
 using CsCheck;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using static Hyperscale.Det.Tests.Core.Jobs.Scheduling.PlanBench;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
@@ -34,7 +35,7 @@ public sealed class CorePlanTests
     [Fact]
     public void A_peak_on_several_workers_books_cores_on_each()
     {
-        var job = new JobNeeds(Det.Jobs.WorkflowParts.Spread([Step(1, 10), Step(2, 30, 0)], [1, 2]));
+        var job = new JobNeeds(WorkflowParts.Spread([Step(1, 10), Step(2, 30, 0)], [1, 2]));
 
         var bench =
             new PlanBench(2, 2).Submit(job).Submit(cores: 1, seconds: 20).Submit(cores: 2, seconds: 5);
@@ -135,6 +136,21 @@ public sealed class CorePlanTests
         bench.Plan.SetWorkers([new(Worker2, 4)]);
 
         Assert.Empty(bench.Submit(cores: 1, seconds: 1000).ListHolds());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_booking_outlasts_the_loss_of_a_worker_until_its_workflow_is_ready(bool isReady)
+    {
+        var job = new JobNeeds(WorkflowParts.Spread([Step(1, 10), Step(2, 30, 0)], [1, 2]));
+        var bench = new PlanBench(2, 2).Submit(job).Submit(cores: 1, seconds: 600);
+        bench.Schedule();
+
+        bench.Plan.SetWorkers([new(Worker1, 2)]);
+        if (isReady) bench.Plan.Set(Slot(), job, [], [new([job.Whole[1]], IsReady: true)]);
+
+        Assert.Equal(isReady ? [2] : [], bench.ListHolds(at: 9));
     }
 
     [Fact]

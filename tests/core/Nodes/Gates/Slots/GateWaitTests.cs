@@ -97,6 +97,34 @@ public sealed class GateWaitTests
     }
 
     [Fact]
+    public void A_started_job_that_waits_for_longer_than_it_may_says_so()
+    {
+        var key = _bench.Run(Specs.Job() with { MaxWait = Duration.FromSeconds(30) });
+        Report(key, WorkflowPhase.Queued);
+
+        PassHeard(key, Duration.FromSeconds(40));
+
+        Assert.EndsWith(
+            "east had no free cores for a workflow while the job could wait", _bench.Job(key.Job).Reason,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Each_datacenter_hears_at_once_how_long_the_others_wait()
+    {
+        _bench.Heartbeat("east", East);
+        _bench.Heartbeat("west", West);
+        var job = _bench.Submit(Specs.Job(count: 2));
+        var (west, east) = (_bench.Reserve(job, 0, West), _bench.Reserve(job, 1, East));
+
+        _bench.Receive(West, new Message.SlotReserved(west, Duration.Zero));
+        _bench.Receive(East, new Message.SlotReserved(east, Duration.FromMinutes(10)));
+
+        var told = Assert.Single(_bench.Sent.Select(sent => sent.Message).OfType<Message.SlotWanted>());
+        Assert.Equal((west, Duration.FromMinutes(10)), (told.Slot, told.OthersIn));
+    }
+
+    [Fact]
     public void The_time_of_a_slot_whose_datacenter_fell_silent_runs_from_its_last_word()
     {
         var key = _bench.Run(Specs.Job());

@@ -46,7 +46,8 @@ public sealed class JobCommandCodecTests
         Gen.Select(JobGens.SlotKey, JobGens.SlotOutcome, (slot, last) => new JobCommand.SlotLost(slot, last)),
         Gen.Select(JobGens.SlotKey, Gen.Long[0, 1L << 40], JobGens.SlotOutcome.Null(), (slot, runs, last) =>
             new JobCommand.SlotSaved(slot, [new(1, runs, runs / 2)], last)),
-        JobGens.JobId.Select(job => new JobCommand.DeadlineReached(job)),
+        Gen.Select(JobGens.JobId, Gen.Bool, (job, waits) =>
+            new JobCommand.DeadlineReached(job) { Waiting = waits ? ["east"] : [] }),
         JobGens.SlotKey.Select(slot => new JobCommand.SlotWaiting(slot)),
         Gen.Select(JobGens.SlotKey, JobGens.Reason, (slot, to) => new JobCommand.SlotMoved(slot, "dc-b")),
         Gen.Select(JobGens.JobId, JobGens.Reason, (job, why) => new JobCommand.JobUnplaceable(job, why)));
