@@ -18,7 +18,7 @@ public sealed class DayStudyTests
     [Fact(Explicit = true)]
     public void On_three_days_each_decision_helps_more_jobs_than_it_harms()
     {
-        var study = new DayStudy(firstSeed: 1, seeds: 3, decisions: []);
+        var study = new DayStudy(firstSeed: 101, seeds: 3, decisions: []);
 
         Assert.Empty(study.FalseBlames);
         Assert.All(study.Effects, effect => Assert.InRange(effect.Helped, effect.Harmed + 1, int.MaxValue));
