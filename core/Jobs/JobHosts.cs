@@ -13,6 +13,8 @@ public static class JobHosts
     public static IEnumerable<string?> List(WorkflowSpec workflow) => workflow.Scenario is { } scenario
         ? scenario.Steps.Where(step => step.WebSocket is not { Opens: false })
             .Select(step => Find(WorkflowUrls.Fill(scenario, step)))
+            .Concat(scenario.Steps.SelectMany(step => step.Request.AssetHosts ?? [])
+                .SelectMany(host => HasPort(host) ? [host] : new[] { $"{host}:80", $"{host}:443" }))
         : [Find(workflow.Http?.Url ?? workflow.Tool?.Url)];
 
     /// <inheritdoc cref="List(WorkflowSpec)"/>
@@ -57,5 +59,5 @@ public static class JobHosts
             ? [Find(WorkflowUrls.Fill(scenario, proxy, isInner: false))]
             : [];
 
-    private static bool HasPort(string host) => host.LastIndexOf(':') > host.LastIndexOf(']');
+    public static bool HasPort(string host) => host.LastIndexOf(':') > host.LastIndexOf(']');
 }

@@ -101,6 +101,9 @@ public static class JobLimits
     /// <summary>Of all values that formulas and conditions read and make for one request.</summary>
     public const int ComputedLengthMax = 128 * 1024 * 1024;
 
+    /// <summary>Requests of one parallel group, and assets of one page.</summary>
+    public const int ParallelMax = 1000;
+
     /// <summary>Steps and rounds in a row that send no request.</summary>
     public const int SkipsMax = 1_000_000;
 

@@ -59,7 +59,7 @@ public sealed partial record Threshold(
     [Field(6, Max = JobLimits.NameLengthMax)]
     public string? Workflow { get; init; }
 
-    [JobField(0, Seen.ByAll, "Judges only this step", Is = Forms.Name, Example = "'all'")]
+    [JobField(0, Seen.ByAll, "Judges only this step or [timed group](browser.md#timed-groups)", Is = Forms.Name, Example = "'all'")]
     [Field(7, Max = JobLimits.NameLengthMax)]
     public string? Step { get; init; }
 
@@ -94,6 +94,10 @@ public sealed partial record Threshold(
     /// <summary>Whether it is about a share that failed or was dropped.</summary>
     internal bool IsOnLoss =>
         Metric is ThresholdMetric.ErrorRate or ThresholdMetric.DropRate or ThresholdMetric.IterationErrorRate;
+
+    /// <summary>Whether a timed group has what it is about.</summary>
+    internal bool SuitsGroup => Phase is null
+        && (IsOnLatency || Metric is ThresholdMetric.ErrorRate or ThresholdMetric.Requests or ThresholdMetric.Rate);
 
     /// <summary>Whether no further value can mend it, because it limits an extreme or a count.</summary>
     internal bool StaysCrossed => WantsLess

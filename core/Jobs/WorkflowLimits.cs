@@ -10,6 +10,13 @@ public static class WorkflowLimits
     /// <summary>A user keeps connections to so many servers. A further one replaces the oldest.</summary>
     public const int ServersOfUserMax = 8;
 
+    /// <summary>A user has so many requests to one server under way: over HTTP/1.1, as browsers have.
+    /// </summary>
+    public const int ConnectionsOfServerMax = 6;
+
+    /// <summary>The same over HTTP/2.</summary>
+    public const int StreamsOfServerMax = 100;
+
     /// <param name="bytesOfCore">The worker's memory for each of its cores; 0 if unknown.</param>
     public static ResourceLimits Of(WorkflowSpec workflow, long bytesOfCore = 0)
     {
@@ -33,7 +40,7 @@ public static class WorkflowLimits
             ? null
             : 100 * (workflow.Cores + idleCores);
 
-    // Each user keeps a connection to each server, and perhaps a WebSocket.
+    // Each user keeps its connections to each server, and perhaps a WebSocket.
     private static long CountSockets(WorkflowSpec workflow)
     {
         var users = workflow.OwnOf(workflow.Vus ?? workflow.MaxVus ?? JobLimits.MaxVusDefault);
@@ -41,6 +48,7 @@ public static class WorkflowLimits
         var goesAnywhere = hosts.Contains(null)
             || workflow.Scenario?.Steps.Any(step => step.Request.Redirects > 0) == true;
         var servers = goesAnywhere ? ServersOfUserMax : Math.Clamp(hosts.Count, 1, ServersOfUserMax);
-        return users * (workflow.UsesWebSockets ? servers + 1 : servers);
+        var sockets = servers * (workflow.Scenario?.HasParallelRequests == true ? ConnectionsOfServerMax : 1);
+        return users * (workflow.UsesWebSockets ? sockets + 1 : sockets);
     }
 }

@@ -9,12 +9,12 @@ namespace Hyperscale.Det.Load;
 internal sealed class FreeUsers(bool hasAccounts)
 {
     // By when their last run began. Those who have had none come first.
-    private readonly UserQueue _withSession = new();
+    private readonly UserQueue<LoadUser> _withSession = new();
     private readonly SortedMap<int, long> _turns = [];
 
     // Those that need no new connection, and those that do.
-    private readonly UserQueue _open = new();
-    private readonly UserQueue _closed = new();
+    private readonly UserQueue<LoadUser> _open = new();
+    private readonly UserQueue<LoadUser> _closed = new();
     private long _turn;
     private long _freed;
 

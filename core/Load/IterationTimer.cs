@@ -30,6 +30,9 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     /// <summary>When the user's iteration or setup began.</summary>
     public Instant Began { get; private set; }
 
+    /// <summary>Null if the scenario times no groups.</summary>
+    public GroupTimer? Groups { get; } = load.Load.Program.GroupNames.IsEmpty ? null : new(load.Load.Program);
+
     private LoadConfig Config => load.Load.Config;
 
     private IterationEnd? Failure => iteration.MissedThinking is not null ? IterationEnd.Failed
@@ -61,13 +64,25 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     public void RecordWait(Phase? phase, Duration length, Instant end)
     {
         // Every request comes here, so this stays small enough to be inlined.
-        if (length > WaitStats.StallMin) RecordLongWait(phase, length, end);
+        if (length > WaitStats.StallMin) RecordLongWait(NameStep(phase), phase, length, end);
     }
 
     /// <summary>A request has ended after so long.</summary>
     public void RecordRequest(Duration latency, Instant end, bool hasFailed)
     {
         if (hasFailed || latency > WaitStats.StallMin) RecordWaiting(latency, end);
+    }
+
+    /// <summary>A parallel request has kept the user waiting. No two of these waits overlap.</summary>
+    /// <param name="step">The row whose median says what is long.</param>
+    public void RecordParallel(string step, ParallelRequest request)
+    {
+        var (length, end) = (request.Length, request.EndedAt);
+        var isLong = length > WaitStats.StallMin;
+        if (isLong) RecordLongWait(step, null, length, end);
+
+        // The timeline has no assets, so they would look like a silence.
+        if (request is ParallelStep && (isLong || request.HasFailed)) RecordUserWait(length, end);
     }
 
     /// <summary>Records a wait that was cut off.</summary>
@@ -83,6 +98,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     public void EndStep(LoadMeter meter, Instant at, Duration think, bool hasWebSocket)
     {
         var step = iteration.Current;
+        Groups?.EndStep(iteration.MissedThinking is not null, at);
         if (_step > 0 && step.Step.Request.Redirects > 0)
         {
             meter.TrafficOf(iteration.Index).Record(Phase.WithRedirects, _step);
@@ -129,10 +145,11 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
 
     /// <summary>The load has ended before the iteration.</summary>
     /// <param name="isInStep">Whether its current step has not ended.</param>
-    /// <param name="isRedirected">Whether that step had a further request to send.</param>
-    public void Cut(bool isInStep, bool isRedirected = false)
+    /// <param name="hadMore">Whether that step had a further request to send.</param>
+    public void Cut(bool isInStep, bool hadMore = false)
     {
-        var hadStep = iteration.Cut() || isRedirected;
+        Groups?.Cut();
+        var hadStep = iteration.Cut() || hadMore;
         if (hadStep && !iteration.IsInSetup) load.Meter.Tell(NoteCount.CutRun);
         if (_meter is null || !(hadStep || isInStep))
         {
@@ -149,6 +166,8 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     /// <summary>It cannot send a request. If that is its first one, it never began.</summary>
     public void GiveUp(bool hasSent)
     {
+        if (hasSent) Groups?.EndStep(hasFailed: true, load.Now);
+        else Groups?.Withdraw();
         if (_meter is not null) Close(hasSent ? IterationEnd.Failed : IterationEnd.Withdrawn);
     }
 
@@ -165,15 +184,20 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     private void RecordWaiting(Duration latency, Instant end)
     {
         RecordWait(null, latency, end);
+        RecordUserWait(latency, end);
+    }
+
+    private void RecordUserWait(Duration latency, Instant end)
+    {
         if (_meter is not null && Config.Vus is not null) load.Meter.UserTimes.Wait(user, end - latency, end);
     }
 
-    private void RecordLongWait(Phase? phase, Duration length, Instant end)
+    private void RecordLongWait(string step, Phase? phase, Duration length, Instant end)
     {
         if (_meter is null) return;
         var wantedEnd = Instant.Sooner(end, load.Meter.UserTimes.WantedUntil(user));
         var from = end - length - load.BeganAt;
-        load.Meter.Waits.Record(NameStep(phase), phase, from, wantedEnd - load.BeganAt);
+        load.Meter.Waits.Record(step, phase, from, wantedEnd - load.BeganAt);
     }
 
     private string NameStep(Phase? phase) => phase == Phase.Run ? "" : iteration.Current.Step.Name;

@@ -20,7 +20,7 @@ public enum TickVerdict : byte
 /// <summary>Makes a share of one worker's load: begins or drops each run, takes users through their steps,
 /// and counts. One loop of a host runs it.</summary>
 /// <remarks>Time comes in through <see cref="Tick"/>, and the end of each <see cref="LoadEffect"/> through
-/// its <see cref="LoadUser"/>. Inputs are methods, because a response is a view of the host's memory.
+/// its <see cref="IRequester"/>. Inputs are methods, because a response is a view of the host's memory.
 /// </remarks>
 public sealed class LoadMachine
 {
@@ -29,10 +29,12 @@ public sealed class LoadMachine
 
     // One loop for each core does. Else one stall of a thread would count once for each of its loops.
     private readonly bool _measuresLag;
-    private readonly UserQueue _thinking = new();
+    private readonly UserQueue<LoadUser> _thinking = new();
 
     // Takes what begins in the warm-up.
     private readonly LoadMeter _ignored;
+    private readonly Stack<int> _freeLanes = new();
+    private int _lanes;
     private ILoadPlan? _plan;
     private Instant _planDeadline = Instant.Never;
     private Instant? _endedAt;
@@ -61,6 +63,7 @@ public sealed class LoadMachine
         Backlog = new BacklogRecorder(config.ConstantRates, config.Duration);
         _ignored = config.WarmUp > Duration.Zero ? new LoadMeter(steps) : Meter;
         KeepsMessages = steps.Any(step => step.WebSocket is { Sends.Count: 0, Awaits: not null });
+        LearnsProtocols = load.Program.Scenario is { Version: HttpVersion.Auto, HasParallelRequests: true };
     }
 
     /// <summary>When it needs its next tick. An earlier one does no harm.</summary>
@@ -112,6 +115,9 @@ public sealed class LoadMachine
 
     /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
     internal bool KeepsMessages { get; }
+
+    /// <summary>Whether users must find out how many requests each server takes at once.</summary>
+    internal bool LearnsProtocols { get; }
 
     internal bool HasSetupFailed { get; set; }
 
@@ -201,11 +207,16 @@ public sealed class LoadMachine
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;
 
-    internal void Emit(LoadAction action, LoadUser user)
+    internal void Emit(LoadAction action, IRequester requester)
     {
         if (action != LoadAction.CloseWebSocket) (_sentAt, _hasSentSinceTick) = (Now, true);
-        Outbox.Emit(new LoadEffect(action, user));
+        Outbox.Emit(new LoadEffect(action, requester));
     }
+
+    /// <inheritdoc cref="ParallelRequest.Lane"/>
+    internal int TakeLane() => _freeLanes.TryPop(out var lane) ? lane : _lanes++;
+
+    internal void FreeLane(int lane) => _freeLanes.Push(lane);
 
     // The later steps of the last iterations are load too, or the rate would be one that no target got.
     private Instant LoadEndsAt =>

@@ -52,9 +52,9 @@ public sealed partial class LoadUser
     }
 
     // The result has every request of a setup, also those in the warm-up.
-    private LoadMeter MeterAt(Instant at) => IsInSetup ? _load.Meter : _load.MeterAt(at);
+    internal LoadMeter MeterAt(Instant at) => IsInSetup ? _load.Meter : _load.MeterAt(at);
 
-    private void TellSession(int status)
+    internal void TellSession(int status)
     {
         if (Session?.OnStatus(status) == true) _load.Meter.Tell(RefusedNote);
     }

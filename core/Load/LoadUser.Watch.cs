@@ -7,8 +7,7 @@ namespace Hyperscale.Det.Load;
 /// <summary>Shows single requests, if the machine's <see cref="RequestWatch"/> wants them.</summary>
 public sealed partial class LoadUser
 {
-    /// <summary>Whether a response to its step can be shown although its status is 200 to 299.</summary>
-    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _iteration.HasRules);
+    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _iteration.HasRules || _iteration.Current.NeedsPage);
 
     private SeenRequests Seen => new(_load.Load.Program, _iteration);
 

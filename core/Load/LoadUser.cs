@@ -1,6 +1,8 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
@@ -9,7 +11,7 @@ namespace Hyperscale.Det.Load;
 
 /// <summary>Goes through the steps of a scenario, one request after another. Its plan says when an iteration
 /// begins, and its host tells how each <see cref="LoadEffect"/> has ended, exactly once.</summary>
-public sealed partial class LoadUser
+public sealed partial class LoadUser : IRequester
 {
     // A step that can never be sent must not keep a processor busy.
     private static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
@@ -46,7 +48,14 @@ public sealed partial class LoadUser
 
     public IterationTrace? Trace => _iteration.Trace;
 
-    /// <summary>What the texts of that step are filled with.</summary>
+    /// <inheritdoc cref="Iteration.Click"/>
+    public ClickedRequest? Click => _iteration.Click;
+
+    /// <inheritdoc cref="Iteration.Page"/>
+    public PageUrl? Page => _iteration.Page;
+
+    LoadUser IRequester.User => this;
+
     public IReadOnlyList<string> Values => _iteration.Values;
 
     /// <summary>Whether it could begin without a new connection when its last request ended.</summary>
@@ -62,8 +71,6 @@ public sealed partial class LoadUser
 
     public string? OnBodyWritten(byte[] body) => _iteration.TakeBody(body);
 
-    /// <summary>Where the time of a request went. This comes just before the input that ends it.</summary>
-    /// <param name="isOpen">Whether the user still has a connection.</param>
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
         IsOpen = isOpen;
@@ -81,13 +88,13 @@ public sealed partial class LoadUser
     /// <summary>Whether its stream ends with this event.</summary>
     public bool IsAwaited(in ResponseView one) => _iteration.IsAwaited(one);
 
-    /// <summary>The response is a redirect that the step follows.</summary>
     public void OnRedirected(Response response)
     {
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
         _timer.RecordRequest(response.Latency, response.At, hasFailed: false);
+        _timer.Groups?.Add(response.Latency, response.Bytes);
         ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
         if (_timer.MayGoOn(response.At))
@@ -96,45 +103,46 @@ public sealed partial class LoadUser
             return;
         }
 
-        _timer.Cut(isInStep: true, isRedirected: true);
+        _timer.Cut(isInStep: true, hadMore: true);
         Plan.Free(this);
     }
 
-    /// <summary>The step has its last response.</summary>
     public void OnResponse(
         Response response, in ResponseView view, ResponseFaults faults, RequestTiming timing)
     {
         _load.OnInput(response.At);
         TellSession(response.Status);
         if (_iteration.Current.Step.Stream is { } stream) EndStream(stream, response, timing);
+        if (_load.LearnsProtocols) Learn(view.Site.ToUrl().Server, timing);
+        var assets = _iteration.Current.NeedsPage ? FindAssets(view, ref faults) : null;
         var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
         verdict = verdict with { Error = faults.ErrorWith(verdict.Error) };
         if (IsWatched(verdict.Failure)) Show(Seen.Judged(verdict, response, view), response.At);
         Count(verdict, response.Latency, response.Bytes, response.At);
-        Think(response.At);
+        if (assets is not null && verdict.Error is null) Load(assets, response.At);
+        else Think(response.At);
     }
 
-    /// <summary>The request got no whole response.</summary>
     public void OnFailed(string error, RequestTiming timing, Instant at)
     {
         _load.OnInput(at);
         // Without a connection it has no latency: a target that is down must not look fast.
         _meter.Fail(Step, error, timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes, at);
         _timer.RecordRequest(new Duration(timing.Elapsed), at, hasFailed: true);
+        _timer.Groups?.Add(timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes);
         EndUnanswered(error, timing, at);
     }
 
-    /// <summary>The request got no whole response in time.</summary>
     public void OnTimedOut(Duration waited, RequestTiming timing, Instant at)
     {
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
         _meter.Fail(Step, error, waited, timing.BodyBytes, at);
         _timer.RecordRequest(waited, at, hasFailed: true);
+        _timer.Groups?.Add(waited, timing.BodyBytes);
         EndUnanswered(error, timing, at);
     }
 
-    /// <summary>A limit of the host kept the request from being sent.</summary>
     public void OnRefused(string limit, Instant now)
     {
         _load.OnInput(now);
@@ -159,19 +167,15 @@ public sealed partial class LoadUser
         Plan.Refuse(this, limit);
     }
 
-    /// <summary>The values make no request. What was not sent is none, and no target's log has it.</summary>
     public void OnUnsendable(string fault, Instant now)
     {
         _load.OnInput(now);
-        var error = $"{RequestErrors.NotSent}{_iteration.Current.Step.Name}: {fault}";
-        _meter.Refuse(Step, error, now);
-        if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
+        CountUnsent(fault, now);
         _iteration.Fail();
+        _timer.Groups?.EndStep(hasFailed: true, now);
         _load.Sleep(this, now + Duration.Longer(_iteration.Think(), UnsentPause));
     }
 
-    /// <summary>The load was stopped in the middle of the request.</summary>
-    /// <param name="wasSent">Whether any of it may have left.</param>
     public void OnStopped(bool wasSent, RequestTiming timing)
     {
         _isListening = false;
@@ -201,13 +205,23 @@ public sealed partial class LoadUser
     /// <summary>The time that it wanted to wait is over.</summary>
     internal void Wake()
     {
+        if (_batch is not null)
+        {
+            GoOnInParallel(_batch);
+            return;
+        }
+
         (_meter, _hasSent) = (MeterAt(_load.Now), true);
         if (!_timer.MayGoOn(_load.Now)) Abandon();
         GoOn();
     }
 
     /// <summary>The load has ended before the iteration.</summary>
-    internal void Abandon() => _timer.Cut(isInStep: false);
+    internal void Abandon()
+    {
+        if (_batch is not null) CutParallel(_batch, hadMore: true);
+        else _timer.Cut(isInStep: false);
+    }
 
     private void GoOn()
     {
@@ -220,9 +234,16 @@ public sealed partial class LoadUser
         }
 
         (_emptyRuns, _hasTalked) = (0, false);
+        _timer.Groups?.BeginStep(_iteration, _meter);
         if (_iteration.Fault is { } fault)
         {
             OnUnsendable(fault, _load.Now);
+            return;
+        }
+
+        if (_iteration.Current.IsParallel)
+        {
+            SendInParallel();
             return;
         }
 
@@ -237,8 +258,21 @@ public sealed partial class LoadUser
             ReplaceWebSocket();
         }
 
-        Emit(_isNewVisitor ? LoadAction.SendAsNewVisitor : LoadAction.Send);
+        Send(this);
+    }
+
+    internal void Send(IRequester requester)
+    {
+        if (_isNewVisitor) _cache?.Clear();
+        _load.Emit(_isNewVisitor ? LoadAction.SendAsNewVisitor : LoadAction.Send, requester);
         _isNewVisitor = false;
+    }
+
+    private void CountUnsent(string fault, Instant now)
+    {
+        var error = RequestErrors.Unsent(_iteration.Current.Step.Name, fault);
+        _meter.Refuse(Step, error, now);
+        if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
     }
 
     private void EndRun()
@@ -286,15 +320,18 @@ public sealed partial class LoadUser
     {
         _meter.Check(Step, verdict.FailedChecks);
         _timer.RecordRequest(latency, at, hasFailed: verdict.Error is not null);
+        _timer.Groups?.Add(latency, bytes);
         if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
     }
 
-    private void Think(Instant from)
+    /// <param name="least">It thinks at least so long.</param>
+    private void Think(Instant from, Duration least = default)
     {
         // After a failed setup, the session says how long the user waits.
         var think = IsInSetup && _iteration.MissedThinking is not null ? Duration.Zero : _iteration.Think();
         _timer.EndStep(_meter, from, think, _isWebSocketOpen);
+        think = Duration.Longer(think, least);
         // Whatever sends waits for a tick, also without a pause: the host first reads all that has come.
         if (think == Duration.Zero && _iteration.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
         else _load.Sleep(this, from + think);

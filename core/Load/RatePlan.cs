@@ -49,7 +49,7 @@ internal sealed class RatePlan : ILoadPlan
 
     // Those in their setup, each with an iteration that is due, and those that wait to try it again.
     private readonly SortedKeys<int> _owing = [];
-    private readonly UserQueue _held = new();
+    private readonly UserQueue<LoadUser> _held = new();
     private readonly SortedKeys<int> _troubled = [];
     private int _usersMax;
     private int _users;

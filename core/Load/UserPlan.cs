@@ -27,10 +27,10 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     private readonly Queue<(LoadUser User, Instant Since)> _ready = new();
 
     // Those that are too many just now, by number.
-    private readonly UserQueue _resting = new();
+    private readonly UserQueue<LoadUser> _resting = new();
 
     // Those that begin again later, by that instant.
-    private readonly UserQueue _delayed = new();
+    private readonly UserQueue<LoadUser> _delayed = new();
     private readonly IterationPace _pace = new();
 
     // By number: when the user's run began; null between runs.

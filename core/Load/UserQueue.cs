@@ -2,9 +2,9 @@ namespace Hyperscale.Det.Load;
 
 /// <summary>Users by a number such as an instant, the lowest first; equal ones in the order in which they
 /// came. A binary heap, because a large load passes through it for each request.</summary>
-internal sealed class UserQueue
+internal sealed class UserQueue<T>
 {
-    private readonly List<(long Key, long Arrival, LoadUser User)> _heap = [];
+    private readonly List<(long Key, long Arrival, T User)> _heap = [];
     private long _arrivals;
 
     public int Count => _heap.Count;
@@ -12,16 +12,16 @@ internal sealed class UserQueue
     /// <summary><see cref="long.MaxValue"/> if it is empty.</summary>
     public long KeyMin => _heap.Count == 0 ? long.MaxValue : _heap[0].Key;
 
-    public LoadUser First => _heap[0].User;
+    public T First => _heap[0].User;
 
-    public void Add(LoadUser user, long key)
+    public void Add(T user, long key)
     {
         _heap.Add((key, _arrivals++, user));
         for (var at = _heap.Count - 1; at > 0 && IsBefore(at, (at - 1) / 2); at = (at - 1) / 2)
             Swap(at, (at - 1) / 2);
     }
 
-    public LoadUser Take()
+    public T Take()
     {
         var first = First;
         _heap[0] = _heap[^1];

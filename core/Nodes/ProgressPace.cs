@@ -31,6 +31,9 @@ public static class ProgressPace
         : stats with
         {
             Timeline = stats.Timeline.WithLatenciesEvery(WideLatencyStep),
-            Steps = [.. stats.Steps.Select(one => one with { Timeline = one.Timeline.WithoutLatencies() })],
+            Steps = [.. stats.Steps.Select(Thinned)],
+            Groups = [.. stats.Groups.Select(Thinned)],
         };
+
+    private static StepStats Thinned(StepStats step) => step with { Timeline = step.Timeline.WithoutLatencies() };
 }

@@ -128,6 +128,11 @@ public sealed partial record AttemptStats(
     [Field(31, CountMax = WaitStats.CountMax)]
     public IReadOnlyList<WaitStats> Waits { get; init; } = [];
 
+    /// <summary>Its timed groups, and its pages with their assets. Each pass counts like one request, and is
+    /// in no other number.</summary>
+    [Field(32, CountMax = JobLimits.StepsMax)]
+    public IReadOnlyList<StepStats> Groups { get; init; } = [];
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -199,6 +204,7 @@ public sealed partial record AttemptStats(
     public AttemptStats WithoutParts() => this with
     {
         Steps = [],
+        Groups = [],
         Checks = [],
         Timeline = Timeline.Empty,
         Notes = [],
@@ -216,6 +222,7 @@ public sealed partial record AttemptStats(
     internal AttemptStats WithPartsOf(AttemptStats other) => this with
     {
         Steps = StepStats.Merge(Steps, other.Steps),
+        Groups = StepStats.Merge(Groups, other.Groups),
         Checks = CheckCount.Merge(Checks, other.Checks),
         Timeline = Timeline.Merge(other.Timeline),
         Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
@@ -233,6 +240,7 @@ public sealed partial record AttemptStats(
     private AttemptStats WithSteps(Func<StepStats, StepStats> change) => this with
     {
         Steps = [.. Steps.Select(change)],
+        Groups = [.. Groups.Select(change)],
         Apart = [.. Apart.Select(apart => apart with { Steps = [.. apart.Steps.Select(change)] })],
     };
 
@@ -300,6 +308,7 @@ public sealed partial record AttemptStats(
 
         if (Waits.Sum(one => one.Count) > JobLimits.CountMax) reader.Fail("there are too many waits");
         CheckSums(ref reader, Steps, Checks);
+        CheckSums(ref reader, Groups, []);
     }
 
     // Sums over a whole job must fit 64 bits.

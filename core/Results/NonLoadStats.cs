@@ -15,9 +15,12 @@ public enum StepRole : byte
     /// <summary>It runs once for the job, before the load.</summary>
     Before,
     After,
+
+    /// <summary>What the pages of steps name.</summary>
+    Assets,
 }
 
-/// <summary>The numbers of steps that are not load. They are in no other number of a result.</summary>
+/// <summary>The numbers of steps that are not load, or of assets. They are in no other number of a result.</summary>
 [Encoded]
 public sealed partial record NonLoadStats(
     [Field(1)] StepRole Role,
@@ -25,7 +28,7 @@ public sealed partial record NonLoadStats(
     [Field(3, CountMax = JobLimits.ChecksMax)] IReadOnlyList<CheckCount> Checks,
     [Field(4, CountMax = JobLimits.ErrorKindsMax)] IReadOnlyList<ErrorCount> ErrorKinds)
 {
-    public const int CountMax = (int)StepRole.After;
+    public const int CountMax = (int)StepRole.Assets;
 
     /// <summary>Adds the numbers with the same role, and sorts them by role.</summary>
     public static IReadOnlyList<NonLoadStats> Merge(

@@ -55,7 +55,8 @@ internal static class PooledParts
 
     // A gate cannot read a part with larger counts.
     private static bool IsWithinLimits(AttemptStats stats) =>
-        stats.Steps.All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        stats.Steps.Concat(stats.Groups).All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        && stats.Groups.Sum(group => group.Requests) <= JobLimits.CountMax
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)
         + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds + one.Runs)
         + stats.Timeline.Intervals.Sum(one => one.Lost + one.Failed)

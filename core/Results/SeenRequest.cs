@@ -18,6 +18,9 @@ public sealed record SeenRequest(int Step, string? Error)
     /// WebSocket.</summary>
     public string Method { get; init; } = "";
 
+    /// <summary>Whether the page of its step has named it. Its error then fails no step.</summary>
+    public bool IsAsset { get; init; }
+
     /// <summary>With the host that its Host header names.</summary>
     public string Url { get; init; } = "";
 

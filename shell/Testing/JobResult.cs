@@ -104,4 +104,7 @@ public sealed class WorkflowResult
 
     /// <summary>Each step, by its name.</summary>
     public IReadOnlyDictionary<string, LoadNumbers> Steps { get; internal init; } = null!;
+
+    /// <summary>Each timed group, and each page with its assets. A pass counts like one request.</summary>
+    public IReadOnlyDictionary<string, LoadNumbers> Groups { get; internal init; } = null!;
 }

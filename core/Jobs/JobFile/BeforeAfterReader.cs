@@ -20,6 +20,7 @@ internal static class BeforeAfterReader
         var reader = new ScenarioReader(values, target);
         if (reader.Read(null, steps, JobDefaults.RequestTimeout) is not { Steps.Count: > 0 } scenario)
             return null;
+        StepListReader.RefuseTimedGroups(steps, scenario.Steps);
         foreach (var (unique, _) in scenario.UniqueValues)
             steps.Fault($"uses {FoundText.Quoted(unique)}, but counters and unique rows are only for "
                 + "workflows; use a uuid, or pick the rows in another way");
@@ -82,6 +83,7 @@ internal static class BeforeAfterReader
     {
         // A WebSocket waits for its handshake, and then for a message.
         var waits = 1 + step.Request.Redirects + (step.WebSocket is null ? 0 : 1);
+        if (step.Request.AssetHosts is not null) waits += JobLimits.ParallelMax / WorkflowLimits.ConnectionsOfServerMax;
         var once = (step.Request.Timeout * waits) + (step.Think is { Value: not null }
             ? Duration.FromMinutes(1)
             : step.Think?.To ?? Duration.Zero);

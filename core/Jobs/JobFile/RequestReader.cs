@@ -15,7 +15,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     /// <summary>Fields that steps can share.</summary>
     public static readonly ImmutableArray<string> Shared =
-        ["headers", "auth", "expect", "timeout", "redirects"];
+        ["headers", "auth", "expect", "timeout", "redirects", "assets"];
 
     private static readonly ImmutableArray<string> StandIns = ["x", "1", "/x"];
 
@@ -100,6 +100,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         {
             Auth = fields.Find("auth") is { } auth ? Auth(auth) : null,
             Redirects = fields.Find("redirects")?.Integer() ?? 0,
+            AssetHosts = PageReader.ReadAssets(fields, null),
         });
         texts.Postpones = false;
         return shared;
@@ -108,11 +109,12 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private RequestSpec Read(JsonFields fields, RequestSpec? shared, string methodOfBody)
     {
         var method = fields.Find("method") is { } named ? Method(named) : null;
-        var url = fields.Require("url", "an http or https URL") is { } at ? Url(at) : null;
+        var clicks = fields.Find("click") is not null;
+        var url = !clicks && fields.Require("url", "an http or https URL") is { } at ? Url(at) : null;
         var headers = fields.Find("headers") is { } own ? Headers(own) : [];
         var body = Body(fields);
         var request = new RequestSpec(
-            method ?? (body is null ? JobDefaults.Method : methodOfBody),
+            clicks ? "" : method ?? (body is null ? JobDefaults.Method : methodOfBody),
             url ?? TextTemplate.Literal(""),
             Typed(Merged(shared, headers, fields), headers, body, fields),
             body,
@@ -121,6 +123,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         {
             Auth = Auth(fields, headers, shared),
             Redirects = fields.Find("redirects")?.Integer() ?? shared?.Redirects ?? 0,
+            AssetHosts = PageReader.ReadAssets(fields, shared),
         };
         NoteType(request, fields);
         return fields.Plain(request);

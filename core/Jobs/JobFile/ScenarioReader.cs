@@ -52,7 +52,8 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         }
         else
         {
-            var request = requests.Read(block!, null);
+            block!.Find("click")?.Fault("needs a page; use steps, and put a step with a url before it");
+            var request = requests.Read(block, null);
             read = [new StepSpec(StepNames.Of(request), request)];
         }
 
@@ -64,6 +65,7 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             Proxy = proxy,
             Trace = block?.Find("trace") is { } share ? TraceOf(share, read) : 0,
         };
+        if ((steps ?? http) is { } rows) StepListReader.CheckRows(rows, spec);
         if (block is not null) spec = WithConnections(block.Plain(spec), block);
         spec = spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
         return shared is not null && block?.Find("headers") is { } at ? Sharing(spec, shared, at) : spec;

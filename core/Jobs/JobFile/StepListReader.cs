@@ -23,6 +23,7 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
     {
         var steps = ReadAll(list).Select(step => step with { IsSetup = true }).ToList();
         if (steps.Exists(step => step.Always)) list.Fault("has a step with always; move that to steps");
+        RefuseTimedGroups(list, steps);
         // A WebSocket closes at the end of the setup, as it does at the end of a run.
         reader.HasWebSocket = false;
         return steps;
@@ -34,11 +35,34 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
         foreach (var step in steps.Where(one => one.Repeat == 1 && !one.Loops.Any(loop => loop.HasRounds)))
             if (texts.Uses(step.Placeholders, Formula.Round))
                 list.Note($"has step '{step.Name}' outside of a loop, where {Formula.Round} is always 1");
+        PageReader.CheckFirstStep(list, steps);
         _count += steps.Count;
         if (_count > JobLimits.StepsMax)
             list.Unreadable($"makes {_count} steps with those in setup and choose; at most "
                 + $"{JobLimits.StepsMax} are allowed");
         return steps;
+    }
+
+    /// <summary>For steps that are not load.</summary>
+    public static void RefuseTimedGroups(JsonValue list, IEnumerable<StepSpec> steps)
+    {
+        if (steps.SelectMany(step => step.Loops).FirstOrDefault(loop => loop.Name is not null) is { } group)
+            list.Fault($"has the group '{group.Name}', but only groups of the load are timed; remove its name");
+    }
+
+    /// <summary>Each group, and each page with its assets, has a row in the result.</summary>
+    public static void CheckRows(JsonValue at, ScenarioSpec scenario)
+    {
+        var rows = scenario.GroupNames.Count();
+        if (rows > JobLimits.StepsMax)
+            at.Unreadable($"has {rows} named groups and steps with assets; at most {JobLimits.StepsMax} are "
+                + "allowed");
+
+        var names = scenario.Steps.SelectMany(step => step.Loops.Select(loop => loop.Name).Append(step.Name));
+        foreach (var step in scenario.Steps)
+            if (step.PageName is { } row && (row.Length > JobLimits.NameLengthMax || names.Contains(row)))
+                at.Unreadable($"needs the name {FoundText.Quoted(row)} for the whole time of a page, but that is "
+                    + "taken or too long; rename the step");
     }
 
     private List<StepSpec> Read(JsonValue? list, int depth, bool isChosen)
@@ -62,18 +86,29 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
         if (each is null) fields.Find("as")?.Fault("needs forEach; add it, or remove as");
         if ((each ?? until) is null)
             fields.Find("maxRounds")?.Unreadable("needs forEach or until; add one of them");
-        var (repeat, condition) = inner is null ? default : (fields.Find("repeat"), fields.Find("if"));
-        if ((each ?? until ?? repeat ?? condition) is not { } at)
+
+        var (repeat, condition, name) =
+            inner is null ? default : (fields.Find("repeat"), fields.Find("if"), fields.Find("name"));
+        var parallel = FindParallel(fields);
+        if (reader.IsInParallel) name?.Fault("times a group within parallel steps; name the parallel group");
+        if ((each ?? until ?? repeat ?? condition ?? parallel ?? name) is not { } at)
         {
-            inner?.Unreadable("needs if, repeat, forEach or until; add one of them");
-            return inner is null ? [reader.Read(fields)] : [];
+            if (inner is null) return [reader.Read(fields)];
+            if (fields.Find("parallel") is null)
+                inner.Value.Unreadable("needs name, parallel, if, repeat, forEach or until; add one of them");
+            Check(fields, inner.Value, depth);
+            return fields.Find("parallel") is null ? [] : Read(inner, depth + 1, isChosen: false);
         }
 
         var rounds = (each ?? until ?? repeat) is null ? 0 : 1;
         _loopDepth += rounds;
         Check(fields, at, depth);
-        var loop = fields.Plain(
-            new StepLoop(_loops++) { ForEach = each is null ? null : List(at), Repeat = repeat?.Integer() });
+        var loop = fields.Plain(new StepLoop(_loops++)
+        {
+            ForEach = each is null ? null : List(at),
+            Repeat = repeat?.Integer(),
+            Name = name is { } named ? reader.ReadName(named) : null,
+        });
         if (loop.Item is { } item)
         {
             if (texts.Has(item) || !JobValues.IsName(item))
@@ -82,12 +117,32 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
         }
 
         if (condition is { } asked) loop = loop with { Condition = reader.Condition(asked) };
-        var steps = inner is null ? [reader.Read(fields)] : Read(inner, depth + 1, isChosen: false);
+        var steps = ReadInside(fields, loop, depth);
         if (loop.Item is { } over) texts.Forget(over);
         else if (until is not null) loop = loop with { Until = reader.Condition(at) };
         if (_loopDepth > LoopsMax) loop = loop with { Repeat = null };
         _loopDepth -= rounds;
         return [.. steps.Select(step => step with { Loops = [loop, .. step.Loops] })];
+    }
+
+    private JsonValue? FindParallel(JsonFields fields)
+    {
+        var parallel = fields.Find("parallel") is { } at && at.Flag() == true ? at : (JsonValue?)null;
+        if (reader.IsInParallel || parallel is not null) PageReader.CheckParallel(fields);
+        if ((fields.Find("steps") ?? fields.Find("forEach") ?? fields.Find("repeat")) is null)
+            parallel?.Fault("needs steps, forEach or repeat; add one of them");
+        return parallel;
+    }
+
+    private List<StepSpec> ReadInside(JsonFields fields, StepLoop loop, int depth)
+    {
+        var (wasInParallel, known) = (reader.IsInParallel, loop.Parallel ? texts.ListKnown() : []);
+        reader.IsInParallel |= loop.Parallel;
+        var steps = fields.Find("steps") is { } inner ? Read(inner, depth + 1, isChosen: false) : [reader.Read(fields)];
+        reader.IsInParallel = wasInParallel;
+        if (loop.Parallel && fields.Find("parallel") is { } at)
+            PageReader.CheckParallelSteps(at, steps, loop, texts, known);
+        return steps;
     }
 
     private void Check(JsonFields group, JsonValue at, int depth)

@@ -6,7 +6,9 @@ namespace Hyperscale.Det.Jobs.JobFile;
 /// <summary>Names a step that has no name: method and path, as written.</summary>
 internal static class StepNames
 {
-    public static string Of(RequestSpec request) => Of(request.Method, request);
+    public static string Of(RequestSpec request) => request.Click is { } selector
+        ? Clipped($"click {selector.Written}", request)
+        : Of(request.Method, request);
 
     /// <summary>For example <c>webSocket /chat</c>, or <c>webSocket</c> for a step that opens none.</summary>
     public static string OfWebSocket(RequestSpec handshake) =>
@@ -19,6 +21,10 @@ internal static class StepNames
         var path = host < 0 ? 0 : url.IndexOf('/', host + 3);
         var end = url.IndexOf('?', StringComparison.Ordinal);
         var shown = path < 0 ? "/" : end > path ? url[path..end] : url[path..];
-        return ClippedText.Of($"{method} {shown}", JobLimits.NameLengthMax - 8);
+        return Clipped($"{method} {shown}", request);
     }
+
+    // A number can follow, and then the words of its row with assets.
+    private static string Clipped(string name, RequestSpec request) =>
+        ClippedText.Of(name, JobLimits.NameLengthMax - (request.AssetHosts is null ? 8 : 20));
 }

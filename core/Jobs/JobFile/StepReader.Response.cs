@@ -63,14 +63,15 @@ internal sealed partial class StepReader
     private static List<T> Named<T>(JsonValue block, string allowed, Func<string, JsonValue, T?> read)
         where T : class => [.. block.Entries(allowed).Select(one => read(one.Name, one.Value)).OfType<T>()];
 
-    // Beside another source, event only says which events that one looks at. Beside a header, regex
-    // takes a part of it.
+    // Beside another source, event only says which events that one looks at. Beside a header or the URL,
+    // regex takes a part of it.
     private static List<(string Name, JsonValue Value)> KindsIn(
         JsonFields fields, ImmutableArray<string> known)
     {
         var kinds = fields.InOrder.Where(field => known.Contains(field.Name)).ToList();
         if (kinds.Count > 1) kinds.RemoveAll(field => field.Name == "event");
-        if (fields.Find("header") is not null) kinds.RemoveAll(field => field.Name == "regex");
+        if ((fields.Find("header") ?? fields.Find("url")) is not null)
+            kinds.RemoveAll(field => field.Name == "regex");
         return kinds;
     }
 

@@ -20,6 +20,10 @@ internal sealed partial class StepReader
             "css" => Query(at, QueryLanguage.Css) is { } selector
                 ? new ResponseSource.Css(selector, attribute?.Name())
                 : null,
+            "link" => Query(at, QueryLanguage.Css) is { } link
+                ? new ResponseSource.Css(link, "href") { IsLink = true }
+                : null,
+            "url" => Url(at, fields),
             "xpath" => Query(at, QueryLanguage.XPath) is { } path ? new ResponseSource.XPath(path) : null,
             "header" => at.Name() is { } header
                 ? new ResponseSource.Header(header, fields.Find("regex") is { } part ? Pattern(part) : null)
@@ -31,6 +35,12 @@ internal sealed partial class StepReader
         // A null counts as absent elsewhere, but here it would be the only source.
         var type = kind == "event" ? at : fields.Find("event");
         return source is null || type is null ? source : OfEvents(source, type.Value);
+    }
+
+    private ResponseSource.Url Url(JsonValue at, JsonFields fields)
+    {
+        if (at.Flag() == false) at.Refuse("true");
+        return new(fields.Find("regex") is { } part ? Pattern(part) : null);
     }
 
     private ResponseSource OfEvents(ResponseSource source, JsonValue at)

@@ -18,7 +18,7 @@ internal sealed partial class StepReader
         ["Connection", "Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version", "Sec-WebSocket-Extensions"];
 
     // Parts of a response that a message does not have.
-    private static readonly ImmutableArray<string> OfResponses = ["status", "header", "cookie"];
+    private static readonly ImmutableArray<string> OfResponses = ["status", "header", "cookie", "url", "link"];
 
     /// <summary>Whether an earlier step has opened one.</summary>
     public bool HasWebSocket { get; set; }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 
@@ -9,6 +10,9 @@ namespace Hyperscale.Det.Jobs.JobFile;
 internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
 {
     private readonly SortedKeys<string> _names = [];
+
+    /// <summary>Whether the steps that it reads are in a parallel group.</summary>
+    public bool IsInParallel { get; set; }
 
     public StepSpec Read(JsonFields fields)
     {
@@ -26,23 +30,39 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         if (texts.Uses(step.RuleTexts.SelectMany(text => text.Names), Formula.Status))
             fields.Fault($"uses {Formula.Status} in a check or an extract; use their field status");
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
+        texts.RefuseBody(fields.Find("click"), step.Request.Click is null ? [] : step.Placeholders);
+
+        // These steps get no page, so they leave out the assets that all steps share.
+        if (step.Stream is not null && step.Request.AssetHosts is not null)
+            fields.Find("assets")?.Fault("does not go with stream; remove it");
+        if (IsInParallel || step.Stream is not null)
+            step = step with { Request = step.Request with { AssetHosts = null } };
         return step.WebSocket is null ? step : Awaiting(step);
     }
 
     private StepSpec RequestStep(JsonFields fields)
     {
         var request = requests.Read(fields, shared);
+        if (fields.Find("click") is { } click)
+        {
+            PageReader.CheckClick(fields);
+            request = request with { Click = Query(click, QueryLanguage.Css) ?? TextTemplate.Literal("a") };
+        }
+
         return new StepSpec(Name(fields, StepNames.Of(request)), request);
+    }
+
+    /// <summary>Steps and groups share their names, because a threshold can name either.</summary>
+    public string ReadName(JsonValue at)
+    {
+        if (at.Name() is not { } name) return "";
+        if (!_names.Add(name)) at.Fault($"is {FoundText.Quoted(name)}, the name of an earlier step");
+        return name;
     }
 
     private string Name(JsonFields fields, string made)
     {
-        if (fields.Find("name") is { } at)
-        {
-            if (at.Name() is not { } name) return "";
-            if (!_names.Add(name)) at.Fault($"is {FoundText.Quoted(name)}, the name of an earlier step");
-            return name;
-        }
+        if (fields.Find("name") is { } at) return ReadName(at);
 
         var unique = made;
         for (var i = 2; !_names.Add(unique); i++) unique = $"{made} ({i})";

@@ -50,6 +50,8 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>Whether a value or a data file has the name here.</summary>
     public bool Has(string name) => _known.Contains(name) || _scope.IsData(name.Split('.')[0]);
 
+    public List<string> ListKnown() => [.. _known];
+
     public bool IsComputed(string name) => _scope.FormulaOf(name) is not null;
 
     /// <summary>Whether all its values are known at this step.</summary>

@@ -99,9 +99,15 @@ internal sealed class ThresholdReader
             return;
         }
 
-        if (threshold.Step is { } step && steps.All(known => known.Name != step))
+        var groups = steps.SelectMany(known => known.GroupNames).Distinct(StringComparer.Ordinal).ToList();
+        if (threshold.Step is { } step && !steps.Any(IsNamed))
         {
-            fields!.Find("step")!.Value.RefuseName("the name of a step", step, steps.Select(s => s.Name));
+            if (!groups.Contains(step))
+                fields!.Find("step")!.Value.RefuseName(
+                    "the name of a step", step, steps.Select(known => known.Name).Concat(groups));
+            else if (!threshold.SuitsGroup)
+                condition.Fault("is about a group, which has only a time, errorRate, requests and rate; "
+                    + "name one of its steps");
             return;
         }
 

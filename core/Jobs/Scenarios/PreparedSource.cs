@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
@@ -27,7 +28,8 @@ internal sealed class PreparedSource
         // A login that sets no cookie must fail its check, even if an earlier page has set one of that name.
         if (_source is ResponseSource.Cookie cookie)
             return FoundValue.Of(response.Cookie(cookie.Name, isOfStep: _isOfCheck));
-        if (_source is ResponseSource.Header { Pattern: not null })
+        if (_source is ResponseSource.Header { Pattern: not null } or ResponseSource.Url
+            or ResponseSource.Css { IsLink: true })
             return All(response, parts, values) is [var part, ..] ? part : null;
         if (LacksEvents(response)) return null;
         if (!_source.IsInBody || (_query is null && !response.IsOfStream))
@@ -44,6 +46,8 @@ internal sealed class PreparedSource
         parts.Begin();
         if (_source is ResponseSource.Header header)
             return parts.MatchesIn(response.Headers(header.Name), header.Pattern);
+        if (_source is ResponseSource.Url url)
+            return parts.MatchesIn([response.Site.ToUrl().ToString()], url.Pattern);
         if (_source is ResponseSource.Cookie or ResponseSource.Status)
             return First(response, parts, values) is { } value ? [value] : [];
         return LacksEvents(response)
@@ -56,6 +60,8 @@ internal sealed class PreparedSource
     {
         ResponseSource.Json or ResponseSource.JsonQuery or ResponseSource.XPath =>
             $"a value at {_source.Written}",
+        ResponseSource.Url url => $"a match of {url.Pattern} in the URL",
+        ResponseSource.Css { IsLink: true } => $"a link {_source.Written} to an http or https URL",
         ResponseSource.Css { Attribute: null } => $"an element {_source.Written}",
         ResponseSource.Css css => $"an element {css.Written} with the attribute {css.Attribute}",
         ResponseSource.Header(var name, { } pattern) => $"a match of {pattern} in a header {name}",
@@ -103,8 +109,13 @@ internal sealed class PreparedSource
         }
 
         if (!keepsNulls) found.RemoveAll(one => one.IsNull);
-        return found;
+        if (_source is not ResponseSource.Css { IsLink: true } || found is []) return found;
+
+        var page = response.Site.ToUrl().WithBase(ResponseParts.FindBase(parts.ParseHtml(response.Body, type)));
+        return [.. found.Select(link => page.Resolve(link.Text)).OfType<PageUrl>().Select(ToValue)];
     }
+
+    private static FoundValue ToValue(PageUrl url) => new(url.ToString());
 
     private bool LooksAt(string? type) => _source.Event is null || _source.Event == type;
 }

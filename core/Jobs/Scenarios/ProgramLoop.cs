@@ -13,6 +13,7 @@ internal sealed class ProgramLoop
         OnlyCleansUp = steps.TrueForAll(step => step.Always);
         IsOutermostPoll = steps[0].Poll?.Number == loop.Number;
         Item = loop.Item is { } name ? program.SlotOf(name) : -1;
+        Row = loop.Name is { } row ? program.GroupNames.IndexOf(row) : null;
         if (!loop.HasRounds) return;
 
         // An earlier loop that uses the same name for its own rounds gives this one nothing.
@@ -28,6 +29,9 @@ internal sealed class ProgramLoop
     }
 
     public StepLoop Spec { get; }
+
+    /// <summary>Its number among the groups that are timed.</summary>
+    public int? Row { get; }
 
     public bool OnlyCleansUp { get; }
 

@@ -10,7 +10,7 @@ public sealed partial record RequestSpec(
         Rule = "not `CONNECT`", IsPlain = false, Example = "'POST'")]
     string Method,
     [JobField(0, Seen.ByAll, "Begins with `http` or `https`", Is = Forms.Url,
-        Default = "required for a request", Example = "'${TARGET}/items'")]
+        Default = "required without `click`", Example = "'${TARGET}/items'")]
     TextTemplate Url,
     [JobField(0, Seen.ByOwner, "The request's headers", Is = Forms.Map,
         Max = FieldLimits.HeaderLengthMax, Example = "{ 'Accept': '*/*' }")]
@@ -52,6 +52,26 @@ public sealed partial record RequestSpec(
     [JobField(0, Seen.ByAll, "How many [redirects](responses.md#redirects) to follow",
         Max = FieldLimits.RedirectsMax, Default = "0", IsPlain = false, Example = "5")]
     public int Redirects { get; init; }
+
+    /// <summary>With it, the page gives <see cref="Method"/> and <see cref="Url"/>, and both are empty.
+    /// </summary>
+    [JobField(21, Seen.ByAll,
+        "Follows the link, or [submits the form](browser.md#links-and-forms), for this CSS selector",
+        Max = QueryText.LengthMax, Rule = "in place of `url`", Example = "'a.next'")]
+    public TextTemplate? Click { get; init; }
+
+    /// <summary>The other hosts that assets may come from, some with a port. Null loads no assets.</summary>
+    [JobField(21, Seen.ByAll,
+        "Loads a page's [images, scripts and styles](browser.md#assets); a list allows more hosts",
+        Name = "assets", Is = Forms.Flag | Forms.List, Each = Forms.Text, Max = FieldLimits.FileNameLengthMax,
+        CountMax = 16, Default = "false", Example = "true")]
+    public IReadOnlyList<string>? AssetHosts { get; init; }
+
+    private string? WrittenMethod => Click is null ? Method : null;
+
+    private TextTemplate? WrittenUrl => Click is null ? Url : null;
+
+    private object? WrittenAssetHosts => AssetHosts is [] ? true : AssetHosts;
 
     private IEnumerable<MapEntry> WrittenHeaders => TemplateField.Entries(Headers);
 

@@ -123,6 +123,21 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
         }
     }
 
+    /// <summary>Null, with a <see cref="Fault"/>, if the body cannot be read.</summary>
+    internal IParsedBody? ParseHtml(ReadOnlySpan<byte> body, string? type) =>
+        Parsed(QueryLanguage.Css, body, type, number: 0);
+
+    /// <summary>The URL of a page's base element; null without one.</summary>
+    internal static string? FindBase(IParsedBody? page)
+    {
+        var found = new List<FoundValue>();
+        _ = page?.Find("base", "href", found, countMax: 1);
+        return found is [var first] ? first.Text : null;
+    }
+
+    /// <inheritdoc cref="IResponseQueries.FindAssets"/>
+    internal string? FindAssets(ReadOnlySpan<byte> page, List<string> found) => queries?.FindAssets(page, found);
+
     /// <param name="pattern">Null for the whole texts.</param>
     internal List<FoundValue> MatchesIn(List<string> texts, string? pattern)
     {

@@ -51,7 +51,14 @@ public abstract partial record ResponseSource
 
     [JobField(5, Seen.ByOwner, "The text of the element for this [CSS selector](responses.md#css-selectors)",
         Max = QueryText.LengthMax, Example = "'h1'")]
-    private TextTemplate? WrittenCss => (this as Css)?.Selector;
+    private TextTemplate? WrittenCss => this is Css { IsLink: false } css ? css.Selector : null;
+
+    [JobField(21, Seen.ByOwner, "The whole URL of the [link](browser.md#links-and-forms) for this CSS selector",
+        Max = QueryText.LengthMax, Example = "'a.item'")]
+    private TextTemplate? WrittenLink => this is Css { IsLink: true } css ? css.Selector : null;
+
+    [JobField(21, Seen.ByOwner, "The URL that the response came from, after redirects", Example = "true")]
+    private bool WrittenUrl => this is Url;
 
     [JobField(8, Seen.ByOwner, "The text at this [XPath](responses.md#xpath) of an XML body",
         Max = QueryText.LengthMax, Example = "'//Order/@id'")]
@@ -60,9 +67,9 @@ public abstract partial record ResponseSource
     [JobField(0, Seen.ByOwner, "The value of this header", Is = Forms.Name, Example = "'ETag'")]
     private string? WrittenHeader => (this as Header)?.Name;
 
-    [JobField(0, Seen.ByOwner, "The first group of this regular expression, in the body or in `header`",
+    [JobField(0, Seen.ByOwner, "The first group of this regular expression, in the body, `header` or `url`",
         Rule = "no look-arounds, no back-references", Example = "'id=([0-9]+)'")]
-    internal string? WrittenRegex => (this as Regex)?.Pattern ?? (this as Header)?.Pattern;
+    internal string? WrittenRegex => (this as Regex)?.Pattern ?? (this as Header)?.Pattern ?? (this as Url)?.Pattern;
 
     [JobField(0, Seen.ByOwner, "The value of this [cookie](responses.md#cookies)", Is = Forms.Name,
         Example = "'session'")]
@@ -70,7 +77,7 @@ public abstract partial record ResponseSource
 
     [JobField(5, Seen.ByOwner, "This attribute of the element, in place of its text", Is = Forms.Name,
         Rule = "only with `css`", Example = "'href'")]
-    private string? WrittenAttribute => (this as Css)?.Attribute;
+    private string? WrittenAttribute => this is Css { IsLink: false } css ? css.Attribute : null;
 
     [JobField(5, Seen.ByOwner, "The data of events of this type. With another part, it selects the events",
         Is = Forms.Name, Rule = "only with `stream`", Example = "'done'")]
@@ -82,7 +89,7 @@ public abstract partial record ResponseSource
 
     private int SinceOfJson => this is JsonQuery ? 5 : 0;
 
-    public bool IsInBody => this is not (Header or Cookie or Status);
+    public bool IsInBody => this is not (Header or Cookie or Status or Url);
 
     /// <summary>Its path, selector, pattern or name.</summary>
     public string Written => this switch
@@ -95,12 +102,13 @@ public abstract partial record ResponseSource
         Regex regex => regex.Pattern,
         Cookie cookie => cookie.Name,
         Status => "status",
+        Url => "url",
         EventData => Event ?? EventData.AnyType,
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {GetType().Name}"),
     };
 
     /// <summary>What <see cref="IResponseQueries"/> evaluates; null if core finds the part itself.</summary>
-    internal TextTemplate? Query => (this as JsonQuery)?.Path ?? WrittenCss ?? WrittenXpath;
+    internal TextTemplate? Query => (this as JsonQuery)?.Path ?? (this as Css)?.Selector ?? WrittenXpath;
 
     internal QueryLanguage Language =>
         this is Css ? QueryLanguage.Css : this is XPath ? QueryLanguage.XPath : QueryLanguage.JsonPath;
@@ -113,7 +121,14 @@ public abstract partial record ResponseSource
 
     /// <summary>Elements of an HTML or XML body.</summary>
     /// <param name="Attribute">Null for the element's text.</param>
-    public sealed record Css(TextTemplate Selector, string? Attribute) : ResponseSource;
+    public sealed record Css(TextTemplate Selector, string? Attribute) : ResponseSource
+    {
+        /// <summary>Whether the attribute is resolved against the URL of the page.</summary>
+        public bool IsLink { get; init; }
+    }
+
+    /// <param name="Pattern">Finds a part of it; null for all of it.</param>
+    public sealed record Url(string? Pattern) : ResponseSource;
 
     public sealed record XPath(TextTemplate Path) : ResponseSource;
 
@@ -146,7 +161,7 @@ public sealed record CheckSpec(string Name, ResponseTest Test);
 public abstract partial record ResponseTest
 {
     /// <summary>The fields that say nothing about one message or event.</summary>
-    internal const string OnlyOfChecks = "status latency header cookie count match soft";
+    internal const string OnlyOfChecks = "status latency header cookie url link count match soft";
 
     private ResponseTest() { }
 

@@ -42,6 +42,11 @@ public readonly ref struct ResponseView(
     /// <summary>Where the response came from.</summary>
     public CookieSite Site { get; init; }
 
+    /// <summary>Whether a browser would show it as a page.</summary>
+    internal bool IsPage => !IsOfStream && !Redirect.IsStatus(Status) && HeaderLines.SayHtml(_headers);
+
+    internal ReadOnlySpan<byte> HeaderBytes => _headers;
+
     /// <summary>The value of the first header of that name; null without one.</summary>
     public string? Header(string name)
     {

@@ -27,6 +27,7 @@ public sealed class ScenarioProgram
         Drawn = [.. scenario.Variables
             .Where(one => !_constants.ContainsKey(one.Name) && one.Source is not VariableSource.Computed)
             .Select(one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
+        GroupNames = [.. scenario.GroupNames];
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
         (User, Run) = (Find("vu"), Find("run"));
         (Status, Round) = (Find(Formula.Status), Find(Formula.Round));
@@ -61,6 +62,9 @@ public sealed class ScenarioProgram
     public int ValueCount => _slots.Count;
 
     internal ValueScope Scope { get; }
+
+    /// <inheritdoc cref="ScenarioSpec.GroupNames"/>
+    internal ImmutableArray<string> GroupNames { get; }
 
     internal bool HasLoops { get; }
 
@@ -206,8 +210,8 @@ public sealed class ProgramStep
             Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsFromResponse);
         Sent = ComputedSlots.Of(step.SentTexts, program);
         Judging = ComputedSlots.Of(step.RuleTexts, program);
-        ComputesFromResponses =
-            scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name)).Exists(IsTold);
+        ComputesFromResponses = step.Request.Click is not null
+            || scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name)).Exists(IsTold);
         Pauses = [.. scope.Behind(step.Think?.Value?.Names ?? []).Where(IsTold).Select(program.SlotOf)];
         Renewed = step.Repeat > 1 ? ProgramLoop.RenewedBy([step], step.Loops.Count, program) : [];
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
@@ -226,6 +230,9 @@ public sealed class ProgramStep
         _parts = [.. step.SentTexts.Concat(step.RuleTexts).Where(text => text.HasNames)
             .SelectMany(text => program.Prepare(text).Parts)];
         NeedsBody = ResponseSyntax.NeedsBody(step);
+        IsParallel = step.IsParallel;
+        KeepsPage = !IsParallel && program.Scenario.Steps.Any(other => MayClickAfter(other, step, program));
+        PageRow = step.PageName is { } row ? program.GroupNames.IndexOf(row) : null;
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
         Unquoted = [.. UnquotedIn(Request.Body?.Parts ?? [])];
 
@@ -241,6 +248,17 @@ public sealed class ProgramStep
 
     /// <summary>Whether anything in the response's body matters.</summary>
     public bool NeedsBody { get; }
+
+    /// <summary>Whether its body matters if it is HTML.</summary>
+    public bool NeedsPage => KeepsPage || Step.Request.AssetHosts is not null;
+
+    /// <summary>Whether a later step may click in its response.</summary>
+    internal bool KeepsPage { get; }
+
+    internal bool IsParallel { get; }
+
+    /// <summary>The number of its <see cref="StepSpec.PageName"/> among the groups.</summary>
+    internal int? PageRow { get; }
 
     /// <summary>Whether its own rules can refuse a response with a status of 200 to 299.</summary>
     internal bool HasRules =>
@@ -294,6 +312,12 @@ public sealed class ProgramStep
 
     internal ImmutableArray<PreparedExtract> Extracts { get; }
 
+    // In a loop, an earlier step comes again.
+    private static bool MayClickAfter(StepSpec other, StepSpec step, ScenarioProgram program) =>
+        other.Request.Click is not null && other.IsSetup == step.IsSetup
+        && (step.Repeat > 1 || step.Loops.Any(loop => loop.HasRounds) || program.Scenario.Steps
+            .SkipWhile(one => !ReferenceEquals(one, step)).Skip(1).Any(one => ReferenceEquals(one, other)));
+
     private static IEnumerable<int> UnquotedIn(ImmutableArray<SlotPart> body) => body.Zip(body.Skip(1))
         .Where(pair => pair.Second.Slot >= 0 && pair.First.Text?.TrimEnd() is [.., not ':', '"', ':'])
         .Select(pair => pair.Second.Slot);
@@ -332,7 +356,8 @@ public sealed record PreparedRequest(
     ImmutableArray<(string Name, SlotText Value)> Headers,
     SlotText? Auth,
     SlotText? Body,
-    ImmutableArray<(string Name, SlotText Value)> Fields)
+    ImmutableArray<(string Name, SlotText Value)> Fields,
+    SlotText? Click)
 {
     internal static PreparedRequest Of(RequestSpec request, ScenarioProgram program) => new(
         program.Prepare(request.Url),
@@ -346,5 +371,6 @@ public sealed record PreparedRequest(
                 [.. multipart.Parts.Where(part => part.Text is not null)
                     .Select(part => (part.Name, program.Prepare(part.Text!)))],
             _ => [],
-        });
+        },
+        request.Click is { } click ? program.Prepare(click) : null);
 }

@@ -61,7 +61,14 @@ public sealed partial record ScenarioSpec(
 
     /// <summary>Whether its runs need the time of day.</summary>
     public bool NeedsTime => Trace > 0 || Variables.Any(variable => variable.Source is VariableSource.Time)
-        || Steps.Any(step => step.Think?.Value is not null);
+        || Steps.Any(step => step.Think?.Value is not null || step.Request.AssetHosts is not null);
+
+    /// <summary>Whether a user can have several requests under way.</summary>
+    public bool HasParallelRequests => Steps.Any(step => step.IsParallel || step.Request.AssetHosts is not null);
+
+    /// <summary>Its timed groups and its pages with assets, in the order of their rows.</summary>
+    public IEnumerable<string> GroupNames =>
+        Steps.SelectMany(step => step.GroupNames).Distinct(StringComparer.Ordinal);
 
     /// <summary>Takes the place of a value that cannot be computed, for steps that get made-up responses.
     /// With null, the step fails.</summary>

@@ -34,7 +34,7 @@ public sealed partial record StepLists(ScenarioSpec Scenario)
     internal static IEnumerable<IJobBlock> InLoops(IEnumerable<StepSpec> steps, int depth) =>
         Runs(steps, step => step.Loops.ElementAtOrDefault(depth)?.Number).SelectMany(run =>
             run[0].Loops.ElementAtOrDefault(depth) is { } loop
-                ? [new StepGroup(loop.Condition, loop.Repeat, new(loop, InLoops(run, depth + 1)))]
+                ? [new StepGroup(loop.Name, loop.Condition, loop.Repeat, new(loop, InLoops(run, depth + 1)))]
                 : (IEnumerable<IJobBlock>)run);
 
     // Neighbours with the same key.

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel.Declarations;
 namespace Hyperscale.Det.Jobs.Scenarios;
 
 /// <summary>Sends the steps that are in it for each item of a list, until a condition holds, or a number of
-/// times. A group with only an <c>if</c> has one round.</summary>
+/// times. Any other group has one round.</summary>
 /// <param name="Number">Unique in its scenario.</param>
 [JobBlock]
 public sealed partial record StepLoop(int Number)
@@ -24,13 +24,20 @@ public sealed partial record StepLoop(int Number)
         Default = "100", Example = "30")]
     public int MaxRounds { get; init; } = 100;
 
+    [JobField(21, Seen.ByAll, "Sends all requests of a group or a loop [at once](browser.md#parallel-requests)",
+        Rule = "not with `until`", Example = "true")]
+    public bool Parallel { get; init; }
+
+    /// <summary>Null unless the group is timed.</summary>
+    public string? Name { get; init; }
+
     /// <summary>The <c>if</c> of a group. It is asked before each round.</summary>
     public StepCondition? Condition { get; init; }
 
     /// <summary>The <c>repeat</c> of a group.</summary>
     public int? Repeat { get; init; }
 
-    /// <summary>False for a group with only an <c>if</c>.</summary>
+    /// <summary>False for a group that is sent at most once.</summary>
     public bool HasRounds => Repeat is not null || ForEach is not null || Until is not null;
 
     public int RoundsMax => Repeat ?? (HasRounds ? MaxRounds : 1);
@@ -46,7 +53,7 @@ public sealed partial record StepLoop(int Number)
 [JobBlock]
 internal sealed partial record LoopedSteps(
     [JobField] StepLoop Loop,
-    [JobField(8, Seen.ByAll, "A [group](flow.md#groups) for `if`, `repeat`, `forEach` or `until`",
+    [JobField(8, Seen.ByAll, "A [group](flow.md#groups) for `name`, `parallel`, `if` or a loop",
         Of = typeof(StepSpec), CountMin = 1, Rule = "at most two loops deep",
         Example = "[{ 'url': '${TARGET}/' }]")]
     IEnumerable<IJobBlock> Steps);
@@ -54,6 +61,7 @@ internal sealed partial record LoopedSteps(
 /// <summary>Writes a loop with the fields that a step declares too.</summary>
 [JobBlock]
 internal sealed partial record StepGroup(
+    [JobField(21, Seen.ByAll, "Times the group as a whole", Is = Forms.Name)] string? Name,
     [JobField(14, Seen.ByOwner, "Skips the group unless this holds", Name = "if")] StepCondition? Condition,
     [JobField(14, Seen.ByAll, "How often the group is sent")] int? Repeat,
     [JobField] LoopedSteps Steps);

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 /// <summary>One request of a scenario, and what follows from its response.</summary>
 [JobBlock("steps")]
 public sealed partial record StepSpec(
-    [JobField(0, Seen.ByAll, "The step's name, unique in the workflow", Is = Forms.Name,
+    [JobField(0, Seen.ByAll, "The name of a step or a [timed group](browser.md#timed-groups), unique in the workflow", Is = Forms.Name,
         Default = "method and path", IsPlain = false, Example = "'log in'")]
     string Name,
     RequestSpec Request)
@@ -67,6 +67,14 @@ public sealed partial record StepSpec(
     /// <summary>The outermost loop with <c>until</c> that it is in; null if there is none.</summary>
     public StepLoop? Poll => Loops.FirstOrDefault(loop => loop.Until is not null);
 
+    public bool IsParallel => Loops.Any(loop => loop.Parallel);
+
+    /// <summary>The row that has its time together with its assets; null without one.</summary>
+    public string? PageName => Request.AssetHosts is null || IsSetup ? null : $"{Name} with assets";
+
+    /// <summary>The rows that it is timed in besides its own, the outer one first.</summary>
+    public IEnumerable<string> GroupNames => Loops.Select(loop => loop.Name).Append(PageName).OfType<string>();
+
     /// <summary>Whether a run that comes to it may send nothing for it.</summary>
     public bool IsOptional => Conditions.Any() || Loops.Any(loop => loop.ForEach is not null);
 
@@ -96,7 +104,8 @@ public sealed partial record StepSpec(
     /// <summary>Those of its request, and of what it waits for.</summary>
     internal IEnumerable<TextTemplate> SentTexts => ((IEnumerable<TextTemplate?>)
     [
-        Request.Url, Request.Auth?.Value, .. Request.Headers.Select(header => header.Value),
+        Request.Url, Request.Click, Request.Auth?.Value,
+        .. Request.Headers.Select(header => header.Value),
         .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
         .. (WebSocket?.Awaits ?? Stream?.Until)?.Texts ?? [],
     ]).OfType<TextTemplate>();
@@ -114,6 +123,10 @@ public sealed partial record StepSpec(
 
     private object? WrittenThink =>
         Think is var (from, to) ? (object?)Think.Value?.Written ?? new[] { from, to } : null;
+
+    /// <summary>Whether it names a status, so that a redirect can be the response that it wants.</summary>
+    public bool Names(int status) => Request.Expect.Contains(status)
+        || Checks.Any(check => check.Test is ResponseTest.Status named && named.Allowed.Contains(status));
 
     /// <summary>The step without these objects among its headers. An equal header of its own stays.</summary>
     public StepSpec Without(IEnumerable<TemplateField> headers) => !headers.Any() ? this : this with

@@ -11,17 +11,31 @@ namespace Hyperscale.Det.Load.Meters;
 /// <summary>Counts what the requests of one machine came to.</summary>
 /// <remarks>Each request is told exactly once. Every response has a latency, whatever its status, and a
 /// request that timed out or broke off has what was waited. One that was refused a connection, or cut off,
-/// has none. The steps of a setup count only for themselves.</remarks>
+/// has none. The steps of a setup, and assets, count only for themselves.</remarks>
 /// <param name="watch">Null if nobody looks at single requests.</param>
 internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? watch = null) : IIterationMeter
 {
     // Finer than this, nobody asks how late the generator was: it keeps results small.
     private const int LagBits = 3;
 
-    private readonly StepMeter[] _steps = [.. steps.Select(step => new StepMeter(step))];
+    // The rows of the assets follow those of the steps.
+    private readonly StepMeter[] _steps =
+    [
+        .. steps.Select(step => new StepMeter(step, step.IsSetup ? StepRole.Setup : StepRole.Load)),
+        .. steps.Where(step => step.Request.AssetHosts is not null)
+            .Select(step => new StepMeter(new StepSpec(step.Name, step.Request), StepRole.Assets)),
+    ];
+
+    private readonly StepMeter[] _groups =
+    [
+        .. steps.SelectMany(step => step.GroupNames).Distinct(StringComparer.Ordinal)
+            .Select(name => new StepMeter(new StepSpec(name, steps[0].Request), StepRole.Load)),
+    ];
+
     private readonly HistogramRecorder _lag = new();
     private readonly SortedMap<string, long> _errorKinds = [];
     private readonly SortedMap<string, long> _setupKinds = [];
+    private readonly SortedMap<string, long> _assetKinds = [];
     private readonly SortedMap<string, long> _notes = [];
     private IReadOnlyList<TracedRequest> _slowest = [];
     private TimelineRecorder? _timeline;
@@ -55,7 +69,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         Iterations = new IterationMeter(at, losses);
         if (wall is not { } known) return;
         _timeline = new(known);
-        if (_steps.Where(step => !step.IsSetup).ToList() is not [_, _, ..] several) return;
+        foreach (var group in _groups) group.Recorder = new(known, StepStats.IntervalsMax);
+        if (_steps.Where(step => step.IsLoad).ToList() is not [_, _, ..] several) return;
         foreach (var step in several) step.Recorder = new(known, StepStats.IntervalsMax);
     }
 
@@ -63,7 +78,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public void Respond(int step, Duration latency, long bytes, Instant at)
     {
         _steps[step].Respond(latency, bytes, Since(at));
-        if (_steps[step].IsSetup) return;
+        if (!_steps[step].IsLoad) return;
         _timeline?.Request(Since(at), isError: false, latency.Nanoseconds);
         _timeline?.Answer(Since(at));
     }
@@ -73,7 +88,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     {
         _steps[step].Fail(latency, bytes, Since(at));
         var kind = CountKind(KindsOf(step), error, 1);
-        if (!_steps[step].IsSetup) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
+        if (_steps[step].IsLoad) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
     }
 
     /// <summary>A request that left and has no whole response, which is no error of the target: the load cut
@@ -81,17 +96,28 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public void Unanswered(int step, long bytes, Instant at)
     {
         _steps[step].Unanswered(bytes, Since(at));
-        if (!_steps[step].IsSetup) _timeline?.Request(Since(at), isError: false, latency: null);
+        if (_steps[step].IsLoad) _timeline?.Request(Since(at), isError: false, latency: null);
     }
 
     public void Event(int step, Instant at)
     {
-        if (!_steps[step].IsSetup) _timeline?.Answer(Since(at));
+        if (_steps[step].IsLoad) _timeline?.Answer(Since(at));
     }
 
     /// <summary>What the checks of a step said of a response.</summary>
     /// <param name="failed">One bit for each check.</param>
     public void Check(int step, ulong failed) => _steps[step].Check(failed);
+
+    /// <summary>The row that takes the assets of a step. It goes where the number of a step does.</summary>
+    public int AssetsOf(int step) => steps.Count + steps.Take(step).Count(one => one.Request.AssetHosts is not null);
+
+    /// <summary>A pass through a group has ended.</summary>
+    /// <param name="time">Null if none of its requests had a connection.</param>
+    public void Pass(int group, Duration? time, long bytes, bool hasFailed, Instant at)
+    {
+        if (hasFailed) _groups[group].Fail(time, bytes, Since(at));
+        else _groups[group].Respond(time ?? Duration.Zero, bytes, Since(at));
+    }
 
     public TrafficMeter TrafficOf(int step) => _steps[step].Traffic;
 
@@ -131,7 +157,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>A request of a step was never sent. It counts as dropped if the step is load.</summary>
     public void Refuse(int step, string limit, Instant now)
     {
-        if (!_steps[step].IsSetup) Drop(1, now);
+        if (_steps[step].IsLoad) Drop(1, now);
         CountKind(KindsOf(step), limit, 1);
     }
 
@@ -141,6 +167,12 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public void UntilHeld(int index) => _steps[index].Held++;
 
     public void Tell(string note) => _notes[note] = _notes.GetValueOrDefault(note) + 1;
+
+    /// <summary>Like <see cref="Tell"/>, for a text that the target can vary without end.</summary>
+    public void TellIfRoom(string note)
+    {
+        if (_notes.Count < NoteCount.KindsMax / 2 || _notes.ContainsKey(note)) Tell(note);
+    }
 
     /// <summary>From now on there are so many users.</summary>
     public void Users(int count, Instant now)
@@ -179,9 +211,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
                 .. _steps.Select(step => step.FindNewRedirects()).OfType<NoteCount>(),
             ],
         };
-        return new MeterCopy(
-            counts, [.. _steps.Select(step => step.Copy(Since(now)))], Listed(_setupKinds), _lag.Copy())
+        return new MeterCopy(counts, [.. _steps.Select(step => step.Copy(Since(now)))], _lag.Copy())
         {
+            KindsApart = [(StepRole.Setup, Listed(_setupKinds)), (StepRole.Assets, Listed(_assetKinds))],
+            Groups = [.. _groups.Select(group => group.Copy(Since(now)))],
             Runs = Runs.Copy(),
         };
     }
@@ -200,5 +233,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
 
     private long Since(Instant at) => (at - _began).Nanoseconds;
 
-    private SortedMap<string, long> KindsOf(int step) => _steps[step].IsSetup ? _setupKinds : _errorKinds;
+    private SortedMap<string, long> KindsOf(int step) => _steps[step].IsLoad ? _errorKinds
+        : _steps[step].Role == StepRole.Setup ? _setupKinds
+        : _assetKinds;
 }

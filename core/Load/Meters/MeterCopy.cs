@@ -8,22 +8,22 @@ public sealed class MeterCopy
 {
     private readonly AttemptStats _counts;
     private readonly IReadOnlyList<StepMeter> _steps;
-    private readonly IReadOnlyList<ErrorCount> _setupKinds;
     private readonly HistogramRecorder _lag;
 
     /// <param name="counts">All that belongs to no step.</param>
-    internal MeterCopy(
-        AttemptStats counts, IReadOnlyList<StepMeter> steps, IReadOnlyList<ErrorCount> setupKinds,
-        HistogramRecorder lag) =>
-        (_counts, _steps, _setupKinds, _lag) = (counts, steps, setupKinds, lag);
+    internal MeterCopy(AttemptStats counts, IReadOnlyList<StepMeter> steps, HistogramRecorder lag) =>
+        (_counts, _steps, _lag) = (counts, steps, lag);
+
+    internal IReadOnlyList<(StepRole Role, List<ErrorCount> Kinds)> KindsApart { get; init; } = [];
+
+    internal IReadOnlyList<StepMeter> Groups { get; init; } = [];
 
     internal TrafficMeter? Runs { get; init; }
 
     /// <summary>The numbers of the load are the sums of its steps.</summary>
     public AttemptStats ToStats()
     {
-        List<StepMeter> setup = [.. _steps.Where(step => step.IsSetup)];
-        List<StepMeter> load = [.. _steps.Where(step => !step.IsSetup)];
+        List<StepMeter> load = [.. _steps.Where(step => step.IsLoad)];
         var steps = StatsOf(load);
         return _counts with
         {
@@ -36,9 +36,14 @@ public sealed class MeterCopy
             Steps = steps,
             Checks = ChecksOf(load),
             Traffic = steps.Select(step => step.Traffic).Aggregate(Runs?.ToStats(0), TrafficStats.Merge),
-            Apart = setup.Count == 0
-                ? []
-                : [new(StepRole.Setup, StatsOf(setup), ChecksOf(setup), _setupKinds)],
+            Groups = [.. Groups.Select(group => group.ToStats() with { Traffic = null })],
+            Apart =
+            [
+                .. from apart in KindsApart
+                   let rows = _steps.Where(step => step.Role == apart.Role).ToList()
+                   where rows.Count > 0
+                   select new NonLoadStats(apart.Role, StatsOf(rows), ChecksOf(rows), apart.Kinds),
+            ],
         };
     }
 

@@ -25,6 +25,8 @@ public static class RequestErrors
     public const string TooManyRedirects = "too many redirects";
     public const string RedirectNotHttp = "redirect to a URL that is not http or https";
     public const string RedirectInvalid = "redirect to an invalid URL";
+    public const string TooManyAssets = "the page names more than 1000 assets";
+    public const string TooManyParallel = "a parallel group has more than 1000 requests";
     public const string BodyTooLong = "the body is too long";
     public const string JsonCut = "the JSON body is cut off";
 
@@ -35,6 +37,8 @@ public static class RequestErrors
     public const string NotAllowed = $"{NotSent}target not allowed";
 
     public const string ProxyNotAllowed = $"{NotSent}proxy not allowed";
+
+    public static string Unsent(string step, string fault) => $"{NotSent}{step}: {fault}";
 
     /// <summary>An error on the way to the proxy, or of the proxy itself.</summary>
     public static string OfProxy(string error) => $"proxy: {error}";

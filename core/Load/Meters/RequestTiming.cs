@@ -57,6 +57,9 @@ public sealed class RequestTiming
     /// <summary>Whether it was sent a second time, because the server had not taken it.</summary>
     public bool IsResent { get; private set; }
 
+    /// <summary>Whether it went over HTTP/2.</summary>
+    public bool IsStream { get; set; }
+
     /// <summary>How many connections were made for it; two only if it was sent again.</summary>
     public int NewConnections { get; private set; }
 
@@ -78,6 +81,7 @@ public sealed class RequestTiming
     public void Begin(long from)
     {
         (_from, _isLinked, _firstByte, _lastEvent, _end) = (from, false, 0, 0, 0);
+        IsStream = false;
         (BytesSent, Status, BodyBytes, NewConnections, IsResent, _hasMoved) = (0, 0, 0, 0, false, false);
     }
 

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Load.Meters;
 
 /// <summary>Counts the requests of one step and its checks.</summary>
 internal sealed class StepMeter(
-    StepSpec step, HistogramRecorder succeeded, HistogramRecorder failed, TrafficMeter traffic)
+    StepSpec step, StepRole role, HistogramRecorder succeeded, HistogramRecorder failed, TrafficMeter traffic)
 {
     // By chance, so many redirects are missing in one of 20,000 loads.
     private const int ExpectedRedirectsMin = 10;
@@ -27,12 +27,14 @@ internal sealed class StepMeter(
     // Only a copy has it.
     private Timeline _timeline = Timeline.Empty;
 
-    public StepMeter(StepSpec step)
-        : this(step, new(), new(), new())
+    public StepMeter(StepSpec step, StepRole role)
+        : this(step, role, new(), new(), new())
     {
     }
 
-    public bool IsSetup => step.IsSetup;
+    public StepRole Role => role;
+
+    public bool IsLoad => role == StepRole.Load;
 
     /// <inheritdoc cref="StepStats.Held"/>
     public long? Held { get; set; } = step.Poll is null ? null : 0;
@@ -69,7 +71,7 @@ internal sealed class StepMeter(
 
     /// <summary>Null unless redirects began during the load. A lost session often shows only in that.
     /// </summary>
-    public NoteCount? FindNewRedirects() => _redirects >= RedirectsMin && !IsSetup && !step.NamesItsStatus
+    public NoteCount? FindNewRedirects() => _redirects >= RedirectsMin && IsLoad && !step.NamesItsStatus
         && (Int128)_beforeRedirects * _redirects >= (Int128)ExpectedRedirectsMin * _sinceRedirects
             ? new($"step '{step.Name}' began to get redirects during the load, as when sessions are lost",
                 _redirects)
@@ -83,7 +85,7 @@ internal sealed class StepMeter(
     }
 
     /// <summary>The same numbers, which others can read while this one goes on.</summary>
-    public StepMeter Copy(long at) => new(step, succeeded.Copy(), failed.Copy(), Traffic.Copy())
+    public StepMeter Copy(long at) => new(step, role, succeeded.Copy(), failed.Copy(), Traffic.Copy())
     {
         _failedChecks = [.. _failedChecks],
         _checked = _checked,

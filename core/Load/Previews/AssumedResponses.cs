@@ -18,6 +18,8 @@ public static class AssumedResponses
                 (IsAssumed(scenario, loop) ? new StepLoop(loop.Number) { Repeat = 1 } : loop) with
                 {
                     Condition = IsUnknown(scenario, step, loop.Condition) ? null : loop.Condition,
+                    Name = loop.Name,
+                    Parallel = loop.Parallel,
                 })],
             Checks = [],
             Extracts = [],
@@ -27,6 +29,7 @@ public static class AssumedResponses
             Request = step.Request with
             {
                 Expect = [],
+                Click = null,
                 Headers =
                 [
                     .. step.Request.Headers,

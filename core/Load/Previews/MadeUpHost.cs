@@ -18,7 +18,7 @@ internal sealed class MadeUpHost
     private readonly Func<Duration, double> _weightAt;
 
     // By when their responses come.
-    private readonly UserQueue _waiting = new();
+    private readonly UserQueue<IRequester> _waiting = new();
     private readonly RequestTiming _timing = new();
     private Instant _now = Start;
 
@@ -71,11 +71,11 @@ internal sealed class MadeUpHost
     {
         if (effect.Action == LoadAction.Show) return;
         Invariant.Holds(effect.Action is LoadAction.Send or LoadAction.SendAsNewVisitor);
-        series.AddRequest(effect.User.Step, Ran, _weightAt(Ran));
-        _waiting.Add(effect.User, (_now + _latencies[effect.User.Step]).Nanoseconds);
+        series.AddRequest(effect.Requester.Step, Ran, _weightAt(Ran));
+        _waiting.Add(effect.Requester, (_now + _latencies[effect.Requester.Step]).Nanoseconds);
     }
 
-    private void Respond(LoadUser user)
+    private void Respond(IRequester user)
     {
         var response = new Response(200, 0, _latencies[user.Step], _now);
         user.OnResponse(

@@ -40,6 +40,10 @@ internal static class PreviewNotes
         if (scenario.Steps.Where(IsTooSlow).Select(step => step.Name).ToList() is [_, ..] slow)
             yield return $"{UnusedSteps.Named(slow)} would fail a latency check and end the iteration; "
                 + "it is assumed to pass";
+        if (scenario.Steps.Where(HasAssets).Select(step => step.Name).ToList() is [_, ..] pages)
+            yield return $"the assets of {UnusedSteps.Named(pages)} depend on the target; their requests and "
+                + "their time are left out";
+
         var ofUser = scenario.Steps.Where(step => step.Conditions.Any(one => one.Names.Contains("vu")));
         if (run.Stride > 1 && ofUser.Select(step => step.Name).ToList() is [_, ..] chosen)
             yield return $"the 'if' of {UnusedSteps.Named(chosen)} names ${{vu}}, so a sample can be far off";
@@ -72,6 +76,8 @@ internal static class PreviewNotes
             _ => "the load ends before a user comes to it",
         };
     }
+
+    private static bool HasAssets(StepSpec step) => step.Request.AssetHosts is not null;
 
     private static bool HasWholeRun(AttemptStats stats) =>
         stats.Runs > stats.Notes.Where(note => note.Text == NoteCount.CutRun).Sum(note => note.Count);

@@ -59,7 +59,7 @@ internal sealed record ComparedPart(
         {
             if (run.Workflows.Count > 1 && part.Numbers.Requests > 0)
                 yield return Of(part, null, null, SampleOf(part.Numbers, part.Distribution, null));
-            foreach (var step in part.Steps is { Count: > 1 } steps ? steps : [])
+            foreach (var step in (part.Steps is { Count: > 1 } steps ? steps : []).Concat(part.Groups ?? []))
                 yield return Of(
                     part, step.Name, null,
                     SampleOf(step.Requests, step.Errors, step.Latency, step.Distribution, null));

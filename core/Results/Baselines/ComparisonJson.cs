@@ -77,8 +77,8 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
             .Select(part => $"only job {run.Id} has workflow '{part.Name}'; its requests are in the totals"),
         .. from part in run.Workflows
            join same in other.Workflows on part.Name equals same.Name
-           from step in part.Steps ?? []
-           where same.Steps?.Any(one => one.Name == step.Name) != true
+           from step in (part.Steps ?? []).Concat(part.Groups ?? [])
+           where (same.Steps ?? []).Concat(same.Groups ?? []).All(one => one.Name != step.Name)
            select $"only job {run.Id} has step '{step.Name}' of workflow '{part.Name}'; it is not compared",
         .. from part in run.Workflows
            join same in other.Workflows on part.Name equals same.Name

@@ -24,8 +24,8 @@ internal static class IterationLength
         Duration Each(StepSpec step) => latencyOf(step) + (step.Think?.To ?? Duration.Zero);
     }
 
-    // Nobody knows how often an 'if' holds.
-    private static int Times(StepSpec step) => step.Conditions.Any() ? 1 : step.Times;
+    // Nobody knows how often an 'if' holds, and parallel rounds overlap.
+    private static int Times(StepSpec step) => step.Conditions.Any() || step.IsParallel ? 1 : step.Times;
 
     private static Duration Sum(IEnumerable<Duration> lengths) => lengths.Aggregate(
         Duration.Zero, (sum, one) => Duration.Shorter(sum + one, new Duration(JobLimits.NanosecondsMax)));

@@ -17,6 +17,10 @@ internal static class Caveats
         if (FindRedirected(job, runs) is [var first, .. var rest])
             yield return $"{first.Name}{(rest.Count > 0 ? $" and {rest.Count} more" : "")} got "
                 + (first.IsAll && rest.TrueForAll(one => one.IsAll) ? "only redirects" : "mostly redirects");
+        var assets = runs.Where(run => run.Counts).SelectMany(run => run.Stats.Apart)
+            .Where(one => one.Role == StepRole.Assets).SelectMany(one => one.Steps).ToList();
+        if (assets.Sum(one => one.Errors) is > 0 and var failed)
+            yield return $"{failed} of {assets.Sum(one => one.Requests)} assets failed";
         if (job.After?.Stats?.Checks.FirstOrDefault(one => one.Failed > 0) is { } check)
             yield return $"check '{check.Name}' of the after steps failed";
         else if (job.After?.State == BeforeAfterState.Failed) yield return "the after steps failed";

@@ -157,7 +157,8 @@ internal sealed partial class LoadBalance
         var gap = new LoadGap(share, MissingCause.NoSession, "the setup of users failed");
         if (_workflow.Tool is not null)
             return gap with { Text = "its tool had too few users", Cure = "See the tool's output for why" };
-        List<NonLoadStats> setups = [.. _runs.SelectMany(run => run.Stats.Apart)];
+        List<NonLoadStats> setups =
+            [.. _runs.SelectMany(run => run.Stats.Apart).Where(one => one.Role != StepRole.Assets)];
         return setups is [] || setups.Exists(one => one.ErrorKinds.Count > 0)
             ? gap
             : gap with

@@ -155,8 +155,11 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     }
 
     private IEnumerable<Threshold> FindTimeLimits(string step) => job.Thresholds.Where(one =>
-        (one.Workflow ?? workflow.Name) == workflow.Name && (one.Step ?? step) == step
-        && ThresholdVerdict.FindTimeLimit(one) is not null);
+        (one.Workflow ?? workflow.Name) == workflow.Name && ThresholdVerdict.FindTimeLimit(one) is not null
+        && (one.Step is null || one.Step == step || FindGroupsAround(step).Contains(one.Step)));
+
+    private IEnumerable<string> FindGroupsAround(string name) => (workflow.Scenario?.Steps ?? [])
+        .Where(step => step.Name == name || step.PageName == name).SelectMany(step => step.GroupNames);
 
     private IEnumerable<Threshold> FindThresholds(WaitStats waits) => FindTimeLimits(waits.Step).Where(one =>
         one.OwnMetric is null
@@ -170,7 +173,7 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
 
     private LatencyHistogram MergeLatencies(WaitStats waits)
     {
-        IEnumerable<RequestCounts> steps = runs.SelectMany(run => run.Stats.Steps)
+        IEnumerable<RequestCounts> steps = runs.SelectMany(run => run.Stats.Steps.Concat(run.Stats.Groups))
             .Where(step => step.Name == waits.Step && (waits.Phase is null || step.Traffic is not null));
         // Timeouts must not excuse themselves, so a request's median is that of its successes.
         return (steps.Any() ? steps : runs.Select(run => run.Stats))

@@ -47,6 +47,7 @@ internal sealed class StepCounts
     /// <summary>Whether an iteration that fails at this step can miss a request.</summary>
     public bool HasRest(StepSpec step) => IsInLoop(step)
         || All.SkipWhile(one => !ReferenceEquals(one.Spec, step)).Skip(1).Any(later => !later.Spec.Always
+            && !IsBeside(later.Spec, step)
             && (later.Spec.Branch is not { } list || list.Choice != step.Branch?.Choice
                 || IsSame(list, step.Branch)));
 
@@ -68,8 +69,12 @@ internal sealed class StepCounts
     private static bool IsSame(StepBranch list, StepBranch? other) =>
         (list.Choice, list.List) == (other?.Choice, other?.List);
 
+    // A failure keeps no other step of its parallel group from being sent.
+    private static bool IsBeside(StepSpec one, StepSpec other) =>
+        one.Loops.Any(loop => loop.Parallel && other.Loops.Contains(loop));
+
     private static bool Follows(StepSpec later, StepSpec step) =>
-        later is { IsOptional: false, Always: false }
+        later is { IsOptional: false, Always: false } && !IsBeside(later, step)
         && (later.Branch is not { } branch || IsSame(branch, step.Branch));
 
     // A request in a group proves that its if has held.

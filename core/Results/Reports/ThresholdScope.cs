@@ -32,10 +32,14 @@ internal static class ThresholdScope
             .. stats.Checks.Where(check => threshold.Step is null || check.Step == threshold.Step)
                 .Where(check => threshold.Check is null || check.Name == threshold.Check),
         ];
-        List<WaitStats> waits = [.. stats.Waits.Where(one => (threshold.Step ?? one.Step) == one.Step)];
+        List<WaitStats> waits =
+        [
+            .. stats.Waits.Where(one => threshold.Step is null ? !one.IsOfGroup : threshold.Step == one.Step)
+                .Select(one => one.IsOfGroup ? one with { Phase = null } : one),
+        ];
         if (threshold.Step is null) return stats.WithoutParts() with { Checks = checks, Waits = waits };
         var rest = AttemptStats.None with { Ran = stats.Ran, Checks = checks, Waits = waits };
-        var step = stats.Steps.FirstOrDefault(step => step.Name == threshold.Step);
+        var step = stats.Steps.Concat(stats.Groups).FirstOrDefault(step => step.Name == threshold.Step);
         return step is null ? rest : RequestCounts.Plus(rest, step);
     }
 

@@ -13,6 +13,12 @@ public sealed record LoadSeries(
     JobId JobId, string JobName, WallTime Since, string Workflow, string Datacenter, long Dropped,
     long? Users, IReadOnlyList<StepSeries> Steps)
 {
+    /// <summary>Its timed groups, and its pages with their assets.</summary>
+    public IReadOnlyList<StepSeries> Groups { get; init; } = [];
+
+    /// <summary>By the steps whose pages name them.</summary>
+    public IReadOnlyList<StepSeries> Assets { get; init; } = [];
+
     /// <summary>One for each workflow with load, in each datacenter whose numbers are known.</summary>
     public static IEnumerable<LoadSeries> Of(JobStatus job) =>
         from slot in job.Slots
@@ -29,11 +35,16 @@ public sealed record LoadSeries(
         Dropped = Math.Max(Dropped, earlier.Dropped),
         Steps =
         [
-            .. Steps.Concat(earlier.Steps).GroupBy(step => step.Name, StringComparer.Ordinal)
-                .Select(same => same.Aggregate(StepSeries.Higher))
+            .. Higher(Steps, earlier.Steps)
                 .Take(Steps is [.., { Name: "" or NamedSums.Other }] ? Steps.Count : int.MaxValue),
         ],
+        Groups = [.. Higher(Groups, earlier.Groups)],
+        Assets = [.. Higher(Assets, earlier.Assets)],
     };
+
+    private static IEnumerable<StepSeries> Higher(IEnumerable<StepSeries> now, IEnumerable<StepSeries> earlier) =>
+        now.Concat(earlier).GroupBy(step => step.Name, StringComparer.Ordinal)
+            .Select(same => same.Aggregate(StepSeries.Higher));
 
     // A lost attempt keeps its last numbers, but not its users.
     private static long? UsersOf(SlotStatus slot, SlotWorkflow run) =>
@@ -53,7 +64,15 @@ public sealed record LoadSeries(
             [
                 .. steps?.Select(name => StepSeries.Of(name, sum))
                     ?? sum.Steps.Select(step => StepSeries.Of(step.Name, step)),
-            ]);
+            ])
+        {
+            Groups = [.. sum.Groups.Select(group => StepSeries.Of(group.Name, group))],
+            Assets =
+            [
+                .. sum.Apart.Where(one => one.Role == StepRole.Assets).SelectMany(one => one.Steps)
+                    .Select(step => StepSeries.Of(step.Name, step)),
+            ],
+        };
     }
 }
 

@@ -36,7 +36,7 @@ public sealed class LoadSeriesBoard
             {
                 var key = $"{job.Id}\n{fresh.Workflow}\n{fresh.Datacenter}";
                 var series = earlier.TryGetValue(key, out var before) ? fresh.AtLeast(before) : fresh;
-                if ((room -= Math.Max(1, series.Steps.Count)) < 0) break;
+                if ((room -= Math.Max(1, series.Steps.Count) + series.Groups.Count) < 0) break;
                 _shown.Add(key, series);
             }
 

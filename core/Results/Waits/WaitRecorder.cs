@@ -46,7 +46,7 @@ public sealed class WaitRecorder(IReadOnlyList<LoadSpan> counted)
     private Kind FindOrAdd(string step, Phase? phase, long peakLevel)
     {
         // A script can have any number of names.
-        if (_steps.Count > JobLimits.StepsMax && !_steps.ContainsKey(step)) step = "";
+        if (_steps.Count > 2 * JobLimits.StepsMax && !_steps.ContainsKey(step)) step = "";
         if (!_steps.TryGetValue(step, out var kinds)) _steps[step] = kinds = [];
         foreach (var kind in kinds)
             if (kind.Key.Phase == phase && kind.Key.PeakLevel == peakLevel) return kind;

@@ -34,6 +34,9 @@ public sealed partial record WaitStats(
     [Field(6)]
     public LatencyHistogram Open { get; init; } = LatencyHistogram.Empty;
 
+    /// <summary>Whether they are whole passes through a group, which is a part of an iteration.</summary>
+    internal bool IsOfGroup => Phase == Jobs.Phase.Run && Step != "";
+
     /// <summary>Exact, in any order. Too many kinds lose their steps and their peaks.</summary>
     public static IReadOnlyList<WaitStats> Merge(IReadOnlyList<WaitStats> a, IReadOnlyList<WaitStats> b)
     {

@@ -86,7 +86,12 @@ internal static class LibraryResults
     private static WorkflowResult Of(PartJson workflow, double rate) => new()
     {
         Totals = Of(workflow.Numbers, rate),
-        Steps = (workflow.Steps ?? []).ToDictionary(step => step.Name, step => new LoadNumbers
+        Steps = Of(workflow.Steps, workflow, rate),
+        Groups = Of(workflow.Groups, workflow, rate),
+    };
+
+    private static Dictionary<string, LoadNumbers> Of(IEnumerable<StepJson>? rows, PartJson workflow, double rate) =>
+        (rows ?? []).ToDictionary(step => step.Name, step => new LoadNumbers
         {
             Requests = step.Requests,
             Errors = step.Errors,
@@ -96,8 +101,7 @@ internal static class LibraryResults
             P99 = TimeOf(step.Latency?.P99Ms),
             Max = TimeOf(step.Latency?.MaxMs),
             IsUnknown = workflow.Numbers.IsUnknown,
-        }),
-    };
+        });
 
     private static LoadNumbers Of(NumbersJson numbers, double rate) => new()
     {

@@ -46,6 +46,8 @@ internal static class CsvReport
             {
                 foreach (var step in part.Steps ?? [])
                     Line(csv, ["step", part.Name, null, null, step.Name, .. Numbers(step)]);
+                foreach (var group in part.Groups ?? [])
+                    Line(csv, ["group", part.Name, null, null, group.Name, .. Numbers(group)]);
             }
 
             foreach (var part in report.Apart ?? [])

@@ -34,7 +34,8 @@ internal static class MarkdownReport
             Table(digest.Steps()),
             Bullets(
             [
-                IterationLines.OfAll(report), digest.Datacenters(), .. digest.Checks(), digest.Apart(),
+                IterationLines.OfAll(report), digest.Datacenters(), .. digest.Checks(), digest.Assets(),
+                digest.Apart(),
                 .. digest.Metrics(),
             ]),
             Section("Baseline", Bullets([ComparisonView.Verdict(report)?.Text]), Table(digest.Baseline())),

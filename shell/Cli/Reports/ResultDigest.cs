@@ -72,6 +72,11 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
         List<Row> all = [.. _report.Workflows.Where(MakesLoad).SelectMany(RowsOf)];
         var rows = LeftOut.Keep(all, limits.StepsMax, "step", row => (row.Errors, row.P95Ms ?? 0));
         if (all.Count != 1) rows.Add(RowOf("total", _report.Totals, ResultSheet.RateOf(_report, plan)));
+
+        // They follow the total, because they are not in it.
+        var groups = _report.Workflows.Where(part => !part.Numbers.IsUnknown).SelectMany(part =>
+            RowsOf(part, (part.Groups ?? []).Select(group => group with { Name = $"[{group.Name}]" })));
+        rows.AddRange(LeftOut.Keep(groups, limits.StepsMax, "group", row => (row.Errors, row.P95Ms ?? 0)));
         var sheet = new Sheet(
             [
                 new("workflow"), new("step"), new("requests", true), new("errors", true), new("rate/s", true),
@@ -133,13 +138,20 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
     /// <summary>Null if there are no such steps, or if <see cref="Troubles"/> tells of all of them.</summary>
     public string? Apart()
     {
-        List<NonLoadJson> parts = [.. (_report.Apart ?? []).Where(part => part.ErrorKinds.Count == 0)];
+        List<NonLoadJson> parts = [.. FindApartWithoutErrors().Where(part => part.Role != NonLoadJson.Assets)];
         var requests = parts.Sum(part => part.Steps.Sum(step => step.Requests));
         return requests == 0 || !limits.HasAsides
             ? null
             : $"not load: {Figures.Counted(requests, "request")} without errors in "
                 + $"{string.Join(" and ", parts.Select(part => part.Role).Distinct())} steps";
     }
+
+    /// <summary>Null without assets, or if <see cref="Troubles"/> tells of all of them.</summary>
+    public string? Assets() =>
+        FindApartWithoutErrors().Where(part => part.Role == NonLoadJson.Assets).SelectMany(part => part.Steps)
+            .Sum(step => step.Requests) is > 0 and var requests
+            ? $"assets: {Figures.Counted(requests, "request")} without errors, counted apart"
+            : null;
 
     /// <summary>The rows of the whole job, and those that differ. Null without any.</summary>
     public Sheet? Baseline() => _report.Baseline is { Differences.Count: > 0 } baseline
@@ -182,14 +194,19 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
         return shown.SelectMany(failure => FailureLines.Brief(failure, width));
     }
 
+    private IEnumerable<NonLoadJson> FindApartWithoutErrors() =>
+        (_report.Apart ?? []).Where(part => part.ErrorKinds.Count == 0);
+
     private bool MakesLoad(PartJson part) => part.Numbers.Requests > 0
         || plan.Workflows.FirstOrDefault(workflow => workflow.Name == part.Name)?.MakesLoad != false;
 
-    private IEnumerable<Row> RowsOf(PartJson workflow)
+    private IEnumerable<Row> RowsOf(PartJson workflow) => RowsOf(workflow, workflow.Steps);
+
+    private IEnumerable<Row> RowsOf(PartJson workflow, IEnumerable<StepJson>? steps)
     {
         var (numbers, rate) = (workflow.Numbers, ResultSheet.RateOf(workflow.Name, _report, plan));
-        if (workflow.Steps is null || numbers.IsUnknown) return [RowOf(workflow.Name, numbers, rate)];
-        return workflow.Steps.Select(step => RowOf(
+        if (steps is null || numbers.IsUnknown) return [RowOf(workflow.Name, numbers, rate)];
+        return steps.Select(step => RowOf(
             workflow.Name,
             numbers with
             {

@@ -76,7 +76,7 @@ internal static partial class BriefResult
             digest.Job(),
             .. Plain([load is null ? null : LoadLine(load.Text), digest.Sent()]),
             .. Rows(Narrowed(digest.Steps(), width), width),
-            .. Plain([IterationLines.OfAll(report), digest.Datacenters(), digest.Apart()]),
+            .. Plain([IterationLines.OfAll(report), digest.Datacenters(), digest.Assets(), digest.Apart()]),
             .. Plain(digest.Metrics()),
             .. Plain(MetricLines.Slowest(report).Take(1)),
             .. digest.Thresholds().Select(one => ThresholdLines.Of(one, ThresholdLines.Measured(one))),

@@ -42,6 +42,7 @@ internal static class ResultView
     {
         Screen.Draw(ResultSheet.Of(report, plan), context);
         if (StepSheets.Steps(report) is { } steps) Screen.Draw(steps, context);
+        if (StepSheets.Groups(report) is { } groups) Screen.Draw(groups, context);
         if (StepSheets.Apart(report) is { } apart) Screen.Draw(apart, context);
         if (PhaseSheet.Of(report) is { } phases) Screen.Draw(phases, context);
         if (StepSheets.Checks(report) is { } checks) Screen.Draw(checks, context);

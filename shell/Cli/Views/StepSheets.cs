@@ -15,18 +15,25 @@ internal static class StepSheets
         return Steps("workflow", steps);
     }
 
-    /// <summary>Null for a job whose steps are all load.</summary>
+    /// <summary>Null for a job without timed groups and assets.</summary>
+    public static Sheet? Groups(ReportJson report) => Steps(
+        "workflow",
+        [.. report.Workflows.SelectMany(part => (part.Groups ?? []).Select(group => (part.Name, group)))],
+        "group", "passes");
+
+    /// <summary>Null for a job without assets whose steps are all load.</summary>
     public static Sheet? Apart(ReportJson report) => Steps(
-        "not load",
+        report.Apart?.Any(one => one.Role == NonLoadJson.Assets) == true ? "counted apart" : "not load",
         [.. (report.Apart ?? [])
             .SelectMany(one => one.Steps.Select(step => (NonLoadLines.Name(one), step)))]);
 
-    private static Sheet? Steps(string title, List<(string Name, StepJson Step)> steps)
+    private static Sheet? Steps(
+        string title, List<(string Name, StepJson Step)> steps, string kind = "step", string unit = "requests")
     {
         if (steps.Count == 0) return null;
         return new Sheet(
             [
-                new(title), new("step"), new("requests", true), new("errors", true), new("p50 ms", true),
+                new(title), new(kind), new(unit, true), new("errors", true), new("p50 ms", true),
                 new("p95 ms", true), new("p99 ms", true),
             ],
             steps.Select(IReadOnlyList<string> (row) =>

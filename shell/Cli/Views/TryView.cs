@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
@@ -28,16 +29,22 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
 
     public void Show(SeenRequest seen)
     {
+        if (seen.IsAsset)
+        {
+            ShowAsset(seen);
+            return;
+        }
+
         if (!isVerbose)
         {
             ShowBriefly(seen);
             return;
         }
 
-        Pass(seen.Step);
+        Pass(FirstBeside(seen.Step));
         Line("");
         Line(seen.Step == _last ? $"{NameOf(seen.Step)}, next request" : NameOf(seen.Step));
-        _last = seen.Step;
+        _last = _steps.ElementAtOrDefault(seen.Step)?.IsParallel == true ? Math.Max(_last, seen.Step) : seen.Step;
         ShowDetails(seen);
     }
 
@@ -50,6 +57,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         if (unsent.Count > 0) _failed.Add(_last + 1);
         Pass(_steps.Count);
         PrintSteps(_steps.Count);
+        foreach (var group in stats.Groups.Where(group => group.Latency.Count > 0))
+            Line($"group '{group.Name}': {Figures.Milliseconds(group.Latency.Mean.Nanoseconds / 1_000_000m)} ms");
         foreach (var note in stats.Notes) Line($"note: {note.Sentence}");
         if (isVerbose) Line("");
         return _failed.Count;
@@ -58,6 +67,9 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     // A step that can send more requests gets its line once the run has left it.
     private void ShowBriefly(SeenRequest seen)
     {
+        // Of the parallel requests of a step, the first failure tells enough.
+        if (_failed.Contains(seen.Step) && _steps.ElementAtOrDefault(seen.Step)?.IsParallel == true) return;
+
         Pass(seen.Step);
         _last = Math.Max(_last, seen.Step);
         if (!_unprinted.TryGetValue(seen.Step, out var tried)) _unprinted[seen.Step] = tried = new();
@@ -65,15 +77,31 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         if (seen.Error is not null)
         {
             _unprinted.Remove(seen.Step);
-            PrintSteps(seen.Step);
+            PrintSteps(FirstBeside(seen.Step) - 1);
             var which = tried.Requests > 1 ? $" at its request {Figures.Count(tried.Requests)}" : "";
             Screen.Line(new ShownLine($"{NameOf(seen.Step)} failed{which}", "failed"), context);
             ShowDetails(seen);
         }
-        else if (_steps.Count == 0 || (_steps[seen.Step] is { Repeat: 1, Loops: [] } && !IsRedirect(seen)))
+        else if (_steps.Count == 0 || (IsSentOnce(_steps[seen.Step]) && !IsRedirect(seen)))
         {
-            PrintSteps(seen.Step);
+            PrintSteps(seen.Step - (_steps.ElementAtOrDefault(seen.Step)?.Request.AssetHosts is null ? 0 : 1));
         }
+    }
+
+    private static bool IsSentOnce(StepSpec step) =>
+        step.Repeat == 1 && step.Loops.All(loop => loop is { Name: not null, HasRounds: false, Parallel: false });
+
+    // The responses of parallel steps come in any order.
+    private int FirstBeside(int step) =>
+        _steps.ElementAtOrDefault(step)?.Loops.FirstOrDefault(loop => loop.Parallel) is { } group
+            ? _steps.TakeWhile(one => one.Loops.All(loop => loop.Number != group.Number)).Count()
+            : step;
+
+    private void ShowAsset(SeenRequest seen)
+    {
+        var line = $"  {seen.Error ?? "asset"}: {seen.Method} {seen.Url}";
+        if (isVerbose) Line(seen.Error is null ? $"{line}, {ResponseOf(seen)}" : line);
+        else if (_unprinted.TryGetValue(seen.Step, out var page)) page.AddAsset(seen.Error is null ? null : line);
     }
 
     private void PrintSteps(int last)
@@ -93,6 +121,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
             var word = tried.SoftFailures.Count == 0 ? "ok" : "failed a soft check";
             Line($"{NameOf(step)} {word}: {start}{what}".TrimEnd(':', ' '));
             foreach (var rule in tried.SoftFailures) Line($"  {rule.Name}: {Words(rule)}");
+            if (tried.Assets > 0) Line($"  and {Figures.Counted(tried.Assets, "request")} for assets");
+            tried.FailedAssets.ForEach(Line);
         }
     }
 
@@ -232,6 +262,17 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
 
         /// <summary>The first failure of each check that lets the run go on.</summary>
         public List<RuleOutcome> SoftFailures { get; } = [];
+
+        public int Assets { get; private set; }
+
+        public List<string> FailedAssets { get; } = [];
+
+        /// <param name="failure">Null if it was loaded.</param>
+        public void AddAsset(string? failure)
+        {
+            Assets++;
+            if (failure is not null && !FailedAssets.Contains(failure)) FailedAssets.Add(failure);
+        }
 
         public void Add(SeenRequest seen)
         {

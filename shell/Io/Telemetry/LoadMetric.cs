@@ -34,6 +34,15 @@ internal sealed record LoadMetric(
             "Requests of a job that failed", OfSteps(step => step.Errors)),
         new("hyperscale.load.request.duration", "s", LoadMetricKind.Histogram,
             "Latencies of a job's responses and timeouts", OfSteps(step => step.UpTo[^1])),
+        new("hyperscale.load.group.duration", "s", LoadMetricKind.Histogram,
+            "Times of a job's groups, and of its pages with their assets",
+            Of(one => one.Groups, group => group.UpTo[^1])),
+        new("hyperscale.load.group.errors", "{pass}", LoadMetricKind.Counter,
+            "Groups and pages in which a request failed", Of(one => one.Groups, group => group.Errors)),
+        new("hyperscale.load.asset.requests", "{request}", LoadMetricKind.Counter,
+            "Requests for the assets of a job's pages", Of(one => one.Assets, step => step.Requests)),
+        new("hyperscale.load.asset.errors", "{request}", LoadMetricKind.Counter,
+            "Requests for assets that failed", Of(one => one.Assets, step => step.Errors)),
         new("hyperscale.load.dropped", "{run}", LoadMetricKind.Counter,
             "Iterations or requests that were due and not sent", one => [new(one, null, one.Dropped)]),
         new("hyperscale.load.users", "{user}", LoadMetricKind.Gauge,
@@ -42,5 +51,9 @@ internal sealed record LoadMetric(
     ];
 
     private static Func<LoadSeries, IEnumerable<LoadPoint>> OfSteps(Func<StepSeries, long> valueOf) =>
-        series => series.Steps.Select(step => new LoadPoint(series, step, valueOf(step)));
+        Of(series => series.Steps, valueOf);
+
+    private static Func<LoadSeries, IEnumerable<LoadPoint>> Of(
+        Func<LoadSeries, IEnumerable<StepSeries>> rowsOf, Func<StepSeries, long> valueOf) =>
+        series => rowsOf(series).Select(step => new LoadPoint(series, step, valueOf(step)));
 }

@@ -71,7 +71,7 @@ internal abstract class DrivenLoad
             while (_underWay.Find(request => request.ReadAt <= now) is { } request) Read(request);
             _machine.Tick(now, Wall);
             foreach (var effect in _effects)
-                if (effect.Action != LoadAction.Show) Send(effect.User);
+                if (effect.Action != LoadAction.Show) Send(effect.Requester);
             _effects.Clear();
             _isOver = _machine.IsOver && _underWay.Count == 0;
         }
@@ -101,9 +101,9 @@ internal abstract class DrivenLoad
     public AttemptStats Measure() => Load.Sum([_machine.Numbers(Now)]);
 
     /// <summary>What the target does with the user's request, which leaves now.</summary>
-    protected abstract TargetResponses Serve(LoadUser user);
+    protected abstract TargetResponses Serve(IRequester user);
 
-    private void Send(LoadUser user)
+    private void Send(IRequester user)
     {
         var responses = Serve(user);
         var microseconds = responses.Succeeded.Concat(responses.Refused).Sum(one => one.Microseconds);
@@ -126,5 +126,5 @@ internal abstract class DrivenLoad
     }
 
     private sealed record UnderWay(
-        LoadUser User, TargetResponses Responses, Duration Latency, Instant ReadAt);
+        IRequester User, TargetResponses Responses, Duration Latency, Instant ReadAt);
 }

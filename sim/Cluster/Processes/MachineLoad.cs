@@ -35,7 +35,7 @@ internal sealed class MachineLoad : DrivenLoad
 
     protected override WallTime Wall => _process.Host.Clock.WallAt(Now);
 
-    protected override TargetResponses Serve(LoadUser user)
+    protected override TargetResponses Serve(IRequester user)
     {
         var program = Load.Program;
         var isSetup = user.Step < program.SetupCount;

@@ -113,7 +113,7 @@ internal sealed class DayLoad
 
         protected override WallTime Wall => _load._world.Wall;
 
-        protected override TargetResponses Serve(LoadUser user)
+        protected override TargetResponses Serve(IRequester user)
         {
             var isLogin = user.Step < Load.Program.SetupCount || _load.Workflow.IsOnce;
             var answer =

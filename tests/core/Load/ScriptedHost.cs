@@ -122,10 +122,10 @@ internal sealed class ScriptedHost
 
         if (effect.Action == LoadAction.Talk) OnTalk!(user, _now);
         else if (effect.Action == LoadAction.CloseWebSocket) user.OnWebSocketClosed(_now);
-        else Send(user);
+        else Send(effect.Requester);
     }
 
-    private void Send(LoadUser user)
+    private void Send(IRequester user)
     {
         var (status, milliseconds) = Target(user.Step, Now);
         if (status == 0)

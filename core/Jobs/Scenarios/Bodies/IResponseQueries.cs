@@ -17,6 +17,11 @@ public interface IResponseQueries
     /// <summary>Null, with the reason, if the body cannot be read.</summary>
     /// <param name="type">Its Content-Type; null without one.</param>
     IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault);
+
+    /// <summary>Adds the URLs of the images, scripts and styles of an HTML page, as they are written.
+    /// </summary>
+    /// <returns>The URL of its base element; null without one.</returns>
+    string? FindAssets(ReadOnlySpan<byte> page, List<string> found);
 }
 
 public enum QueryLanguage : byte { JsonPath, Css, XPath }
@@ -29,6 +34,13 @@ public interface IParsedBody
     /// <param name="attribute">Of an element; null for its text.</param>
     /// <returns>Why the query could not be evaluated; null if it was.</returns>
     string? Find(string query, string? attribute, List<FoundValue> found, int countMax);
+
+    /// <summary>What a click on the first match does; null, with the reason, if nothing.</summary>
+    PageControl? Click(string query, out string fault)
+    {
+        fault = "the page is not HTML";
+        return null;
+    }
 }
 
 /// <summary>A match in a response.</summary>

@@ -51,6 +51,9 @@ internal sealed class Cookie
     /// <summary>Counts up with each cookie that its jar takes.</summary>
     public long Number { get; set; }
 
+    /// <summary>The <see cref="CookieJar.Step"/> that got it.</summary>
+    public long Step { get; set; }
+
     /// <summary>Null if the text is no cookie. An attribute that cannot be read is ignored.</summary>
     public static Cookie? Read(ReadOnlySpan<byte> text, in CookieSite from, WallTime now)
     {

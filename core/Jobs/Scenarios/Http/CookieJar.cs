@@ -16,18 +16,25 @@ public sealed class CookieJar
     // In the order in which they are sent: longer paths first, then older ones first.
     private readonly List<Cookie> _cookies = [];
     private long _taken;
-    private long _takenBeforeStep;
+    private long _steps;
 
     // When the last response came or the step began.
     private WallTime _now;
 
     public bool IsEmpty => _cookies.Count == 0;
 
+    /// <summary>The step that it serves. Parallel steps share a jar, so each sets its own number again.
+    /// </summary>
+    public long Step { get; set; }
+
+    /// <summary>Grows when a cookie is new, or gets another value.</summary>
+    internal long Changes { get; private set; }
+
     public void Clear() => _cookies.Clear();
 
     public void BeginStep(WallTime now)
     {
-        (_takenBeforeStep, _now) = (_taken, now);
+        (Step, _now) = (++_steps, now);
         for (var i = _cookies.Count - 1; i >= 0; i--)
             if (_cookies[i].IsRefused || _cookies[i].IsOver(now)) _cookies.RemoveAt(i);
     }
@@ -41,7 +48,7 @@ public sealed class CookieJar
         {
             if (Cookie.Read(text, from, now) is not { } cookie) continue;
             cookie.IsRefused |= !from.IsSecure && HidesSecure(cookie);
-            cookie.Number = ++_taken;
+            (cookie.Number, cookie.Step) = (++_taken, Step);
             Add(cookie);
         }
     }
@@ -104,7 +111,7 @@ public sealed class CookieJar
         return false;
     }
 
-    private bool IsOfStep(Cookie cookie) => cookie.Number > _takenBeforeStep;
+    private bool IsOfStep(Cookie cookie) => cookie.Step == Step;
 
     private bool IsChangedByStep(ReadOnlySpan<byte> name, in CookieSite site)
     {
@@ -138,6 +145,7 @@ public sealed class CookieJar
             {
                 if (!kept.IsOver(_now))
                 {
+                    if (cookie.IsOver(_now) || !cookie.Value.SequenceEqual(kept.Value)) Changes++;
                     _cookies[i] = cookie;
                     return;
                 }
@@ -151,6 +159,7 @@ public sealed class CookieJar
         }
 
         _cookies.Insert(place, cookie);
+        if (!cookie.IsOver(_now)) Changes++;
         if (ofDomain >= OfDomainMax) Evict(cookie.Domain);
         else if (_cookies.Count > CountMax) Evict(default);
     }

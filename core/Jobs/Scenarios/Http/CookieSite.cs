@@ -1,8 +1,13 @@
+using System.Text;
+
 namespace Hyperscale.Det.Jobs.Scenarios.Http;
 
 /// <summary>What matters of a URL to cookies. Its port does not (RFC 6265, 8.5).</summary>
 public readonly ref struct CookieSite
 {
+    private readonly ReadOnlySpan<byte> _authority;
+    private readonly ReadOnlySpan<byte> _target;
+
     /// <param name="host">As a Host header has it, in lower case.</param>
     /// <param name="target">Path and query, as a request line has them.</param>
     public CookieSite(bool isTls, ReadOnlySpan<byte> host, ReadOnlySpan<byte> target)
@@ -12,6 +17,8 @@ public readonly ref struct CookieSite
         var query = target.IndexOf((byte)'?');
         Path = query < 0 ? target : target[..query];
         IsTls = isTls;
+        _authority = host;
+        _target = target;
     }
 
     internal ReadOnlySpan<byte> Host { get; }
@@ -32,6 +39,9 @@ public readonly ref struct CookieSite
         Path.LastIndexOf((byte)'/') is > 0 and var end ? Path[..end] : "/"u8;
 
     private bool IsTls { get; }
+
+    internal PageUrl ToUrl() =>
+        new(IsTls, Encoding.ASCII.GetString(_authority), Encoding.ASCII.GetString(_target));
 
     /// <summary>Whether a host is a domain or one of its subdomains (RFC 6265, 5.1.3).</summary>
     internal static bool IsWithin(ReadOnlySpan<byte> host, ReadOnlySpan<byte> domain) =>

@@ -26,6 +26,15 @@ public static class HeaderLines
         return false;
     }
 
+    /// <summary>Whether they belong to a page that a browser would show.</summary>
+    public static bool SayHtml(ReadOnlySpan<byte> lines)
+    {
+        if (!TryNext(ref lines, "Content-Type", out var type)) return false;
+        if (type.IndexOf((byte)';') is >= 0 and var end) type = type[..end].TrimEnd(" \t"u8);
+        return Ascii.EqualsIgnoreCase(type, "text/html"u8)
+            || Ascii.EqualsIgnoreCase(type, "application/xhtml+xml"u8);
+    }
+
     /// <summary>Headers name no charset: what is not UTF-8 is Latin-1.</summary>
     internal static string TextOf(ReadOnlySpan<byte> value) =>
         (System.Text.Unicode.Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Jobs.Scenarios.Http;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
@@ -9,7 +11,7 @@ namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 /// <summary>One user's way through the steps: which comes next, and the values on the way.</summary>
 /// <remarks>Each iteration begins as a new visitor, but with the values of the user's setup. It ends after
 /// its last step, or when a step fails.</remarks>
-public sealed class Iteration
+public sealed partial class Iteration
 {
     private const string Computable = "a value that can be computed";
 
@@ -24,6 +26,10 @@ public sealed class Iteration
     private readonly StepCursor _cursor;
     private readonly IterationDraws _draws;
     private readonly SlotValues _values;
+
+    // Null until a step keeps its page.
+    private LastPage? _page;
+    private ClickedRequest? _nextClick;
 
     // What a value has said about the think time of the current step.
     private Duration _pause;
@@ -86,6 +92,15 @@ public sealed class Iteration
     /// <inheritdoc cref="StepCursor.IsPolling"/>
     public bool IsPolling => _cursor.IsPolling;
 
+    /// <summary>Null unless the current step clicks.</summary>
+    public ClickedRequest? Click { get; private set; }
+
+    /// <summary>Null unless it keeps a page for a later click.</summary>
+    public PageUrl? Page => _page?.Url;
+
+    /// <summary>The innermost timed group around the current step; null without one.</summary>
+    internal GroupPass? Group { get; private set; }
+
     /// <summary>Begins an iteration.</summary>
     /// <returns>False if a file has no row left for it: then there is no iteration.</returns>
     public bool Begin(IterationNumber number, RowSource rows) => Enter(number, rows, isSetup: false);
@@ -96,15 +111,7 @@ public sealed class Iteration
     public bool BeginSetup(IterationNumber ofSetup, RowSource rows) => Enter(ofSetup, rows, isSetup: true);
 
     /// <summary>Goes to the next step that is to be sent; false at the end of the iteration.</summary>
-    public bool MoveNext()
-    {
-        if (!Advance() && _cursor.Fault is null) return false;
-        (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
-        _known.ComputeEach(Current.Judging.AtOnce);
-        Fault ??= Current.CheckLength(_values);
-        if (Fault is null) NoteOddValues();
-        return true;
-    }
+    public bool MoveNext() => MoveOn(Advance());
 
     /// <summary>Computes what follows from the body of the current request; returns why it cannot.</summary>
     public string? TakeBody(byte[] body)
@@ -122,9 +129,21 @@ public sealed class Iteration
         return hadStep;
     }
 
+    private bool MoveOn(bool hasStep)
+    {
+        if (!hasStep && _cursor.Fault is null) return false;
+        (Click, Group) = (_nextClick, _cursor.Group);
+        (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
+        _known.ComputeEach(Current.Judging.AtOnce);
+        Fault ??= Current.CheckLength(_values);
+        if (Fault is null) NoteOddValues();
+        return true;
+    }
+
     private bool Enter(IterationNumber number, RowSource rows, bool isSetup)
     {
-        _hasNext = null;
+        (_hasNext, Group) = (null, null);
+        _page?.Close();
         if (isSetup) _cursor.Begin(0, _program.SetupCount);
         else _cursor.Begin(_program.SetupCount, _program.Steps.Length);
         (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
@@ -135,9 +154,19 @@ public sealed class Iteration
     private bool Advance()
     {
         (var hasNext, _hasNext) = (_hasNext, null);
-        if (hasNext is { } known) return known;
-        if (!_cursor.Advance()) return false;
-        _nextFault = _known.Compute(_program.Steps[_cursor.Index].Sent.AtOnce);
+        return hasNext ?? (_cursor.Advance() && Prepare());
+    }
+
+    /// <summary>Computes the request of the step that the cursor has found.</summary>
+    /// <returns>True.</returns>
+    private bool Prepare()
+    {
+        var step = _program.Steps[_cursor.Index];
+        (_nextFault, _nextClick) = (_known.Compute(step.Sent.AtOnce), null);
+        if (_nextFault is not null || step.Request.Click is not { } selector) return true;
+
+        _nextClick = (_page ??= new LastPage(_parts)).Click(step, selector, _values, out var fault);
+        if (_nextClick is null) _nextFault = $"click: {fault}";
         return true;
     }
 
@@ -152,6 +181,8 @@ public sealed class Iteration
             isNoted = true;
         }
 
+        if (Click?.UnknownField is { } field)
+            _meter?.Invoke().Tell($"step '{Current.Step.Name}' sent the field '{field}', which its form lacks");
         foreach (var slot in Current.Segments)
             if (!isNoted && _values[slot] == "")
                 _meter?.Invoke().Tell($"step '{Current.Step.Name}' had an empty value in its URL's path");
@@ -218,10 +249,14 @@ public sealed class Iteration
         }
 
         if (ReadPause() is { } unread) error ??= unread;
+        if (step.KeepsPage) (_page ??= new LastPage(_parts)).Take(response);
         if (error is null && isSound && _program.LooksAhead) error = LookAhead();
+        _page?.IsParsed = false;
         if (error is not null || !isSound) SkipToCleanUp();
         return new StepVerdict(error, failed, soft);
     }
+
+    internal static string NameStatus(int status) => StatusErrors[status];
 
     /// <summary>The error of a response to the current step with this status; null if it is expected.
     /// </summary>

@@ -60,6 +60,9 @@ internal sealed class IterationDraws(ScenarioProgram program, IterationValues va
         return true;
     }
 
+    /// <summary>Draws for a parallel step, so that the order of responses changes no value.</summary>
+    public void BranchOff(IterationDraws of) => _rng = new Rng(of.Random.Next());
+
     public void Renew(ImmutableArray<int> uuids)
     {
         foreach (var slot in uuids) values.Put(slot, NewUuid(Random));

@@ -24,7 +24,13 @@ internal sealed class StepCursor(
     // Repetitions of the current step that are still to come.
     private int _left;
 
+    // It looks for no step outside of so many loops.
+    private int _depthMin;
+
     public int Index { get; private set; }
+
+    /// <summary>The innermost timed group around the step; null without one.</summary>
+    public GroupPass? Group => _round?.Pass;
 
     /// <summary>Why a loop or an <c>if</c> has failed the last <see cref="Advance"/>, if one has.</summary>
     public string? Fault { get; private set; }
@@ -80,6 +86,17 @@ internal sealed class StepCursor(
         }
 
         return false;
+    }
+
+    /// <summary>Like <see cref="Advance"/>, but false at the end of the parallel group that it is in. What
+    /// follows that group can depend on its responses.</summary>
+    public bool AdvanceInParallel()
+    {
+        for (var round = _round; round is not null; round = round.Outer)
+            if (round.Loop.Spec.Parallel) _depthMin = round.Depth;
+        var hasStep = Advance();
+        _depthMin = 0;
+        return hasStep;
     }
 
     /// <summary>The step that it has just found is not sent after all.</summary>
@@ -138,6 +155,7 @@ internal sealed class StepCursor(
         while (program.HasLoops && Fault is null)
         {
             var depth = _round?.Depth ?? 0;
+            if (depth < _depthMin) return false;
             if (_round?.Loop.End == _next) EndRound(_round);
             else if (_next < _end && program.Steps[_next].Loops.Length > depth)
                 Enter(program.Steps[_next].Loops[depth]);
@@ -155,7 +173,11 @@ internal sealed class StepCursor(
         var items = loop.Spec.ForEach is { } list ? ItemsOf(list, loop.Spec.MaxRounds) : null;
         // The failure that kept the list from being made is counted already.
         if (_hasFailed && !program.Steps[loop.Start..loop.End].Any(CleansUp)) (Fault, items) = (null, []);
-        if (items is not []) BeginRound(_round = new Round(loop, items, _round));
+        if (items is []) return;
+
+        // What only cleans up is not the whole group.
+        var pass = loop.Row is { } row && !_hasFailed ? new GroupPass(row, Group) : Group;
+        BeginRound(_round = new Round(loop, items, _round, pass));
     }
 
     private List<FoundValue> ItemsOf(TextTemplate list, int most)
@@ -202,8 +224,14 @@ internal sealed class StepCursor(
         var goesOn = !round.IsLast && (loop.Spec.Until is null
             ? round.Count < (round.Items?.Count ?? loop.Spec.RoundsMax)
             : PollsAgain(round));
-        if (goesOn) BeginRound(round);
-        else _round = round.Outer;
+        if (goesOn)
+        {
+            BeginRound(round);
+            return;
+        }
+
+        _round = round.Outer;
+        if (round.Pass != Group) round.Pass?.IsOver = true;
     }
 
     private bool PollsAgain(Round round)
@@ -245,7 +273,7 @@ internal sealed class StepCursor(
     }
 
     /// <param name="Items">Null without <c>forEach</c>.</param>
-    private sealed record Round(ProgramLoop Loop, List<FoundValue>? Items, Round? Outer)
+    private sealed record Round(ProgramLoop Loop, List<FoundValue>? Items, Round? Outer, GroupPass? Pass)
     {
         public int Depth => 1 + (Outer?.Depth ?? 0);
 

@@ -187,6 +187,7 @@ public sealed record ReportJson(
             SentLoad = SentLoadJson.Of(status, workflow, row, report),
             Metrics = ScriptMetricJson.In(row.Stats),
             Steps = StepJson.In(row.Stats),
+            Groups = row.Stats.Groups.Count == 0 ? null : [.. row.Stats.Groups.Select(StepJson.Of)],
             Checks = row.Stats.Checks.Count == 0 ? null : [.. row.Stats.Checks.Select(CheckJson.Of)],
         };
         // Only comparisons and later jobs need the rest, and a running job is asked for often.
@@ -198,6 +199,7 @@ public sealed record ReportJson(
         return part with
         {
             Steps = part.Steps?.Zip(row.Stats.Steps, WithDistribution).ToList(),
+            Groups = part.Groups?.Zip(row.Stats.Groups, WithDistribution).ToList(),
             Distribution = PercentileJson.EachOf(row.Stats.Latency),
             Stages = stages.Count == 0 ? null : stages,
             IterationDistribution = part.Numbers.Iterations?.TellMoreThan(part.Numbers) == true
@@ -330,6 +332,11 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     /// <summary>The steps of a workflow, in their order; absent when it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<StepJson>? Steps { get; init; }
+
+    /// <summary>Its timed groups, and its pages with their assets; absent when it has none. Each pass counts
+    /// like one request.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StepJson>? Groups { get; init; }
 
     /// <summary>The checks of these steps; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

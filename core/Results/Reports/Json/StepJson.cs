@@ -54,9 +54,9 @@ public sealed record StageJson(
     };
 }
 
-/// <summary>Steps that are not load. They are in no other number of a result.</summary>
-/// <param name="Role"><c>before</c>, <c>setup</c> or <c>after</c>.</param>
-/// <param name="Workflow">Whose users they prepare; absent for the job's own steps.</param>
+/// <summary>Steps that are not load, or the assets of pages. They are in no other number of a result.</summary>
+/// <param name="Role"><c>before</c>, <c>setup</c>, <c>assets</c> or <c>after</c>.</param>
+/// <param name="Workflow">Whose users send them; absent for the job's own steps.</param>
 public sealed record NonLoadJson(
     string Role,
     IReadOnlyList<StepJson> Steps,
@@ -65,6 +65,8 @@ public sealed record NonLoadJson(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     string? Workflow = null)
 {
+    public const string Assets = "assets";
+
     /// <summary>In the order in which they run; null if there are none.</summary>
     public static IReadOnlyList<NonLoadJson>? In(JobReport report)
     {
@@ -72,6 +74,7 @@ public sealed record NonLoadJson(
         [
             .. Of(report.Totals, StepRole.Before, "before"),
             .. report.Workflows.SelectMany(row => Of(row, StepRole.Setup, "setup")),
+            .. report.Workflows.SelectMany(row => Of(row, StepRole.Assets, Assets)),
             .. Of(report.Totals, StepRole.After, "after"),
         ];
         return all.Count == 0 ? null : all;

@@ -157,7 +157,8 @@ internal static class TryCommand
             before?.Take(seen);
             view.Show(before?.Masked(seen) ?? seen);
             // The run is over, and nobody wants to see the user think.
-            if (seen.Error is not null && workflow.Scenario?.Steps.Any(step => step.Always) != true)
+            if (seen is { Error: not null, IsAsset: false } && workflow.Scenario?.Steps is var steps
+                && steps?.Any(step => step.Always) != true && steps?[seen.Step].IsParallel != true)
                 stopping.Cancel();
         }
     }
@@ -168,7 +169,7 @@ internal static class TryCommand
         if (scenario is null) return null;
         var last = scenario.Steps.Count - 1;
         var steps = scenario.Steps.Select((step, index) =>
-            (thinks && (index < last || step.Times > 1)) || step.Loops.Any(loop => loop.Until is not null)
+            (thinks && (index < last || (step.Times > 1 && !step.IsParallel))) || step.Loops.Any(loop => loop.Until is not null)
                 ? step
                 : step with { Think = null });
         return scenario with { Steps = [.. steps] };

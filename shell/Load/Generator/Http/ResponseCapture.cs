@@ -24,6 +24,9 @@ internal sealed class ResponseCapture
 
     public bool WantsBody { get; set; }
 
+    /// <summary>Whether it wants a body that is HTML.</summary>
+    public bool WantsPage { get; set; }
+
     /// <summary>Whether the start of every body is kept. From status 300 on, it always is.</summary>
     public bool WantsStart { get; set; }
 
@@ -71,6 +74,7 @@ internal sealed class ResponseCapture
 
     public void BeginBody(int status)
     {
+        WantsBody = WantsBody || (WantsPage && HeaderLines.SayHtml(Headers));
         _bodyLengthMax = WantsBody ? BodyBytesMax : WantsStart || status >= 300 ? StartBytesMax : 0;
         Stream?.TakeHead(status, Headers);
     }

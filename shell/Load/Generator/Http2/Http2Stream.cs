@@ -21,7 +21,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
 
     public Action<long> OnEnded => onEnded;
 
-    public RequestTiming Timing => timing;
+    public RequestTiming Timing { get; set; } = timing;
 
     public OutgoingRequest Request { get; private set; } = new();
 
@@ -73,7 +73,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     public void BeginBlock(long now)
     {
         (_blockStatus, _blockBytes) = (0, 0);
-        timing.Received(now);
+        Timing.Received(now);
     }
 
     public void Take(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
@@ -115,7 +115,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
             return;
         }
 
-        timing.Received(now);
+        Timing.Received(now);
         Request.Capture?.AddBody(data);
         if (isLast) CheckLength();
     }

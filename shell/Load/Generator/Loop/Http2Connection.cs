@@ -12,17 +12,16 @@ internal sealed class Http2Connection : LoadConnection
 {
     private readonly LoadLoop _loop;
     private readonly Http2Group _group;
-    private readonly UserAgent _user;
     private long _from;
 
     // Takes all requests once the server has chosen HTTP/1.1.
     private SocketConnection? _fallback;
 
-    public Http2Connection(LoadLoop loop, Http2Group group, int number, UserAgent user)
-        : base(group.Origin, number)
+    public Http2Connection(LoadLoop loop, Http2Group group, UserAgent agent)
+        : base(group.Origin, agent)
     {
-        (_loop, _group, _user) = (loop, group, user);
-        Stream = new Http2Stream(user.Timing, OnEnded);
+        (_loop, _group) = (loop, group);
+        Stream = new Http2Stream(agent.Timing, OnEnded);
         Queued = new LinkedListNode<Http2Connection>(this);
     }
 
@@ -39,9 +38,11 @@ internal sealed class Http2Connection : LoadConnection
 
     public override bool IsOpen => _fallback?.IsOpen ?? _group.IsOpen;
 
+    public override bool IsFree => base.IsFree && _fallback?.IsFree != false;
+
     protected override long FairDeadline => Timing.From + Stream.Request.TimeoutNanoseconds;
 
-    private RequestTiming Timing => _user.Timing;
+    private RequestTiming Timing => Agent.Timing;
 
     public override void Send(OutgoingRequest request, long now)
     {
@@ -54,6 +55,7 @@ internal sealed class Http2Connection : LoadConnection
 
         Deadline = now + request.TimeoutNanoseconds;
         _loop.Await(this, request.TimeoutNanoseconds);
+        Stream.Timing = Timing;
         Stream.Begin(request);
         CountFrom(now);
         _group.Place(this, isNew: true);
@@ -96,21 +98,21 @@ internal sealed class Http2Connection : LoadConnection
 
         Timing.Failed(now);
         End();
-        _user.OnTimedOut(Math.Max(now - Timing.From, Stream.Request.TimeoutNanoseconds), now);
+        Agent.OnTimedOut(Math.Max(now - Timing.From, Stream.Request.TimeoutNanoseconds), now);
     }
 
     public override void Stop()
     {
         Channel!.Cancel(this, suspectSince: null);
         End();
-        _user.OnStopped(wasSent: Stream.Id != 0);
+        Agent.OnStopped(wasSent: Stream.Id != 0);
     }
 
     public void Fail(string error, long now)
     {
         Timing.Failed(now);
         End();
-        _user.OnFailed(error, now);
+        Agent.OnFailed(error, now);
     }
 
     /// <summary>A limit of this machine kept the request from being sent.</summary>
@@ -118,7 +120,7 @@ internal sealed class Http2Connection : LoadConnection
     {
         Channel = null;
         Deadlines.Remove(Waiting);
-        _user.OnRefused(limit);
+        Agent.OnRefused(limit);
     }
 
     public override void Dispose()
@@ -127,10 +129,14 @@ internal sealed class Http2Connection : LoadConnection
         _group.Leave();
     }
 
-    private SocketConnection Fallback(Link? link) =>
+    private SocketConnection Fallback(Link? link)
+    {
         _fallback ??= link is null
-            ? new SocketConnection(_loop, Origin, _group.Addresses, Number, _user)
-            : new SocketConnection(_loop, Origin, link, Number, _user);
+            ? new SocketConnection(_loop, Origin, _group.Addresses, Agent)
+            : new SocketConnection(_loop, Origin, link, Agent);
+        _fallback.Agent = Agent;
+        return _fallback;
+    }
 
     private void OnEnded(long now)
     {
@@ -152,7 +158,7 @@ internal sealed class Http2Connection : LoadConnection
         Timing.Received(now);
         Timing.Answered(Stream.Status);
         End();
-        _user.OnResponse(Stream.Status, Stream.BodyBytes, now - Timing.From, now);
+        Agent.OnResponse(Stream.Status, Stream.BodyBytes, now - Timing.From, now);
     }
 
     private void End()
@@ -160,6 +166,7 @@ internal sealed class Http2Connection : LoadConnection
         Channel = null;
         Deadlines.Remove(Waiting);
         Timing.Got(Stream.Status, Stream.BodyBytes);
-        _user.RecordTiming();
+        Timing.IsStream = true;
+        Agent.RecordTiming();
     }
 }

@@ -24,9 +24,9 @@ internal sealed class Http2Pool(LoadLoop loop)
 
     /// <summary>Users with neighbouring numbers are a group.</summary>
     public Http2Connection Connect(
-        Origin origin, TargetAddresses addresses, Http2Options options, int number, UserAgent user)
+        Origin origin, TargetAddresses addresses, Http2Options options, UserAgent agent)
     {
-        var key = (origin, user.Number / options.Streams);
+        var key = (origin, agent.User.Number / options.Streams);
         if (!_groups.TryGetValue(key, out var group))
         {
             group = new Http2Group(loop, origin, addresses, options, () => _groups.Remove(key));
@@ -34,7 +34,7 @@ internal sealed class Http2Pool(LoadLoop loop)
         }
 
         group.Join();
-        return new Http2Connection(loop, group, number, user);
+        return new Http2Connection(loop, group, agent);
     }
 
     public void Defer(Http2Channel channel) => _due.Enqueue(channel);

@@ -7,14 +7,18 @@ namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 /// <remarks>Only the thread of its <see cref="LoadLoop"/> uses it.</remarks>
 internal abstract class LoadConnection : IDisposable
 {
-    /// <param name="number">Unique among the connections of its loop.</param>
-    protected LoadConnection(Origin origin, int number)
+    protected LoadConnection(Origin origin, UserAgent agent)
     {
-        (Origin, Number) = (origin, number);
+        (Origin, Agent) = (origin, agent);
         Waiting = new LinkedListNode<LoadConnection>(this);
     }
 
-    public int Number { get; }
+    /// <summary>Is told how its request ends. Another one of the same user can take it once it is free.
+    /// </summary>
+    public UserAgent Agent { get; set; }
+
+    /// <summary>Whether no request is under way.</summary>
+    public virtual bool IsFree => Waiting.List is null;
 
     public Origin Origin { get; }
 

@@ -33,7 +33,10 @@ internal sealed class LoadLoop : IDisposable
 
     // By the numbers of their users.
     private readonly List<UserAgent?> _agents = [];
-    private readonly List<LoadConnection> _connections = [];
+
+    // By their lanes.
+    private readonly List<UserAgent?> _parallelAgents = [];
+    private readonly HashSet<LoadConnection> _connections = [];
     private readonly DeadlineQueue<LoadConnection> _waiting = new(connection => connection.Deadline);
 
     // For addresses that do not answer.
@@ -178,9 +181,16 @@ internal sealed class LoadLoop : IDisposable
     {
         if (_effects.Count == 0 || _isPerforming) return;
         _isPerforming = true;
-        for (var i = 0; i < _effects.Count; i++) AgentOf(_effects[i].User).Perform(_effects[i]);
+        for (var i = 0; i < _effects.Count; i++) AgentOf(_effects[i]).Perform(_effects[i]);
         _effects.Clear();
         _isPerforming = false;
+    }
+
+    /// <summary>Sends the user's own steps.</summary>
+    public UserAgent AgentOf(LoadUser user)
+    {
+        while (_agents.Count <= user.Number) _agents.Add(null);
+        return _agents[user.Number] ??= new UserAgent(this, user, new Visitor(this));
     }
 
     /// <inheritdoc cref="ShownRequests.Take"/>
@@ -188,20 +198,22 @@ internal sealed class LoadLoop : IDisposable
 
     /// <summary>Null if the load has connections to too many hosts.</summary>
     /// <param name="http2">Null for HTTP/1.1.</param>
-    /// <param name="replaced">Is closed, and the new one gets its number.</param>
-    public LoadConnection? AddConnection(
-        Origin origin, UserAgent user, Http2Options? http2 = null, LoadConnection? replaced = null)
+    public LoadConnection? AddConnection(Origin origin, UserAgent agent, Http2Options? http2 = null)
     {
         if (Origins.AddressesOf(origin) is not { } addresses) return null;
-        var number = replaced?.Number ?? _connections.Count;
+
         // Only TLS lets a server choose.
         LoadConnection connection = http2 is null || (http2.MayFallBack && !origin.IsTls)
-            ? new SocketConnection(this, origin, addresses, number, user)
-            : Http2.Connect(origin, addresses, http2, number, user);
-        replaced?.Dispose();
-        if (replaced is null) _connections.Add(connection);
-        else _connections[number] = connection;
+            ? new SocketConnection(this, origin, addresses, agent)
+            : Http2.Connect(origin, addresses, http2, agent);
+        _connections.Add(connection);
         return connection;
+    }
+
+    public void Remove(LoadConnection connection)
+    {
+        _connections.Remove(connection);
+        connection.Dispose();
     }
 
     /// <summary>Returns the number of a new link.</summary>
@@ -271,9 +283,14 @@ internal sealed class LoadLoop : IDisposable
         }
     }
 
-    private UserAgent AgentOf(LoadUser user)
+    private UserAgent AgentOf(in LoadEffect effect)
     {
-        while (_agents.Count <= user.Number) _agents.Add(null);
-        return _agents[user.Number] ??= new UserAgent(this, user);
+        var own = AgentOf(effect.User);
+        if (effect.Requester is not ParallelRequest request) return own;
+
+        while (_parallelAgents.Count <= request.Lane) _parallelAgents.Add(null);
+        var agent = _parallelAgents[request.Lane] ??= new UserAgent(this, request, own.Visitor);
+        agent.Serve(request, own.Visitor);
+        return agent;
     }
 }

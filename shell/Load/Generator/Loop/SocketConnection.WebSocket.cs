@@ -68,7 +68,7 @@ internal sealed partial class SocketConnection
         if (_stage != Stage.Closing) return false;
         Close();
         End();
-        _user.OnWebSocketClosed();
+        Agent.OnWebSocketClosed();
         return true;
     }
 
@@ -78,9 +78,9 @@ internal sealed partial class SocketConnection
         var channel = _channel = new MessageChannel(_link.Send);
         _mayHaveMessages = _link.Tls is not null;
         WatchUnsent();
-        _user.Timing.Answered(_response.Status);
+        Agent.Timing.Answered(_response.Status);
         End();
-        _user.OnResponse(_response.Status, _response.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
+        Agent.OnResponse(_response.Status, _response.BodyBytes, Math.Max(0, now - Agent.Timing.From), now);
         if (_channel == channel) TakeMessages(rest, now, isGreeting: true);
     }
 
@@ -90,7 +90,7 @@ internal sealed partial class SocketConnection
         if (_stage == Stage.Flushing && !HasUnsent)
         {
             End();
-            _user.OnSent(now);
+            Agent.OnSent(now);
         }
 
         // The socket does not tell what TLS holds already, so that has to be read to its end.
@@ -123,7 +123,7 @@ internal sealed partial class SocketConnection
             switch (channel.Read())
             {
                 case MessageProgress.Whole:
-                    _user.OnMessage(channel.Message, now, isGreeting);
+                    Agent.OnMessage(channel.Message, now, isGreeting);
                     break;
                 case MessageProgress.Closed:
                     EndMessages(RequestErrors.ClosedByServer(channel.CloseStatus), now, channel.CloseStatus);
@@ -145,10 +145,10 @@ internal sealed partial class SocketConnection
     private void EndMessages(string reason, long now, int? closeStatus = null)
     {
         Close();
-        _user.OnWebSocketEnded(reason, closeStatus);
+        Agent.OnWebSocketEnded(reason, closeStatus);
         if (_stage == Stage.Free) return;
         NoteFailure(now);
         End();
-        _user.OnFailed(reason, now);
+        Agent.OnFailed(reason, now);
     }
 }

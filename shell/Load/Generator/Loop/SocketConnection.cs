@@ -27,7 +27,6 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private enum Stage : byte { Free, Linking, Asking, Flushing, Listening, Closing }
 
     private readonly LoadLoop _loop;
-    private readonly UserAgent _user;
     private readonly Link _link;
     private readonly ResponseReader _response = new();
 
@@ -57,18 +56,15 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     // The request as a proxy gets it.
     private RequestBuffer? _forwarded;
 
-    /// <param name="user">Is told how each request ends.</param>
-    public SocketConnection(
-        LoadLoop loop, Origin origin, TargetAddresses addresses, int number, UserAgent user)
-        : base(origin, number) =>
-        (_loop, _user, _link) = (loop, user, new Link(loop, origin, addresses, this));
+    public SocketConnection(LoadLoop loop, Origin origin, TargetAddresses addresses, UserAgent agent)
+        : base(origin, agent) => (_loop, _link) = (loop, new Link(loop, origin, addresses, this));
 
     /// <param name="link">Becomes its own. If it is open, the first request counts as having waited for
     /// it.</param>
-    public SocketConnection(LoadLoop loop, Origin origin, Link link, int number, UserAgent user)
-        : base(origin, number)
+    public SocketConnection(LoadLoop loop, Origin origin, Link link, UserAgent agent)
+        : base(origin, agent)
     {
-        (_loop, _user, _link, _isLinkNew) = (loop, user, link, link.IsOpen);
+        (_loop, _link, _isLinkNew) = (loop, link, link.IsOpen);
         link.Owner = this;
     }
 
@@ -77,11 +73,11 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     protected override long FairDeadline => FairFrom + _timeout;
 
     private long FairFrom =>
-        _stage > Stage.Asking ? _from : _user.Timing.From + (_isLinkNew ? _link.Times.Delay : 0);
+        _stage > Stage.Asking ? _from : Agent.Timing.From + (_isLinkNew ? _link.Times.Delay : 0);
 
     public override void Send(OutgoingRequest request, long now)
     {
-        _user.Timing.Begin(now);
+        Agent.Timing.Begin(now);
         TakeOver(request, now, now);
     }
 
@@ -108,7 +104,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         // What was not sent is no request.
         _stage = Stage.Free;
         End();
-        _user.OnRefused(limit);
+        Agent.OnRefused(limit);
     }
 
     void ILinkOwner.OnReady(DescriptorEvents events, long now)
@@ -132,18 +128,18 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         Close();
         NoteFailure(now);
         End();
-        _user.OnTimedOut(waited, now);
+        Agent.OnTimedOut(waited, now);
     }
 
     public override void Stop()
     {
         if (TryEndClosing()) return;
-        if (_stage > Stage.Asking) _user.Timing.Got(0, 0);
+        if (_stage > Stage.Asking) Agent.Timing.Got(0, 0);
         // What had not left yet never will.
         var wasSent = _stage >= Stage.Asking;
         Close();
         End();
-        _user.OnStopped(wasSent);
+        Agent.OnStopped(wasSent);
     }
 
     public override void Dispose()
@@ -177,8 +173,8 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     // A server that closes a new connection is not well, and that must show.
     private bool TryResend()
     {
-        if (_answeredAt == 0 || _user.Timing.IsResent || !_link.ServerHadNothingFrom(_askedAt)) return false;
-        _user.Timing.Resent();
+        if (_answeredAt == 0 || Agent.Timing.IsResent || !_link.ServerHadNothingFrom(_askedAt)) return false;
+        Agent.Timing.Resent();
         _response.Begin(_request.IsHead, _request.Capture);
         _sent = 0;
         Connect();
@@ -259,7 +255,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Take(int received, long now)
     {
-        _user.Timing.Received(now);
+        Agent.Timing.Received(now);
         switch (_response.Read(_loop.Buffer.AsSpan(0, received), out var used))
         {
             case ResponseProgress.Complete when _request.IsHandshake && _response.Status == 101:
@@ -314,10 +310,10 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         if (!isKept || _sent < _bytes.Length || _link.HasUnsent) Close();
         else if (_responses < TrustedResponsesMin) _responses++;
         else _trustedUntil = now + TrustedNanosecondsMax;
-        _user.Timing.Received(now);
-        _user.Timing.Answered(_response.Status);
+        Agent.Timing.Received(now);
+        Agent.Timing.Answered(_response.Status);
         End();
-        _user.OnResponse(_response.Status, _response.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
+        Agent.OnResponse(_response.Status, _response.BodyBytes, Math.Max(0, now - Agent.Timing.From), now);
     }
 
     // Some proxies, such as tinyproxy, close after each response unannounced. The next request would be lost.
@@ -331,15 +327,15 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Fail(string error, long now)
     {
         Close();
-        _user.Timing.Failed(now);
+        Agent.Timing.Failed(now);
         End();
-        _user.OnFailed(error, now);
+        Agent.OnFailed(error, now);
     }
 
     private void NoteFailure(long now)
     {
-        if (_stage > Stage.Asking) _user.Timing.FailedToWait(_from, now);
-        else _user.Timing.Failed(now);
+        if (_stage > Stage.Asking) Agent.Timing.FailedToWait(_from, now);
+        else Agent.Timing.Failed(now);
     }
 
     private void End()
@@ -351,16 +347,16 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void NoteLink()
     {
-        if (_isLinkNew) _user.Timing.Linked(_link.Times);
+        if (_isLinkNew) Agent.Timing.Linked(_link.Times);
         _isLinkNew = false;
     }
 
     private void RecordTiming()
     {
         NoteLink();
-        _user.Timing.Sent(_sent);
-        _user.Timing.Got(_response.HasHead ? _response.Status : 0, _response.BodyBytes);
-        _user.RecordTiming();
+        Agent.Timing.Sent(_sent);
+        Agent.Timing.Got(_response.HasHead ? _response.Status : 0, _response.BodyBytes);
+        Agent.RecordTiming();
     }
 
     // A socket that can be written to brings this connection back at once.

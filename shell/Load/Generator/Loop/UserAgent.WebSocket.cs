@@ -21,7 +21,7 @@ internal sealed partial class UserAgent
     public void OnMessage(ReadOnlySpan<byte> message, long now, bool isGreeting)
     {
         var latency = new Duration(Math.Max(0, now - _listensFrom));
-        if (!user.OnMessage(message, latency, new Instant(now), isGreeting)) return;
+        if (!User.OnMessage(message, latency, new Instant(now), isGreeting)) return;
         _webSocket!.EndAwait();
         loop.Perform();
     }
@@ -29,27 +29,27 @@ internal sealed partial class UserAgent
     /// <summary>The system has taken all messages that the user wanted to have sent.</summary>
     public void OnSent(long now)
     {
-        user.OnSent(new Instant(now));
+        User.OnSent(new Instant(now));
         loop.Perform();
     }
 
     /// <inheritdoc cref="LoadUser.OnWebSocketEnded"/>
     public void OnWebSocketEnded(string reason, int? closeStatus) =>
-        user.OnWebSocketEnded(reason, closeStatus);
+        User.OnWebSocketEnded(reason, closeStatus);
 
     /// <inheritdoc cref="LoadUser.OnWebSocketClosed"/>
     public void OnWebSocketClosed()
     {
-        user.OnWebSocketClosed(new Instant(loop.Now));
+        User.OnWebSocketClosed(new Instant(loop.Now));
         loop.Perform();
     }
 
     private SocketConnection? NewWebSocket(Origin origin)
     {
         _webSocket?.CloseWebSocket();
-        if (_webSocket?.Origin != origin)
-            _webSocket = (SocketConnection?)loop.AddConnection(origin, this, replaced: _webSocket);
-        return _webSocket;
+        if (_webSocket?.Origin == origin) return _webSocket;
+        if (_webSocket is not null) loop.Remove(_webSocket);
+        return _webSocket = (SocketConnection?)loop.AddConnection(origin, this);
     }
 
     private string? FaultOfHandshake(int status) =>
@@ -60,12 +60,12 @@ internal sealed partial class UserAgent
     private void Talk()
     {
         var (step, socket) = (Step, _webSocket!);
-        _listensFrom = user.ListensFrom?.Nanoseconds ?? loop.Now;
+        _listensFrom = User.ListensFrom?.Nanoseconds ?? loop.Now;
         foreach (var message in step.Messages)
         {
-            var bytes = BytesOf(message, user.Values);
+            var bytes = BytesOf(message, User.Values);
             socket.SendText(bytes);
-            user.OnMessageSent(bytes.Length);
+            User.OnMessageSent(bytes.Length);
         }
 
         var timeout = step.Spec.Timeout.Nanoseconds;

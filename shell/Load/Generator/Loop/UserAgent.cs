@@ -10,19 +10,28 @@ using Hyperscale.Det.Shell.Load.Generator.Steps;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
-/// <summary>Does on the network what one <see cref="LoadUser"/> asks for, and tells it how that ends.
+/// <summary>Does on the network what one <see cref="IRequester"/> asks for, and tells it how that ends.
 /// </summary>
-internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamListener
+internal sealed partial class UserAgent(LoadLoop loop, IRequester first, Visitor visitor) : IStreamListener
 {
-    private readonly StepExchange _exchange = new(loop.Host, user);
-    private readonly List<LoadConnection> _connections = new(1);
+    private readonly StepExchange _exchange = new(loop.Host, first, visitor.Cookies);
+    private IRequester _requester = first;
 
-    public int Number => user.Number;
+    public LoadUser User => _requester.User;
+
+    public Visitor Visitor { get; private set; } = visitor;
 
     /// <summary>Of the request under way, or the last one.</summary>
     public RequestTiming Timing { get; } = new();
 
-    private StepRequest Step => loop.Requests[user.Step];
+    private StepRequest Step => loop.Requests[_requester.Step];
+
+    /// <summary>An agent for parallel requests serves one after another, of any user.</summary>
+    public void Serve(ParallelRequest request, Visitor of)
+    {
+        (_requester, Visitor) = (request, of);
+        _exchange.Serve(request, of.Cookies);
+    }
 
     public void Perform(in LoadEffect effect)
     {
@@ -30,8 +39,8 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
         {
             case LoadAction.Send or LoadAction.SendAsNewVisitor:
                 if (effect.Action == LoadAction.SendAsNewVisitor) _exchange.BeginVisit();
-                if (_exchange.TryBegin(Step, out var fault)) Send();
-                else user.OnUnsendable(fault, new Instant(loop.Now));
+                if (TryBegin(out var fault)) Send();
+                else _requester.OnUnsendable(fault, new Instant(loop.Now));
                 break;
             case LoadAction.Follow:
                 _exchange.Follow();
@@ -45,21 +54,17 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
     }
 
     /// <summary>Counts its <see cref="Timing"/>, just before it is told how the request ended.</summary>
-    public void RecordTiming()
-    {
-        var isOpen = false;
-        foreach (var connection in _connections) isOpen = isOpen || connection.IsOpen;
-        user.OnTimed(Timing, isOpen);
-    }
+    public void RecordTiming() => _requester.OnTimed(Timing, Visitor.IsOpen);
 
     /// <summary>A request was answered in full.</summary>
     /// <param name="bytes">Of the body.</param>
     public void OnResponse(int status, long bytes, long latency, long now)
     {
         var response = new Response(status, bytes, new Duration(latency), new Instant(now));
-        if (_exchange.TakeResponse(status)) user.OnRedirected(response);
-        else if (Step.WebSocket is not null) user.OnHandshake(response, FaultOfHandshake(status));
-        else user.OnResponse(response, _exchange.View(response, out var faults), faults, Timing);
+        if (_exchange.TakeResponse(status)) _requester.OnRedirected(response);
+        else if (Step.WebSocket is not null) User.OnHandshake(response, FaultOfHandshake(status));
+        else _requester.OnResponse(response, _exchange.View(response, out var faults), faults, Timing);
+        _exchange.NotePage();
         loop.Perform();
         // While the user thinks, others need the memory.
         _exchange.Capture.Clear();
@@ -68,7 +73,7 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
     /// <summary>A request got no response.</summary>
     public void OnFailed(string error, long now)
     {
-        user.OnFailed(error, Timing, new Instant(now));
+        _requester.OnFailed(error, Timing, new Instant(now));
         loop.Perform();
     }
 
@@ -76,45 +81,38 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
     /// <param name="waited">In nanoseconds.</param>
     public void OnTimedOut(long waited, long now)
     {
-        user.OnTimedOut(new Duration(waited), Timing, new Instant(now));
+        _requester.OnTimedOut(new Duration(waited), Timing, new Instant(now));
         loop.Perform();
     }
 
     /// <summary>A limit of this machine kept a request from being sent.</summary>
-    public void OnRefused(string limit) => user.OnRefused(limit, new Instant(loop.Now));
+    public void OnRefused(string limit) => _requester.OnRefused(limit, new Instant(loop.Now));
 
     /// <summary>The load was stopped in the middle of a request.</summary>
     /// <param name="wasSent">Whether any of it may have left.</param>
-    public void OnStopped(bool wasSent) => user.OnStopped(wasSent, Timing);
+    public void OnStopped(bool wasSent) => _requester.OnStopped(wasSent, Timing);
 
-    void IStreamListener.OnEvent() => user.OnEvent(Timing, Timing.LastByte);
+    void IStreamListener.OnEvent() => User.OnEvent(Timing, Timing.LastByte);
 
-    bool IStreamListener.IsAwaited(in ResponseView one) => user.IsAwaited(one);
+    bool IStreamListener.IsAwaited(in ResponseView one) => User.IsAwaited(one);
+
+    private bool TryBegin(out string fault) => _requester is AssetRequest asset
+        ? _exchange.TryBegin(Step, asset, loop.AgentOf(User)._exchange, out fault)
+        : _exchange.TryBegin(Step, out fault);
 
     private void Send()
     {
         var (request, origin) = (_exchange.Expect(this), _exchange.To.Origin);
-        if ((request.IsHandshake ? NewWebSocket(origin) : ConnectionTo(origin)) is not { } connection)
+        if ((request.IsHandshake ? NewWebSocket(origin) : Visitor.Take(origin, this)) is not { } connection)
         {
-            user.OnUnsendable("too many different hosts", new Instant(loop.Now));
+            _requester.OnUnsendable("too many different hosts", new Instant(loop.Now));
             return;
         }
 
         // To write the request took time, which is no latency.
         var now = loop.Now;
-        request.ConnectedSince = user.ConnectedSince(new Instant(now)).Nanoseconds;
+        request.ConnectedSince = User.ConnectedSince(new Instant(now)).Nanoseconds;
         connection.Send(request, now);
-    }
-
-    private LoadConnection? ConnectionTo(Origin origin)
-    {
-        foreach (var known in _connections)
-            if (known.Origin == origin) return known;
-        var oldest = _connections.Count == WorkflowLimits.ServersOfUserMax ? _connections[0] : null;
-        if (loop.AddConnection(origin, this, loop.Http2Options, oldest) is not { } connection) return null;
-        if (oldest is not null) _connections.RemoveAt(0);
-        _connections.Add(connection);
-        return connection;
     }
 
     private SeenRequest WithBytes(ShownRequest shown)

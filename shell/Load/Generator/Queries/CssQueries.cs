@@ -83,5 +83,15 @@ internal sealed partial class CssQueries : IQueryLanguage
                 selectors[query].Parsed, elements,
                 element => attribute is null ? TextOf(element) : element.GetAttribute(attribute), found,
                 countMax);
+
+        public PageControl? Click(string query, out string fault)
+        {
+            var match = (IElement?)null;
+            fault = TimedSelectors.Find(selectors[query].Parsed, elements, Take, [], countMax: 1)
+                ?? "the page has no such element";
+            return match is null ? null : new PageControls(elements).Click(match, out fault);
+
+            string Take(IElement element) => (match = element).LocalName;
+        }
     }
 }

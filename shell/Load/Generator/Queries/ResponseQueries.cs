@@ -20,14 +20,19 @@ public sealed class ResponseQueries : IResponseQueries
 
     private static ReadOnlySpan<byte> Page => """
         <!DOCTYPE html><title>a</title><script>a</script><p>a &amp; <a href="a">a</a></p>
-        <form><input name="a"></form><table><tr><td>a</table><ul><li>a</ul>
+        <link rel="stylesheet" href="a"><img src="a"><form><input name="a"><button></button></form>
+        <table><tr><td>a</table><ul><li>a</ul>
         """u8;
 
     /// <summary>With the libraries that the steps need loaded and compiled. That takes so long that it would
     /// count as the latency of other users' requests.</summary>
-    internal static ResponseQueries ReadyFor(IEnumerable<StepSpec> steps)
+    internal static ResponseQueries ReadyFor(IReadOnlyList<StepSpec> steps)
     {
         var queries = new ResponseQueries();
+        queries.Begin();
+        if (steps.Any(step => step.Request.AssetHosts is not null)) _ = queries.FindAssets(Page, []);
+        if (steps.Any(step => step.Request.Click is not null))
+            _ = queries.Parse(QueryLanguage.Css, Page, null, out _)!.Click("form", out _);
         foreach (var source in steps.SelectMany(ResponseSyntax.SourcesOf))
         {
             if (source is ResponseSource.JsonQuery query)
@@ -51,6 +56,9 @@ public sealed class ResponseQueries : IResponseQueries
     public IParsedBody? Parse(
         QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault) =>
         Of(language).Parse(body, type, out fault);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public string? FindAssets(ReadOnlySpan<byte> page, List<string> found) => AssetFinder.Find(page, found);
 
     private void Rehearse(QueryLanguage language, ReadOnlySpan<byte> body, string matching, TextTemplate own)
     {

@@ -15,6 +15,7 @@ internal sealed record OwnResponse(int Status, string[] Headers, byte[] Body, bo
     public const string Events = "/warm-up/events";
     public const string Lines = "/warm-up/lines";
     public const string Latin = "/warm-up/latin";
+    public const string Page = "/warm-up/page";
     public const string Gzip = "/warm-up/gzip";
     public const string Brotli = "/warm-up/br";
 
@@ -36,6 +37,7 @@ internal sealed record OwnResponse(int Status, string[] Headers, byte[] Body, bo
             Events => Of(200, "text/event-stream", Event + Event) with { IsChunked = true },
             Lines => Of(200, "application/x-ndjson", $"{Document}\n{Document}\n") with { IsChunked = true },
             Latin => Of(200, "text/html; charset=iso-8859-1", Document.Replace('y', '\u00E9')),
+            Page => Of(200, "text/html", """<img src="plain"><img src="error"><form method="post"></form>"""),
             Gzip => Packed("gzip"),
             Brotli => Packed("br"),
             _ => Of(200, "application/json", Document),

@@ -27,7 +27,7 @@ internal static class OwnRules
         ResponseTest.Status => new ResponseTest.Status([101, 200]),
         ResponseTest.BodyText => new ResponseTest.BodyText(One),
         ResponseTest.Latency => new ResponseTest.Latency(Duration.FromMinutes(1)),
-        ResponseTest.Value { Source: ResponseSource.EventData } data =>
+        ResponseTest.Value { Source: ResponseSource.EventData or ResponseSource.Css { IsLink: true } } data =>
             new ResponseTest.Value(Like(data.Source), null, One) { Match = data.Match },
         ResponseTest.Value value => new ResponseTest.Value(
             Like(value.Source), value.Is is null ? null : One, value.Contains is null ? null : One)
@@ -50,7 +50,8 @@ internal static class OwnRules
                 new ResponseSource.Json(JsonPath.TryParse("$.a[0].c")!),
             ResponseSource.JsonQuery => new ResponseSource.JsonQuery(TextTemplate.Literal("$.a[*]['b','c']")),
             ResponseSource.Css css =>
-                new ResponseSource.Css(TextTemplate.Literal("p"), css.Attribute is null ? null : "a"),
+                css with { Selector = TextTemplate.Literal("p"), Attribute = css.Attribute is null ? null : "a" },
+            ResponseSource.Url => new ResponseSource.Url(":(1)/"),
             ResponseSource.Regex => new ResponseSource.Regex("""b":(\d+),"""),
             ResponseSource.Header header =>
                 new ResponseSource.Header("a", header.Pattern is null ? null : ".+"),

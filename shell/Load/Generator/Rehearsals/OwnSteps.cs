@@ -17,7 +17,8 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     private static readonly RequestBody.Text Text = new(TextTemplate.Literal("1"), false);
 
     /// <summary>Whether a step needs TLS, or may need it after a redirect.</summary>
-    public bool MayUseTls => job.Steps.Any(step => step.Request.Redirects > 0 || IsTls(UrlOf(step)));
+    public bool MayUseTls => job.Steps.Any(step => step.Request.Redirects > 0 || IsTls(UrlOf(step))
+        || step.Request is { Click: not null } or { AssetHosts.Count: > 0 });
 
     /// <summary>Whether a step has a rule that can fail, or is not in every run.</summary>
     public bool HasDecisions => job.Steps.Any(step =>
@@ -97,6 +98,14 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
         if (job.Steps.FirstOrDefault(step => IsPlain(step) && step.Request.Redirects > 0) is { } following)
             variants.Add(Variant(following, OwnResponse.Moved));
 
+        if (job.Steps.FirstOrDefault(step => step.Request is { Click: not null } or { AssetHosts: not null })
+            is { } browsing)
+        {
+            var page = Variant(browsing, OwnResponse.Page) with { Checks = [], Extracts = [] };
+            var click = page.Request with { Url = TextTemplate.Literal(""), Click = TextTemplate.Literal("form") };
+            variants.AddRange(page, page with { Name = "click", Request = click });
+        }
+
         var reading = job.Steps.FirstOrDefault(step => IsPlain(step) && ResponseSyntax.NeedsBody(step));
         if (reading is null) return variants;
         variants.Add(Variant(reading, OwnResponse.Latin));
@@ -124,6 +133,8 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
                 Body = WithoutFiles(step.Request.Body),
                 Expect = step.Request.Expect.Count == 0 ? [] : [200],
                 Timeout = timeout,
+                Method = step.Request.Click is null ? step.Request.Method : "GET",
+                Click = null,
                 Redirects = step.Request.Redirects == 0 ? 0 : 2,
             },
             Think = step.Think is null ? null : new ThinkTime(new Duration(1), new Duration(2)),
@@ -133,6 +144,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
         });
     }
 
-    private string UrlOf(StepSpec step) => step.Request.Url.Fill(name =>
+    // A click goes where its page is.
+    private string UrlOf(StepSpec step) => (step.Request.Click is null ? step : job.Steps[0]).Request.Url.Fill(name =>
         job.Variables.FirstOrDefault(variable => variable.Name == name)?.Source.Fixed ?? $"{Unknown}");
 }

@@ -7,6 +7,10 @@ namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 /// <summary>Writes the body of a step's requests.</summary>
 internal sealed class StepBody
 {
+    public const string FormType = "application/x-www-form-urlencoded";
+    public const string MultipartType = $"multipart/form-data; boundary={Boundary}";
+    public const string EndOfParts = $"--{Boundary}--\r\n";
+
     private const string Boundary = "----hyperscale-7d3f1c9a52e84b06";
 
     private readonly List<PlacedText> _pieces = [];
@@ -31,7 +35,7 @@ internal sealed class StepBody
                 _pieces.Add(new PlacedText(fileOf(file.Name)));
                 break;
             case RequestBody.Form:
-                ContentType = "application/x-www-form-urlencoded";
+                ContentType = FormType;
                 for (var i = 0; i < texts.Fields.Length; i++)
                 {
                     var (name, value) = texts.Fields[i];
@@ -41,10 +45,10 @@ internal sealed class StepBody
 
                 break;
             case RequestBody.Multipart multipart:
-                ContentType = WithBoundary("multipart/form-data");
+                ContentType = MultipartType;
                 var fields = new Queue<SlotText>(texts.Fields.Select(field => field.Value));
                 foreach (var part in multipart.Parts) AddPart(part, fields, fileOf);
-                Add($"--{Boundary}--\r\n");
+                Add(EndOfParts);
                 break;
             default:
                 throw new System.Diagnostics.UnreachableException($"unhandled {body}");
@@ -66,6 +70,16 @@ internal sealed class StepBody
         .Where(part => !part.StartsWith("boundary=", StringComparison.OrdinalIgnoreCase))
         .Append($"boundary={Boundary}"));
 
+    /// <summary>By RFC 7578, with names as browsers write them.</summary>
+    /// <param name="file">Null for a text.</param>
+    public static string HeadOfPart(string name, string? file, string? type)
+    {
+        var named = file is null ? "" : $"; filename=\"{Quoted(file.Split('/')[^1])}\"";
+        type ??= file is null ? null : "application/octet-stream";
+        return $"--{Boundary}\r\nContent-Disposition: form-data; name=\"{Quoted(name)}\"{named}\r\n"
+            + (type is null ? "\r\n" : $"Content-Type: {type}\r\n\r\n");
+    }
+
     private static TextPlace PlaceOf(RequestBody.Text body, PreparedRequest texts) =>
         body.IsObject ? TextPlace.Json
         : texts.Headers
@@ -73,13 +87,10 @@ internal sealed class StepBody
             .Select(header => header.Value.Fixed).FirstOrDefault() is { } type ? ValuePlaces.OfType(type)
         : TextPlace.Untyped;
 
-    // RFC 7578, with names as browsers write them.
     private void AddPart(FormPart part, Queue<SlotText> texts, Func<string, byte[]> fileOf)
     {
-        var file = part.File is null ? "" : $"; filename=\"{Quoted(part.File.Split('/')[^1])}\"";
-        var type = part.ContentType ?? (part.File is null ? null : "application/octet-stream");
-        Add($"--{Boundary}\r\nContent-Disposition: form-data; name=\"{Quoted(part.Name)}\"{file}\r\n"
-            + (type is null ? "\r\n" : $"Content-Type: {type}\r\n\r\n"));
+        var type = part.ContentType;
+        Add(HeadOfPart(part.Name, part.File, type));
         _pieces.Add(part.File is null
             ? new PlacedText(texts.Dequeue(), type is null ? TextPlace.Inner : ValuePlaces.OfType(type))
             : new PlacedText(fileOf(part.File)));
@@ -88,5 +99,6 @@ internal sealed class StepBody
 
     private void Add(string text) => _pieces.Add(new PlacedText(Encoding.UTF8.GetBytes(text)));
 
-    private static string Quoted(string name) => name.Replace("\"", "%22", StringComparison.Ordinal);
+    private static string Quoted(string name) => name.Replace("\"", "%22", StringComparison.Ordinal)
+        .Replace("\r", "%0D", StringComparison.Ordinal).Replace("\n", "%0A", StringComparison.Ordinal);
 }

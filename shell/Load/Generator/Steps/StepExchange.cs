@@ -14,13 +14,18 @@ namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 
 /// <summary>Does for one user what a browser does between a step and its last response: it writes the
 /// requests, keeps cookies, follows redirects and makes the body readable.</summary>
-internal sealed class StepExchange(ILoadHost host, LoadUser user)
+internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar cookies)
 {
     // A sample of a failure looks at no more of a body.
     private const int SampledBytesMax = 16 * 1024;
 
-    private readonly CookieJar _cookies = new();
     private readonly OutgoingRequest _request = new() { Capture = new ResponseCapture() };
+
+    private IRequester _requester = first;
+    private CookieJar _cookies = cookies;
+
+    // Parallel steps take turns at the jar.
+    private long _cookieStep;
 
     // A user of fixed requests needs neither.
     private RequestBuffer? _buffer;
@@ -35,6 +40,12 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
     // Where the step's own request went, and where the one under way goes.
     private Destination _own;
     private Hop _hop;
+
+    // Null unless a page has decided the request.
+    private PageRequest? _fromPage;
+
+    // The page that the user keeps for clicks, and the server of the step that has led to it.
+    private (PageUrl? Url, Destination Own) _page;
 
     // How many redirects it may still follow, and where the last one leads.
     private int _redirects;
@@ -55,18 +66,25 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
 
     private CookieSite Site => new(To.Origin.IsTls, To.Host, _target.Span);
 
+    private bool IsAsset => _fromPage is { IsAsset: true };
+
+    private IterationTrace? Trace => _requester.User.Trace;
+
+    public void Serve(IRequester requester, CookieJar jar) => (_requester, _cookies) = (requester, jar);
+
     public void BeginVisit() => _cookies.Clear();
 
     /// <summary>Writes the step's own request; false, with what is wrong, if a value makes it impossible.
     /// </summary>
     public bool TryBegin(StepRequest step, out string fault)
     {
-        (_step, _redirects, fault) = (step, step.Spec.Redirects, "");
-        if (step.SignsBody) fault = user.OnBodyWritten(step.BodyWith(user.Values)) ?? "";
+        (_step, _redirects, _fromPage, fault) = (step, step.Spec.Redirects, null, "");
+        if (step.SignsBody) fault = _requester.OnBodyWritten(step.BodyWith(_requester.Values)) ?? "";
         if (fault != "") return false;
-        // Only cookies expire, so without any the clock is not read.
-        _cookies.BeginStep(_cookies.IsEmpty ? default : host.Wall);
-        if (step.Fixed is { } known && _cookies.IsEmpty && user.Trace is null)
+        BeginCookies();
+        if (step.Spec.Click is not null && _requester.User.Click is { } click)
+            return TryBegin(step.RequestOf(click), _page.Own, out fault);
+        if (step.Fixed is { } known && _cookies.IsEmpty && Trace is null)
         {
             Begin(known.To, known.Target);
             Use(known.Bytes);
@@ -74,13 +92,29 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         }
 
         var (buffer, target) = EmptyBuffers();
-        if (step.Url.WriteTo(target, user.Values, out fault) is not { } to) return false;
+        if (step.Url.WriteTo(target, _requester.Values, out fault) is not { } to) return false;
         Begin(to, target.Written);
-        if (!step.TryWrite(buffer, to, _target.Span, _cookies, user.Values, out fault, user.Trace))
+        if (!step.TryWrite(buffer, to, _target.Span, _cookies, _requester.Values, out fault, Trace))
             return false;
         if (step.WebSocket is not null) (_key ??= new WebSocketKey()).AddTo(buffer.Own, host);
         Use(buffer.Written);
         return true;
+    }
+
+    /// <summary>The same for an asset.</summary>
+    /// <param name="ofPage">Has got the page that names it.</param>
+    public bool TryBegin(StepRequest step, AssetRequest asset, StepExchange ofPage, out string fault)
+    {
+        (_step, _redirects) = (step, 0);
+        BeginCookies();
+        var request = new PageRequest(asset.Page, asset.Url) { IsAsset = true, Validators = asset.Validators };
+        return TryBegin(request, ofPage._own, out fault, asset.Url.HasServerOf(asset.Page) ? ofPage._hop : null);
+    }
+
+    /// <summary>The user has taken the last response, and may keep it as its page.</summary>
+    public void NotePage()
+    {
+        if (_step.NeedsPage && !ReferenceEquals(_page.Url, _requester.User.Page)) _page = (_requester.User.Page, _own);
     }
 
     /// <summary>The request to send. It gets ready for the response, which may be a stream.</summary>
@@ -90,8 +124,9 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         _request.ClosesConnection = _step.ClosesConnection;
         _request.IsHandshake = _step.WebSocket is not null;
         _request.TimeoutNanoseconds = (_step.Step.Stream?.Duration ?? _step.Spec.Timeout).Nanoseconds;
-        (Capture.WantsBody, Capture.WantsStart) = (_step.NeedsBody, user.MayShowSuccess);
-        (Capture.OnlyFor, Capture.Stream) = (_step.NeedsOnlyStatus ? user : null, null);
+        (Capture.WantsBody, Capture.WantsPage) = IsAsset ? (false, false) : (_step.NeedsBody, _step.NeedsPage);
+        Capture.WantsStart = _requester.MayShowSuccess;
+        (Capture.OnlyFor, Capture.Stream) = (_step.NeedsOnlyStatus ? _requester.User : null, null);
         if (_step.Step.Stream is { } stream) (Capture.Stream = _stream ??= new(listener)).Expect(stream);
         return _request;
     }
@@ -100,14 +135,15 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
     public bool TakeResponse(int status)
     {
         var headers = Capture.Headers;
+        _cookies.Step = _cookieStep;
         if (!headers.IsEmpty) _cookies.Take(headers, Site, host.Wall);
         _redirectFault = null;
-        if (_step.Spec.Redirects == 0 || _step.WebSocket is not null || !Redirect.IsStatus(status))
+        if (_step.Spec.Redirects == 0 || IsAsset || _step.WebSocket is not null || !Redirect.IsStatus(status))
             return false;
         // Without a Location, browsers show the response itself.
         if (!HeaderLines.TryNext(ref headers, "Location", out var location) || location.IsEmpty) return false;
         var fault = _redirects == 0 ? RequestErrors.TooManyRedirects : PlanRedirect(status, location);
-        if (fault is not null && !Redirect.IsWantedBy(_step.Step, status)) _redirectFault = fault;
+        if (fault is not null && !_step.Step.Names(status)) _redirectFault = fault;
         return fault is null;
     }
 
@@ -117,7 +153,8 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         var (buffer, target) = EmptyBuffers();
         target.Add(_next.Target);
         (_redirects, _hop, _target) = (_redirects - 1, _next.Hop, target.Written);
-        _step.WriteRedirect(buffer, _hop, _target.Span, _cookies, user.Values, user.Trace);
+        _cookies.Step = _cookieStep;
+        _step.WriteHop(buffer, _hop, _target.Span, _cookies, _requester.Values, Trace, _fromPage);
         Use(buffer.Written);
     }
 
@@ -165,6 +202,27 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         };
     }
 
+    private void BeginCookies()
+    {
+        // Only cookies expire, so without any the clock is not read.
+        _cookies.BeginStep(_cookies.IsEmpty ? default : host.Wall);
+        _cookieStep = _cookies.Step;
+    }
+
+    // A page can name any server, so its requests get the job's credentials only as redirects do.
+    private bool TryBegin(PageRequest request, Destination own, out string fault, Hop? known = null)
+    {
+        fault = "the page names an invalid URL";
+        if ((known ?? default(Hop).Toward(request.Url.Server, own)) is not { } hop) return false;
+
+        var (buffer, target) = EmptyBuffers();
+        target.Add(request.Url.Target);
+        (_fromPage, _own, _hop, _target) = (request, own, hop with { KeepsMethod = true }, target.Written);
+        _step.WriteHop(buffer, _hop, _target.Span, _cookies, _requester.Values, Trace, request);
+        Use(buffer.Written);
+        return true;
+    }
+
     private void Begin(Destination to, ReadOnlyMemory<byte> target) =>
         (_own, _hop, _target) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true), target);
 
@@ -203,7 +261,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
             return RequestErrors.RedirectNotHttp;
         if ((redirect.Server is null ? _hop : _hop.Toward(redirect.Server, _own)) is not { } hop)
             return RequestErrors.RedirectInvalid;
-        var keepsMethod = _hop.KeepsMethod && Redirect.KeepsMethod(status, _step.Spec.Method);
+        var keepsMethod = _hop.KeepsMethod && Redirect.KeepsMethod(status, _fromPage?.Method ?? _step.Spec.Method);
         _next = (hop with { KeepsMethod = keepsMethod }, redirect.Target);
         return null;
     }

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Shell.Load.Generator.Http;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Steps;
@@ -21,6 +22,10 @@ internal sealed class StepRequest
     private readonly bool _hasLength;
     private readonly bool _isTypedByValue;
     private readonly PlacedText[] _body;
+    private readonly Func<string, bool> _hasHeader;
+
+    // What a click may upload, by name.
+    private readonly Dictionary<string, byte[]> _uploads = [];
 
     // Bodies are written here first, as the head tells their length; so are the step's own cookies.
     private readonly RequestBuffer _content = new();
@@ -32,12 +37,14 @@ internal sealed class StepRequest
     {
         var texts = step.Request;
         (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
-        SignsBody = step.SignsBody;
+        (SignsBody, NeedsPage) = (step.SignsBody, step.NeedsPage);
         ReadsJson = ResponseSyntax.SourcesOf(Step)
             .Any(one => one is ResponseSource.Json or ResponseSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
-        var body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
+        if (Spec is { Click: not null, Body: RequestBody.Multipart form })
+            foreach (var file in form.Parts.Select(part => part.File).OfType<string>()) _uploads[file] = fileOf(file);
+        var body = Spec.Body is null || Spec.Click is not null ? null : new StepBody(Spec.Body, texts, fileOf);
         _body = [.. body?.Pieces ?? []];
         // RFC 9110, 8.6: these say that they have no body.
         _hasLength = body is not null || Spec.Method is "POST" or "PUT" or "PATCH" or "QUERY";
@@ -55,6 +62,7 @@ internal sealed class StepRequest
         _fixedHeaders = [.. _headers.Where(header => header.Value.Fixed is not null)
             .SelectMany(header =>
                 (byte[])[.. Encoding.UTF8.GetBytes(header.Name), .. header.Value.Fixed!, .. "\r\n"u8])];
+        _hasHeader = name => Array.Exists(_headers, header => Is(header.Name, name));
         var host = headers.Find(header => Is(header.Name, "Host")).Value;
         _hasHost = !host.Parts.IsDefault;
         WebSocket = step.Step.WebSocket;
@@ -87,6 +95,9 @@ internal sealed class StepRequest
 
     /// <inheritdoc cref="ProgramStep.NeedsBody"/>
     public bool NeedsBody { get; }
+
+    /// <inheritdoc cref="ProgramStep.NeedsPage"/>
+    public bool NeedsPage { get; }
 
     /// <summary>Whether nothing reads the headers of its last response, not even for cookies.</summary>
     public bool NeedsOnlyStatus { get; init; }
@@ -124,24 +135,42 @@ internal sealed class StepRequest
         return _content.Own.Written.ToArray();
     }
 
-    /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>
-    public void WriteRedirect(
+    public PageRequest RequestOf(ClickedRequest click) => PageRequest.Of(click, file => _uploads[file]);
+
+    /// <summary>Writes the request that a redirect (RFC 9110, 15.4) or a page asks for.</summary>
+    /// <param name="page">Null if the step has its own URL.</param>
+    public void WriteHop(
         RequestBuffer request, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
-        IReadOnlyList<string> values, IterationTrace? trace)
+        IReadOnlyList<string> values, IterationTrace? trace, PageRequest? page)
     {
         request.Clear();
         var buffer = request.Own;
-        buffer.Add(hop.KeepsMethod || Spec.Method == "HEAD" ? _method : "GET "u8);
+        var posted = hop.KeepsMethod ? page?.Body : null;
+        var hasOwnMethod = page is null && (hop.KeepsMethod || Spec.Method == "HEAD");
+        buffer.Add(hasOwnMethod ? _method : posted is null ? "GET "u8 : "POST "u8);
         AddTarget(buffer, hop.To, target, withHost: !_hasHost || !hop.IsOwnServer);
         AddTrace(buffer, trace);
-        // The step's own request had the same values, so none of them can fail.
+
+        // A header with a line break in a value is left out.
         foreach (var (name, value) in _headers)
-            if (GoesAlong(name, hop)) _ = TryAddHeader(buffer, name, value, values, out _);
+            if (GoesAlong(name, hop) && page?.Replaces(name) != true)
+                _ = TryAddHeader(buffer, name, value, values, out _);
+        page?.AddHeaders(buffer, hop, _hasHeader);
         if (hop.IsOwnServer) _ = TryAddAuth(buffer, values, out _);
         var site = new CookieSite(hop.To.Origin.IsTls, hop.To.Host, target);
         _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
-        if (hop.KeepsMethod) AddBody(request, values);
+
+        if (posted is var (type, pieces)) AddForm(request, type, pieces);
+        else if (page is null && hop.KeepsMethod) AddBody(request, values);
         else buffer.Add("\r\n"u8);
+    }
+
+    private static void AddForm(RequestBuffer request, string type, List<byte[]> pieces)
+    {
+        request.Own.Add($"Content-Type: {type}\r\nContent-Length: ");
+        request.Own.Add(pieces.Sum(piece => (long)piece.Length));
+        request.Own.Add("\r\n\r\n"u8);
+        foreach (var piece in pieces) request.Share(piece);
     }
 
     private static void AddTrace(ByteBuffer buffer, IterationTrace? trace)
@@ -155,7 +184,7 @@ internal sealed class StepRequest
         var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
         var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
         if (typed < 0 && body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
-        else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
+        else if (Spec is { Body: RequestBody.Multipart, Click: null } && headers[typed].Value.Fixed is { } own)
             headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
         // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
         if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))
@@ -169,7 +198,8 @@ internal sealed class StepRequest
             || texts.Headers.Any(header => header.Value.Fixed is null)
             || _body.Any(piece => piece.Fixed is null);
         var (target, request) = (new ByteBuffer(), new RequestBuffer());
-        if (hasValues || WebSocket is not null || Url.WriteTo(target, [], out _) is not { } to
+        if (hasValues || WebSocket is not null || Spec.Click is not null
+            || Url.WriteTo(target, [], out _) is not { } to
             || !TryWrite(request, to, target.Written.Span, new CookieJar(), [], out _)) return null;
         var bytes = request.Written;
         if (bytes.Length <= JoinedBytesMax) bytes = new RequestBytes(bytes.Start(bytes.Length), default);
@@ -198,8 +228,8 @@ internal sealed class StepRequest
     private static bool TryAddHeader(
         ByteBuffer buffer, string name, PlacedText value, IReadOnlyList<string> values, out string fault)
     {
-        buffer.Add(name);
         var start = buffer.Length;
+        buffer.Add(name);
         value.WriteTo(buffer, values);
         return TryEndLine(buffer, start, out fault);
     }
@@ -208,7 +238,12 @@ internal sealed class StepRequest
     private static bool TryEndLine(ByteBuffer buffer, int start, out string fault)
     {
         fault = "a header has a line break";
-        if (buffer.Written.Span[start..].ContainsAny((byte)'\r', (byte)'\n', (byte)0)) return false;
+        if (buffer.Written.Span[start..].ContainsAny((byte)'\r', (byte)'\n', (byte)0))
+        {
+            buffer.CutTo(start);
+            return false;
+        }
+
         fault = "";
         buffer.Add("\r\n"u8);
         return true;
@@ -226,7 +261,7 @@ internal sealed class StepRequest
         buffer.Add("Cookie: "u8);
         var start = buffer.Length;
         cookies.Write(buffer, site, _content.Own.Written.Span);
-        if (buffer.Length > start) return TryEndLine(buffer, start, out fault);
+        if (buffer.Length > start) return TryEndLine(buffer, line, out fault);
         buffer.CutTo(line);
         return true;
     }
@@ -236,8 +271,8 @@ internal sealed class StepRequest
         fault = "";
         if (_auth is not var (isBearer, text)) return true;
         var value = text.Fill(values);
-        buffer.Add(isBearer ? "Authorization: Bearer "u8 : "Authorization: Basic "u8);
         var start = buffer.Length;
+        buffer.Add(isBearer ? "Authorization: Bearer "u8 : "Authorization: Basic "u8);
         buffer.Add(isBearer ? value : Convert.ToBase64String(Encoding.UTF8.GetBytes(value)));
         return TryEndLine(buffer, start, out fault);
     }

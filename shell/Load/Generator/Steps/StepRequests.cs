@@ -20,6 +20,7 @@ internal static class StepRequests
                 NeedsOnlyStatus = step == last && step.Step is
                 {
                     Repeat: 1, Loops: [], Checks.Count: 0, Extracts.Count: 0, Stream: null, WebSocket: null,
+                    Request: { AssetHosts: null, Click: null },
                 },
             }),
         ];

@@ -36,7 +36,7 @@ internal sealed class StepUrl
         _url = new SlotText([new SlotPart(start, -1, IsValue: false), .. url.Parts[count..]]);
         _escapes = ValuePlaces.Of(_url, TextPlace.Url);
         var end = UrlPath.StartIn(start);
-        // A step that uses an open WebSocket has no URL.
+        // A step that clicks, or uses an open WebSocket, has no URL.
         if (end < 0 && (count < url.Parts.Length || start == "")) return;
         if (end < 0) end = start.Length;
         _known = DestinationOf(_server = new Uri(start[..end]), _host?.Fixed);
@@ -67,7 +67,7 @@ internal sealed class StepUrl
         {
             var schemes = _isWebSocket ? "ws:// nor wss://" : "http:// nor https://";
             fault = $"its URL is not valid or begins with neither {schemes}"
-                + (url.StartsWith('/') ? "; put ${TARGET} before it" : "");
+                + (url.StartsWith('/') ? "; put ${TARGET} before it, or extract it with link" : "");
             return null;
         }
 

@@ -33,8 +33,14 @@ class ReportPlots {
     const grid = this.frame.grid(parts.map(part => part.timeline), whole);
     const rates = parts.map(({ name, timeline }) => ({ name, values: grid.rates(timeline, 'requests'), shape: 'area' }));
     return present([this.#draw(`Requests by ${what}, stacked`, 'requests/s', { ...grid.time, series: rates }),
-      this.#draw(`p95 latency by ${what}`, 'ms', { ...grid.time,
-        series: parts.map(({ name, timeline }) => ({ name, values: grid.latencies(timeline, 'p95Ms') })) })]);
+      this.comparedTimes(`p95 latency by ${what}`, whole, parts)]);
+  }
+
+  comparedTimes(title, whole, parts) {
+    if (!this.frame || parts.length === 0) return [];
+    const grid = this.frame.grid(parts.map(part => part.timeline), whole);
+    return present([this.#draw(title, 'ms', { ...grid.time,
+      series: parts.map(({ name, timeline }) => ({ name, values: grid.latencies(timeline, 'p95Ms') })) })]);
   }
 
   #errors(grid, { seconds, intervals, errorKinds }) {

@@ -6,12 +6,15 @@ function stepsSection(status, plots, partsTable) {
   const { report } = status, { workflows, totals, timeline } = report;
   const parts = workflows.flatMap(workflow => workflowParts(workflow, report));
   if (workflows.length > 1) parts.push({ key: 'all', name: 'all workflows', isGroup: true, numbers: totals, timeline });
-  const steps = parts.filter(part => part.timeline && part.longName).map(part => ({ ...part, name: visibleText(part.longName) }));
+  const groups = workflows.flatMap(workflow => groupParts(workflow, report));
+  const plotted = all => all.filter(part => part.timeline && part.longName).map(part => ({ ...part, name: visibleText(part.longName) }));
+  const steps = plotted(parts);
   const shown = notableSteps(steps), compared = plotRow(plots.compared('step', timeline, shown));
   return section('steps', 'Steps', 'Steps', compared,
     !compared || shown.length === steps.length ? null : el('p', { class: 'faint' },
       `The plots show ${shown.length} of ${steps.length} steps: the busiest and the slowest. Open a row to plot any other.`),
-    partsTable.of([...parts, ...apartParts(status)], totals.requests > 0));
+    plotRow(plots.comparedTimes('p95 time by group', timeline, notableSteps(plotted(groups)))),
+    partsTable.of([...parts, ...groups, ...apartParts(status)], totals.requests > 0));
 }
 
 // In the order of the table, so that colours do not swap when one step overtakes another.
@@ -41,13 +44,21 @@ function workflowParts({ name, numbers, steps = [], checks = [], timeline }, rep
     timeline: step.timeline, within: whole.timeline }))];
 }
 
+function groupParts({ name, groups = [], timeline }, report) {
+  const isOnly = report.workflows.length === 1;
+  return groups.length === 0 ? [] : [{ key: JSON.stringify(['groups', name, '', '']), name: isOnly ? 'groups' : `groups of ${name}`,
+    remark: el('span', { class: 'faint' }, 'whole times without think times; each pass counts like one request') },
+  ...groups.map(group => ({ ...stepPart([name], group, []), longName: isOnly ? group.name : `${name}: ${group.name}`,
+    timeline: group.timeline, within: isOnly ? report.timeline : timeline }))];
+}
+
 const stepPart = (owner, step, checks) => ({ key: JSON.stringify([...owner, step.name]), name: step.name, isMember: true,
   numbers: { ...step, ...step.latency }, checks: checks.filter(check => check.step === step.name) });
 
-// The steps of before, setup and after. A heading tells how each group ended.
+// Assets, and the steps of before, setup and after. A heading tells how each group ended.
 function apartParts(status) {
   const apart = status.report.apart ?? [];
-  const groups = ['before', 'setup', 'after'].flatMap(role => {
+  const groups = ['assets', 'before', 'setup', 'after'].flatMap(role => {
     const measured = apart.filter(group => group.role === role);
     return measured.length === 0 && status[role] ? [{ role, steps: [], checks: [], errorKinds: [] }] : measured;
   });
@@ -57,7 +68,7 @@ function apartParts(status) {
       state ? el('span', { class: state === 'failed' ? 'bad' : null }, wordText(state), place ? ` on ${place}` : '',
         reason && reason !== state ? `: ${reason}` : '') : null,
       errorKinds.map(({ kind, count }) => el('span', { class: 'bad' }, `${visibleText(kind)} × ${numberText(count)}`)),
-      el('span', { class: 'faint' }, 'not load, so in no other number or plot')]);
+      el('span', { class: 'faint' }, role === 'assets' ? 'in no other count or plot' : 'not load, so in no other number or plot')]);
     return [{ key: JSON.stringify([role, workflow, '', '']), name: workflow ? `${role} of ${workflow}` : role,
       remark: remarks.map((remark, i) => [i > 0 ? ' · ' : null, remark]) },
     ...steps.map(step => ({ ...stepPart([role, workflow], step, checks), isApart: true }))];

@@ -1,7 +1,6 @@
 using System.Text;
-using Hyperscale.Det.Jobs.Scenarios.Http;
 
-namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
+namespace Hyperscale.Det.Jobs.Scenarios.Http;
 
 /// <summary>Where a Location header leads, as a browser reads it (WHATWG URL, RFC 9110, 15.4).</summary>
 /// <param name="Server">Scheme and authority, such as <c>https://shop.test:8443</c>; null for the server that
@@ -16,11 +15,10 @@ public sealed record Redirect(string? Server, string Target)
     public static bool KeepsMethod(int status, string method) =>
         status is 307 or 308 || (status != 303 && method != "POST");
 
-    /// <summary>Whether a step names a status, so that a redirect can be the response that it
-    /// wants.</summary>
-    public static bool IsWantedBy(StepSpec step, int status) =>
-        step.Request.Expect.Contains(status) || step.Checks.Any(check =>
-            check.Test is ResponseTest.Status named && named.Allowed.Contains(status));
+    /// <summary>Whether a reference is path and query already, as most are.</summary>
+    internal static bool IsPlainTarget(string text) => text is ['/', not '/', ..]
+        && !text.AsSpan().ContainsAnyExceptInRange('$', '~') && !text.AsSpan().ContainsAny("<>\\%")
+        && !text.Contains("/.", StringComparison.Ordinal);
 
     /// <summary>Null if it leads to something other than HTTP.</summary>
     /// <param name="isTls">Of the request that got the redirect.</param>

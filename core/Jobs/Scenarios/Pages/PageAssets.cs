@@ -1,0 +1,60 @@
+using Hyperscale.Det.Jobs.Scenarios.Http;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scenarios.Pages;
+
+/// <summary>An asset that has to be requested.</summary>
+/// <param name="Key">Its place in the cache.</param>
+/// <param name="Known">What the cache has of it and cannot use without asking; null if nothing.</param>
+/// <param name="Redirects">How many have led to it.</param>
+internal sealed record WantedAsset(PageUrl Url, string Key, CachedAsset? Known, int Redirects);
+
+/// <summary>Decides which assets of one page are requested: each once, from an allowed host, and unless the
+/// cache has it.</summary>
+/// <param name="otherHosts">As in <see cref="RequestSpec.AssetHosts"/>.</param>
+internal sealed class PageAssets(
+    PageUrl page, IReadOnlyList<string> otherHosts, AssetCache cache, CookieJar? cookies)
+{
+    public const int RedirectsMax = 5;
+
+    private readonly SortedKeys<string> _seen = [];
+
+    public PageUrl Page => page;
+
+    public string Server { get; } = page.Server;
+
+    public AssetCache Cache => cache;
+
+    /// <summary>The first host that it did not ask, because the job does not list it.</summary>
+    public string? SkippedHost { get; private set; }
+
+    /// <summary>The assets that the page names, in its order.</summary>
+    public List<WantedAsset> FindAll(ReadOnlySpan<byte> body, ResponseParts parts, Instant now)
+    {
+        var (named, wanted) = (new List<string>(), new List<WantedAsset>());
+        var from = page.WithBase(parts.FindAssets(body, named));
+        foreach (var reference in named)
+            if (from.Resolve(reference) is { } url && Want(url, 0, now) is { } asset) wanted.Add(asset);
+        return wanted;
+    }
+
+    /// <summary>Null if no request is needed.</summary>
+    public WantedAsset? Want(PageUrl url, int redirects, Instant now)
+    {
+        if (url.Host != page.Host && !IsListed(url))
+        {
+            SkippedHost ??= url.Host;
+            return null;
+        }
+
+        // Keys that begin alike are slow to compare, so the host comes last.
+        var key = $"{url.Target} {url.Host}{(url.IsTls ? " tls" : "")}";
+        if (!_seen.Add(key)) return null;
+
+        var known = cache.Find(key);
+        if (known?.IsFresh(now, cookies) != true) return new WantedAsset(url, key, known, redirects);
+        return known.Location is { } next && redirects < RedirectsMax ? Want(next, redirects + 1, now) : null;
+    }
+
+    private bool IsListed(PageUrl url) => otherHosts.Contains(url.Host) || otherHosts.Contains(url.HostAndPort);
+}

@@ -1,0 +1,118 @@
+using AngleSharp.Dom;
+using AngleSharp.Html.Dom;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Queries;
+
+/// <summary>Says what a click on an element does, by the HTML standard. No script runs, and no field is
+/// validated.</summary>
+/// <param name="page">All elements, in the order of the document.</param>
+internal sealed class PageControls(IReadOnlyList<IElement> page)
+{
+    /// <inheritdoc cref="IParsedBody.Click"/>
+    public PageControl? Click(IElement element, out string fault)
+    {
+        fault = "";
+        // Enter in a form presses its first button.
+        if (element is IHtmlFormElement form)
+            return Submit(form, FieldsOf(form).Find(Submits) is { } first && !IsDisabled(first) ? first : null);
+
+        for (var target = element; target is not null; target = target.ParentElement)
+        {
+            if (target.LocalName is "a" or "area" && target.GetAttribute("href") is { } link) return new(link);
+            if (!Submits(target)) continue;
+
+            fault = IsDisabled(target) ? "the button is disabled" : "the button belongs to no form";
+            return !IsDisabled(target) && FormOf(target) is { } owner ? Submit(owner, target) : null;
+        }
+
+        fault = $"its element is <{element.LocalName}>, and no link, form or submit button";
+        return null;
+    }
+
+    private static string TypeOf(IElement field) => field.GetAttribute("type")?.ToLowerInvariant() ?? "";
+
+    private static bool Submits(IElement element) => element.LocalName switch
+    {
+        "button" => TypeOf(element) is not ("button" or "reset"),
+        "input" => TypeOf(element) is "submit" or "image",
+        _ => false,
+    };
+
+    private static bool IsDisabled(IElement field) =>
+        field.HasAttribute("disabled") || field.Ancestors<IHtmlFieldSetElement>().Any(set =>
+            set.HasAttribute("disabled")
+            && set.Children.FirstOrDefault(child => child.LocalName == "legend")?.Contains(field) != true);
+
+    // The parser also gives a form the fields that broken HTML has put behind its end.
+    private static IHtmlFormElement? FormOf(IElement field) => field switch
+    {
+        _ when field.GetAttribute("form") is { } id => field.Owner?.GetElementById(id) as IHtmlFormElement,
+        IHtmlInputElement input => input.Form,
+        IHtmlButtonElement button => button.Form,
+        IHtmlSelectElement select => select.Form,
+        IHtmlTextAreaElement text => text.Form,
+        _ => null,
+    };
+
+    private static IEnumerable<FormEntry> EntriesOf(IElement field, IElement? button)
+    {
+        var (name, value) = (field.GetAttribute("name") ?? "", field.GetAttribute("value"));
+        if (field == button && TypeOf(field) == "image")
+            return [new(name == "" ? "x" : $"{name}.x", "0"), new(name == "" ? "y" : $"{name}.y", "0")];
+        if (name == "" || IsDisabled(field)) return [];
+        return field.LocalName switch
+        {
+            "select" => ChosenIn(field).Select(option => new FormEntry(name, ValueOf(option))),
+            "textarea" => [new(name, field.TextContent)],
+            "button" => field == button ? [new(name, value ?? "")] : [],
+            _ => TypeOf(field) switch
+            {
+                "submit" => field == button ? [new(name, value ?? "Submit")] : [],
+                "button" or "reset" or "image" => [],
+                "checkbox" or "radio" => field.HasAttribute("checked") ? [new(name, value ?? "on")] : [],
+                "file" => [new(name, "", IsUpload: true)],
+                "hidden" when name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) => [new(name, "UTF-8")],
+                "hidden" => [new(name, value ?? "")],
+                _ => [new(name, string.Concat((value ?? "").Split('\r', '\n')))],
+            },
+        };
+    }
+
+    private static IEnumerable<IElement> ChosenIn(IElement select)
+    {
+        var options = select.Descendants<IHtmlOptionElement>().Cast<IElement>().ToList();
+        var chosen = options.FindAll(option => option.HasAttribute("selected"));
+        if (select.HasAttribute("multiple")) return chosen.Where(IsEnabled);
+        if (chosen is [.., var last]) return IsEnabled(last) ? [last] : [];
+        return select is IHtmlSelectElement { Size: > 1 } ? [] : options.Where(IsEnabled).Take(1);
+
+        static bool IsEnabled(IElement option) => !option.HasAttribute("disabled")
+            && !(option.ParentElement is { LocalName: "optgroup" } group && group.HasAttribute("disabled"));
+    }
+
+    private static string ValueOf(IElement option) => option.GetAttribute("value")
+        ?? string.Join(' ', option.TextContent.Split(CssQueries.Blanks, StringSplitOptions.RemoveEmptyEntries));
+
+    private List<IElement> FieldsOf(IHtmlFormElement form) =>
+        [.. page.Where(one => one.LocalName is "input" or "button" or "select" or "textarea" && FormOf(one) == form)];
+
+    private PageControl Submit(IHtmlFormElement form, IElement? button)
+    {
+        var fields = FieldsOf(form);
+        var entries = fields.SelectMany(field => EntriesOf(field, button)).ToList();
+        return new PageControl(Setting("action") is { Length: > 0 } action ? action : null, entries)
+        {
+            Encoding = (Setting("method")?.ToLowerInvariant(), Setting("enctype")?.ToLowerInvariant()) switch
+            {
+                (not "post", _) => FormEncoding.Query,
+                (_, "multipart/form-data") => FormEncoding.Multipart,
+                (_, "text/plain") => FormEncoding.PlainText,
+                _ => FormEncoding.UrlEncoded,
+            },
+            Names = [.. fields.Select(field => field.GetAttribute("name")).OfType<string>()],
+        };
+
+        string? Setting(string name) => button?.GetAttribute($"form{name}") ?? form.GetAttribute(name);
+    }
+}
