@@ -43,7 +43,7 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
 
     /// <summary>What the references of this page are resolved against.</summary>
     /// <param name="href">Of its base element; null without one.</param>
-    internal PageUrl WithBase(string? href) => (href is null ? null : Resolve(href)) ?? this;
+    public PageUrl WithBase(string? href) => (href is null ? null : Resolve(href)) ?? this;
 
     private static string DefaultPort(bool isTls) => isTls ? ":443" : ":80";
 }

@@ -22,10 +22,11 @@ internal static class ConvertCommand
     private const string Help = """
         A browser saves its requests as a HAR file, in the network tab of its developer tools. It also
         copies a request as a curl command. Each request becomes a step that sends the same, and pauses
-        become think times. What cannot be kept is told, here and as a comment in the job file.
+        become think times. Tokens and ids from responses become extracts, and assets fold into their page.
+        What cannot be kept is told, here and as a comment in the job file.
 
         Examples:
-          hyperscale convert shop.har --no-static --out shop.yaml
+          hyperscale convert shop.har --out shop.yaml
           hyperscale convert -- curl http://127.0.0.1:8080/cart -d product=3
           xclip -o | hyperscale convert --out job.yaml
         """;

@@ -15,7 +15,6 @@ internal sealed class ConvertedJob(JobFolder folder)
     private readonly SortedSet<string> _targets = new(StringComparer.Ordinal);
     private JsonObject? _connections;
     private string? _ownTarget;
-    private int _furtherSteps;
     private int _furtherNotes;
     private int _bodyBytes;
 
@@ -58,20 +57,7 @@ internal sealed class ConvertedJob(JobFolder folder)
         foreach (var (name, value) in settings) _connections[name] ??= value!.DeepClone();
     }
 
-    /// <summary>Makes a step and adds it, unless the workflow is full.</summary>
-    /// <returns>The step; null if it was left out.</returns>
-    public JsonObject? Add(Func<JsonObject> makeStep)
-    {
-        if (_steps.Count == JobLimits.StepsMax)
-        {
-            _furtherSteps++;
-            return null;
-        }
-
-        var step = makeStep();
-        _steps.Add((JsonNode)step);
-        return step;
-    }
+    public void Add(JsonObject step) => _steps.Add((JsonNode)step);
 
     /// <summary>How a step's URL begins.</summary>
     public string StartOf(RecordedUrl url)
@@ -117,6 +103,9 @@ internal sealed class ConvertedJob(JobFolder folder)
             ["duration"] = $"{Math.Max(SecondsMin, (long)(RunTime.TotalSeconds * 1.5))}s",
         };
         var steps = _steps.DeepClone().AsArray();
+        if (steps.Count > JobLimits.StepsMax) steps = Listed(steps);
+        NumberEqualNames(steps);
+        if (steps.Any(step => (step!["extract"] ?? step["assets"]) is not null)) AskForReadableBodies(steps);
         var shared = _connections?.DeepClone().AsObject() ?? [];
         if (TakeSharedHeaders(steps) is { Count: > 0 } headers) shared["headers"] = headers;
         if (shared.Count > 0) workflow["http"] = shared;
@@ -129,15 +118,40 @@ internal sealed class ConvertedJob(JobFolder folder)
     private IEnumerable<string> LastNotes()
     {
         if (_furtherNotes > 0) yield return $"left out {Figures.Counted(_furtherNotes, "further note")}";
-        if (_furtherSteps > 0)
-            yield return $"left out the last {Figures.Counted(_furtherSteps, "request")}; "
-                + $"a workflow has at most {JobLimits.StepsMax} steps";
         if (_ownTarget is not null) yield break;
         if (_targets.Count > 0)
             yield return $"requests to {string.Join(" and ", _targets)} go to ${{TARGET}}: run the job with "
                 + "--target URL";
         else if (TargetHost is not null && _steps.Count > 0)
             yield return $"no request goes to {TargetHost}, so the job does not use --target";
+    }
+
+    // A job that is still too long keeps its steps, and its reader names the limit.
+    private static JsonArray Listed(JsonArray steps)
+    {
+        var listed = new JsonArray();
+        foreach (var step in steps.Select(step => step!.DeepClone().AsObject()))
+            if (listed is not [.., JsonObject last] || last.ContainsKey("parallel") || !UrlList.TryAdd(last, step))
+                listed.Add((JsonNode)step);
+        return listed;
+    }
+
+    private static void NumberEqualNames(JsonArray steps)
+    {
+        foreach (var same in steps.Where(step => step!["name"] is not null).GroupBy(step => $"{step!["name"]}"))
+            foreach (var (index, step) in same.Index().Skip(1)) step!["name"] = $"{same.Key} ({index + 1})";
+    }
+
+    // The load generator cannot unpack zstd.
+    private static void AskForReadableBodies(JsonArray steps)
+    {
+        foreach (var headers in steps.Select(step => step!["headers"]).OfType<JsonObject>())
+        {
+            var name = headers.Select(one => one.Key).FirstOrDefault(key => RecordedRequest.Is(key, "Accept-Encoding"));
+            if (name is null) continue;
+            headers[name] = string.Join(", ", $"{headers[name]}".Split(',', StringSplitOptions.TrimEntries)
+                .Where(coding => !coding.StartsWith("zstd", StringComparison.OrdinalIgnoreCase)));
+        }
     }
 
     // Browsers repeat a dozen headers, which would hide what the steps do.

@@ -90,16 +90,13 @@ internal sealed class CurlCommand
         if (!hasScheme && !isAlone)
             _job.Note($"curl takes '{RawText.Shown(written)}' for a URL, and so does the job; if it is not "
                 + "one, correct the quotes of the command");
-        _job.Add(() =>
-        {
-            var request = RequestOf(WithQuery(url with { Path = PathOf(url, upload) }), upload);
-            var auth = Auth(request);
-            var step = RequestParts.StepOf(request, _job);
-            if (auth is not null) step["auth"] = auth;
-            AddLimits(step, request);
-            _job.Connect(Connection(url));
-            return step;
-        });
+        var request = RequestOf(WithQuery(url with { Path = PathOf(url, upload) }), upload);
+        var auth = Auth(request);
+        var step = RequestParts.StepOf(request, _job);
+        if (auth is not null) step["auth"] = auth;
+        AddLimits(step, request);
+        _job.Connect(Connection(url));
+        _job.Add(step);
     }
 
     private string PathOf(RecordedUrl url, string upload)

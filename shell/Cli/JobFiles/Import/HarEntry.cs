@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
 
@@ -71,5 +72,23 @@ internal sealed class HarEntry
         StaticTypes.Any(known => Type.StartsWith(known, StringComparison.OrdinalIgnoreCase))
         || StaticEndings.Contains(Path.GetExtension(Url!.Path).ToLowerInvariant()));
 
+    public bool IsPage => !IsRedirect && Type.Contains("html", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The body of the response; empty if the recording lacks it.</summary>
+    public string Body => field ??= ReadBody();
+
+    public string? Location => !IsRedirect ? null : Header("Location") ?? Response["redirectURL"].Text;
+
     private string Type => Response["content"]["mimeType"].Text ?? "";
+
+    private string? Header(string name) =>
+        Response["headers"].Pairs.FirstOrDefault(pair => RecordedRequest.Is(pair.Name, name)).Value;
+
+    private string ReadBody()
+    {
+        var text = Response["content"]["text"].Text ?? "";
+        if (Response["content"]["encoding"].Text != "base64") return text;
+        var bytes = new byte[text.Length];
+        return Convert.TryFromBase64String(text, bytes, out var count) ? Encoding.UTF8.GetString(bytes, 0, count) : "";
+    }
 }

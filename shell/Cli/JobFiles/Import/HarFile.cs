@@ -19,13 +19,18 @@ internal sealed class HarFile
     private readonly RecordingChoice _choice;
     private readonly HarCookies _cookies;
     private readonly HarPauses _pauses;
+    private readonly HarAssets _assets;
+    private readonly HarValues _values;
 
     // What is left out, by reason.
     private readonly OrderedDictionary<string, List<string>> _leftOut = [];
     private JsonObject? _last;
 
-    private HarFile(RecordingChoice choice, ConvertedJob job) =>
+    private HarFile(RecordingChoice choice, ConvertedJob job)
+    {
         (_choice, _job, _cookies, _pauses) = (choice, job, new HarCookies(job), new HarPauses(job));
+        (_assets, _values) = (new HarAssets(job, choice.Hosts), new HarValues(job));
+    }
 
     /// <summary>False if the document is no HAR file.</summary>
     public static bool TryConvert(JsonElement document, RecordingChoice choice, ConvertedJob job)
@@ -42,7 +47,10 @@ internal sealed class HarFile
             .OrderBy(entry => entry.IsRedirect).FirstOrDefault()?.Url!.Origin;
         var file = new HarFile(choice, job);
         entries.ForEach(file.Add);
-        file.Tell(isOfChrome: log["creator"]["name"].Text == "WebInspector");
+        var pages = entries.Where(entry => entry is { IsPage: true, Status: 200 }).ToList();
+        file.Tell(
+            isOfChrome: log["creator"]["name"].Text == "WebInspector",
+            lacksBodies: pages is not [] && pages.TrueForAll(page => page.Body == ""));
         return true;
     }
 
@@ -58,12 +66,34 @@ internal sealed class HarFile
             return;
         }
 
-        if (_job.Add(() => StepOf(entry)) is not { } step) return;
+        if (StepUnlessFolded(entry) is not { } step)
+        {
+            _pauses.Add(entry, isStep: false, _last);
+            return;
+        }
+
         _pauses.Add(entry, isStep: true, _last);
         _job.RunTime += entry.Time;
-        _last = step;
+        _job.Add(_last = step);
+        if (!entry.IsStatic) _values.Take(entry, step);
+        if (!entry.IsWebSocket && !_choice.IsStaticLeftOut) _assets.TakePage(entry, step);
         if (!entry.IsWebSocket) return;
-        foreach (var message in HarWebSocket.Sending(entry, _job)) _last = _job.Add(() => message);
+        foreach (var message in HarWebSocket.Sending(entry, _job)) _job.Add(_last = message);
+    }
+
+    private JsonObject? StepUnlessFolded(HarEntry entry)
+    {
+        if (_assets.TryFold(entry))
+        {
+            // It can set cookies all the same.
+            _cookies.Take(new RecordedRequest(entry.Method, entry.Url!), entry);
+            return null;
+        }
+
+        var step = StepOf(entry);
+        return entry is { IsStatic: true, IsWebSocket: false, Status: 200 or 304 } && _assets.TryJoin(step)
+            ? null
+            : step;
     }
 
     private string? ReasonToLeaveOut(HarEntry entry) => entry switch
@@ -87,20 +117,19 @@ internal sealed class HarFile
         request.Headers.AddRange(entry.Request["headers"].Pairs.Where(pair => pair.Name is not [':', ..]));
         _cookies.Take(request, entry);
         TellOfQuery(request, entry);
-        if (request.Header("Authorization") is not null)
-            _job.Note("the job has the header Authorization of the recording; if it expires, log in with a "
-                + "step and extract the token");
         if (entry.IsWebSocket) return HarWebSocket.Opening(request, _job);
         if (entry.Request["httpVersion"].Text?.ToLowerInvariant().Replace("http/", "h", default)
             is ['h', '2' or '3', ..])
             _job.Note("the browser used HTTP/2 or 3, and the job uses 1.1; for HTTP/2, set version: \"2\" in "
                 + "http");
-        if (entry.Status == 304)
+        if (entry is { Status: 304, IsStatic: false })
             _job.Note("some steps ask only whether the browser's copy is still good; to load it as a new "
                 + "visitor does, remove If-None-Match and If-Modified-Since");
         HarBody.AddTo(request, entry.Request, _job);
         var step = RequestParts.StepOf(request, _job);
-        if (entry.Status >= 400) step["expect"] = new JsonArray(entry.Status);
+
+        // Many applications refuse a form by showing it again, with status 200 in place of a redirect.
+        step["expect"] = entry.Status == 304 ? new JsonArray(200, 304) : new JsonArray(entry.Status);
         if (entry.IsSlow) step["timeout"] = $"{(int)(2 * entry.Time.TotalSeconds) + 1}s";
         return step;
     }
@@ -120,7 +149,7 @@ internal sealed class HarFile
                 + "has in queryString but not in url; if the server needs it, add it to the URL of the step");
     }
 
-    private void Tell(bool isOfChrome)
+    private void Tell(bool isOfChrome, bool lacksBodies)
     {
         foreach (var (reason, all) in _leftOut)
         {
@@ -132,6 +161,9 @@ internal sealed class HarFile
         }
 
         _cookies.Tell();
+        if (lacksBodies)
+            _job.Note("the recording has no bodies of responses, so tokens and ids stay as they were recorded; "
+                + "save it with content");
         if (isOfChrome && _cookies.IsEmpty && _job.StepCount > 0)
             _job.Note("the recording has no cookies; Chrome leaves them and the header Authorization out, "
                 + "unless you export with sensitive data");

@@ -59,7 +59,7 @@ internal sealed class AssetFinder(List<string> found)
 
     private static bool LoadsLink(ref StructHtmlToken tag) => Attribute(ref tag, "disabled") is null
         && (Text(ref tag, "rel") ?? "").ToLowerInvariant().Split(CssQueries.Blanks)
-            .Any(kind => kind is "stylesheet" or "preload" or "modulepreload");
+            .Any(kind => kind is "stylesheet" or "icon" or "preload" or "modulepreload");
 
     // There is no screen to choose by, so it is the first.
     private static string? FirstOf(string? candidates) =>
