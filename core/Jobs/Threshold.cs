@@ -59,7 +59,8 @@ public sealed partial record Threshold(
     [Field(6, Max = JobLimits.NameLengthMax)]
     public string? Workflow { get; init; }
 
-    [JobField(0, Seen.ByAll, "Judges only this step or [timed group](browser.md#timed-groups)", Is = Forms.Name, Example = "'all'")]
+    [JobField(0, Seen.ByAll, "Judges only this step or [timed group](browser.md#timed-groups)",
+        Is = Forms.Name, Example = "'all'")]
     [Field(7, Max = JobLimits.NameLengthMax)]
     public string? Step { get; init; }
 
@@ -97,7 +98,8 @@ public sealed partial record Threshold(
 
     /// <summary>Whether a timed group has what it is about.</summary>
     internal bool SuitsGroup => Phase is null
-        && (IsOnLatency || Metric is ThresholdMetric.ErrorRate or ThresholdMetric.Requests or ThresholdMetric.Rate);
+        && (IsOnLatency
+            || Metric is ThresholdMetric.ErrorRate or ThresholdMetric.Requests or ThresholdMetric.Rate);
 
     /// <summary>Whether no further value can mend it, because it limits an extreme or a count.</summary>
     internal bool StaysCrossed => WantsLess

@@ -30,7 +30,7 @@ public sealed class AssetRequest : ParallelRequest
     /// <summary>That of its page.</summary>
     public override int Step => User.Step;
 
-    public override IReadOnlyList<string> Values => User.PageValues;
+    public override IReadOnlyList<string> Values => Batch.Sender.PageValues;
 
     public override bool MayShowSuccess => false;
 
@@ -47,7 +47,8 @@ public sealed class AssetRequest : ParallelRequest
         load.OnInput(response.At);
         var error = response.Status >= 400 ? Iteration.NameStatus(response.Status) : null;
         var location = FindLocation(view, ref error);
-        if (error is null) _page.Cache.Store(_asset.Key, _asset.Known, view, location, response.At, load.Wall);
+        if (error is null)
+            _page.Cache.Store(_asset.Key, _asset.Known, view, location, response.At, load.Wall);
         if (location is not null && _page.Want(location, _asset.Redirects + 1, response.At) is { } next)
             Batch.Add(new AssetRequest(Batch, _page, next, Row) { Before = this });
 
@@ -84,7 +85,8 @@ public sealed class AssetRequest : ParallelRequest
     // Its samples stand among those of its step.
     private static string? Sampled(string? error) => error is null ? null : $"asset: {error}";
 
-    private SeenRequest Describe(string? error) => User.DescribePage(Sampled(error)) with { IsAsset = true };
+    private SeenRequest Describe(string? error) =>
+        Batch.Sender.DescribePage(Sampled(error)) with { IsAsset = true };
 
     private PageUrl? FindLocation(in ResponseView view, ref string? error)
     {

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Load;
 /// <summary>Shows single requests, if the machine's <see cref="RequestWatch"/> wants them.</summary>
 public sealed partial class LoadUser
 {
-    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _iteration.HasRules || _iteration.Current.NeedsPage);
+    public bool MayShowSuccess =>
+        _meter.Watch is { } watch && (watch.WantsAll || _iteration.HasRules || _iteration.Current.NeedsPage);
 
     private SeenRequests Seen => new(_load.Load.Program, _iteration);
 

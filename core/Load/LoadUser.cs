@@ -14,12 +14,13 @@ namespace Hyperscale.Det.Load;
 public sealed partial class LoadUser : IRequester
 {
     // A step that can never be sent must not keep a processor busy.
-    private static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
+    internal static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
 
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
     private readonly Iteration _iteration;
     private readonly IterationTimer _timer;
+    private ParallelSender? _parallel;
 
     // Takes the request under way.
     private LoadMeter _meter;
@@ -59,10 +60,14 @@ public sealed partial class LoadUser : IRequester
     public IReadOnlyList<string> Values => _iteration.Values;
 
     /// <summary>Whether it could begin without a new connection when its last request ended.</summary>
-    internal bool IsOpen { get; private set; }
+    internal bool IsOpen { get; set; }
+
+    internal LoadMeter Meter => _meter;
 
     /// <summary>Whether its last iteration had no step to send.</summary>
     internal bool WasRunEmpty => _emptyRuns > 0;
+
+    private ParallelSender Parallel => _parallel ??= new ParallelSender(_load, this, _iteration, _timer);
 
     private ILoadPlan Plan => _load.Plan;
 
@@ -113,13 +118,13 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(response.At);
         TellSession(response.Status);
         if (_iteration.Current.Step.Stream is { } stream) EndStream(stream, response, timing);
-        if (_load.LearnsProtocols) Learn(view.Site.ToUrl().Server, timing);
-        var assets = _iteration.Current.NeedsPage ? FindAssets(view, ref faults) : null;
+        if (_load.LearnsProtocols) Parallel.Learn(view.Site.ToUrl().Server, timing);
+        var assets = _iteration.Current.NeedsPage ? Parallel.FindAssets(view, ref faults) : null;
         var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
         verdict = verdict with { Error = faults.ErrorWith(verdict.Error) };
         if (IsWatched(verdict.Failure)) Show(Seen.Judged(verdict, response, view), response.At);
         Count(verdict, response.Latency, response.Bytes, response.At);
-        if (assets is not null && verdict.Error is null) Load(assets, response.At);
+        if (assets is not null && verdict.Error is null) Parallel.SendAssets(assets, response.At);
         else Think(response.At);
     }
 
@@ -205,12 +210,7 @@ public sealed partial class LoadUser : IRequester
     /// <summary>The time that it wanted to wait is over.</summary>
     internal void Wake()
     {
-        if (_batch is not null)
-        {
-            GoOnInParallel(_batch);
-            return;
-        }
-
+        if (_parallel?.TryWake() == true) return;
         (_meter, _hasSent) = (MeterAt(_load.Now), true);
         if (!_timer.MayGoOn(_load.Now)) Abandon();
         GoOn();
@@ -219,8 +219,7 @@ public sealed partial class LoadUser : IRequester
     /// <summary>The load has ended before the iteration.</summary>
     internal void Abandon()
     {
-        if (_batch is not null) CutParallel(_batch, hadMore: true);
-        else _timer.Cut(isInStep: false);
+        if (_parallel?.TryAbandon() != true) _timer.Cut(isInStep: false);
     }
 
     private void GoOn()
@@ -243,7 +242,7 @@ public sealed partial class LoadUser : IRequester
 
         if (_iteration.Current.IsParallel)
         {
-            SendInParallel();
+            Parallel.SendSteps();
             return;
         }
 
@@ -263,12 +262,12 @@ public sealed partial class LoadUser : IRequester
 
     internal void Send(IRequester requester)
     {
-        if (_isNewVisitor) _cache?.Clear();
+        if (_isNewVisitor) _parallel?.BeginVisit();
         _load.Emit(_isNewVisitor ? LoadAction.SendAsNewVisitor : LoadAction.Send, requester);
         _isNewVisitor = false;
     }
 
-    private void CountUnsent(string fault, Instant now)
+    internal void CountUnsent(string fault, Instant now)
     {
         var error = RequestErrors.Unsent(_iteration.Current.Step.Name, fault);
         _meter.Refuse(Step, error, now);
@@ -326,7 +325,7 @@ public sealed partial class LoadUser : IRequester
     }
 
     /// <param name="least">It thinks at least so long.</param>
-    private void Think(Instant from, Duration least = default)
+    internal void Think(Instant from, Duration least = default)
     {
         // After a failed setup, the session says how long the user waits.
         var think = IsInSetup && _iteration.MissedThinking is not null ? Duration.Zero : _iteration.Think();

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Load;
 /// </summary>
 /// <remarks>Its length is the longest chain of latencies in which each request has waited for the one before.
 /// So no delay of the generator is in it.</remarks>
-internal sealed class ParallelBatch(LoadMachine load, LoadUser user)
+internal sealed class ParallelBatch(LoadMachine load, LoadUser user, ParallelSender sender)
 {
     private readonly List<ParallelRequest> _all = [];
 
@@ -20,6 +20,8 @@ internal sealed class ParallelBatch(LoadMachine load, LoadUser user)
     public LoadMachine Load => load;
 
     public LoadUser User => user;
+
+    public ParallelSender Sender => sender;
 
     /// <summary>Null unless its requests are assets.</summary>
     public PageAssets? Page { get; init; }
@@ -69,7 +71,7 @@ internal sealed class ParallelBatch(LoadMachine load, LoadUser user)
         for (var i = 0; i < Math.Min(_servers.Count, WorkflowLimits.ServersOfUserMax); i++)
         {
             var queue = _servers[i];
-            for (var width = user.WidthOf(queue.Server); queue.UnderWay < width && queue.Waiting.Count > 0;)
+            for (var width = sender.WidthOf(queue.Server); queue.UnderWay < width && queue.Waiting.Count > 0;)
             {
                 (queue.UnderWay, _waiting) = (queue.UnderWay + 1, _waiting - 1);
                 queue.Waiting.Dequeue().Start(queue.Ended.TryDequeue(out var before) ? before : Last);
@@ -100,7 +102,7 @@ internal sealed class ParallelBatch(LoadMachine load, LoadUser user)
 
         if (Last is null || request.Ends > Last.Ends) Last = request;
         EndedAt = Instant.Later(EndedAt, at);
-        user.OnParallelEnded(this, at);
+        sender.OnEnded(this, at);
     }
 
     private ServerQueue? FindQueue(string server)

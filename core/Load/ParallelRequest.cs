@@ -59,8 +59,9 @@ public abstract class ParallelRequest : IRequester
 
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
-        User.OnParallelTimed(isOpen);
-        if (Batch.Load.LearnsProtocols && timing.Status != 0 && !HasLatency) User.Learn(Server, timing);
+        User.IsOpen = isOpen;
+        if (Batch.Load.LearnsProtocols && timing.Status != 0 && !HasLatency)
+            Batch.Sender.Learn(Server, timing);
         Meter.Time(Row, timing, Trace);
     }
 
@@ -82,7 +83,7 @@ public abstract class ParallelRequest : IRequester
     public void OnRefused(string limit, Instant now)
     {
         Batch.Load.OnInput(now);
-        User.OnParallelTimed(isOpen: false);
+        User.IsOpen = false;
         CountUnsent(limit, now);
         (HasFailed, Batch.HasUnsent) = (true, true);
         End(now);
@@ -129,13 +130,15 @@ public abstract class ParallelRequest : IRequester
         Batch.OnEnded(this, at);
     }
 
-    private protected bool IsWatched(string? error) => Meter.Watch?.Wants(Step, error, Trace is not null) == true;
+    private protected bool IsWatched(string? error) =>
+        Meter.Watch?.Wants(Step, error, Trace is not null) == true;
 
     private protected void Show(SeenRequest seen, Instant at, bool wasWritten = true)
     {
         Meter.Watch?.Count(seen, Trace is not null);
         var after = Duration.Longer(Duration.Zero, at - Batch.Load.CountsFrom);
-        Batch.Load.Outbox.Emit(new LoadEffect(LoadAction.Show, this, new ShownRequest(seen, after, wasWritten)));
+        Batch.Load.Outbox.Emit(
+            new LoadEffect(LoadAction.Show, this, new ShownRequest(seen, after, wasWritten)));
     }
 
     private void EndUnanswered(string error, Duration? latency, RequestTiming timing, Instant at)

@@ -13,6 +13,8 @@ namespace Hyperscale.Det.Load;
 internal sealed class ParallelStep(ParallelBatch batch, Iteration branch)
     : ParallelRequest(batch, branch.Index, ServerOf(branch))
 {
+    private static readonly PageUrl Nowhere = new(IsTls: false, "", "/");
+
     public Iteration Branch => branch;
 
     public override int Step => branch.Index;
@@ -35,7 +37,7 @@ internal sealed class ParallelStep(ParallelBatch batch, Iteration branch)
         if (IsWatched(null)) Show(Seen.WithResponse(null, response), response.At);
 
         Meter = User.MeterAt(response.At);
-        if (User.MayGoOn(response.At))
+        if (Batch.Sender.MayGoOn(response.At))
         {
             Batch.Load.Emit(LoadAction.Follow, this);
             return;
@@ -82,8 +84,9 @@ internal sealed class ParallelStep(ParallelBatch batch, Iteration branch)
         TimeRedirects();
     }
 
+    // The host tells of a URL that is not valid.
     private static string ServerOf(Iteration branch) =>
-        new PageUrl(IsTls: false, "", "/").Resolve(branch.Current.Request.Url.Fill(branch.Values))?.Server ?? "";
+        Nowhere.Resolve(branch.Current.Request.Url.Fill(branch.Values))?.Server ?? "";
 
     private void TimeRedirects()
     {

@@ -35,5 +35,6 @@ public static class ProgressPace
             Groups = [.. stats.Groups.Select(Thinned)],
         };
 
-    private static StepStats Thinned(StepStats step) => step with { Timeline = step.Timeline.WithoutLatencies() };
+    private static StepStats Thinned(StepStats step) =>
+        step with { Timeline = step.Timeline.WithoutLatencies() };
 }

@@ -20,7 +20,8 @@ public enum StepRole : byte
     Assets,
 }
 
-/// <summary>The numbers of steps that are not load, or of assets. They are in no other number of a result.</summary>
+/// <summary>The numbers of steps that are not load, or of assets. They are in no other number of a result.
+/// </summary>
 [Encoded]
 public sealed partial record NonLoadStats(
     [Field(1)] StepRole Role,

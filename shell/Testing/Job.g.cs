@@ -194,7 +194,7 @@ public sealed class Threshold : JobPart
     /// <summary>Judges only this workflow.</summary>
     public string? Workflow { get => Get<string?>("workflow"); set => Set("workflow", value); }
 
-    /// <summary>Judges only this step.</summary>
+    /// <summary>Judges only this step or timed group.</summary>
     public string? Step { get => Get<string?>("step"); set => Set("step", value); }
 
     /// <summary>Judges only this check of the load or of after, with checkRate.</summary>
@@ -305,7 +305,8 @@ public sealed class JobFile : JobPart
 /// <summary>What the manual's job-file.md has under 'steps'.</summary>
 public sealed class Step : JobPart
 {
-    /// <summary>The step's name, unique in the workflow. Default: method and path.</summary>
+    /// <summary>The name of a step or a timed group, unique in the workflow. Default: method and
+    /// path.</summary>
     public string? Name { get => Get<string?>("name"); set => Set("name", value); }
 
     /// <summary>Skips the step unless this condition holds.</summary>
@@ -321,7 +322,7 @@ public sealed class Step : JobPart
     /// <summary>The HTTP method. Default: GET; with a body POST, except in plain requests.</summary>
     public string? Method { get => Get<string?>("method"); set => Set("method", value); }
 
-    /// <summary>Begins with http or https. Default: required for a request.</summary>
+    /// <summary>Begins with http or https. Default: required without click.</summary>
     public string? Url { get => Get<string?>("url"); set => Set("url", value); }
 
     /// <summary>The request's headers.</summary>
@@ -362,6 +363,13 @@ public sealed class Step : JobPart
     /// <summary>How many redirects to follow. Default: 0.</summary>
     public int? Redirects { get => Get<int?>("redirects"); set => Set("redirects", value); }
 
+    /// <summary>Follows the link, or submits the form, for this CSS selector.</summary>
+    public string? Click { get => Get<string?>("click"); set => Set("click", value); }
+
+    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts. Default:
+    /// false.</summary>
+    public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
+
     /// <summary>Reads the response as events.</summary>
     public EventStream? Stream { get => Get<EventStream?>("stream"); set => Set("stream", value); }
 
@@ -396,7 +404,10 @@ public sealed class Step : JobPart
     /// <summary>The most rounds of forEach or until. Default: 100.</summary>
     public int? MaxRounds { get => Get<int?>("maxRounds"); set => Set("maxRounds", value); }
 
-    /// <summary>A group for if, repeat, forEach or until.</summary>
+    /// <summary>Sends all requests of a group or a loop at once. Default: false.</summary>
+    public bool? Parallel { get => Get<bool?>("parallel"); set => Set("parallel", value); }
+
+    /// <summary>A group for name, parallel, if or a loop.</summary>
     public IReadOnlyList<Step>? Steps
     {
         get => Get<IReadOnlyList<Step>?>("steps");
@@ -612,13 +623,19 @@ public sealed class Check : JobPart
     /// <summary>The text of the element for this CSS selector.</summary>
     public string? Css { get => Get<string?>("css"); set => Set("css", value); }
 
+    /// <summary>The whole URL of the link for this CSS selector.</summary>
+    public string? Link { get => Get<string?>("link"); set => Set("link", value); }
+
+    /// <summary>The URL that the response came from, after redirects. Default: false.</summary>
+    public bool? Url { get => Get<bool?>("url"); set => Set("url", value); }
+
     /// <summary>The text at this XPath of an XML body.</summary>
     public string? Xpath { get => Get<string?>("xpath"); set => Set("xpath", value); }
 
     /// <summary>The value of this header.</summary>
     public string? Header { get => Get<string?>("header"); set => Set("header", value); }
 
-    /// <summary>The first group of this regular expression, in the body or in header.</summary>
+    /// <summary>The first group of this regular expression, in the body, header or url.</summary>
     public string? Regex { get => Get<string?>("regex"); set => Set("regex", value); }
 
     /// <summary>The value of this cookie.</summary>
@@ -676,13 +693,19 @@ public sealed class Extract : JobPart
     /// <summary>The text of the element for this CSS selector.</summary>
     public string? Css { get => Get<string?>("css"); set => Set("css", value); }
 
+    /// <summary>The whole URL of the link for this CSS selector.</summary>
+    public string? Link { get => Get<string?>("link"); set => Set("link", value); }
+
+    /// <summary>The URL that the response came from, after redirects. Default: false.</summary>
+    public bool? Url { get => Get<bool?>("url"); set => Set("url", value); }
+
     /// <summary>The text at this XPath of an XML body.</summary>
     public string? Xpath { get => Get<string?>("xpath"); set => Set("xpath", value); }
 
     /// <summary>The value of this header.</summary>
     public string? Header { get => Get<string?>("header"); set => Set("header", value); }
 
-    /// <summary>The first group of this regular expression, in the body or in header.</summary>
+    /// <summary>The first group of this regular expression, in the body, header or url.</summary>
     public string? Regex { get => Get<string?>("regex"); set => Set("regex", value); }
 
     /// <summary>The value of this cookie.</summary>
@@ -740,7 +763,7 @@ public sealed class HttpSettings : JobPart
     /// <summary>The HTTP method. Default: GET; with a body POST, except in plain requests.</summary>
     public string? Method { get => Get<string?>("method"); set => Set("method", value); }
 
-    /// <summary>Begins with http or https. Default: required for a request.</summary>
+    /// <summary>Begins with http or https. Default: required without click.</summary>
     public string? Url { get => Get<string?>("url"); set => Set("url", value); }
 
     /// <summary>The request's headers.</summary>
@@ -780,6 +803,13 @@ public sealed class HttpSettings : JobPart
 
     /// <summary>How many redirects to follow. Default: 0.</summary>
     public int? Redirects { get => Get<int?>("redirects"); set => Set("redirects", value); }
+
+    /// <summary>Follows the link, or submits the form, for this CSS selector.</summary>
+    public string? Click { get => Get<string?>("click"); set => Set("click", value); }
+
+    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts. Default:
+    /// false.</summary>
+    public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
 
     /// <summary>The HTTP version. Default: 1.1.</summary>
     public HttpSettingsVersion? Version

@@ -27,6 +27,7 @@ internal static class CoreAllowList
         "System.MemoryExtensions", "System.MulticastDelegate", "System.NotSupportedException",
         "System.Nullable", "System.Nullable`1", "System.ObsoleteAttribute", "System.OverflowException",
         "System.ParamArrayAttribute", "System.Predicate`1", "System.Range",
+        "System.MemoryExtensions+SpanSplitEnumerator`1",
         "System.ReadOnlyMemory`1", "System.ReadOnlySpan`1", "System.ReadOnlySpan`1+Enumerator",
         "System.RuntimeFieldHandle",
         "System.RuntimeTypeHandle", "System.SByte", "System.Single", "System.Span`1", "System.String",

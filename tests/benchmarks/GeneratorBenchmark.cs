@@ -7,10 +7,11 @@ internal sealed class GeneratorBenchmark : IBenchmark
 {
     private const int WrongUse = 2;
 
+    private static readonly string[] Scripts = [ProgramRace.Script, ProgramRace.Page];
+
     private static readonly string[] Names =
     [
-        .. GeneratorRace.Cases.Select(one => one.Name), ProgramRace.Script, GeneratorRace.Alone,
-        GeneratorMemory.Case,
+        .. GeneratorRace.Cases.Select(one => one.Name), .. Scripts, GeneratorRace.Alone, GeneratorMemory.Case,
     ];
 
     public string Name => "generator";
@@ -30,7 +31,8 @@ internal sealed class GeneratorBenchmark : IBenchmark
         var cases = GeneratorRace.Cases.Where(one => chosen?.Contains(one.Name) != false).ToList();
         var hasMemory = chosen?.Contains(GeneratorMemory.Case) == true;
         var isPinned = isPortable || options.Contains("--pinned");
-        var hasScript = !isPinned && chosen?.Contains(ProgramRace.Script) != false;
+        var scripts = Array.FindAll(Scripts, one => !isPinned && chosen?.Contains(one) != false);
+        var hasScript = scripts.Length > 0;
         string[] needed = isExact ? ["wrk", "k6"]
             : isPortable ? ["nginx"]
             : ["nginx", .. cases.Select(one => one.Peer), hasMemory || hasScript ? "k6" : "nginx"];
@@ -54,7 +56,7 @@ internal sealed class GeneratorBenchmark : IBenchmark
             {
                 Seconds = seconds ?? 3,
                 Rounds = rounds ?? 12,
-            }.Run(cases, hasScript);
+            }.Run(cases, scripts);
         }
 
         using var nginx = owned.Own(new Nginx(owned.Next(0), Launcher.OfTarget));
@@ -78,8 +80,8 @@ internal sealed class GeneratorBenchmark : IBenchmark
         var ofRace = options.Intersect(["--case", "--rounds", "--pinned", "--portable", "--against"]);
         if (options.Contains("--exact") && ofRace.FirstOrDefault() is { } one)
             return $"--exact has no cases, rounds or other builds; remove {one}";
-        if (options.Contains("--pinned") && chosen?.Contains(ProgramRace.Script) == true)
-            return $"--pinned has no case '{ProgramRace.Script}'";
+        if (options.Contains("--pinned") && chosen?.Intersect(Scripts).FirstOrDefault() is { } script)
+            return $"--pinned has no case '{script}'";
         if (!options.Contains("--portable")) return null;
         if (options.Contains("--against")) return "--portable runs against the native one; remove --against";
         return chosen?.Except(GeneratorRace.Cases.Select(known => known.Name)).FirstOrDefault() is { } alone

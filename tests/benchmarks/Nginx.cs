@@ -12,6 +12,9 @@ internal sealed class Nginx : IDisposable
     /// <summary>A client has only some 28,000 ports for each address of a server.</summary>
     public const int Addresses = 8;
 
+    /// <summary>Of <c>/page</c>, each <c>/assets/N.png</c> from 0.</summary>
+    public const int Assets = 40;
+
     private const int LargeBytes = 100_000;
     private const int ConnectionsMax = 131_072;
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
@@ -27,6 +30,7 @@ internal sealed class Nginx : IDisposable
         _directory = Directory.CreateDirectory(directory).FullName;
         WriteCertificates();
         File.WriteAllText(PathOf("large"), new string('x', LargeBytes));
+        File.WriteAllText(PathOf("page"), Page());
         File.WriteAllText(PathOf("nginx.conf"), Configuration());
         var command = launcher.Command("nginx", "-p", _directory, "-c", "nginx.conf");
         _process = ChildProcess.Start(command[0], command[1..], "getrlimit");
@@ -99,6 +103,19 @@ internal sealed class Nginx : IDisposable
         return (words[2] == "1", long.Parse(words[9], CultureInfo.InvariantCulture) - ++_ownRequests);
     }
 
+    // Some 20 kB, mostly of tags.
+    private static string Page() => "<!DOCTYPE html><title>Shop</title>" + string.Concat(
+        Enumerable.Range(0, Assets).Select(i => $"""
+            <article class="product card" id="product-{i}" data-price="12.50">
+              <a class="product-link" href="/products/{i}?from=list&amp;page=1">
+                <img class="product-image" src="/assets/{i}.png" alt="Product {i}" width="200"></a>
+              <h2 class="title">Product {i}</h2>
+              <p class="description">A cup for tea and coffee, made by hand. It keeps drinks warm.</p>
+              <ul class="facts"><li>300 ml</li><li>white</li><li>in stock</li></ul>
+              <button class="button primary" type="button">Add to the cart</button>
+            </article>
+            """));
+
     private string PathOf(string name) => Path.Combine(_directory, name);
 
     // With RSA, the server's signature would limit new connections, whatever the generator does.
@@ -146,6 +163,8 @@ internal sealed class Nginx : IDisposable
               if ($http_authorization != "Bearer t0k3n") { return 401; }
               return 200 '{"id":2,"name":"cup"}';
             }
+            location = /page { default_type text/html; }
+            location /assets/ { return 200 ok; }
             location = /status { stub_status; }
           }
           server {

@@ -11,6 +11,9 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
     /// <summary>The case with a login, an extract and a check, beside k6.</summary>
     public const string Script = "script";
 
+    /// <summary>The case of a page with its assets, beside k6.</summary>
+    public const string Page = "page";
+
     private const string Steps = """
         steps: [
             { url: "${TARGET}/login", body: { user: "u${vu}" }, extract: { token: $.token } },
@@ -37,13 +40,14 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
 
     public required int Rounds { get; init; }
 
-    public void Run(IReadOnlyList<GeneratorRace.Case> cases, bool hasScript)
+    public void Run(IReadOnlyList<GeneratorRace.Case> cases, IReadOnlyList<string> scripts)
     {
         Directory.CreateDirectory(folder);
         MarkdownTable.Begin(
             "Case", "Peer", "Requests/s", "Ratio (95%)", "Requests for each CPU second", "Ratio (95%)");
         foreach (var one in cases) Race(one);
-        if (hasScript) RaceScript();
+        if (scripts.Contains(Script)) RaceScript();
+        if (scripts.Contains(Page)) RacePage();
         Console.WriteLine("\nEach pair is ours / the peer's. A ratio above 1 means that ours is better.");
         foreach (var (goal, isMet) in _speeds) goals.Speed(goal, isMet);
         goals.Bound("no errors, and nginx's count in every run", _isCountedRight);
@@ -77,6 +81,18 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
             "login, extract and check", users, Steps.Replace("${TARGET}", target, StringComparison.Ordinal),
             ("k6", () => OfPeer(() => OtherGenerators.K6Iterating(
                 _launcher, theirs, users, Seconds, Path.Combine(folder, "script.js")))));
+    }
+
+    // k6 gets the URLs ready-made, and parses no HTML.
+    private void RacePage()
+    {
+        var (target, users) = (nginx.Plain, GeneratorRace.Cases[0].Users);
+        var assets = Enumerable.Range(0, Nginx.Assets).Select(i => $"'{target}assets/{i}.png'");
+        var theirs = $"http.get('{target}page'); http.batch([{string.Join(',', assets)}]);";
+        Race(
+            $"a page with {Nginx.Assets} assets", users, $"http: {{ url: '{target}page', assets: true }}",
+            ("k6", () => OfPeer(() => OtherGenerators.K6Iterating(
+                _launcher, theirs, users, Seconds, Path.Combine(folder, "page.js")))));
     }
 
     /// <param name="requests">The workflow's field with what it sends.</param>
@@ -122,8 +138,12 @@ internal sealed class ProgramRace(string program, string? other, Nginx nginx, st
         var load = nginx.Serve(() =>
         {
             var text = _launcher.Run(build, "run", job, "--json", "--out", folder);
-            var totals = JsonSerializer.Deserialize(text, ApiJson.Compact.ReportJson)!.Totals;
-            return new LoadFigures(totals.Requests, 0) { Errors = totals.Errors };
+            var report = JsonSerializer.Deserialize(text, ApiJson.Compact.ReportJson)!;
+            var assets = (report.Apart ?? []).SelectMany(one => one.Steps).ToList();
+            return new LoadFigures(report.Totals.Requests + assets.Sum(one => one.Requests), 0)
+            {
+                Errors = report.Totals.Errors + assets.Sum(one => one.Errors),
+            };
         });
         _isCountedRight &= load.IsCountedRight;
         // We wait for the last request of each user, and wrk and h2load do not count it.

@@ -83,7 +83,8 @@ internal static class BeforeAfterReader
     {
         // A WebSocket waits for its handshake, and then for a message.
         var waits = 1 + step.Request.Redirects + (step.WebSocket is null ? 0 : 1);
-        if (step.Request.AssetHosts is not null) waits += JobLimits.ParallelMax / WorkflowLimits.ConnectionsOfServerMax;
+        if (step.Request.AssetHosts is not null)
+            waits += JobLimits.ParallelMax / WorkflowLimits.ConnectionsOfServerMax;
         var once = (step.Request.Timeout * waits) + (step.Think is { Value: not null }
             ? Duration.FromMinutes(1)
             : step.Think?.To ?? Duration.Zero);

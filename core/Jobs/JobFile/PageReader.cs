@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Jobs.JobFile;
 internal static class PageReader
 {
     // The link or the form decides these.
-    private static readonly ImmutableArray<string> OfPage = ["url", "method", "body", "bodyFile", "bodyTemplate"];
+    private static readonly ImmutableArray<string> OfPage =
+        ["url", "method", "body", "bodyFile", "bodyTemplate"];
     private static readonly ImmutableArray<string> NotParallel = ["webSocket", "stream", "click", "until"];
 
     /// <inheritdoc cref="RequestSpec.AssetHosts"/>
@@ -17,6 +18,14 @@ internal static class PageReader
         if (fields.Find("assets") is not { } at) return shared?.AssetHosts;
         if (!at.IsList) return at.Flag() == true ? [] : null;
         return [.. at.Items("hosts").Select(ReadHost).OfType<string>().Distinct(StringComparer.Ordinal)];
+    }
+
+    /// <summary>For a step that gets no page. It leaves out the assets that all steps share.</summary>
+    public static StepSpec WithoutAssets(StepSpec step, JsonFields fields)
+    {
+        if (step.Stream is not null && step.Request.AssetHosts is not null)
+            fields.Find("assets")?.Fault("does not go with stream; remove it");
+        return step with { Request = step.Request with { AssetHosts = null } };
     }
 
     public static void CheckClick(JsonFields step)
@@ -29,8 +38,8 @@ internal static class PageReader
     public static void CheckFirstStep(JsonValue list, List<StepSpec> steps)
     {
         if (steps is [{ Request.Click: not null } first, ..])
-            list.Fault($"begins with the click of step '{first.Name}', but each iteration and each setup begins "
-                + "without a page; add a step with a url before it");
+            list.Fault($"begins with the click of step '{first.Name}', but each iteration and each setup "
+                + "begins without a page; add a step with a url before it");
     }
 
     /// <summary>Refuses the fields of a step or a group that have no place among parallel requests.</summary>
@@ -47,10 +56,13 @@ internal static class PageReader
         JsonValue at, List<StepSpec> steps, StepLoop group, TemplateReader texts, List<string> known)
     {
         if (steps.SkipLast(1).FirstOrDefault(step => step.Think is not null) is { } thinking)
-            at.Fault($"has think in step '{thinking.Name}'; move it to the last step, and it follows them all");
-        var requests = steps.Where(step => !step.IsOptional).Sum(step => (long)step.Times) * (group.Repeat ?? 1);
+            at.Fault(
+                $"has think in step '{thinking.Name}'; move it to the last step, and it follows them all");
+        var requests =
+            steps.Where(step => !step.IsOptional).Sum(step => (long)step.Times) * (group.Repeat ?? 1);
         if (requests > JobLimits.ParallelMax)
-            at.Fault($"sends more than {JobLimits.ParallelMax} requests at once; put a loop around fewer of them");
+            at.Fault(
+                $"sends more than {JobLimits.ParallelMax} requests at once; put a loop around fewer of them");
 
         var needed = from giver in steps
                      from extract in giver.Extracts
@@ -68,7 +80,8 @@ internal static class PageReader
         if (at.Filled()?.Trim() is not { } text) return null;
         if ((JobHosts.Find(text) ?? JobHosts.ParseTarget(text)) is not { } host)
         {
-            at.Refuse("a host, with its port unless that is 80 or 443, such as cdn.example or cdn.example:8443");
+            at.Refuse(
+                "a host, with its port unless that is 80 or 443, such as cdn.example or cdn.example:8443");
             return null;
         }
 

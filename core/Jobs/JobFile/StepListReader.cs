@@ -47,7 +47,8 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
     public static void RefuseTimedGroups(JsonValue list, IEnumerable<StepSpec> steps)
     {
         if (steps.SelectMany(step => step.Loops).FirstOrDefault(loop => loop.Name is not null) is { } group)
-            list.Fault($"has the group '{group.Name}', but only groups of the load are timed; remove its name");
+            list.Fault(
+                $"has the group '{group.Name}', but only groups of the load are timed; remove its name");
     }
 
     /// <summary>Each group, and each page with its assets, has a row in the result.</summary>
@@ -61,8 +62,8 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
         var names = scenario.Steps.SelectMany(step => step.Loops.Select(loop => loop.Name).Append(step.Name));
         foreach (var step in scenario.Steps)
             if (step.PageName is { } row && (row.Length > JobLimits.NameLengthMax || names.Contains(row)))
-                at.Unreadable($"needs the name {FoundText.Quoted(row)} for the whole time of a page, but that is "
-                    + "taken or too long; rename the step");
+                at.Unreadable($"needs the name {FoundText.Quoted(row)} for the whole time of a page, but "
+                    + "that is taken or too long; rename the step");
     }
 
     private List<StepSpec> Read(JsonValue? list, int depth, bool isChosen)
@@ -107,7 +108,7 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
         {
             ForEach = each is null ? null : List(at),
             Repeat = repeat?.Integer(),
-            Name = name is { } named ? reader.ReadName(named) : null,
+            Name = name is { } named ? reader.Names.Read(named) : null,
         });
         if (loop.Item is { } item)
         {
@@ -138,7 +139,9 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
     {
         var (wasInParallel, known) = (reader.IsInParallel, loop.Parallel ? texts.ListKnown() : []);
         reader.IsInParallel |= loop.Parallel;
-        var steps = fields.Find("steps") is { } inner ? Read(inner, depth + 1, isChosen: false) : [reader.Read(fields)];
+        var steps = fields.Find("steps") is { } inner
+            ? Read(inner, depth + 1, isChosen: false)
+            : [reader.Read(fields)];
         reader.IsInParallel = wasInParallel;
         if (loop.Parallel && fields.Find("parallel") is { } at)
             PageReader.CheckParallelSteps(at, steps, loop, texts, known);

@@ -1,11 +1,15 @@
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile;
 
-/// <summary>Names a step that has no name: method and path, as written.</summary>
-internal static class StepNames
+/// <summary>The names of a workflow's steps and groups, each once: a threshold can name either. A step
+/// without a name gets its method and path, as written.</summary>
+internal sealed class StepNames
 {
+    private readonly SortedKeys<string> _taken = [];
+
     public static string Of(RequestSpec request) => request.Click is { } selector
         ? Clipped($"click {selector.Written}", request)
         : Of(request.Method, request);
@@ -13,6 +17,23 @@ internal static class StepNames
     /// <summary>For example <c>webSocket /chat</c>, or <c>webSocket</c> for a step that opens none.</summary>
     public static string OfWebSocket(RequestSpec handshake) =>
         handshake.Url.Written == "" ? "webSocket" : Of("webSocket", handshake);
+
+    public string Read(JsonValue at)
+    {
+        if (at.Name() is not { } name) return "";
+        if (!_taken.Add(name)) at.Fault($"is {FoundText.Quoted(name)}, the name of an earlier step");
+        return name;
+    }
+
+    /// <param name="made">For a step without a name.</param>
+    public string Read(JsonFields step, string made)
+    {
+        if (step.Find("name") is { } at) return Read(at);
+
+        var unique = made;
+        for (var i = 2; !_taken.Add(unique); i++) unique = $"{made} ({i})";
+        return unique;
+    }
 
     private static string Of(string method, RequestSpec request)
     {

@@ -18,7 +18,8 @@ internal sealed partial class StepReader
         ["Connection", "Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version", "Sec-WebSocket-Extensions"];
 
     // Parts of a response that a message does not have.
-    private static readonly ImmutableArray<string> OfResponses = ["status", "header", "cookie", "url", "link"];
+    private static readonly ImmutableArray<string> OfResponses =
+        ["status", "header", "cookie", "url", "link"];
 
     /// <summary>Whether an earlier step has opened one.</summary>
     public bool HasWebSocket { get; set; }
@@ -49,7 +50,7 @@ internal sealed partial class StepReader
         else if (!opens && webSocket is { Sends.Count: 0, Awaits: null } && fields.Find("await") is null)
             at.Fault("does nothing; add url, send or await");
         HasWebSocket = true;
-        return new StepSpec(Name(step, StepNames.OfWebSocket(handshake)), handshake)
+        return new StepSpec(Names.Read(step, StepNames.OfWebSocket(handshake)), handshake)
         {
             WebSocket = fields.Plain(webSocket),
         };

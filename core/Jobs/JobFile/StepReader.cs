@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Jobs.JobFile;
 /// <summary>Reads one step of a scenario.</summary>
 internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
 {
-    private readonly SortedKeys<string> _names = [];
+    public StepNames Names { get; } = new();
 
     /// <summary>Whether the steps that it reads are in a parallel group.</summary>
     public bool IsInParallel { get; set; }
@@ -31,12 +31,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             fields.Fault($"uses {Formula.Status} in a check or an extract; use their field status");
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
         texts.RefuseBody(fields.Find("click"), step.Request.Click is null ? [] : step.Placeholders);
-
-        // These steps get no page, so they leave out the assets that all steps share.
-        if (step.Stream is not null && step.Request.AssetHosts is not null)
-            fields.Find("assets")?.Fault("does not go with stream; remove it");
-        if (IsInParallel || step.Stream is not null)
-            step = step with { Request = step.Request with { AssetHosts = null } };
+        if (IsInParallel || step.Stream is not null) step = PageReader.WithoutAssets(step, fields);
         return step.WebSocket is null ? step : Awaiting(step);
     }
 
@@ -49,24 +44,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             request = request with { Click = Query(click, QueryLanguage.Css) ?? TextTemplate.Literal("a") };
         }
 
-        return new StepSpec(Name(fields, StepNames.Of(request)), request);
-    }
-
-    /// <summary>Steps and groups share their names, because a threshold can name either.</summary>
-    public string ReadName(JsonValue at)
-    {
-        if (at.Name() is not { } name) return "";
-        if (!_names.Add(name)) at.Fault($"is {FoundText.Quoted(name)}, the name of an earlier step");
-        return name;
-    }
-
-    private string Name(JsonFields fields, string made)
-    {
-        if (fields.Find("name") is { } at) return ReadName(at);
-
-        var unique = made;
-        for (var i = 2; !_names.Add(unique); i++) unique = $"{made} ({i})";
-        return unique;
+        return new StepSpec(Names.Read(fields, StepNames.Of(request)), request);
     }
 
     public StepCondition? Condition(JsonValue at)

@@ -111,7 +111,8 @@ internal sealed class PreparedSource
         if (!keepsNulls) found.RemoveAll(one => one.IsNull);
         if (_source is not ResponseSource.Css { IsLink: true } || found is []) return found;
 
-        var page = response.Site.ToUrl().WithBase(ResponseParts.FindBase(parts.ParseHtml(response.Body, type)));
+        var page =
+            response.Site.ToUrl().WithBase(ResponseParts.FindBase(parts.ParseHtml(response.Body, type)));
         return [.. found.Select(link => page.Resolve(link.Text)).OfType<PageUrl>().Select(ToValue)];
     }
 

@@ -136,7 +136,8 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
     }
 
     /// <inheritdoc cref="IResponseQueries.FindAssets"/>
-    internal string? FindAssets(ReadOnlySpan<byte> page, List<string> found) => queries?.FindAssets(page, found);
+    internal string? FindAssets(ReadOnlySpan<byte> page, List<string> found) =>
+        queries?.FindAssets(page, found);
 
     /// <param name="pattern">Null for the whole texts.</param>
     internal List<FoundValue> MatchesIn(List<string> texts, string? pattern)

@@ -53,7 +53,8 @@ public abstract partial record ResponseSource
         Max = QueryText.LengthMax, Example = "'h1'")]
     private TextTemplate? WrittenCss => this is Css { IsLink: false } css ? css.Selector : null;
 
-    [JobField(21, Seen.ByOwner, "The whole URL of the [link](browser.md#links-and-forms) for this CSS selector",
+    [JobField(21, Seen.ByOwner,
+        "The whole URL of the [link](browser.md#links-and-forms) for this CSS selector",
         Max = QueryText.LengthMax, Example = "'a.item'")]
     private TextTemplate? WrittenLink => this is Css { IsLink: true } css ? css.Selector : null;
 
@@ -69,7 +70,8 @@ public abstract partial record ResponseSource
 
     [JobField(0, Seen.ByOwner, "The first group of this regular expression, in the body, `header` or `url`",
         Rule = "no look-arounds, no back-references", Example = "'id=([0-9]+)'")]
-    internal string? WrittenRegex => (this as Regex)?.Pattern ?? (this as Header)?.Pattern ?? (this as Url)?.Pattern;
+    internal string? WrittenRegex =>
+        (this as Regex)?.Pattern ?? (this as Header)?.Pattern ?? (this as Url)?.Pattern;
 
     [JobField(0, Seen.ByOwner, "The value of this [cookie](responses.md#cookies)", Is = Forms.Name,
         Example = "'session'")]

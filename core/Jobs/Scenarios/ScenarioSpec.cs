@@ -64,7 +64,8 @@ public sealed partial record ScenarioSpec(
         || Steps.Any(step => step.Think?.Value is not null || step.Request.AssetHosts is not null);
 
     /// <summary>Whether a user can have several requests under way.</summary>
-    public bool HasParallelRequests => Steps.Any(step => step.IsParallel || step.Request.AssetHosts is not null);
+    public bool HasParallelRequests =>
+        Steps.Any(step => step.IsParallel || step.Request.AssetHosts is not null);
 
     /// <summary>Its timed groups and its pages with assets, in the order of their rows.</summary>
     public IEnumerable<string> GroupNames =>

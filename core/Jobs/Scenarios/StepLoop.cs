@@ -24,7 +24,8 @@ public sealed partial record StepLoop(int Number)
         Default = "100", Example = "30")]
     public int MaxRounds { get; init; } = 100;
 
-    [JobField(21, Seen.ByAll, "Sends all requests of a group or a loop [at once](browser.md#parallel-requests)",
+    [JobField(21, Seen.ByAll,
+        "Sends all requests of a group or a loop [at once](browser.md#parallel-requests)",
         Rule = "not with `until`", Example = "true")]
     public bool Parallel { get; init; }
 

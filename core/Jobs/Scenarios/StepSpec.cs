@@ -6,8 +6,9 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 /// <summary>One request of a scenario, and what follows from its response.</summary>
 [JobBlock("steps")]
 public sealed partial record StepSpec(
-    [JobField(0, Seen.ByAll, "The name of a step or a [timed group](browser.md#timed-groups), unique in the workflow", Is = Forms.Name,
-        Default = "method and path", IsPlain = false, Example = "'log in'")]
+    [JobField(0, Seen.ByAll,
+        "The name of a step or a [timed group](browser.md#timed-groups), unique in the workflow",
+        Is = Forms.Name, Default = "method and path", IsPlain = false, Example = "'log in'")]
     string Name,
     RequestSpec Request)
 {
@@ -73,7 +74,8 @@ public sealed partial record StepSpec(
     public string? PageName => Request.AssetHosts is null || IsSetup ? null : $"{Name} with assets";
 
     /// <summary>The rows that it is timed in besides its own, the outer one first.</summary>
-    public IEnumerable<string> GroupNames => Loops.Select(loop => loop.Name).Append(PageName).OfType<string>();
+    public IEnumerable<string> GroupNames =>
+        Loops.Select(loop => loop.Name).Append(PageName).OfType<string>();
 
     /// <summary>Whether a run that comes to it may send nothing for it.</summary>
     public bool IsOptional => Conditions.Any() || Loops.Any(loop => loop.ForEach is not null);

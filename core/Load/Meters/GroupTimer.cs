@@ -21,7 +21,8 @@ internal sealed class GroupTimer(ScenarioProgram program)
         var innermost = known == 0 ? null : _open[^1].Pass;
         for (var pass = iteration.Group; pass is not null && pass != innermost; pass = pass.Outer)
             _open.Insert(known, new OpenGroup(pass, meter));
-        if (iteration.Current.PageRow is { } row) _open.Add(new OpenGroup(new(row, null), meter) { IsPage = true });
+        if (iteration.Current.PageRow is { } row)
+            _open.Add(new OpenGroup(new(row, null), meter) { IsPage = true });
     }
 
     /// <summary>The user has waited so long for the target.</summary>
@@ -37,7 +38,8 @@ internal sealed class GroupTimer(ScenarioProgram program)
     {
         while (_open is [.., var last] && (hasFailed || last.IsPage || last.Pass.IsOver))
         {
-            last.Meter.Pass(last.Pass.Row, last.Time, last.Bytes, hasFailed || (last.IsPage && lacksAssets), at);
+            last.Meter.Pass(
+                last.Pass.Row, last.Time, last.Bytes, hasFailed || (last.IsPage && lacksAssets), at);
             _open.RemoveAt(_open.Count - 1);
         }
     }

@@ -109,7 +109,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public void Check(int step, ulong failed) => _steps[step].Check(failed);
 
     /// <summary>The row that takes the assets of a step. It goes where the number of a step does.</summary>
-    public int AssetsOf(int step) => steps.Count + steps.Take(step).Count(one => one.Request.AssetHosts is not null);
+    public int AssetsOf(int step) =>
+        steps.Count + steps.Take(step).Count(one => one.Request.AssetHosts is not null);
 
     /// <summary>A pass through a group has ended.</summary>
     /// <param name="time">Null if none of its requests had a connection.</param>

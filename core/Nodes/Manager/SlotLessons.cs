@@ -96,8 +96,8 @@ internal sealed partial class SlotLessons(DispatchContext context)
         var (stats, counted) = (result.Stats, new List<Counted>());
         if (stats.Steps.Count == 0) Add(step: null, stats, isLoad: true);
         foreach (var step in stats.Steps) Add(step.Name, step, isLoad: true);
-        foreach (var step in stats.Apart.Where(one => one.Role != StepRole.Assets).SelectMany(one => one.Steps))
-            Add(step.Name, step, isLoad: false);
+        var apart = stats.Apart.Where(one => one.Role != StepRole.Assets);
+        foreach (var step in apart.SelectMany(one => one.Steps)) Add(step.Name, step, isLoad: false);
         if (stats.Requests > 0) return counted;
 
         // A workflow without load counts as one request, which can be a hint, but no evidence.

@@ -13,11 +13,11 @@ public sealed record LoadSeries(
     JobId JobId, string JobName, WallTime Since, string Workflow, string Datacenter, long Dropped,
     long? Users, IReadOnlyList<StepSeries> Steps)
 {
-    /// <summary>Its timed groups, and its pages with their assets.</summary>
-    public IReadOnlyList<StepSeries> Groups { get; init; } = [];
+    /// <summary>Its timed groups, and its pages with their assets. An older gate sends none.</summary>
+    public IReadOnlyList<StepSeries> Groups { get => field ?? []; init; }
 
     /// <summary>By the steps whose pages name them.</summary>
-    public IReadOnlyList<StepSeries> Assets { get; init; } = [];
+    public IReadOnlyList<StepSeries> Assets { get => field ?? []; init; }
 
     /// <summary>One for each workflow with load, in each datacenter whose numbers are known.</summary>
     public static IEnumerable<LoadSeries> Of(JobStatus job) =>
@@ -42,7 +42,8 @@ public sealed record LoadSeries(
         Assets = [.. Higher(Assets, earlier.Assets)],
     };
 
-    private static IEnumerable<StepSeries> Higher(IEnumerable<StepSeries> now, IEnumerable<StepSeries> earlier) =>
+    private static IEnumerable<StepSeries> Higher(
+        IEnumerable<StepSeries> now, IEnumerable<StepSeries> earlier) =>
         now.Concat(earlier).GroupBy(step => step.Name, StringComparer.Ordinal)
             .Select(same => same.Aggregate(StepSeries.Higher));
 

@@ -45,8 +45,8 @@ public sealed class WaitRecorder(IReadOnlyList<LoadSpan> counted)
 
     private Kind FindOrAdd(string step, Phase? phase, long peakLevel)
     {
-        // A script can have any number of names.
-        if (_steps.Count > 2 * JobLimits.StepsMax && !_steps.ContainsKey(step)) step = "";
+        // A script can have any number of names. Those of groups have a limit of their own.
+        if (_steps.Count > JobLimits.StepsMax && phase != Phase.Run && !_steps.ContainsKey(step)) step = "";
         if (!_steps.TryGetValue(step, out var kinds)) _steps[step] = kinds = [];
         foreach (var kind in kinds)
             if (kind.Key.Phase == phase && kind.Key.PeakLevel == peakLevel) return kind;

@@ -90,7 +90,8 @@ internal static class LibraryResults
         Groups = Of(workflow.Groups, workflow, rate),
     };
 
-    private static Dictionary<string, LoadNumbers> Of(IEnumerable<StepJson>? rows, PartJson workflow, double rate) =>
+    private static Dictionary<string, LoadNumbers> Of(
+        IEnumerable<StepJson>? rows, PartJson workflow, double rate) =>
         (rows ?? []).ToDictionary(step => step.Name, step => new LoadNumbers
         {
             Requests = step.Requests,

@@ -138,7 +138,8 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
     /// <summary>Null if there are no such steps, or if <see cref="Troubles"/> tells of all of them.</summary>
     public string? Apart()
     {
-        List<NonLoadJson> parts = [.. FindApartWithoutErrors().Where(part => part.Role != NonLoadJson.Assets)];
+        List<NonLoadJson> parts =
+            [.. FindApartWithoutErrors().Where(part => part.Role != NonLoadJson.Assets)];
         var requests = parts.Sum(part => part.Steps.Sum(step => step.Requests));
         return requests == 0 || !limits.HasAsides
             ? null

@@ -28,7 +28,8 @@ internal static class StepSheets
             .SelectMany(one => one.Steps.Select(step => (NonLoadLines.Name(one), step)))]);
 
     private static Sheet? Steps(
-        string title, List<(string Name, StepJson Step)> steps, string kind = "step", string unit = "requests")
+        string title, List<(string Name, StepJson Step)> steps, string kind = "step",
+        string unit = "requests")
     {
         if (steps.Count == 0) return null;
         return new Sheet(

@@ -3,7 +3,6 @@ using System.Text.Unicode;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Http;
-using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
@@ -44,7 +43,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         Pass(FirstBeside(seen.Step));
         Line("");
         Line(seen.Step == _last ? $"{NameOf(seen.Step)}, next request" : NameOf(seen.Step));
-        _last = _steps.ElementAtOrDefault(seen.Step)?.IsParallel == true ? Math.Max(_last, seen.Step) : seen.Step;
+        _last =
+            _steps.ElementAtOrDefault(seen.Step)?.IsParallel == true ? Math.Max(_last, seen.Step) : seen.Step;
         ShowDetails(seen);
     }
 
@@ -58,7 +58,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         Pass(_steps.Count);
         PrintSteps(_steps.Count);
         foreach (var group in stats.Groups.Where(group => group.Latency.Count > 0))
-            Line($"group '{group.Name}': {Figures.Milliseconds(group.Latency.Mean.Nanoseconds / 1_000_000m)} ms");
+            Line($"group '{group.Name}': {Words(group.Latency.Mean)}");
         foreach (var note in stats.Notes) Line($"note: {note.Sentence}");
         if (isVerbose) Line("");
         return _failed.Count;
@@ -84,12 +84,15 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         }
         else if (_steps.Count == 0 || (IsSentOnce(_steps[seen.Step]) && !IsRedirect(seen)))
         {
-            PrintSteps(seen.Step - (_steps.ElementAtOrDefault(seen.Step)?.Request.AssetHosts is null ? 0 : 1));
+            // The line of a page waits for its assets.
+            var hasAssets = _steps.ElementAtOrDefault(seen.Step)?.Request.AssetHosts is not null;
+            PrintSteps(hasAssets ? seen.Step - 1 : seen.Step);
         }
     }
 
     private static bool IsSentOnce(StepSpec step) =>
-        step.Repeat == 1 && step.Loops.All(loop => loop is { Name: not null, HasRounds: false, Parallel: false });
+        step.Repeat == 1
+            && step.Loops.All(loop => loop is { Name: not null, HasRounds: false, Parallel: false });
 
     // The responses of parallel steps come in any order.
     private int FirstBeside(int step) =>
@@ -101,7 +104,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     {
         var line = $"  {seen.Error ?? "asset"}: {seen.Method} {seen.Url}";
         if (isVerbose) Line(seen.Error is null ? $"{line}, {ResponseOf(seen)}" : line);
-        else if (_unprinted.TryGetValue(seen.Step, out var page)) page.AddAsset(seen.Error is null ? null : line);
+        else if (_unprinted.TryGetValue(seen.Step, out var page))
+            page.AddAsset(seen.Error is null ? null : line);
     }
 
     private void PrintSteps(int last)
@@ -150,7 +154,9 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         : "ok";
 
     private static string Words((Phase Phase, Duration Length) one) =>
-        $"{PhaseNames.Of(one.Phase)} {Figures.Milliseconds(one.Length.Nanoseconds / 1_000_000m)} ms";
+        $"{PhaseNames.Of(one.Phase)} {Words(one.Length)}";
+
+    private static string Words(Duration time) => $"{Figures.Milliseconds(time.Nanoseconds / 1_000_000m)} ms";
 
     // Names the steps before this one that sent nothing.
     private void Pass(int step)

@@ -39,7 +39,7 @@ internal sealed class MachineLoad : DrivenLoad
     {
         var program = Load.Program;
         var isSetup = user.Step < program.SetupCount;
-        if (user.Step == program.SetupCount) Runs.Add((Now, user.Number));
+        if (user.Step == program.SetupCount) Runs.Add((Now, user.User.Number));
         if (!isSetup)
             UniqueValues.UnionWith(program.Named(user.Values).Where(one => _uniqueNames.Contains(one.Name)));
         // The totals of a result have no setups and no warm-up, so the target does not count them either.

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 /// <summary>What a seed tries: one run of any job, or a trial of verdicts against a known target.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(SingleRun), "run")]
+[JsonDerivedType(typeof(BrowserRun), "browser")]
 [JsonDerivedType(typeof(WorseTarget), "worseTarget")]
 [JsonDerivedType(typeof(GapTrial), "gap")]
 [JsonDerivedType(typeof(TwinTrial), "twin")]
@@ -32,6 +33,7 @@ internal interface ILoadCase
         6 when seed % 120 == 46 => LimitTrial.DrawWithExports(seed, Rng.Stream(seed, "trial")),
         6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),
         9 or 29 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        15 or 26 or 32 or 34 => BrowserRun.Draw(seed),
         _ => SingleRun.Draw(seed),
     };
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Load.Browsing;
 using Hyperscale.Det.Sim.Load.Checkers;
 using Hyperscale.Det.Sim.Load.Log;
 
@@ -13,7 +14,8 @@ internal static class LoadCheckers
     /// <summary>The rule that compares a run with its healthy twin.</summary>
     public const string Twins = "twins";
 
-    public static IEnumerable<string> Names => [.. Create().Select(one => one.Name), Judgements, Twins];
+    public static IEnumerable<string> Names =>
+        [.. Create().Select(one => one.Name), BrowserChecker.Rule, Judgements, Twins];
 
     /// <summary>Those that judge one run. A wrong request explains wrong counts, so causes come first.
     /// </summary>

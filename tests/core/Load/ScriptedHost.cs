@@ -144,7 +144,7 @@ internal sealed class ScriptedHost
             var timing = new RequestTiming();
             timing.Got(status, bodyBytes: 0);
             user.OnTimed(timing, isOpen: false);
-            if (OnTalk is not null) user.OnHandshake(response, null);
+            if (OnTalk is not null) user.User.OnHandshake(response, null);
             else user.OnResponse(response, new(status, default, default, latency), default, timing);
         }
     }

@@ -38,6 +38,9 @@ internal sealed class RecipeTarget : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
+    private static string Form(string id, string action, string fields) =>
+        $"<form id={id} method=post action={action}><input type=hidden name=csrf value=c>{fields}</form>";
+
     private static async Task<bool> IsPhotoAsync(Stream body)
     {
         using var bytes = new MemoryStream();
@@ -50,7 +53,9 @@ internal sealed class RecipeTarget : IAsyncDisposable
         var body = await BodyForAsync(context.Request);
         if (Fault is var (good, bad)) body = body?.Replace(good, bad, StringComparison.Ordinal);
         context.Response.StatusCode = body is null ? 400 : 200;
-        context.Response.ContentType = body is ['{', ..] ? "application/json" : "text/event-stream";
+        context.Response.ContentType = body is ['{', ..] ? "application/json"
+            : body is ['<', ..] ? "text/html"
+            : "text/event-stream";
         Log.Enqueue(body ?? "refused");
         await context.Response.WriteAsync(body ?? "");
     }
@@ -77,6 +82,12 @@ internal sealed class RecipeTarget : IAsyncDisposable
                 """{"data":{"addToCart":{"total":1}}}""",
             ["POST", "v1", "chat", "completions"] when auth == "Bearer your-key" && (bool)json!["stream"]! =>
                 Token + Token + "data: [DONE]\n\n",
+            ["GET", "login"] => Form("login", "/account", "<input name=user><input name=password>"),
+            ["POST", "account"] when form["csrf"] == "c" => "<img src=logo><a class=product href=cup></a>",
+            ["GET", "cup"] => Form("cart", "/cart", "<input name=count><button name=add></button>"),
+            ["GET", "logo"] or ["GET", "api", _] => "{}",
+            ["POST", "cart"] when form["count"] == "2" => Form("pay", "/pay", ""),
+            ["POST", "pay"] when form["csrf"] == "c" => "<p>Thank you",
             _ => null,
         };
     }

@@ -15,6 +15,7 @@ public sealed class RecipeTests
         ["uploads"] = "stored",
         ["graphql"] = "addToCart",
         ["llm-streams"] = "[DONE]",
+        ["web-app"] = "Thank you",
         ["spike"] = "products",
         ["soak"] = "products",
         ["from-k6"] = "products",

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Jobs.Scenarios.Http;
 /// <summary>What the headers of a response allow a browser's cache (RFC 9111).</summary>
 /// <param name="Lifetime">For how long it may be used without asking; null if no header says so.</param>
 /// <param name="Age">How much of that other caches have used up.</param>
-internal readonly record struct Freshness(bool MayStore, Duration? Lifetime, Duration Age, bool VariesByCookie)
+internal readonly record struct Freshness(
+    bool MayStore, Duration? Lifetime, Duration Age, bool VariesByCookie)
 {
     // RFC 9111, 1.2.2.
     private const long SecondsMax = int.MaxValue;

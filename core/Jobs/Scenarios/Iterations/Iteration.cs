@@ -182,7 +182,8 @@ public sealed partial class Iteration
         }
 
         if (Click?.UnknownField is { } field)
-            _meter?.Invoke().Tell($"step '{Current.Step.Name}' sent the field '{field}', which its form lacks");
+            _meter?.Invoke()
+                .Tell($"step '{Current.Step.Name}' sent the field '{field}', which its form lacks");
         foreach (var slot in Current.Segments)
             if (!isNoted && _values[slot] == "")
                 _meter?.Invoke().Tell($"step '{Current.Step.Name}' had an empty value in its URL's path");

@@ -23,17 +23,20 @@ internal sealed class AssetCache
     /// <param name="known">What the request has asked about; null if it had no validator.</param>
     /// <param name="location">Null unless it is a redirect.</param>
     public void Store(
-        string key, CachedAsset? known, in ResponseView response, PageUrl? location, Instant now, WallTime wall)
+        string key, CachedAsset? known, in ResponseView response, PageUrl? location, Instant now,
+        WallTime wall)
     {
         var headers = response.HeaderBytes;
         var freshness = Freshness.Of(headers, wall);
         var confirmed = response.Status == 304 ? known : null;
-        var lifetime = freshness.Lifetime ?? confirmed?.Lifetime ?? Freshness.Guess(response.Status, headers, wall);
+        var lifetime =
+            freshness.Lifetime ?? confirmed?.Lifetime ?? Freshness.Guess(response.Status, headers, wall);
         var asset = new CachedAsset(lifetime, now + lifetime - freshness.Age, location)
         {
             Validators = confirmed?.Validators ?? (response.Status == 200 ? ValidatorsIn(headers) : null),
-            CookieChanges =
-                freshness.VariesByCookie || confirmed?.CookieChanges is not null ? response.Cookies?.Changes : null,
+            CookieChanges = freshness.VariesByCookie || confirmed?.CookieChanges is not null
+                ? response.Cookies?.Changes
+                : null,
         };
 
         if (!freshness.MayStore || (asset.Validators is null && asset.FreshUntil <= now))

@@ -36,9 +36,11 @@ internal sealed class LastPage(ResponseParts parts)
     public void Take(in ResponseView response)
     {
         // A browser would have left the page.
-        if (Redirect.IsStatus(response.Status)) Close("the last page is a redirect; set redirects to follow it");
+        if (Redirect.IsStatus(response.Status))
+            Close("the last page is a redirect; set redirects to follow it");
         if (!response.IsPage) return;
-        (Url, _body, _type) = (response.Site.ToUrl(), response.Body.ToArray(), response.Header("Content-Type"));
+        (Url, _body, _type) =
+            (response.Site.ToUrl(), response.Body.ToArray(), response.Header("Content-Type"));
         IsParsed = true;
     }
 
@@ -61,7 +63,8 @@ internal sealed class LastPage(ResponseParts parts)
             ? page.WithBase(ResponseParts.FindBase(parsed)).Resolve(reference)
             : page;
         var typed = TypedBy(step, values);
-        fault = url is null ? "it leads to no http or https URL" : "it is a link, which has no fields to fill";
+        fault =
+            url is null ? "it leads to no http or https URL" : "it is a link, which has no fields to fill";
         if (url is null || (control.Entries is null && typed is not [])) return null;
         return new ClickedRequest(page, url, control.Encoding, Filled(control.Entries, typed))
         {

@@ -56,5 +56,6 @@ internal sealed class PageAssets(
         return known.Location is { } next && redirects < RedirectsMax ? Want(next, redirects + 1, now) : null;
     }
 
-    private bool IsListed(PageUrl url) => otherHosts.Contains(url.Host) || otherHosts.Contains(url.HostAndPort);
+    private bool IsListed(PageUrl url) =>
+        otherHosts.Contains(url.Host) || otherHosts.Contains(url.HostAndPort);
 }

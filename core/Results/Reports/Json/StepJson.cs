@@ -54,7 +54,8 @@ public sealed record StageJson(
     };
 }
 
-/// <summary>Steps that are not load, or the assets of pages. They are in no other number of a result.</summary>
+/// <summary>Steps that are not load, or the assets of pages. They are in no other number of a result.
+/// </summary>
 /// <param name="Role"><c>before</c>, <c>setup</c>, <c>assets</c> or <c>after</c>.</param>
 /// <param name="Workflow">Whose users send them; absent for the job's own steps.</param>
 public sealed record NonLoadJson(

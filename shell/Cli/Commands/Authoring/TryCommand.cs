@@ -169,7 +169,8 @@ internal static class TryCommand
         if (scenario is null) return null;
         var last = scenario.Steps.Count - 1;
         var steps = scenario.Steps.Select((step, index) =>
-            (thinks && (index < last || (step.Times > 1 && !step.IsParallel))) || step.Loops.Any(loop => loop.Until is not null)
+            (thinks && (index < last || (step.Times > 1 && !step.IsParallel)))
+                || step.Loops.Any(loop => loop.Until is not null)
                 ? step
                 : step with { Think = null });
         return scenario with { Steps = [.. steps] };

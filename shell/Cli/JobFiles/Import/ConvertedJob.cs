@@ -131,14 +131,16 @@ internal sealed class ConvertedJob(JobFolder folder)
     {
         var listed = new JsonArray();
         foreach (var step in steps.Select(step => step!.DeepClone().AsObject()))
-            if (listed is not [.., JsonObject last] || last.ContainsKey("parallel") || !UrlList.TryAdd(last, step))
+            if (listed is not [.., JsonObject last] || last.ContainsKey("parallel")
+                || !UrlList.TryAdd(last, step))
                 listed.Add((JsonNode)step);
         return listed;
     }
 
     private static void NumberEqualNames(JsonArray steps)
     {
-        foreach (var same in steps.Where(step => step!["name"] is not null).GroupBy(step => $"{step!["name"]}"))
+        foreach (var same in steps.Where(step => step!["name"] is not null)
+            .GroupBy(step => $"{step!["name"]}"))
             foreach (var (index, step) in same.Index().Skip(1)) step!["name"] = $"{same.Key} ({index + 1})";
     }
 
@@ -147,7 +149,8 @@ internal sealed class ConvertedJob(JobFolder folder)
     {
         foreach (var headers in steps.Select(step => step!["headers"]).OfType<JsonObject>())
         {
-            var name = headers.Select(one => one.Key).FirstOrDefault(key => RecordedRequest.Is(key, "Accept-Encoding"));
+            var name = headers.Select(one => one.Key)
+                .FirstOrDefault(key => RecordedRequest.Is(key, "Accept-Encoding"));
             if (name is null) continue;
             headers[name] = string.Join(", ", $"{headers[name]}".Split(',', StringSplitOptions.TrimEntries)
                 .Where(coding => !coding.StartsWith("zstd", StringComparison.OrdinalIgnoreCase)));

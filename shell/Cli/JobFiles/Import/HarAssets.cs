@@ -70,7 +70,8 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
     }
 
     private static bool IsOfOneFile(string header) => header.ToLowerInvariant() is var name
-        && (name is "accept" or "referer" or "origin" or "priority" || name.StartsWith("if-", StringComparison.Ordinal)
+        && (name is "accept" or "referer" or "origin" or "priority"
+            || name.StartsWith("if-", StringComparison.Ordinal)
             || name.StartsWith("sec-fetch-", StringComparison.Ordinal));
 
     private static PageUrl UrlOf(HarEntry entry) =>

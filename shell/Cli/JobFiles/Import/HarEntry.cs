@@ -89,6 +89,8 @@ internal sealed class HarEntry
         var text = Response["content"]["text"].Text ?? "";
         if (Response["content"]["encoding"].Text != "base64") return text;
         var bytes = new byte[text.Length];
-        return Convert.TryFromBase64String(text, bytes, out var count) ? Encoding.UTF8.GetString(bytes, 0, count) : "";
+        return Convert.TryFromBase64String(text, bytes, out var count)
+            ? Encoding.UTF8.GetString(bytes, 0, count)
+            : "";
     }
 }

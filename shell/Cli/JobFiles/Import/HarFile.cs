@@ -162,7 +162,8 @@ internal sealed class HarFile
 
         _cookies.Tell();
         if (lacksBodies)
-            _job.Note("the recording has no bodies of responses, so tokens and ids stay as they were recorded; "
+            _job.Note(
+                "the recording has no bodies of responses, so tokens and ids stay as they were recorded; "
                 + "save it with content");
         if (isOfChrome && _cookies.IsEmpty && _job.StepCount > 0)
             _job.Note("the recording has no cookies; Chrome leaves them and the header Authorization out, "

@@ -57,7 +57,8 @@ internal sealed partial class HarValues(ConvertedJob job)
         if (!IsToken(sent.Value)) return null;
 
         // Pages have many URLs, so only the answer to a write is a source of one.
-        if (IsUrl(sent.Value)) return FindNewest(one => one.Writes ? one.FindLeaf(sent.Value) : null, sent.Name);
+        if (IsUrl(sent.Value))
+            return FindNewest(one => one.Writes ? one.FindLeaf(sent.Value) : null, sent.Name);
         if (_tokens.TryGetValue(sent.Value, out var known)) return known;
 
         var encoded = Uri.EscapeDataString(sent.Value);
@@ -67,8 +68,8 @@ internal sealed partial class HarValues(ConvertedJob job)
                 : null);
         if (found is null && TokenName().IsMatch(sent.Name))
             job.Note($"{new RecordedRequest(entry.Method, entry.Url!)}: sends the recorded value of "
-                + $"{RawText.Shown(sent.Name)}, because no earlier response has it; if it expires, get it with "
-                + "a step and extract it");
+                + $"{RawText.Shown(sent.Name)}, because no earlier response has it; if it expires, get it "
+                + "with a step and extract it");
         return _tokens[sent.Value] = found;
     }
 
@@ -89,7 +90,8 @@ internal sealed partial class HarValues(ConvertedJob job)
     }
 
     private string? FindNewest(Func<RecordedResponse, JsonObject?> find, string name) =>
-        _responses.Select(response => Extract(response, find(response), name)).FirstOrDefault(one => one is not null);
+        _responses.Select(response => Extract(response, find(response), name))
+            .FirstOrDefault(one => one is not null);
 
     /// <returns>The name of the value; null without a source, or if the step has no room for it.</returns>
     private string? Extract(RecordedResponse? response, JsonObject? source, string wanted)
@@ -97,7 +99,8 @@ internal sealed partial class HarValues(ConvertedJob job)
         if (response is null || source is null) return null;
         JsonNode written = source is { Count: 1 } && source["json"] is { } path ? path.DeepClone() : source;
         var extracts = response.Step["extract"]?.AsObject() ?? [];
-        if (extracts.FirstOrDefault(one => JsonNode.DeepEquals(one.Value, written)).Key is { } known) return known;
+        if (extracts.FirstOrDefault(one => JsonNode.DeepEquals(one.Value, written)).Key is { } known)
+            return known;
         if (extracts.Count == JobLimits.StepPartsMax) return null;
 
         var stem = NotInName().Replace(wanted, "_").Trim('_') is [>= 'A', ..] and var word ? word : "value";

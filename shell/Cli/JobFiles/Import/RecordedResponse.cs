@@ -37,13 +37,16 @@ internal sealed partial class RecordedResponse(HarEntry entry, JsonObject step, 
             "", .. Find("form", "id").Where(IsPlain).Select(id => $"form[id='{id}'] "),
             .. Find("form", "action").Where(IsPlain).Select(action => $"form[action='{action}'] "),
         ];
-        var best = forms.Distinct().Select(form => (form, Count: fields.Count(one => FindHidden(form, one) is not null)))
+        var best = forms.Distinct()
+            .Select(form => (form, Count: fields.Count(one => FindHidden(form, one) is not null)))
             .MaxBy(one => one.Count);
         return best.Count == 0 ? null : best.form;
     }
 
     public JsonObject? FindHidden(string form, (string Name, string Value) field) =>
-        IsPlain(field.Name) ? Try($"{form}input[type=hidden][name='{field.Name}']", "value", field.Value) : null;
+        IsPlain(field.Name)
+            ? Try($"{form}input[type=hidden][name='{field.Name}']", "value", field.Value)
+            : null;
 
     /// <summary>For a value that no two things share by chance.</summary>
     public JsonObject? FindToken(string value) =>
@@ -71,7 +74,8 @@ internal sealed partial class RecordedResponse(HarEntry entry, JsonObject step, 
     private static bool IsPlain(string text) => PlainText().IsMatch(text);
 
     private static bool Gives(string pattern, string? text, string value) =>
-        text?.Contains(value, StringComparison.Ordinal) == true && !pattern.Contains("${", StringComparison.Ordinal)
+        text?.Contains(value, StringComparison.Ordinal) == true
+        && !pattern.Contains("${", StringComparison.Ordinal)
         && Regex.Match(text, pattern, RegexOptions.NonBacktracking) is { Success: true } match
         && match.Groups[1].Value == value;
 
@@ -88,7 +92,8 @@ internal sealed partial class RecordedResponse(HarEntry entry, JsonObject step, 
         return pattern is null ? null : new() { ["regex"] = pattern };
     }
 
-    private static void AddLeaves(JsonElement json, string path, string key, List<(string, string, string)> leaves)
+    private static void AddLeaves(
+        JsonElement json, string path, string key, List<(string, string, string)> leaves)
     {
         if (json.ValueKind is JsonValueKind.String or JsonValueKind.Number)
         {
@@ -96,13 +101,15 @@ internal sealed partial class RecordedResponse(HarEntry entry, JsonObject step, 
         }
         else if (json.ValueKind == JsonValueKind.Array)
         {
-            foreach (var (index, item) in json.EnumerateArray().Index()) AddLeaves(item, $"{path}[{index}]", key, leaves);
+            foreach (var (index, item) in json.EnumerateArray().Index())
+                AddLeaves(item, $"{path}[{index}]", key, leaves);
         }
         else if (json.ValueKind == JsonValueKind.Object)
         {
             foreach (var member in json.EnumerateObject().Where(member => IsPlain(member.Name)))
                 AddLeaves(
-                    member.Value, Word().IsMatch(member.Name) ? $"{path}.{member.Name}" : $"{path}['{member.Name}']",
+                    member.Value,
+                    Word().IsMatch(member.Name) ? $"{path}.{member.Name}" : $"{path}['{member.Name}']",
                     member.Name, leaves);
         }
     }

@@ -44,7 +44,8 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         {
             if (RecordedRequest.Is(name, "Referer")) headers[name] = values.InUrl(value, isPlain: true);
             else if (!OfBrowser.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase)))
-                headers[name] = LastWord().Replace(value, word => values.Text(new(name, word.Value), word.Value));
+                headers[name] =
+                    LastWord().Replace(value, word => values.Text(new(name, word.Value), word.Value));
         }
     }
 
@@ -65,7 +66,7 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
 
         if (step["body"] is not JsonValue body)
         {
-            InJson(step["body"], "");
+            _ = InJson(step["body"], "");
             return;
         }
 
@@ -81,20 +82,21 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         });
     }
 
-    private void InJson(JsonNode? json, string name)
+    /// <returns>What takes its place; null if it stays.</returns>
+    private string? InJson(JsonNode? json, string name)
     {
         if (json is JsonObject members)
-            foreach (var (key, value) in members.ToList()) InJson(value, key);
-        if (json is JsonArray items)
-            foreach (var item in items.ToList()) InJson(item, name);
-        if (json?.GetValueKind() is not (JsonValueKind.String or JsonValueKind.Number)) return;
+            foreach (var (key, value) in members.ToList())
+                if (InJson(value, key) is { } replaced) members[key] = replaced;
+        for (var i = 0; json is JsonArray items && i < items.Count; i++)
+            if (InJson(items[i], name) is { } replaced) items[i] = replaced;
+        if (json?.GetValueKind() is not (JsonValueKind.String or JsonValueKind.Number)) return null;
 
-        var text = $"{json}";
-        if (Text(new(name, text), text) is not ['$', '{', .. var formula, '}'] replaced || replaced == text) return;
+        var (written, text) = ($"{json}", Text(new(name, $"{json}"), $"{json}"));
+        if (text == written) return null;
 
         // In quotes, only this function keeps a number a number.
-        json.ReplaceWith(JsonValue.Create(
-            json.GetValueKind() == JsonValueKind.Number ? $"${{json({formula} + 0)}}" : replaced));
+        return json.GetValueKind() == JsonValueKind.Number ? $"${{json({text[2..^1]} + 0)}}" : text;
     }
 
     /// <param name="isPlain">Whether it is a value itself, so that the job does not escape its parts.</param>
@@ -114,7 +116,8 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     }
 
     [GeneratedRegex(
-        @"\A(?<server>\$\{TARGET\}|(http|ws)s?://[^/?]+)?(?<path>/[^?#\s]*)(?<query>\?[^#\s]*)?(?<fragment>#\S*)?\z")]
+        @"\A(?<server>\$\{TARGET\}|(http|ws)s?://[^/?]+)?(?<path>/[^?#\s]*)"
+            + @"(?<query>\?[^#\s]*)?(?<fragment>#\S*)?\z")]
     private static partial Regex Url();
 
     [GeneratedRegex("(?<=(?<name>[^/]*)/)[^/]+")]
@@ -127,7 +130,8 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     private static partial Regex Part();
 
     // A string of JSON without escapes, or the text of an element.
-    [GeneratedRegex("""(?<="(?<name>[\w-]{1,128})": ?")[^"\\]+(?=")|(?<=<(?<name>[\w:-]{1,128})>)[^<&]+(?=</)""")]
+    [GeneratedRegex(
+        """(?<="(?<name>[\w-]{1,128})": ?")[^"\\]+(?=")|(?<=<(?<name>[\w:-]{1,128})>)[^<&]+(?=</)""")]
     private static partial Regex Member();
 
     [GeneratedRegex(@"(?<=\A|\A\w{1,16} )\S+\z")]

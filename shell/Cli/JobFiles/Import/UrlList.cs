@@ -18,7 +18,8 @@ internal static partial class UrlList
         {
             if (Split(list) is not var (own, first) || own != server) return false;
             list.Insert(0, "forEach", paths = [(JsonNode)first]);
-            list.Insert(0, "name", $"{list["method"] ?? "GET"} {RawText.Shown(first.Split('?')[0])} and more");
+            list.Insert(
+                0, "name", $"{list["method"] ?? "GET"} {RawText.Shown(first.Split('?')[0])} and more");
             list["url"] = $"{server}${{item}}";
         }
 
@@ -39,7 +40,8 @@ internal static partial class UrlList
     private static bool AreAlike(JsonObject list, JsonObject step) =>
         list.Concat(step).Select(field => field.Key)
             .Except(["name", "url", "forEach", "maxRounds", "parallel"], StringComparer.Ordinal)
-            .All(name => name is not ("think" or "extract" or "assets") && JsonNode.DeepEquals(list[name], step[name]));
+            .All(name => name is not ("think" or "extract" or "assets")
+                && JsonNode.DeepEquals(list[name], step[name]));
 
     [GeneratedRegex(@"\A(\$\{TARGET\}|https?://[^/]+)(/[^{]*)\z")]
     private static partial Regex Parts();

@@ -1,11 +1,9 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;

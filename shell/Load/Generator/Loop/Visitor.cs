@@ -53,7 +53,8 @@ internal sealed class Visitor(LoadLoop loop)
 
     private void LeaveOldestServer()
     {
-        var idle = _connections.GroupBy(one => one.Origin).FirstOrDefault(same => same.All(one => one.IsFree));
+        var idle =
+            _connections.GroupBy(one => one.Origin).FirstOrDefault(same => same.All(one => one.IsFree));
         if (idle is null) return;
         foreach (var connection in idle) loop.Remove(connection);
         _connections.RemoveAll(one => one.Origin == idle.Key);

@@ -96,7 +96,8 @@ internal sealed class AssetFinder(List<string> found)
             var name = token.Name.Memory.Span;
             if (!token.IsSelfClosing || name is "script") tokens.State = ModeAfter(name);
             if (name is "template") _templates++;
-            if (_templates == 0 && UrlOf(ref token) is { } url && !string.IsNullOrWhiteSpace(url)) found.Add(url);
+            if (_templates == 0 && UrlOf(ref token) is { } url && !string.IsNullOrWhiteSpace(url))
+                found.Add(url);
         }
     }
 

@@ -15,11 +15,13 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
         fault = "";
         // Enter in a form presses its first button.
         if (element is IHtmlFormElement form)
-            return Submit(form, FieldsOf(form).Find(Submits) is { } first && !IsDisabled(first) ? first : null);
+            return Submit(
+                form, FieldsOf(form).Find(Submits) is { } first && !IsDisabled(first) ? first : null);
 
         for (var target = element; target is not null; target = target.ParentElement)
         {
-            if (target.LocalName is "a" or "area" && target.GetAttribute("href") is { } link) return new(link);
+            if (target.LocalName is "a" or "area" && target.GetAttribute("href") is { } link)
+                return new(link);
             if (!Submits(target)) continue;
 
             fault = IsDisabled(target) ? "the button is disabled" : "the button belongs to no form";
@@ -32,6 +34,9 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
 
     private static string TypeOf(IElement field) => field.GetAttribute("type")?.ToLowerInvariant() ?? "";
 
+    private static bool IsField(IElement element) =>
+        element.LocalName is "input" or "button" or "select" or "textarea";
+
     private static bool Submits(IElement element) => element.LocalName switch
     {
         "button" => TypeOf(element) is not ("button" or "reset"),
@@ -43,17 +48,6 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
         field.HasAttribute("disabled") || field.Ancestors<IHtmlFieldSetElement>().Any(set =>
             set.HasAttribute("disabled")
             && set.Children.FirstOrDefault(child => child.LocalName == "legend")?.Contains(field) != true);
-
-    // The parser also gives a form the fields that broken HTML has put behind its end.
-    private static IHtmlFormElement? FormOf(IElement field) => field switch
-    {
-        _ when field.GetAttribute("form") is { } id => field.Owner?.GetElementById(id) as IHtmlFormElement,
-        IHtmlInputElement input => input.Form,
-        IHtmlButtonElement button => button.Form,
-        IHtmlSelectElement select => select.Form,
-        IHtmlTextAreaElement text => text.Form,
-        _ => null,
-    };
 
     private static IEnumerable<FormEntry> EntriesOf(IElement field, IElement? button)
     {
@@ -72,7 +66,8 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
                 "button" or "reset" or "image" => [],
                 "checkbox" or "radio" => field.HasAttribute("checked") ? [new(name, value ?? "on")] : [],
                 "file" => [new(name, "", IsUpload: true)],
-                "hidden" when name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) => [new(name, "UTF-8")],
+                "hidden" when name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) =>
+                    [new(name, "UTF-8")],
                 "hidden" => [new(name, value ?? "")],
                 _ => [new(name, string.Concat((value ?? "").Split('\r', '\n')))],
             },
@@ -92,10 +87,23 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
     }
 
     private static string ValueOf(IElement option) => option.GetAttribute("value")
-        ?? string.Join(' ', option.TextContent.Split(CssQueries.Blanks, StringSplitOptions.RemoveEmptyEntries));
+        ?? string.Join(
+            ' ', option.TextContent.Split(CssQueries.Blanks, StringSplitOptions.RemoveEmptyEntries));
+
+    private IHtmlFormElement? FormOf(IElement field) => field.GetAttribute("form") is { } id
+        ? field.Owner?.GetElementById(id) as IHtmlFormElement
+        : field.Ancestors<IHtmlFormElement>().FirstOrDefault() ?? FindFormInTable(field);
+
+    // A form between the rows of a table is empty in the tree. Browsers give it the fields that follow it.
+    private IHtmlFormElement? FindFormInTable(IElement field) =>
+        page.TakeWhile(one => one != field).OfType<IHtmlFormElement>().LastOrDefault() is
+        { ParentElement.LocalName: "table" or "tbody" or "tr" } form
+        && form.Ancestors<IHtmlTableElement>().FirstOrDefault()?.Contains(field) == true
+            ? form
+            : null;
 
     private List<IElement> FieldsOf(IHtmlFormElement form) =>
-        [.. page.Where(one => one.LocalName is "input" or "button" or "select" or "textarea" && FormOf(one) == form)];
+        [.. page.Where(one => IsField(one) && FormOf(one) == form)];
 
     private PageControl Submit(IHtmlFormElement form, IElement? button)
     {

@@ -49,8 +49,11 @@ internal static class OwnRules
             ResponseSource.Json or ResponseSource.XPath =>
                 new ResponseSource.Json(JsonPath.TryParse("$.a[0].c")!),
             ResponseSource.JsonQuery => new ResponseSource.JsonQuery(TextTemplate.Literal("$.a[*]['b','c']")),
-            ResponseSource.Css css =>
-                css with { Selector = TextTemplate.Literal("p"), Attribute = css.Attribute is null ? null : "a" },
+            ResponseSource.Css css => css with
+            {
+                Selector = TextTemplate.Literal("p"),
+                Attribute = css.Attribute is null ? null : "a",
+            },
             ResponseSource.Url => new ResponseSource.Url(":(1)/"),
             ResponseSource.Regex => new ResponseSource.Regex("""b":(\d+),"""),
             ResponseSource.Header header =>

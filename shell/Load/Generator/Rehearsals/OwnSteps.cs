@@ -102,7 +102,8 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
             is { } browsing)
         {
             var page = Variant(browsing, OwnResponse.Page) with { Checks = [], Extracts = [] };
-            var click = page.Request with { Url = TextTemplate.Literal(""), Click = TextTemplate.Literal("form") };
+            var click =
+                page.Request with { Url = TextTemplate.Literal(""), Click = TextTemplate.Literal("form") };
             variants.AddRange(page, page with { Name = "click", Request = click });
         }
 
@@ -145,6 +146,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     }
 
     // A click goes where its page is.
-    private string UrlOf(StepSpec step) => (step.Request.Click is null ? step : job.Steps[0]).Request.Url.Fill(name =>
-        job.Variables.FirstOrDefault(variable => variable.Name == name)?.Source.Fixed ?? $"{Unknown}");
+    private string UrlOf(StepSpec step) =>
+        (step.Request.Click is null ? step : job.Steps[0]).Request.Url.Fill(name =>
+            job.Variables.FirstOrDefault(variable => variable.Name == name)?.Source.Fixed ?? $"{Unknown}");
 }

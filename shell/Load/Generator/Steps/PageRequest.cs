@@ -28,9 +28,11 @@ internal sealed record PageRequest(PageUrl Page, PageUrl Url)
         var path = click.Url.Target.Split('?')[0];
         return click.Encoding switch
         {
-            FormEncoding.Query => request with { Url = click.Url with { Target = $"{path}?{Encoded(entries)}" } },
+            FormEncoding.Query =>
+                request with { Url = click.Url with { Target = $"{path}?{Encoded(entries)}" } },
             FormEncoding.UrlEncoded => request with { Body = (StepBody.FormType, [Utf8(Encoded(entries))]) },
-            FormEncoding.Multipart => request with { Body = (StepBody.MultipartType, Parts(entries, fileOf)) },
+            FormEncoding.Multipart =>
+                request with { Body = (StepBody.MultipartType, Parts(entries, fileOf)) },
             FormEncoding.PlainText => request with
             {
                 Body = ("text/plain", [.. entries.Select(one => Utf8($"{one.Name}={TextOf(one)}\r\n"))]),
@@ -51,7 +53,8 @@ internal sealed record PageRequest(PageUrl Page, PageUrl Url)
         var isTls = hop.To.Origin.IsTls;
         if (IsAsset) buffer.Add("Accept: */*\r\n"u8);
         if (Validators is not null) buffer.Add(Validators);
-        if (Body is not null && hop.KeepsMethod && !isOwn("Origin: ")) buffer.Add($"Origin: {Page.Server}\r\n");
+        if (Body is not null && hop.KeepsMethod && !isOwn("Origin: "))
+            buffer.Add($"Origin: {Page.Server}\r\n");
         if ((Page.IsTls && !isTls) || (!IsAsset && isOwn("Referer: "))) return;
 
         var isSameServer = Page.IsTls == isTls && Ascii.Equals(hop.To.Host, Page.Host);

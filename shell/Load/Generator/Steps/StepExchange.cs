@@ -107,14 +107,17 @@ internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar c
     {
         (_step, _redirects) = (step, 0);
         BeginCookies();
-        var request = new PageRequest(asset.Page, asset.Url) { IsAsset = true, Validators = asset.Validators };
-        return TryBegin(request, ofPage._own, out fault, asset.Url.HasServerOf(asset.Page) ? ofPage._hop : null);
+        var request =
+            new PageRequest(asset.Page, asset.Url) { IsAsset = true, Validators = asset.Validators };
+        return TryBegin(
+            request, ofPage._own, out fault, asset.Url.HasServerOf(asset.Page) ? ofPage._hop : null);
     }
 
     /// <summary>The user has taken the last response, and may keep it as its page.</summary>
     public void NotePage()
     {
-        if (_step.NeedsPage && !ReferenceEquals(_page.Url, _requester.User.Page)) _page = (_requester.User.Page, _own);
+        if (_step.NeedsPage && !ReferenceEquals(_page.Url, _requester.User.Page))
+            _page = (_requester.User.Page, _own);
     }
 
     /// <summary>The request to send. It gets ready for the response, which may be a stream.</summary>
@@ -124,7 +127,8 @@ internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar c
         _request.ClosesConnection = _step.ClosesConnection;
         _request.IsHandshake = _step.WebSocket is not null;
         _request.TimeoutNanoseconds = (_step.Step.Stream?.Duration ?? _step.Spec.Timeout).Nanoseconds;
-        (Capture.WantsBody, Capture.WantsPage) = IsAsset ? (false, false) : (_step.NeedsBody, _step.NeedsPage);
+        (Capture.WantsBody, Capture.WantsPage) =
+            IsAsset ? (false, false) : (_step.NeedsBody, _step.NeedsPage);
         Capture.WantsStart = _requester.MayShowSuccess;
         (Capture.OnlyFor, Capture.Stream) = (_step.NeedsOnlyStatus ? _requester.User : null, null);
         if (_step.Step.Stream is { } stream) (Capture.Stream = _stream ??= new(listener)).Expect(stream);
@@ -261,7 +265,8 @@ internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar c
             return RequestErrors.RedirectNotHttp;
         if ((redirect.Server is null ? _hop : _hop.Toward(redirect.Server, _own)) is not { } hop)
             return RequestErrors.RedirectInvalid;
-        var keepsMethod = _hop.KeepsMethod && Redirect.KeepsMethod(status, _fromPage?.Method ?? _step.Spec.Method);
+        var keepsMethod =
+            _hop.KeepsMethod && Redirect.KeepsMethod(status, _fromPage?.Method ?? _step.Spec.Method);
         _next = (hop with { KeepsMethod = keepsMethod }, redirect.Target);
         return null;
     }

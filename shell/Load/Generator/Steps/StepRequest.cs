@@ -43,8 +43,10 @@ internal sealed class StepRequest
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
         if (Spec is { Click: not null, Body: RequestBody.Multipart form })
-            foreach (var file in form.Parts.Select(part => part.File).OfType<string>()) _uploads[file] = fileOf(file);
-        var body = Spec.Body is null || Spec.Click is not null ? null : new StepBody(Spec.Body, texts, fileOf);
+            foreach (var file in form.Parts.Select(part => part.File).OfType<string>())
+                _uploads[file] = fileOf(file);
+        var body =
+            Spec.Body is null || Spec.Click is not null ? null : new StepBody(Spec.Body, texts, fileOf);
         _body = [.. body?.Pieces ?? []];
         // RFC 9110, 8.6: these say that they have no body.
         _hasLength = body is not null || Spec.Method is "POST" or "PUT" or "PATCH" or "QUERY";
@@ -184,7 +186,8 @@ internal sealed class StepRequest
         var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
         var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
         if (typed < 0 && body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
-        else if (Spec is { Body: RequestBody.Multipart, Click: null } && headers[typed].Value.Fixed is { } own)
+        else if (Spec is { Body: RequestBody.Multipart, Click: null }
+            && headers[typed].Value.Fixed is { } own)
             headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
         // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
         if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))

@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Http;
-using Hyperscale.Det.Jobs.Scenarios.Iterations;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.Scenarios;
 

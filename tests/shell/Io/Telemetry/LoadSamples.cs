@@ -14,8 +14,13 @@ internal static class LoadSamples
         var spec = new YamlJob("{ name: pay, url: @/ }").Read([])! with { Name = name };
         var step = new StepStats(
             "pay", 4, 1, 0, LatencyHistogram.From([(4000, 3)]), LatencyHistogram.From([(1_900_000, 1)]));
-        var stats =
-            AttemptStats.None with { Requests = 4, Errors = 1, Dropped = 2, Users = 7, Steps = [step] };
+        var stats = new AttemptStats(4, 1, 2, 0, LatencyHistogram.Empty, [])
+        {
+            Users = 7,
+            Steps = [step],
+            Groups = [step with { Name = "pay with assets" }],
+            Apart = [new NonLoadStats(StepRole.Assets, [step], [], [])],
+        };
         var slot = new SlotStatus(
             0, "east", SlotPhase.Running, "", null, [new(0, WorkflowPhase.Running, "worker", stats)]);
         var job = new JobStatus(new JobId(1, 2), spec, JobState.Running, "", 0, new(1000), null, [slot]);

@@ -18,6 +18,7 @@ public sealed class LoadProfileTests
     [InlineData(23, "gap")]
     [InlineData(6, "limit")]
     [InlineData(9, "baseline")]
+    [InlineData(15, "browser")]
     public void A_saved_plan_with_a_trace_runs_as_its_seed_does(ulong seed, string kind)
     {
         var plan = Profile.Draw(seed);

@@ -73,7 +73,7 @@ public sealed class HarFileTests
             Entry("http://a.test/", status: 301), Entry("https://a.test/login", status: 302),
             Entry("https://a.test/home"), Entry("https://a.test:81/"));
 
-        AssertSteps("{'url':'${TARGET}/login'},{'url':'${TARGET}/home'}", job);
+        AssertSteps("{'url':'${TARGET}/login','expect':[302]},{'url':'${TARGET}/home'}", job);
         Assert.Contains("(http://a.test, https://a.test:81)", job.Notes[0]);
     }
 
@@ -83,12 +83,13 @@ public sealed class HarFileTests
         Of(new(["a.test"], false), "b.test", [Entry("http://a.test/"), Entry("http://b.test:81/")]));
 
     [Fact]
-    public void A_long_recording_keeps_its_first_steps()
+    public void A_long_recording_keeps_all_its_requests()
     {
-        var job = Of([.. Enumerable.Repeat(Entry("http://a.test/"), JobLimits.StepsMax + 3)]);
+        var job =
+            Of([.. Enumerable.Range(0, JobLimits.StepsMax + 3).Select(i => Entry($"http://a.test/{i}"))]);
 
-        Assert.Equal(JobLimits.StepsMax, job.StepCount);
-        Assert.Contains("left out the last 3 requests; a workflow has at most 64 steps", job.Notes);
+        Assert.Equal(
+            JobLimits.StepsMax + 3, Assert.Single(ConvertedJobs.StepsOf(job))!["forEach"]!.AsArray().Count);
         ConvertedJobs.AssertValid(job);
     }
 
@@ -183,11 +184,13 @@ public sealed class HarFileTests
             iter: 500);
     }
 
+    /// <param name="steps">A request without <c>expect</c> must expect 200.</param>
     private static void AssertSteps(string steps, ConvertedJob job)
     {
-        Assert.Equal(
-            JsonNode.Parse($"[{steps}]".Replace('\'', '"'))!.ToJsonString(YamlWriter.Readable),
-            ConvertedJobs.StepsOf(job).ToJsonString(YamlWriter.Readable));
+        var wanted = JsonNode.Parse($"[{steps}]".Replace('\'', '"'))!.AsArray();
+        foreach (var step in wanted.Where(step => step!["url"] is not null))
+            step!["expect"] ??= new JsonArray(200);
+        Assert.True(JsonNode.DeepEquals(wanted, ConvertedJobs.StepsOf(job)), $"{ConvertedJobs.StepsOf(job)}");
         ConvertedJobs.AssertValid(job);
     }
 

@@ -152,6 +152,8 @@ public sealed class ResponseRuleTests
 
         public void Begin() => QueryClock.Begin();
 
+        public string? FindAssets(ReadOnlySpan<byte> page, List<string> found) => null;
+
         public bool IsOverdue() => QueryClock.IsOverdue();
 
         public string? FaultOf(QueryLanguage language, string query) => _queries.FaultOf(language, query);
