@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
@@ -68,8 +69,10 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     }
 
     /// <summary>A request has ended after so long.</summary>
-    public void RecordRequest(Duration latency, Instant end, bool hasFailed)
+    public void RecordRequest(
+        Duration latency, Instant end, bool hasFailed, long bytes, bool hasLatency = true)
     {
+        Groups?.Add(hasLatency ? latency : null, bytes);
         if (hasFailed || latency > WaitStats.StallMin) RecordWaiting(latency, end);
     }
 
@@ -91,6 +94,21 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
         RecordWait(phase, age, end);
         if (_meter is not null && end > load.CountsFrom)
             load.Meter.Waits.RecordOpen(NameStep(phase), phase, age);
+    }
+
+    public void EndStream(LoadMeter meter, StreamSpec stream, Response response, RequestTiming timing)
+    {
+        // It has waited this long for its first event, and none came.
+        if (!timing.HasEvents) EndEventWait(meter, timing, timing.From + response.Latency.Nanoseconds);
+        else if (stream.Duration is not null)
+            RecordOpenWait(Phase.BetweenEvents, response.At - timing.LastEvent, response.At);
+    }
+
+    public void EndEventWait(LoadMeter meter, RequestTiming timing, long at)
+    {
+        var (phase, nanoseconds) = timing.Event(at);
+        meter.TrafficOf(iteration.Index).Record(phase, nanoseconds);
+        RecordWait(phase, new Duration(nanoseconds), new Instant(at));
     }
 
     /// <param name="meter">Has taken the step's last request.</param>

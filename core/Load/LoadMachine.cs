@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Waits;
 
 namespace Hyperscale.Det.Load;
@@ -211,6 +212,14 @@ public sealed class LoadMachine
     {
         if (action != LoadAction.CloseWebSocket) (_sentAt, _hasSentSinceTick) = (Now, true);
         Outbox.Emit(new LoadEffect(action, requester));
+    }
+
+    internal void Show(
+        IRequester requester, SeenRequest seen, Instant at, bool wasWritten,
+        IReadOnlyList<string>? messageValues = null)
+    {
+        var shown = new ShownRequest(seen, Duration.Longer(Duration.Zero, at - CountsFrom), wasWritten);
+        Outbox.Emit(new LoadEffect(LoadAction.Show, requester, shown with { MessageValues = messageValues }));
     }
 
     /// <inheritdoc cref="ParallelRequest.Lane"/>

@@ -7,12 +7,6 @@ namespace Hyperscale.Det.Load;
 /// <summary>The steps that a user sends before its first run, and again when its session ends.</summary>
 public sealed partial class LoadUser
 {
-    private const string FailedNote = "a user's setup failed, so that user waited and sent no load";
-    private const string RefusedNote = "a response with a status of setupAgain ended a user's session";
-
-    private static readonly string GaveUpNote =
-        $"a user gave up and made no load, because its setup failed {UserSession.TriesMax} times";
-
     /// <summary>Null if its workflow has no setup.</summary>
     internal UserSession? Session { get; }
 
@@ -56,7 +50,7 @@ public sealed partial class LoadUser
 
     internal void TellSession(int status)
     {
-        if (Session?.OnStatus(status) == true) _load.Meter.Tell(RefusedNote);
+        if (Session?.OnStatus(status) == true) _load.Meter.Tell(UserSession.RefusedNote);
     }
 
     private void EndSetup()
@@ -65,7 +59,7 @@ public sealed partial class LoadUser
         {
             Session!.OnSetupFailed(_load.Now);
             _load.HasSetupFailed = true;
-            _load.Meter.Tell(Session.HasGivenUp ? GaveUpNote : FailedNote);
+            _load.Meter.Tell(Session.FailureNote);
             if (Session.HasGivenUp) Plan.Retire(this);
             else Plan.Free(this);
         }

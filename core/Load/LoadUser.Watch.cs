@@ -27,12 +27,7 @@ public sealed partial class LoadUser
         SeenRequest seen, Instant at, bool wasWritten = true, IReadOnlyList<string>? sent = null)
     {
         _meter.Watch!.Count(seen, Trace is not null);
-        var shown = new ShownRequest(
-            seen, Duration.Longer(Duration.Zero, at - _load.CountsFrom),
-            wasWritten && _iteration.Current.Step.WebSocket is not { Opens: false })
-        {
-            MessageValues = wasWritten && _hasTalked ? sent ?? Values : null,
-        };
-        _load.Outbox.Emit(new LoadEffect(LoadAction.Show, this, shown));
+        var hasRequest = wasWritten && _iteration.Current.Step.WebSocket is not { Opens: false };
+        _load.Show(this, seen, at, hasRequest, wasWritten && _hasTalked ? sent ?? Values : null);
     }
 }

@@ -118,7 +118,7 @@ public sealed partial class LoadUser
         if (socket.Sends.Count > 0) _earlier?.Clear();
         while (_isListening && _earlier?.Take() is { } message)
             if (TryTake(message, handshake ?? Duration.Zero, at)) return;
-        Emit(LoadAction.Talk);
+        _load.Emit(LoadAction.Talk, this);
     }
 
     private bool TryTake(ReadOnlySpan<byte> message, Duration latency, Instant at)

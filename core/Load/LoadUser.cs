@@ -13,9 +13,6 @@ namespace Hyperscale.Det.Load;
 /// begins, and its host tells how each <see cref="LoadEffect"/> has ended, exactly once.</summary>
 public sealed partial class LoadUser : IRequester
 {
-    // A step that can never be sent must not keep a processor busy.
-    internal static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
-
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
     private readonly Iteration _iteration;
@@ -87,7 +84,7 @@ public sealed partial class LoadUser : IRequester
     public void OnEvent(RequestTiming timing, long at)
     {
         _meter.Event(Step, new Instant(at));
-        EndEventWait(timing, at);
+        _timer.EndEventWait(_meter, timing, at);
     }
 
     /// <summary>Whether its stream ends with this event.</summary>
@@ -98,13 +95,12 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
-        _timer.RecordRequest(response.Latency, response.At, hasFailed: false);
-        _timer.Groups?.Add(response.Latency, response.Bytes);
+        _timer.RecordRequest(response.Latency, response.At, hasFailed: false, response.Bytes);
         ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
         if (_timer.MayGoOn(response.At))
         {
-            Emit(LoadAction.Follow);
+            _load.Emit(LoadAction.Follow, this);
             return;
         }
 
@@ -117,7 +113,7 @@ public sealed partial class LoadUser : IRequester
     {
         _load.OnInput(response.At);
         TellSession(response.Status);
-        if (_iteration.Current.Step.Stream is { } stream) EndStream(stream, response, timing);
+        if (_iteration.Current.Step.Stream is { } stream) _timer.EndStream(_meter, stream, response, timing);
         if (_load.LearnsProtocols) Parallel.Learn(view.Site.ToUrl().Server, timing);
         var assets = _iteration.Current.NeedsPage ? Parallel.FindAssets(view, ref faults) : null;
         var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
@@ -133,8 +129,8 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(at);
         // Without a connection it has no latency: a target that is down must not look fast.
         _meter.Fail(Step, error, timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes, at);
-        _timer.RecordRequest(new Duration(timing.Elapsed), at, hasFailed: true);
-        _timer.Groups?.Add(timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes);
+        _timer.RecordRequest(
+            new Duration(timing.Elapsed), at, hasFailed: true, timing.BodyBytes, timing.HadConnection);
         EndUnanswered(error, timing, at);
     }
 
@@ -143,8 +139,7 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
         _meter.Fail(Step, error, waited, timing.BodyBytes, at);
-        _timer.RecordRequest(waited, at, hasFailed: true);
-        _timer.Groups?.Add(waited, timing.BodyBytes);
+        _timer.RecordRequest(waited, at, hasFailed: true, timing.BodyBytes);
         EndUnanswered(error, timing, at);
     }
 
@@ -178,7 +173,7 @@ public sealed partial class LoadUser : IRequester
         CountUnsent(fault, now);
         _iteration.Fail();
         _timer.Groups?.EndStep(hasFailed: true, now);
-        _load.Sleep(this, now + Duration.Longer(_iteration.Think(), UnsentPause));
+        _load.Sleep(this, now + Duration.Longer(_iteration.Think(), IterationPace.AfterUnsent));
     }
 
     public void OnStopped(bool wasSent, RequestTiming timing)
@@ -227,7 +222,7 @@ public sealed partial class LoadUser : IRequester
         if (!_iteration.MoveNext())
         {
             _timer.End();
-            if (_hasWebSocket) Emit(LoadAction.CloseWebSocket);
+            if (_hasWebSocket) _load.Emit(LoadAction.CloseWebSocket, this);
             else EndRun();
             return;
         }
@@ -288,27 +283,12 @@ public sealed partial class LoadUser : IRequester
         else Plan.Free(this);
     }
 
-    private void EndStream(StreamSpec stream, Response response, RequestTiming timing)
-    {
-        // It has waited this long for its first event, and none came.
-        if (!timing.HasEvents) EndEventWait(timing, timing.From + response.Latency.Nanoseconds);
-        else if (stream.Duration is not null)
-            _timer.RecordOpenWait(Phase.BetweenEvents, response.At - timing.LastEvent, response.At);
-    }
-
-    private void EndEventWait(RequestTiming timing, long at)
-    {
-        var (phase, nanoseconds) = timing.Event(at);
-        _meter.TrafficOf(Step).Record(phase, nanoseconds);
-        _timer.RecordWait(phase, new Duration(nanoseconds), new Instant(at));
-    }
-
     private void EndUnanswered(string error, RequestTiming timing, Instant at)
     {
         // No check holds without a response.
         _meter.Check(Step, ulong.MaxValue);
         if (_iteration.Current.Step.Stream is not null && timing.HadConnection)
-            EndEventWait(timing, timing.End);
+            _timer.EndEventWait(_meter, timing, timing.End);
         if (IsWatched(error)) Show(Seen.Unanswered(error), at);
         _isListening = false;
         _iteration.Fail();
@@ -318,8 +298,7 @@ public sealed partial class LoadUser : IRequester
     private void Count(StepVerdict verdict, Duration latency, long bytes, Instant at)
     {
         _meter.Check(Step, verdict.FailedChecks);
-        _timer.RecordRequest(latency, at, hasFailed: verdict.Error is not null);
-        _timer.Groups?.Add(latency, bytes);
+        _timer.RecordRequest(latency, at, hasFailed: verdict.Error is not null, bytes);
         if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
     }
@@ -335,6 +314,4 @@ public sealed partial class LoadUser : IRequester
         if (think == Duration.Zero && _iteration.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
         else _load.Sleep(this, from + think);
     }
-
-    private void Emit(LoadAction action) => _load.Emit(action, this);
 }

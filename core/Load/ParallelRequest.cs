@@ -136,9 +136,7 @@ public abstract class ParallelRequest : IRequester
     private protected void Show(SeenRequest seen, Instant at, bool wasWritten = true)
     {
         Meter.Watch?.Count(seen, Trace is not null);
-        var after = Duration.Longer(Duration.Zero, at - Batch.Load.CountsFrom);
-        Batch.Load.Outbox.Emit(
-            new LoadEffect(LoadAction.Show, this, new ShownRequest(seen, after, wasWritten)));
+        Batch.Load.Show(this, seen, at, wasWritten);
     }
 
     private void EndUnanswered(string error, Duration? latency, RequestTiming timing, Instant at)

@@ -156,7 +156,7 @@ internal sealed class ParallelSender(
             user.CountUnsent(fault, at);
         }
 
-        user.Think(at, batch.HasUnsent ? LoadUser.UnsentPause : default);
+        user.Think(at, batch.HasUnsent ? IterationPace.AfterUnsent : default);
     }
 
     /// <param name="hadMore">Whether some of its requests were never sent.</param>

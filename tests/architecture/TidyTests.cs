@@ -8,7 +8,6 @@ public sealed class TidyTests
     {
         ["Hyperscale.Det.Foundations.Replication.LedgerReplicas"] = 445,
         ["Hyperscale.Det.Foundations.Replication.VsrReplica"] = 1065,
-        ["Hyperscale.Det.Jobs.JobFile.StepReader"] = 477,
         ["Hyperscale.Det.Nodes.Ledgers.Manager.DispatchLedger"] = 705,
         ["Hyperscale.Det.Sim.Cluster.Network.SimNetwork"] = 478,
         ["Hyperscale.Det.Sim.Cluster.SimHost"] = 676,

@@ -34,7 +34,7 @@ internal sealed partial class StepReader
 
     private ExtractSpec? Extract(string name, JsonValue at)
     {
-        if (!at.IsObject) return Path(at) is { } path ? new ExtractSpec(name, path) : null;
+        if (!at.IsObject) return _sources.Path(at) is { } path ? new ExtractSpec(name, path) : null;
         if (at.Fields() is not { } fields) return null;
         if (fields.Find("status") is { } status)
         {
@@ -51,7 +51,7 @@ internal sealed partial class StepReader
             return null;
         }
 
-        if (Source(kind, value, fields) is not { } source) return null;
+        if (_sources.Read(kind, value, fields) is not { } source) return null;
         NoteOneMatch(source, fields);
         return fields.Plain(new ExtractSpec(name, source)) with
         {
@@ -77,7 +77,7 @@ internal sealed partial class StepReader
 
     private void NoteOneMatch(ResponseSource source, JsonFields fields)
     {
-        if (source is ResponseSource.Json && _format is null or StreamFormat.Chunks)
+        if (source is ResponseSource.Json && _sources.Format is null or StreamFormat.Chunks)
             fields.Find("match")?.Note("has one match to choose from, also if that is a list; for the "
                 + $"elements of a list, write {FoundText.Shown(source.Written)}[*]");
     }
@@ -130,7 +130,7 @@ internal sealed partial class StepReader
             case "latency":
                 return at.Duration() is { } most ? new ResponseTest.Latency(most) : null;
             default:
-                return Source(kind, at, fields) is { } source ? ValueTest(source, fields) : null;
+                return _sources.Read(kind, at, fields) is { } source ? ValueTest(source, fields) : null;
         }
     }
 

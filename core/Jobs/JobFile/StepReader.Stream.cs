@@ -10,13 +10,10 @@ internal sealed partial class StepReader
 {
     private static readonly Duration LongestStream = Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax);
 
-    // Of the step that is being read; null if it has no stream.
-    private StreamFormat? _format;
-
     /// <summary>Before its checks and extracts are read.</summary>
     private StepSpec WithStream(StepSpec step, JsonFields fields)
     {
-        _format = null;
+        _sources.Format = null;
         if (fields.Find("stream") is not { } at || Stream(at) is not { } stream) return step;
         if (step.WebSocket is not null) at.Fault("does not belong to a step with webSocket; remove it");
         var headers = step.Request.Headers;
@@ -38,14 +35,14 @@ internal sealed partial class StepReader
     private StreamSpec? Stream(JsonValue at)
     {
         if (at.IsFlag && at.Flag() == false) return null;
-        _format = StreamFormat.Events;
+        _sources.Format = StreamFormat.Events;
         if (at.IsFlag) return new StreamSpec(StreamFormat.Events, null, null, null);
         if (at.Fields() is not { } fields) return null;
         var stream = fields.Plain(new StreamSpec(default, null, null, null));
-        _format = stream.Format;
+        _sources.Format = stream.Format;
         var until = fields.Find("until");
         fields.NoteNull("until", ForNullMessage);
-        if (_format == StreamFormat.Chunks)
+        if (_sources.Format == StreamFormat.Chunks)
             until?.Fault("needs the format events or lines, because a chunk can end anywhere");
         return stream with { Until = until is { } awaited ? Awaited(awaited) : null };
     }

@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Jobs.JobFile;
 /// <summary>Reads one step of a scenario.</summary>
 internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
 {
+    private readonly SourceReader _sources = new(texts);
+
     public StepNames Names { get; } = new();
 
     /// <summary>Whether the steps that it reads are in a parallel group.</summary>
@@ -41,7 +43,8 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         if (fields.Find("click") is { } click)
         {
             PageReader.CheckClick(fields);
-            request = request with { Click = Query(click, QueryLanguage.Css) ?? TextTemplate.Literal("a") };
+            var selector = _sources.Query(click, QueryLanguage.Css);
+            request = request with { Click = selector ?? TextTemplate.Literal("a") };
         }
 
         return new StepSpec(Names.Read(fields, StepNames.Of(request)), request);
@@ -63,16 +66,9 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         foreach (var side in condition.Doubtful)
             at.Note($"takes {FoundText.Quoted(side)} as one string; put it in quotes if that is meant. "
                 + "Both sides of 'and' and 'or' need a placeholder, and ${a + 1} calculates");
-        if (IsOnlyForFirstRun(condition))
-            at.Note("holds in a user's first iteration only, but each iteration begins as a new visitor: "
-                + "later ones have neither the cookies nor the values of this step. To log in once, move the "
-                + "step to the workflow's setup");
+        if (WeakRules.NoteOn(condition) is { } weak) at.Note(weak);
         return condition;
     }
-
-    private static bool IsOnlyForFirstRun(StepCondition condition) =>
-        condition.Names.All(name => name == "run") && condition.Holds(_ => "1") == true
-        && Enumerable.Range(2, 100).All(run => condition.Holds(_ => $"{run}") != true);
 
     private ThinkTime? Think(JsonValue at)
     {

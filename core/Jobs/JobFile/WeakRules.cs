@@ -46,6 +46,15 @@ internal static class WeakRules
             if (NoteOn(check, step) is { } note) yield return note;
     }
 
+    /// <summary>Null unless it holds only in the first iteration of a user.</summary>
+    public static string? NoteOn(StepCondition condition) =>
+        condition.Names.All(name => name == "run") && condition.Holds(_ => "1") == true
+        && Enumerable.Range(2, 100).All(run => condition.Holds(_ => $"{run}") != true)
+            ? "holds in a user's first iteration only, but each iteration begins as a new visitor: "
+                + "later ones have neither the cookies nor the values of this step. To log in once, move the "
+                + "step to the workflow's setup"
+            : null;
+
     private static string? NoteOn(CheckSpec check, StepSpec step)
     {
         var why = check.Test switch

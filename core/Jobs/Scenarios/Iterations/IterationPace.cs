@@ -10,6 +10,9 @@ public sealed class IterationPace
     /// request.</summary>
     private const int EmptyRunsMax = 100;
 
+    /// <summary>A step that can never be sent must not keep a processor busy.</summary>
+    public static readonly Duration AfterUnsent = Duration.FromMilliseconds(100);
+
     private static readonly Duration IdleMax = Duration.FromSeconds(1);
     private static readonly Duration Unknown = Duration.FromSeconds(1);
 

@@ -16,6 +16,8 @@ public sealed class UserSession(SetupAgain? again, long user)
     /// logins, so there is none.</summary>
     public const int NoSessionExitCode = 6;
 
+    public const string RefusedNote = "a response with a status of setupAgain ended a user's session";
+
     private static readonly Duration FirstPause = Duration.FromSeconds(1);
     private static readonly Duration PauseMax = Duration.FromSeconds(30);
 
@@ -36,6 +38,11 @@ public sealed class UserSession(SetupAgain? again, long user)
 
     /// <summary>Whether its last setup was of no use.</summary>
     public bool IsTroubled => _strikes > 0;
+
+    /// <summary>What the result says after a setup has failed.</summary>
+    public string FailureNote => HasGivenUp
+        ? $"a user gave up and made no load, because its setup failed {TriesMax} times"
+        : "a user's setup failed, so that user waited and sent no load";
 
     /// <summary>A user that had a session once never gives up, because the target may recover.</summary>
     public bool HasGivenUp => !_wasValid && _strikes >= TriesMax;

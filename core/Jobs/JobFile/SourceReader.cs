@@ -6,11 +6,14 @@ using Hyperscale.Det.Jobs.Scenarios.Bodies;
 namespace Hyperscale.Det.Jobs.JobFile;
 
 /// <summary>Reads where a check or an extract looks.</summary>
-internal sealed partial class StepReader
+internal sealed class SourceReader(TemplateReader texts)
 {
     private const string PathGrammar = "a JSON path, such as $.items[0].id or $.items[?@.price < 10].id";
 
-    private ResponseSource? Source(string kind, JsonValue at, JsonFields fields)
+    /// <summary>Of the step that is being read; null if it has no stream.</summary>
+    public StreamFormat? Format { get; set; }
+
+    public ResponseSource? Read(string kind, JsonValue at, JsonFields fields)
     {
         var attribute = fields.Find("attribute");
         if (kind != "css") attribute?.Fault("belongs to css; remove it");
@@ -46,14 +49,14 @@ internal sealed partial class StepReader
     private ResponseSource OfEvents(ResponseSource source, JsonValue at)
     {
         if (!source.IsInBody) at.Fault("belongs to json, css or regex; remove it");
-        else if (_format is null or StreamFormat.Chunks)
+        else if (Format is null or StreamFormat.Chunks)
             at.Fault("needs a step with a stream of events or lines; add stream, or remove it");
         return at.Name() is { } type and not ResponseSource.EventData.AnyType
             ? source with { Event = type }
             : source;
     }
 
-    private ResponseSource? Path(JsonValue at)
+    public ResponseSource? Path(JsonValue at)
     {
         if (at.Text() is not { } text) return null;
         if (JsonPath.TryParse(text) is { } path)
@@ -81,7 +84,7 @@ internal sealed partial class StepReader
         || (Regex.Replace(path, """\\([bfnrt/\\'"]|u[0-9A-Fa-f]{4})""", "") is var rest && rest != path
             && !rest.Contains('\\', StringComparison.Ordinal) && rest.AsSpan().ContainsAny("'\""));
 
-    private TextTemplate? Query(JsonValue at, QueryLanguage language, string? written = null)
+    public TextTemplate? Query(JsonValue at, QueryLanguage language, string? written = null)
     {
         if ((written ?? at.Trimmed(QueryText.LengthMax)) is not { } text) return null;
         if (texts.Of(at, text, QueryText.LengthMax) is not { } query) return null;
