@@ -12,6 +12,7 @@ public sealed class ResponseQueries : IResponseQueries
     private IQueryLanguage? _json;
     private IQueryLanguage? _css;
     private IQueryLanguage? _xml;
+    private RecentPages? _pages;
 
     private static ReadOnlySpan<byte> Document => """{ "a": [{ "b": 1, "c": "d" }] }"""u8;
 
@@ -57,8 +58,8 @@ public sealed class ResponseQueries : IResponseQueries
         QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault) =>
         Of(language).Parse(body, type, out fault);
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    public string? FindAssets(ReadOnlySpan<byte> page, List<string> found) => AssetFinder.Find(page, found);
+    public string? FindAssets(ReadOnlySpan<byte> page, List<string> found) =>
+        (_pages ??= new RecentPages()).FindAssets(page, found);
 
     private void Rehearse(QueryLanguage language, ReadOnlySpan<byte> body, string matching, TextTemplate own)
     {
