@@ -116,7 +116,7 @@ internal sealed class IterationTimer(LoadMachine load, Iteration iteration, int 
     public void EndStep(LoadMeter meter, Instant at, Duration think, bool hasWebSocket)
     {
         var step = iteration.Current;
-        Groups?.EndStep(iteration.MissedThinking is not null, at);
+        Groups?.EndStep(iteration.HasStepFailed, at);
         if (_step > 0 && step.Step.Request.Redirects > 0)
         {
             meter.TrafficOf(iteration.Index).Record(Phase.WithRedirects, _step);

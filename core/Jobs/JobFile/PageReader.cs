@@ -16,6 +16,12 @@ internal static class PageReader
     public static IReadOnlyList<string>? ReadAssets(JsonFields fields, RequestSpec? shared)
     {
         if (fields.Find("assets") is not { } at) return shared?.AssetHosts;
+        if (at.IsText(out var text) && !bool.TryParse(text, out _) && !text.StartsWith('$'))
+        {
+            at.Refuse("true, false, or a list of other hosts, such as [cdn.example]");
+            return null;
+        }
+
         if (!at.IsList) return at.Flag() == true ? [] : null;
         return [.. at.Items("hosts").Select(ReadHost).OfType<string>().Distinct(StringComparer.Ordinal)];
     }

@@ -109,7 +109,9 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private RequestSpec Read(JsonFields fields, RequestSpec? shared, string methodOfBody)
     {
         var method = fields.Find("method") is { } named ? Method(named) : null;
-        var clicks = fields.Find("click") is not null;
+        var empty = fields.Find("url") is null ? fields.FindNull("click") : null;
+        empty?.Fault("is empty; put a selector that begins with # in quotes, or YAML takes it for a comment");
+        var clicks = (fields.Find("click") ?? empty) is not null;
         var url = !clicks && fields.Require("url", "an http or https URL") is { } at ? Url(at) : null;
         var headers = fields.Find("headers") is { } own ? Headers(own) : [];
         var body = Body(fields);

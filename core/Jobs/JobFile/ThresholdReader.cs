@@ -104,7 +104,10 @@ internal sealed class ThresholdReader
         {
             if (!groups.Contains(step))
                 fields!.Find("step")!.Value.RefuseName(
-                    "the name of a step", step, steps.Select(known => known.Name).Concat(groups));
+                    step.EndsWith(" with assets", StringComparison.Ordinal)
+                        ? "that for a step that has assets: true"
+                        : "the name of a step",
+                    step, steps.Select(known => known.Name).Concat(groups));
             else if (!threshold.SuitsGroup)
                 condition.Fault("is about a group, which has only a time, errorRate, requests and rate; "
                     + "name one of its steps");

@@ -16,11 +16,14 @@ internal sealed class GroupTimer(ScenarioProgram program)
     /// <param name="meter">Takes the groups that begin with this step.</param>
     public void BeginStep(Iteration iteration, LoadMeter meter)
     {
-        if (iteration.MissedThinking is not null) return;
         var known = _open.Count;
-        var innermost = known == 0 ? null : _open[^1].Pass;
-        for (var pass = iteration.Group; pass is not null && pass != innermost; pass = pass.Outer)
-            _open.Insert(known, new OpenGroup(pass, meter));
+        for (var pass = iteration.Group; pass is { HasBegun: false }; pass = pass.Outer)
+        {
+            pass.HasBegun = true;
+            if (iteration.MissedThinking is null || pass.OnlyCleansUp)
+                _open.Insert(known, new OpenGroup(pass, meter));
+        }
+
         if (iteration.Current.PageRow is { } row)
             _open.Add(new OpenGroup(new(row, null), meter) { IsPage = true });
     }
@@ -32,7 +35,7 @@ internal sealed class GroupTimer(ScenarioProgram program)
             (group.Time, group.Bytes) = ((group.Time + time) ?? group.Time ?? time, group.Bytes + bytes);
     }
 
-    /// <param name="hasFailed">Whether the iteration has.</param>
+    /// <param name="hasFailed">Whether this step has.</param>
     /// <param name="lacksAssets">That fails only the page.</param>
     public void EndStep(bool hasFailed, Instant at, bool lacksAssets = false)
     {

@@ -68,8 +68,9 @@ internal static class PreviewNotes
             || run.Stats.Any(HasWholeRun);
         return steps[index] switch
         {
-            { Condition: not null, Branch: null } when wasReached => "its 'if' never holds",
-            { Condition: not null } when wasReached => "its 'if' never holds or its list is never chosen",
+            { Branch: null } step when wasReached && step.Conditions.Any() => "its 'if' never holds",
+            var step when wasReached && step.Conditions.Any() =>
+                "its 'if' never holds or its list is never chosen",
             { Branch: not null } when wasReached => "its list is never chosen",
             _ when run.Stats.Any(stats => stats.ErrorKinds.Any(kind => kind.IsAboutRows)) =>
                 "the rows end before it",

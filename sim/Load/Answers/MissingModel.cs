@@ -166,8 +166,11 @@ internal sealed class MissingModel
         var least = loss.Unallowed.Least;
         if (_load.Spec.Rate is not null && least >= loss.Share.Least && least > 0)
             least = Math.Max(least, Interval.Share(CountIn(peak, loss.Cause) - 1, due * _load.Copies) * 0.9);
+        // A ramp has whole users, so they can have more time than its plan.
+        var userSeconds = _load.Spec.Rate is null ? _load.UserTime / 1e3 / _load.Copies : 0;
+        var all = Math.Max(_load.Plan.All, userSeconds);
         // The report scales shares that it has rounded up.
-        var most = 1.01 * loss.Unallowed.Most * _load.Plan.All / Math.Max(due, 1e-9);
+        var most = 1.01 * loss.Unallowed.Most * all / Math.Max(due, 1e-9);
         return new Loss(loss.Cause, new Interval(
             Math.Max(loss.Share.Least, least), Math.Min(1, loss.Share.Most - loss.Unallowed.Least + most)))
         {

@@ -19,9 +19,6 @@ internal sealed partial class BrowserWalk(
     private bool _hasFailed;
     private bool _isInSetup;
 
-    private JsonNode? Assets =>
-        workflow["http"]!["assets"] is { } value && $"{value}" != "false" ? value : null;
-
     /// <exception cref="DisagreementException">The job file does not explain the user's requests.</exception>
     /// <exception cref="CutOffException">The load has ended within an iteration.</exception>
     public void Walk()
@@ -103,6 +100,7 @@ internal sealed partial class BrowserWalk(
     private Took Alone(JsonObject step)
     {
         var (hadFailed, name) = (_hasFailed, WorkflowScript.NameOf(step));
+        _hasFailed = false;
         bool Among(LoggedRequest logged) => IsOf(step, logged);
         var first = step["click"] is null ? Take(step, UrlOf(step, ""), Among) : Click(step, Among);
         var last = Follow(step, first, Among);
@@ -110,14 +108,16 @@ internal sealed partial class BrowserWalk(
         Judge(step, last);
 
         var (url, lacksAssets) = (BrowserLog.UrlOf(last), false);
+        var assets = step["assets"] ?? workflow["http"]!["assets"];
+        var hasAssets = $"{assets}" != "false";
         if (site.MeaningOf(last.Response!) is { } page)
         {
             _page = (url, page);
-            if (Assets is not null) time += LoadAssets(url, page, out lacksAssets);
+            if (hasAssets) time += LoadAssets(url, page, $"{(assets as JsonArray)?[0]}", out lacksAssets);
         }
 
-        if (Assets is not null && !_isInSetup && !hadFailed)
-            groups.Add($"{name} with assets", _hasFailed || lacksAssets, time);
+        if (hasAssets && !_isInSetup) groups.Add($"{name} with assets", _hasFailed || lacksAssets, time);
+        _hasFailed |= hadFailed;
         log.Think(WorkflowScript.ThinkOf(step).Least);
         return time;
     }
@@ -143,7 +143,7 @@ internal sealed partial class BrowserWalk(
         return logged;
     }
 
-    private Took LoadAssets(Uri from, PageMeaning page, out bool hasFailed)
+    private Took LoadAssets(Uri from, PageMeaning page, string otherHost, out bool hasFailed)
     {
         var (seen, first) = (new HashSet<Uri>(), new List<LoggedRequest>());
         var wanted = new PriorityQueue<(Uri Url, Window When, bool IsFirst), (Kernel.Instant, int)>(
@@ -152,8 +152,7 @@ internal sealed partial class BrowserWalk(
         while (wanted.TryDequeue(out var next, out var place))
         {
             var (url, when, isFirst) = next;
-            if ((url.Host != from.Host && $"{(Assets as JsonArray)?[0]}" != url.Host) || !seen.Add(url))
-                continue;
+            if ((url.Host != from.Host && url.Host != otherHost) || !seen.Add(url)) continue;
 
             var isFresh = _cache.IsFresh(url, when);
             var logged =

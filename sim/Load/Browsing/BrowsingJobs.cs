@@ -16,7 +16,7 @@ internal sealed class BrowsingJobs(Rng rng)
         var http = new JsonObject
         {
             ["redirects"] = 3,
-            ["assets"] = rng.Pick<JsonNode>([true, true, false, new JsonArray(LoadJob.Hosts[1])]),
+            ["assets"] = DrawAssets(),
             ["headers"] = new JsonObject { [JobHeaders.User] = "${vu}", [JobHeaders.Run] = "${run}" },
         };
         if (rng.Chance(1, 3)) http["version"] = "2";
@@ -42,7 +42,7 @@ internal sealed class BrowsingJobs(Rng rng)
 
     private JsonNode[] Some(int depth) => rng.Below(depth < 2 ? 10 : 8) switch
     {
-        0 => [Thinking(Page())],
+        0 => [Thinking(rng.Chance(1, 2) ? Page() : Page(("assets", DrawAssets())))],
         1 => [Step(null, ("click", "a.next b"))],
         2 => [Step(null, ("click", rng.Pick(["#f", "[value=go]"])),
             ("form", new JsonObject { ["text"] = "a ${v}" }))],
@@ -64,6 +64,8 @@ internal sealed class BrowsingJobs(Rng rng)
     });
 
     private JsonObject Page(params (string, JsonNode)[] fields) => Step($"/p/{rng.Below(3)}/x/index", fields);
+
+    private JsonNode DrawAssets() => rng.Pick<JsonNode>([true, true, false, new JsonArray(LoadJob.Hosts[1])]);
 
     private JsonObject Api() => Step("/api/use?v=${v}");
 

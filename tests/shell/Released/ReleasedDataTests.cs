@@ -324,6 +324,22 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(75, JobReport.Of(job).Totals.Requests);
     }
 
+    [Fact]
+    public async Task Data_of_format_20_opens_with_the_groups_and_assets_of_a_job()
+    {
+        await using var cluster = await OpenAsync("data-format-20.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var report = JobReport.Of(await cluster.EndOf(Assert.Single(jobs).Id));
+
+        Assert.Equal(10, report.Totals.Requests);
+        var stats = Assert.Single(report.Workflows).Stats;
+        Assert.Equal(2, Assert.Single(stats.Groups, group => group.Name == "shop").Requests);
+        var assets = Assert.Single(stats.Apart, one => one.Role == StepRole.Assets);
+        Assert.Equal(160, assets.Steps.Sum(page => page.Requests));
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

@@ -9,6 +9,13 @@ internal sealed class GroupPass(int row, GroupPass? outer)
 
     public GroupPass? Outer => outer;
 
+    /// <summary>Whether all its steps are also sent after a failure. Another group is then not whole.
+    /// </summary>
+    public bool OnlyCleansUp { get; init; }
+
+    /// <summary>Whether it is timed, or was.</summary>
+    public bool HasBegun { get; set; }
+
     /// <summary>Whether the group has no further step.</summary>
     public bool IsOver { get; set; }
 }

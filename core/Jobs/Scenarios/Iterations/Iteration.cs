@@ -73,6 +73,9 @@ public sealed partial class Iteration
     /// has failed.</summary>
     public Duration? MissedThinking { get; private set; }
 
+    /// <summary>Whether the current step has failed.</summary>
+    public bool HasStepFailed { get; private set; }
+
     /// <summary>Whether the iteration has failed before its last step, or before the last repeat of
     /// it.</summary>
     public bool HasMissedSteps { get; private set; }
@@ -132,7 +135,7 @@ public sealed partial class Iteration
     private bool MoveOn(bool hasStep)
     {
         if (!hasStep && _cursor.Fault is null) return false;
-        (Click, Group) = (_nextClick, _cursor.Group);
+        (Click, Group, HasStepFailed) = (_nextClick, _cursor.Group, false);
         (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
         _known.ComputeEach(Current.Judging.AtOnce);
         Fault ??= Current.CheckLength(_values);
@@ -319,7 +322,7 @@ public sealed partial class Iteration
 
     private void SkipToCleanUp()
     {
-        (var missed, _hasNext) = (_cursor.Fail(), null);
+        (var missed, _hasNext, HasStepFailed) = (_cursor.Fail(), null, true);
         if (MissedThinking is null) (MissedThinking, HasMissedSteps) = missed;
     }
 

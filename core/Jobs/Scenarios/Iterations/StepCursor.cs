@@ -175,8 +175,8 @@ internal sealed class StepCursor(
         if (_hasFailed && !program.Steps[loop.Start..loop.End].Any(CleansUp)) (Fault, items) = (null, []);
         if (items is []) return;
 
-        // What only cleans up is not the whole group.
-        var pass = loop.Row is { } row && !_hasFailed ? new GroupPass(row, Group) : Group;
+        var pass =
+            loop.Row is { } row ? new GroupPass(row, Group) { OnlyCleansUp = loop.OnlyCleansUp } : Group;
         BeginRound(_round = new Round(loop, items, _round, pass));
     }
 

@@ -50,16 +50,10 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
     /// <summary>Whether the step for another static file has joined an earlier one.</summary>
     public bool TryJoin(JsonObject step)
     {
-        // These differ from file to file, and a new visitor has nothing to ask about.
-        if (step["headers"] is JsonObject headers)
-        {
-            foreach (var name in headers.Select(header => header.Key).Where(IsOfOneFile).ToList())
-                headers.Remove(name);
-            if (headers.Count == 0) step.Remove("headers");
-        }
-
+        // A new visitor has nothing to ask about.
+        RemoveHeaders(step, name => name.StartsWith("if-", StringComparison.OrdinalIgnoreCase));
         step["expect"] = new JsonArray(200);
-        if (_lists.Find(list => UrlList.TryAdd(list, step)) is { } joined)
+        if (_lists.Find(list => UrlList.TryAdd(list, WithHeadersOf(list, step))) is { } joined)
         {
             if (!joined.ContainsKey("parallel")) joined.Insert(1, "parallel", true);
             return true;
@@ -69,9 +63,25 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
         return false;
     }
 
+    // Some headers differ from file to file. A list sends those of its first file.
+    private static JsonObject WithHeadersOf(JsonObject list, JsonObject step)
+    {
+        var alike = step.DeepClone().AsObject();
+        RemoveHeaders(alike, IsOfOneFile);
+        foreach (var (name, value) in list["headers"] as JsonObject ?? [])
+            if (IsOfOneFile(name)) (alike["headers"] ??= new JsonObject())[name] = value?.DeepClone();
+        return alike;
+    }
+
+    private static void RemoveHeaders(JsonObject step, Func<string, bool> goes)
+    {
+        if (step["headers"] is not JsonObject headers) return;
+        foreach (var name in headers.Select(header => header.Key).Where(goes).ToList()) headers.Remove(name);
+        if (headers.Count == 0) step.Remove("headers");
+    }
+
     private static bool IsOfOneFile(string header) => header.ToLowerInvariant() is var name
         && (name is "accept" or "referer" or "origin" or "priority"
-            || name.StartsWith("if-", StringComparison.Ordinal)
             || name.StartsWith("sec-fetch-", StringComparison.Ordinal));
 
     private static PageUrl UrlOf(HarEntry entry) =>

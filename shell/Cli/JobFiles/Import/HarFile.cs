@@ -122,6 +122,10 @@ internal sealed class HarFile
             is ['h', '2' or '3', ..])
             _job.Note("the browser used HTTP/2 or 3, and the job uses 1.1; for HTTP/2, set version: \"2\" in "
                 + "http");
+        // The job would get 304, and later steps can need what the browser got.
+        if (entry is { Status: 200, Method: "GET" })
+            request.Headers.RemoveAll(one =>
+                one.Name.ToLowerInvariant() is "if-none-match" or "if-modified-since");
         if (entry is { Status: 304, IsStatic: false })
             _job.Note("some steps ask only whether the browser's copy is still good; to load it as a new "
                 + "visitor does, remove If-None-Match and If-Modified-Since");

@@ -65,11 +65,14 @@ internal sealed class AssetFinder(List<string> found)
     private static string? FirstOf(string? candidates) =>
         candidates?.TrimStart([.. CssQueries.Blanks, ',']).Split(CssQueries.Blanks)[0].TrimEnd(',');
 
-    // Beside src, a set only has larger images, unless it names widths.
+    // Without widths, src is the image for a plain screen, unless the set has one.
     private static string? ImageOf(ref StructHtmlToken tag)
     {
         var (source, set) = (Text(ref tag, "src"), Text(ref tag, "srcset"));
-        var hasWidths = set?.Split(',').Any(one => one.TrimEnd() is [.., >= '0' and <= '9', 'w']) == true;
+        var choices = set?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        if (Array.Find(choices, one => one.EndsWith(" 1x", StringComparison.Ordinal)) is { } plain)
+            return FirstOf(plain);
+        var hasWidths = choices.Any(one => one is [.., >= '0' and <= '9', 'w']);
         return string.IsNullOrEmpty(source) || hasWidths ? FirstOf(set) : source;
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
@@ -28,7 +29,9 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
             return !IsDisabled(target) && FormOf(target) is { } owner ? Submit(owner, target) : null;
         }
 
-        fault = $"its element is <{element.LocalName}>, and no link, form or submit button";
+        fault = element.LocalName == "a"
+            ? "its element is <a> without href, so only a script can follow it"
+            : $"its element is <{element.LocalName}>, and no link, form or submit button";
         return null;
     }
 
@@ -69,10 +72,35 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
                 "hidden" when name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) =>
                     [new(name, "UTF-8")],
                 "hidden" => [new(name, value ?? "")],
-                _ => [new(name, string.Concat((value ?? "").Split('\r', '\n')))],
+                _ => [new(name, Clean(field, value ?? ""))],
             },
         };
     }
+
+    private static string Clean(IElement input, string value) => TypeOf(input) switch
+    {
+        "color" when value is not ['#', _, _, _, _, _, _] => "#000000",
+        "number" when ParseNumber(value) is null => "",
+        "range" when ParseNumber(value) is null => FindMiddle(input).ToString(CultureInfo.InvariantCulture),
+        "email" or "url" => value.Trim(CssQueries.Blanks),
+        _ => string.Concat(value.Split('\r', '\n')),
+    };
+
+    private static double? ParseNumber(string? text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
+
+    private static double FindMiddle(IElement range)
+    {
+        var (least, step) = (Setting("min") ?? 0, Setting("step") is > 0 and var given ? given : 1);
+        return least + (step * Math.Floor((Math.Max(0, (Setting("max") ?? 100) - least) / 2 / step) + 0.5));
+
+        double? Setting(string name) => ParseNumber(range.GetAttribute(name));
+    }
+
+    private static bool IsCheckedRadio(IElement field) =>
+        TypeOf(field) == "radio" && field.HasAttribute("checked");
 
     private static IEnumerable<IElement> ChosenIn(IElement select)
     {
@@ -108,7 +136,9 @@ internal sealed class PageControls(IReadOnlyList<IElement> page)
     private PageControl Submit(IHtmlFormElement form, IElement? button)
     {
         var fields = FieldsOf(form);
-        var entries = fields.SelectMany(field => EntriesOf(field, button)).ToList();
+        var uncheckedByLater = fields.Where(IsCheckedRadio).GroupBy(radio => radio.GetAttribute("name"))
+            .SelectMany(same => same.SkipLast(1));
+        var entries = fields.Except(uncheckedByLater).SelectMany(field => EntriesOf(field, button)).ToList();
         return new PageControl(Setting("action") is { Length: > 0 } action ? action : null, entries)
         {
             Encoding = (Setting("method")?.ToLowerInvariant(), Setting("enctype")?.ToLowerInvariant()) switch

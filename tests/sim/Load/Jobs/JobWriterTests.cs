@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Jobs;
+using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Load.World;
 using Hyperscale.Det.Sim.Search.Profiles;
 
@@ -15,6 +16,9 @@ public sealed class JobWriterTests
 
     // Only the script of a real load tool has metrics of its own.
     private static readonly string[] OfScripts = ["thresholds.metric"];
+
+    // The reader refuses it: a single request has no page before it.
+    private static readonly string[] Refused = ["workflows.http.click"];
 
     private static readonly JsonNode Schema =
         JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "job-file.schema.json")))!;
@@ -37,10 +41,13 @@ public sealed class JobWriterTests
             from submit in PlanGenerator.Generate(seed, profile).Operations.OfType<PlannedOperation.Submit>()
             where submit.Job.Written is not null
             select submit.Job.Written;
-        var used = SeedsInCi("load").Select(JobWriter.Write).Concat(inClusters)
+        var browsing = SeedsInCi("load").Select(ILoadCase.Draw).OfType<BrowserRun>()
+            .Select(run => run.World.Job);
+        var used = SeedsInCi("load").Select(JobWriter.Write).Concat(browsing).Concat(inClusters)
             .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
 
-        Assert.Equal(OfCommandLine.Concat(OfScripts).Order(), AllFields().Except(used).Order());
+        Assert.Equal(
+            OfCommandLine.Concat(OfScripts).Concat(Refused).Order(), AllFields().Except(used).Order());
     }
 
     [Fact]

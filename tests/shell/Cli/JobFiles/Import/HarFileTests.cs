@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using CsCheck;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.JobFiles.Import;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.JobFiles.Import;

@@ -78,6 +78,19 @@ public sealed class HarValuesTests
 
     private static string Old(string text) => Filled(text, "5f0c2d9e7b1a", "17");
 
+    [Fact]
+    public void A_request_that_got_a_whole_response_does_not_ask_whether_it_has_changed()
+    {
+        var headers = new[] { new { name = "If-None-Match", value = "\"1\"" } };
+        var job = Convert(new
+        {
+            request = new { method = "GET", url = "http://shop.test/api", headers },
+            response = new { status = 200 },
+        });
+
+        Assert.DoesNotContain("If-None-Match", job.ToJson("x").ToJsonString(), StringComparison.Ordinal);
+    }
+
     private static string New(string text) => Filled(text, "a91b77c04e2d", "42");
 
     private static string Filled(string text, string token, string number) =>
@@ -100,10 +113,10 @@ public sealed class HarValuesTests
     {
         var (status, header) = HeadOf(Old(type));
         var headers = new[] { new { name = header.Split(": ")[0], value = header.Split(": ")[1] } };
+        var postData = new { mimeType = sentType, text = sent };
         return new
         {
-            request = new { method, url = $"http://shop.test{target}",
-                postData = new { mimeType = sentType, text = sent } },
+            request = new { method, url = $"http://shop.test{target}", postData },
             response = new { status, headers, content = new { mimeType = type, text } },
         };
     }

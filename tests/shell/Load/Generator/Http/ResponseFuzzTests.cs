@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Http;
-using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;

@@ -19,6 +19,7 @@ public sealed class PageTests
     [InlineData("<textarea><img src=a></textarea><svg><title/></svg><img src=b><img src=''>", "/d/b")]
     [InlineData(
         "<img src=a srcset='b 2x'><img src=c srcset='d 100w, e 200w'><img srcset=f>", "/d/a /d/d /d/f")]
+    [InlineData("<img src=a srcset='b 2x, c 1x'>", "/d/c")]
     [InlineData(
         "<picture><source media=x srcset=a><source srcset=b><img src=c></picture><img src=d>", "/d/b /d/d")]
     [InlineData("<video poster=a src=b></video><input type=image src='é 1'>", "/d/a /d/%C3%A9%201")]
@@ -122,6 +123,11 @@ public sealed class PageTests
         "", "POST /d/page a=1%0D%0A2&r=2&s=y+z&f=&i.x=0&i.y=0")]
     [InlineData(
         "<table><form id=c method=post><tr><td><input name=a value=1></table>", "", "POST /d/page a=1")]
+    [InlineData(
+        "<form id=c><input type=radio name=r value=1 checked><input type=radio name=r value=2 checked>"
+        + "<input type=range name=a><input type=range name=b min=1 max=4><input type=color name=c>"
+        + "<input type=number name=n value=x><input type=email name=e value=' a '>",
+        "", "GET /d/page?r=2&a=50&b=3&c=%23000000&n=&e=a")]
     public void A_click_sends_what_a_browser_does(string html, string fields, string sent)
     {
         var target = Serving(html);

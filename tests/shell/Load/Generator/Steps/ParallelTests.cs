@@ -92,6 +92,22 @@ public sealed class ParallelTests
     }
 
     [Fact]
+    public void After_a_failure_only_a_group_that_cleans_up_is_timed()
+    {
+        var stats = new YamlJob("""
+            { url: @/500 },
+            { name: part, steps: [{ url: @/1 }, { url: @/2, always: true }] },
+            { name: clean, steps: [{ url: @/30, always: true }, { url: @/40, always: true }] },
+            { name: fails, steps: [{ name: x, url: @/500, always: true }, { url: @/90, always: true }] }
+            """).RunOn(_target);
+
+        Assert.Equal(
+            [("part", 0, 0), ("clean", 1, 0), ("fails", 1, 1)],
+            stats.Groups.Select(one => (one.Name, one.Requests, one.Errors)));
+        Assert.Equal(7, stats.Groups[1].Latency.Max.Milliseconds / 10);
+    }
+
+    [Fact]
     public void A_threshold_sees_a_group_that_the_end_has_cut_off()
     {
         var stats =
@@ -114,6 +130,8 @@ public sealed class ParallelTests
     [InlineData(
         "{ parallel: true, steps: [{ url: @/a, extract: { v: $.v } }, { url: '@/${v}' }] }",
         "before step 'GET /a' has extracted ${v}")]
+    [InlineData("{ url: @/a }, { click: null }", "put a selector that begins with # in quotes")]
+    [InlineData("{ url: @/a, assets: cdn.example }", "or a list of other hosts")]
     [InlineData("{ name: a, steps: [{ name: a, url: @/a }] }", "the name of an earlier step")]
     [InlineData("{ steps: [{ url: @/a }] }, { url: @/b }", "needs name, parallel, if")]
     public void What_cannot_be_sent_at_once_is_refused(string steps, string message) =>
