@@ -89,8 +89,8 @@ keep_replays() {
             line=${line/"$file"/$kept/${file##*/}}
         fi
         failures+=$'\n'"to repeat it: dotnet run -c Release --project sim -- ${line#* }"
-    done < <(grep -aoE 'hyperscale-sim (replay --seed|explore --coyote --replay) [^<&]*' | awk '!seen[$0]++' |
-        sed -n 1,5p)
+    done < <(grep -aoE 'hyperscale-sim (replay --seed|explore --coyote --replay) [^<&]*' |
+        awk '!/ --html / && !seen[$0]++' | sed -n 1,5p)
 }
 
 # Adds the tests of a .trx file to the sum. It fails if no test ran.

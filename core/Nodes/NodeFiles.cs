@@ -57,7 +57,7 @@ internal sealed partial class NodeFiles(
 
     public FileVerdict Step(FileInput input, Turn turn)
     {
-        var outbox = new Outbox<FileEffect>();
+        var outbox = new Outbox<FileEffect> { Watcher = turn.Outbox.Watcher };
         var verdict = _store.Step(input, turn.Now, outbox);
         foreach (var effect in outbox)
         {

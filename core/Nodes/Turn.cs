@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
@@ -9,21 +10,28 @@ namespace Hyperscale.Det.Nodes;
 /// disk.</remarks>
 public readonly record struct Turn(Instant Now, Outbox<NodeEffect> Outbox)
 {
-    public void Send(NodeId to, Message message) =>
-        Outbox.Emit(new NodeEffect.Send(to, message, Barrier.None));
+    public void Send(
+        NodeId to, Message message, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        Outbox.Emit(new NodeEffect.Send(to, message, Barrier.None), file, line);
 
-    public void Tell(TelemetryEvent telemetry) => Outbox.Emit(new NodeEffect.Emit(telemetry));
+    public void Tell(
+        TelemetryEvent telemetry, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        Outbox.Emit(new NodeEffect.Emit(telemetry), file, line);
 
-    public void Answer(Caller caller, ClientResponse response)
+    public void Answer(
+        Caller caller, ClientResponse response,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
-        if (caller.IsLocal) Outbox.Emit(new NodeEffect.Reply(caller.Id, response, Barrier.None));
-        else Send(caller.From, new Message.ClientAnswer(caller.Id, response));
+        if (caller.IsLocal) Outbox.Emit(new NodeEffect.Reply(caller.Id, response, Barrier.None), file, line);
+        else Send(caller.From, new Message.ClientAnswer(caller.Id, response), file, line);
     }
 
     /// <summary>Refuses a message and reports that.</summary>
-    public NodeVerdict Ignore(NodeId from, Message message, NodeVerdict verdict)
+    public NodeVerdict Ignore(
+        NodeId from, Message message, NodeVerdict verdict,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
-        Tell(new TelemetryEvent.Ignored(from, message.GetType().Name, verdict.ToString()));
+        Tell(new TelemetryEvent.Ignored(from, message.GetType().Name, verdict.ToString()), file, line);
         return verdict;
     }
 }

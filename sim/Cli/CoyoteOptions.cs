@@ -1,7 +1,10 @@
 using System.CommandLine;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cli.Pages;
 using Hyperscale.Det.Sim.Search.Coyote;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Coyote.Suites;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -61,14 +64,17 @@ internal sealed class CoyoteOptions(string? active)
         Description = "Coyote: follows a saved schedule, and prints what the nodes do.",
     }.AcceptExistingOnly();
 
-    /// <summary>All options but <see cref="Replay"/>.</summary>
+    /// <summary>For <see cref="Replay"/>.</summary>
+    public WatchOptions Watch { get; } = new();
+
+    /// <summary>The options of a search.</summary>
     public Option[] OfSearch =>
         [_suite, _strategy, _iterations, _seed, _planted, _complete, _bound, _coverage, _jobs, _folder];
 
     /// <summary>Returns the exit code.</summary>
     public int Run(ParseResult parsed)
     {
-        if (parsed.GetValue(Replay) is { } file) return Follow(file);
+        if (parsed.GetValue(Replay) is { } file) return Follow(parsed, file);
         // A bad folder must not cost the result of a long search.
         parsed.GetRequiredValue(_folder).Create();
         var conflict = FindConflict(parsed, _complete, _strategy, _iterations, _planted, _bound)
@@ -97,15 +103,32 @@ internal sealed class CoyoteOptions(string? active)
     private static bool IsGiven(ParseResult parsed, Option option) =>
         parsed.GetResult(option) is { Implicit: false };
 
-    private int Follow(FileInfo file)
+    private int Follow(ParseResult parsed, FileInfo file)
     {
         if (TestMethods.Read(File.ReadAllText(file.FullName), out var fault) is not { } schedule)
             return RunCommand.Refuse($"{file}: {fault}");
-        var story = new FailureStory { Reader = step => Console.WriteLine($"== {step}") };
-        var failure = schedule.Replay(story, Console.Out);
+        if (parsed.GetValue(Watch.Html)?.FullName == file.FullName)
+            return RunCommand.Refuse($"{file}: is named twice; name another file to write");
+        using var page = parsed.GetValue(Watch.Html)?.CreateText();
+
+        // The story after a page is enough.
+        var trace = page is null ? Console.Out : null;
+        var story = new FailureStory { Reader = step => trace?.WriteLine($"== {step}") };
+        var end = Instant.Zero;
+        var watcher = Watch.CreateWatcher(parsed, trace, step => end = step.At);
+        var failure = schedule.Replay(story, watcher);
         if (failure?.Checker == EngineRun.Unfinished)
             return RunCommand.Refuse(
                 $"{file}: the nodes leave this schedule; use the version and mutant that saved it");
+        WatchOptions.WarnOfMissedSteps(watcher, end);
+        if (watcher.Record is { } record)
+        {
+            record.Marks.AddRange(
+                story.Faults.Select(one => new Mark("fault", "fault", one.At, one.At, [], one.Text)));
+            var title = $"Coyote: {schedule.Program.Name}{(active is null ? "" : $", mutant {active}")}";
+            page!.Write(RunPage.Of([WatchedRun.ToJson(record, title, file.Name, failure, end)]));
+        }
+
         if (failure is null) Console.WriteLine("the schedule keeps the rules");
         else schedule.Tell(Console.Out, failure, CoyoteReport.GetReplayCommand($"{file}", active));
         return failure is null ? SimCommands.Ok : SimCommands.Failed;

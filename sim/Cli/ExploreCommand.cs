@@ -22,7 +22,7 @@ internal static class ExploreCommand
         };
         var suites = new CoyoteOptions(active);
         Option[] ofReplicas = [replicas, views, entries, crashes, ticks, states];
-        Option[] ofCoyote = [.. suites.OfSearch, suites.Replay];
+        Option[] ofCoyote = [.. suites.OfSearch, suites.Replay, .. suites.Watch.All];
         var command = new Command(
             "explore", "Looks at every state that the replicas of a group can reach within bounds.");
         foreach (var option in ofReplicas.Concat([mutant, coyote, .. ofCoyote])) command.Add(option);
@@ -32,6 +32,8 @@ internal static class ExploreCommand
             else SimCommands.Forbid(result, ofReplicas, "has no effect with --coyote; leave it out");
             if (result.GetResult(suites.Replay) is not null)
                 SimCommands.Forbid(result, suites.OfSearch, "has no effect with --replay; leave it out");
+            else if (result.GetValue(coyote)) SimCommands.Forbid(result, suites.Watch.All, "needs --replay");
+            suites.Watch.Validate(result);
         });
         command.SetAction(parsed =>
         {

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Hyperscale.Det.Sim.Cli.Journals;
 using Hyperscale.Det.Sim.Cli.Pages;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -13,24 +14,17 @@ internal static class JournalReport
     private static readonly string Release = typeof(JournalReport).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 
-    public static int Replay(FileInfo journal, TraceFile? trace, TextWriter? page, RunRecord record)
+    public static int Replay(FileInfo journal, StepWatcher watcher, TextWriter? page)
     {
         using var file = journal.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         if (!file.CanSeek) throw new IOException($"{journal}: is not a regular file");
-        var replay = JournalReplay.Of(file, (opened, step) =>
-        {
-            trace?.OnStep(
-                step.At, opened.Id, step.Input, step.Verdict?.ToString() ?? RunRecord.Threw, step.Effects);
-            if (page is null) return;
-            record.AddLane(opened.Id, opened.Role, opened.Datacenter);
-            record.Add(step, Cause.None);
-        });
+        var replay = JournalReplay.Of(file, watcher);
         foreach (var (index, start) in replay.Starts.Index()) Print(index + 1, start);
         if (replay.IsTorn) Console.WriteLine("the last entry is incomplete, as after a kill or a full disk");
-        if (page is not null && replay.Starts.Count > 0)
+        if (replay.Starts is [.., var last])
         {
-            page.Write(PageOf(journal, replay, record));
-            ReplayCommand.WarnOfEmptyPage(record.From, replay.Starts[^1].At);
+            page?.Write(PageOf(journal, replay, watcher.Record!));
+            WatchOptions.WarnOfMissedSteps(watcher, last.At);
         }
 
         if (replay.Fault is { } fault) Console.Error.WriteLine(Printable($"{journal}: {fault}"));

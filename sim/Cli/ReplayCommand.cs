@@ -5,6 +5,7 @@ using Hyperscale.Det.Sim.Cli.Pages;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -15,7 +16,7 @@ internal sealed class ReplayCommand(string? active)
     private readonly PlanChoice _choice = new("The seed to run.", "A plan to run instead of a seed.");
     private readonly Option<FileInfo?> _journal = FileOption("--journal", "A real node's journal to run.");
     private readonly Option<FileInfo?> _trace = FileOption("--trace", "Where to write what happened.");
-    private readonly Option<FileInfo?> _html = FileOption("--html", "Where to write a page of the run.");
+    private readonly WatchOptions _watch = new();
     private readonly Option<string?> _mutant = SimCommands.MutantOption();
 
     private readonly Option<FileInfo?> _againstPlan =
@@ -26,33 +27,13 @@ internal sealed class ReplayCommand(string? active)
         Description = "Also runs without the mutant, and names the first difference.",
     };
 
-    private readonly Option<int> _from =
-        SimCommands.NumberOption("--html-from", 0, "The second at which the page begins.", 0, int.MaxValue);
-
-    private readonly Option<int> _steps =
-        SimCommands.NumberOption("--html-steps", 200_000, "The most steps on the page.", 1, 1_000_000);
-
     public static Command Create(string? active) => new ReplayCommand(active).Build();
-
-    public static void WarnOfEmptyPage(Instant from, Instant end)
-    {
-        if (from <= end) return;
-        Console.Error.WriteLine(
-            $"the page has no steps, because the run ends at {end}; "
-            + $"use --html-from 0 to {(end - Instant.Zero).Milliseconds / 1000}");
-    }
-
-    private int Replay(ParseResult parsed, IWorldPlan plan)
-    {
-        using var writer = parsed.GetValue(_trace)?.CreateText();
-        return Report(parsed, plan, plan.Run(writer));
-    }
 
     private Command Build()
     {
         var command = new Command("replay", "Runs one seed, plan or journal, and shows what happened.");
         _choice.AddTo(command, _journal);
-        Option[] options = [_trace, _html, _from, _steps, _mutant, _againstReal, _againstPlan];
+        Option[] options = [_trace, .. _watch.All, _mutant, _againstReal, _againstPlan];
         foreach (var option in options) command.Add(option);
         command.Validators.Add(Validate);
         command.SetAction(Run);
@@ -62,8 +43,7 @@ internal sealed class ReplayCommand(string? active)
     private void Validate(CommandResult result)
     {
         if (Has(_againstReal) && !Has(_mutant)) result.AddError("--against-real needs --mutant");
-        if ((Has(_from) || Has(_steps)) && !Has(_html))
-            result.AddError("--html-from and --html-steps need --html");
+        _watch.Validate(result);
         if (Has(_journal) && (Has(_againstReal) || Has(_againstPlan)))
             result.AddError(
                 "a journal is compared with its own record; remove --against-real, --against-plan");
@@ -73,7 +53,7 @@ internal sealed class ReplayCommand(string? active)
         var files = options.ConvertAll(result.GetValue);
         // Windows and macOS usually ignore case, so the file to write could be the file to read.
         var names = OperatingSystem.IsLinux() ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase;
-        foreach (var written in new[] { _trace, _html }.Select(result.GetValue).OfType<FileInfo>())
+        foreach (var written in new[] { _trace, _watch.Html }.Select(result.GetValue).OfType<FileInfo>())
             if (files.Count(file => names.Equals(file?.FullName, written.FullName)) > 1)
                 result.AddError($"{written}: is named twice; name another file to write");
 
@@ -83,55 +63,55 @@ internal sealed class ReplayCommand(string? active)
     private int Run(ParseResult parsed)
     {
         if (active is null && parsed.GetValue(_mutant) is { } name) return SimCommands.OnMutant(parsed, name);
-        var from = Instant.Zero + Duration.FromSeconds(parsed.GetValue(_from));
-        if (parsed.GetValue(_journal) is { } journal) return RunJournal(parsed, journal, from);
+        if (parsed.GetValue(_journal) is { } journal) return RunJournal(parsed, journal);
         if (_choice.Read(parsed) is not { } plan) return SimCommands.Usage;
-        Option[] watching = [_html, _againstPlan, _againstReal];
-        if (Array.Find(watching, one => parsed.GetResult(one) is { Implicit: false }) is not { } option)
-            return Replay(parsed, plan);
         var otherFile = parsed.GetValue(_againstPlan);
         if ((otherFile is null ? plan : PlanCommand.Read(otherFile)) is not { } other)
             return SimCommands.Usage;
-        return (plan, other) is (ClusterPlan cluster, ClusterPlan otherCluster)
-            ? Watch(parsed, cluster, otherCluster.Plan, from)
-            : RunCommand.RefuseWithoutCluster(option);
-    }
-
-    private int Watch(ParseResult parsed, ClusterPlan cluster, Plan otherPlan, Instant from)
-    {
-        var otherFile = parsed.GetValue(_againstPlan);
         var isCompared = otherFile is not null || parsed.GetValue(_againstReal);
-        using var page = parsed.GetValue(_html)?.CreateText();
-        using var trace = parsed.GetValue(_trace)?.CreateText();
-        var watched = new WatchedRun(from, page is null ? 0 : parsed.GetValue(_steps), isCompared);
-        var (title, core) = (_choice.NameOf(parsed), active is null ? "" : $", mutant {active}");
-        var run = watched.Run(
-            cluster.Plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
-        var code = Report(parsed, cluster, result);
-        WarnOfEmptyPage(from, Instant.Zero + result.Simulated);
-        if (!isCompared)
-        {
-            page?.Write(RunPage.Of([run.Json]));
-            return code;
-        }
-
-        title = otherFile?.ToString() ?? title;
-        var other = parsed.GetValue(_againstReal)
-            ? watched.RunOnRealCore(otherPlan, $"{title}, real core")
-            : watched.Run(otherPlan, title + core, null, out _);
-        var difference = RunDifference.Of(run.Prints, other.Prints);
-        Console.WriteLine(difference.Text);
-        page?.Write(RunPage.Of([run.Json, other.Json], difference));
-        return code;
+        if (isCompared && (plan, other) is not (ClusterPlan, ClusterPlan))
+            return RunCommand.RefuseWithoutCluster(otherFile is null ? _againstReal : _againstPlan);
+        if (parsed.GetValue(_watch.Html) is not null && !plan.HasPage)
+            return RunCommand.Refuse($"the profile {plan.Profile} has no page; use --trace");
+        return Replay(parsed, plan, isCompared ? other : null);
     }
 
-    private int RunJournal(ParseResult parsed, FileInfo journal, Instant from)
+    private int Replay(ParseResult parsed, IWorldPlan plan, IWorldPlan? other)
+    {
+        using var page = parsed.GetValue(_watch.Html)?.CreateText();
+        using var trace = parsed.GetValue(_trace)?.CreateText();
+        var run = new WatchedRun();
+        var watcher = _watch.CreateWatcher(parsed, trace, other is null ? null : run.Print);
+        var result = plan.Watch(watcher);
+        ReportText.Print(plan, result, _choice.GetCommand(parsed, active));
+        WatchOptions.WarnOfMissedSteps(watcher, Instant.Zero + result.Simulated);
+        var json = WatchedRun.ToJson(plan, watcher, result, Name(_choice.NameOf(parsed)));
+        if (other is null) page?.Write(RunPage.Of([json]));
+        else Compare(parsed, other, watcher.Record, (json, run), page);
+        return result.Failure is null ? SimCommands.Ok : SimCommands.Failed;
+    }
+
+    private void Compare(
+        ParseResult parsed, IWorldPlan plan, RunRecord? record, (string Json, WatchedRun Run) first,
+        TextWriter? page)
+    {
+        var title = parsed.GetValue(_againstPlan)?.ToString() ?? _choice.NameOf(parsed);
+        var (from, steps) = (record?.From.Nanoseconds ?? 0, record?.StepsMax ?? 0);
+        var (json, prints) = parsed.GetValue(_againstReal)
+            ? WatchedRun.RunOnRealCore(plan.Write(), $"{title}, real core", from, steps)
+            : WatchedRun.RunOther(plan.Write(), Name(title), from, steps);
+        var difference = RunDifference.Of(first.Run.Prints, prints);
+        Console.WriteLine(difference.Text);
+        page?.Write(RunPage.Of([first.Json, json], difference));
+    }
+
+    private string Name(string run) => active is null ? run : $"{run}, mutant {active}";
+
+    private int RunJournal(ParseResult parsed, FileInfo journal)
     {
         using var trace = CreatePrivate(parsed.GetValue(_trace));
-        using var page = CreatePrivate(parsed.GetValue(_html));
-        return JournalReport.Replay(
-            journal, trace is null ? null : new TraceFile(trace), page,
-            new RunRecord(from, parsed.GetValue(_steps)));
+        using var page = CreatePrivate(parsed.GetValue(_watch.Html));
+        return JournalReport.Replay(journal, _watch.CreateWatcher(parsed, trace), page);
     }
 
     /// <summary>What is made from a journal contains its secrets.</summary>
@@ -142,12 +122,6 @@ internal sealed class ReplayCommand(string? active)
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         return new StreamWriter(file.FullName, options);
-    }
-
-    private int Report(ParseResult parsed, IWorldPlan plan, WorldResult result)
-    {
-        ReportText.Print(plan, result, _choice.GetCommand(parsed, active));
-        return result.Failure is null ? SimCommands.Ok : SimCommands.Failed;
     }
 
     private static Option<FileInfo?> FileOption(string name, string description) =>

@@ -56,14 +56,13 @@ public sealed class CheckBoard
 
     internal void OnStarted(SimHost host, RecoveredLog recovered)
     {
-        _world.Trace?.OnNote(
-            _world.Now, $"{host.Id} starts: boot {host.Boot}, recovered up to {recovered.LastLsn}");
+        _world.Trace?.OnStarted(host, recovered.LastLsn);
         foreach (var checker in _all) checker.OnStarted(host, recovered);
     }
 
     internal void OnEnded(SimHost host, CrashExtent extent)
     {
-        _world.Trace?.OnNote(_world.Now, $"{host.Id} dies: {extent}");
+        _world.Trace?.OnEnded(host, extent);
         foreach (var checker in _all) checker.OnEnded(host, extent);
     }
 

@@ -184,8 +184,8 @@ public sealed partial class SimHost : ISimLogOwner
         try
         {
             UnfinishedInput = input;
-            _world.Trace?.OnInput(this, input);
             if (IsOtherBuild) OtherNode.RefuseNewFields(input);
+            if (_world.Trace?.OnInput(this, input, _outbox) == true) Debugger.Break();
             verdict = _process!.Step(input, LocalNow, _outbox);
         }
         catch (PlantedErrors.PlantedException error)

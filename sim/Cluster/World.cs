@@ -50,6 +50,7 @@ public sealed class World : INetworkEnds
         Clients = new ClientDriver(this, [.. _hosts.Where(host => host.Place.Role == NodeRole.Client)]);
         Checks = new CheckBoard(this, checkers);
         Faults = new FaultDriver(this);
+        trace?.OnCreated(this);
         foreach (var host in _hosts) host.Start();
     }
 
@@ -106,6 +107,7 @@ public sealed class World : INetworkEnds
         {
             Settle(limit);
             if (Now > GiveUpAt) return;
+            Trace?.OnRunEnded();
             Checks.OnEnd();
         }
 
@@ -217,15 +219,32 @@ public interface ITrace
 {
     void OnEvent(Instant at, SimEvent simEvent);
 
-    /// <summary>A node is about to take a step. If it throws, no <see cref="OnStep"/> follows.</summary>
-    void OnInput(SimHost host, NodeInput input)
+    void OnCreated(World world)
     {
     }
+
+    /// <param name="lsn">The last record that it has recovered.</param>
+    void OnStarted(SimHost host, long lsn)
+    {
+    }
+
+    void OnEnded(SimHost host, CrashExtent extent)
+    {
+    }
+
+    /// <summary>A node is about to take a step. If it throws, no <see cref="OnStep"/> follows.</summary>
+    /// <returns>Whether a debugger must stop before it.</returns>
+    bool OnInput(SimHost host, NodeInput input, IOutbox outbox) => false;
 
     void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects);
 
     /// <summary>An event that no node sees, as text.</summary>
     void OnNote(Instant at, string note);
+
+    /// <summary>The rules judge the whole run next.</summary>
+    void OnRunEnded()
+    {
+    }
 
     void OnFailed(Instant at, string rule) => OnNote(at, $"FAILED {rule}");
 }

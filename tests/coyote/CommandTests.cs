@@ -113,8 +113,8 @@ public sealed class CommandTests : IDisposable
         Assert.Contains(rule, again.Output, StringComparison.Ordinal);
         Assert.Contains("<- request 1: SubmitJob", again.Output, StringComparison.Ordinal);
         Assert.Matches(
-            @"(?s)\nthe last steps:.* gate-1 \(GateNode\) .*\n"
-            + @"to repeat it:\s+hyperscale-sim explore [^\n]+\s*$",
+            @"(?s)oldest first:\s+step \d+, .* core/\S+\.cs:\d+: .*\n"
+            + @"to see it as a page:\s+hyperscale-sim explore [^\n]+ --html run\.html\s*$",
             again.Output);
     }
 }

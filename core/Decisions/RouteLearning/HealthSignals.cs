@@ -4,7 +4,7 @@ using Hyperscale.Det.Decisions.SloHealth;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>Everything that a gate knows about the health of a datacenter (AD-16, AD-41, AD-42).</summary>
+/// <summary>Everything that a gate knows about the health of a datacenter (AD-41, AD-42).</summary>
 /// <param name="Managers">From its managers, workers and free cores.</param>
 /// <param name="Resources">From the CPU and memory of its workers.</param>
 /// <param name="Latency">The worst rule that its latencies break.</param>

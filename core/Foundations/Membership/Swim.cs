@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Foundations.Membership;
@@ -170,6 +171,8 @@ public sealed partial class Swim : IMachine<SwimInput, SwimEffect, SwimVerdict>
 
     private void Worsen(int by) => _health = Math.Clamp(_health + by, 0, HealthMax);
 
-    private static void Send(NodeId to, SwimMessage message, Outbox<SwimEffect> outbox) =>
-        outbox.Emit(new SwimEffect.SendDatagram(to, message));
+    private static void Send(
+        NodeId to, SwimMessage message, Outbox<SwimEffect> outbox,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        outbox.Emit(new SwimEffect.SendDatagram(to, message), file, line);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Foundations.Replication;
@@ -292,10 +293,11 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         Persist(new VsrRecord.DiskLost(incarnation, diskLife), outbox);
     }
 
-    private void Persist(VsrRecord record, Outbox<VsrEffect> outbox)
+    private void Persist(VsrRecord record, Outbox<VsrEffect> outbox,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         _records++;
-        outbox.Emit(new VsrEffect.Persist(record));
+        outbox.Emit(new VsrEffect.Persist(record), file, line);
     }
 
     /// <summary>Stores a change at the end of the log. This replica's own vote counts from there.</summary>
@@ -322,13 +324,15 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         _retention.Trim(_log, Commit, slowest);
     }
 
-    private void Send(int to, VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox) =>
-        outbox.Emit(new VsrEffect.Send(config.Replicas[to], message, afterPersist));
+    private void Send(int to, VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        outbox.Emit(new VsrEffect.Send(config.Replicas[to], message, afterPersist), file, line);
 
-    private void Broadcast(VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox)
+    private void Broadcast(VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         for (var peer = 0; peer < config.Replicas.Count; peer++)
-            if (peer != config.Self) Send(peer, message, afterPersist, outbox);
+            if (peer != config.Self) Send(peer, message, afterPersist, outbox, file, line);
     }
 
     private WallTime StampAt(long op) => op == _log.Base.Op ? _log.BaseStamp : _log[op].Stamp;

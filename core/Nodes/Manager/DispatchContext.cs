@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
@@ -107,7 +108,11 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
         return replicas.Propose(ManagerNode.DispatchGroup, command, Turn);
     }
 
-    public void Send(NodeId to, Message message) => Turn.Send(to, message);
+    public void Send(
+        NodeId to, Message message, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        Turn.Send(to, message, file, line);
 
-    public void Tell(TelemetryEvent telemetry) => Turn.Tell(telemetry);
+    public void Tell(
+        TelemetryEvent telemetry, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        Turn.Tell(telemetry, file, line);
 }

@@ -7,7 +7,7 @@ using Hyperscale.Det.Nodes;
 
 namespace Hyperscale.Det.Shell.Io.Telemetry;
 
-/// <summary>Turns events of routing into log lines and numbers (AD-36, AD-43, AD-45).</summary>
+/// <summary>Turns events of routing into log lines and numbers (AD-43, AD-45).</summary>
 internal sealed class RoutingTelemetry(Meter meter, ILogger logger)
 {
     private readonly Counter<long> _routed = meter.CreateCounter<long>(

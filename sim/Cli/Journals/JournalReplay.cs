@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Journals;
 using Hyperscale.Det.Sim.Cli.Pages;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Cli.Journals;
 
@@ -10,16 +11,17 @@ namespace Hyperscale.Det.Sim.Cli.Journals;
 /// <param name="IsTorn">Whether the last entry is incomplete.</param>
 public sealed record JournalReplay(IReadOnlyList<ReplayedStart> Starts, string? Fault, bool IsTorn)
 {
-    /// <param name="watch">Sees every step. Its time line has one start after another.</param>
-    public static JournalReplay Of(Stream file, Action<JournalEntry.Opened, SeenStep>? watch = null)
+    /// <param name="watcher">Sees every step. Its time line has one start after another.</param>
+    public static JournalReplay Of(Stream file, StepWatcher? watcher = null)
     {
+        watcher ??= new StepWatcher();
         var frames = new JournalFrames(file.Length, buffer => file.ReadExactly(buffer.Span));
         var starts = new List<ReplayedStart>();
         var verdict = JournalVerdict.Whole;
         string? fault = null;
         while (fault is null && (verdict = frames.Next(out var payload)) == JournalVerdict.Whole)
         {
-            if (Take(payload, starts, watch) is { } reason)
+            if (Take(payload, starts, watcher) is { } reason)
                 fault = $"cannot read the entry before byte {frames.Position}: {reason}";
         }
 
@@ -33,8 +35,7 @@ public sealed record JournalReplay(IReadOnlyList<ReplayedStart> Starts, string? 
         return new JournalReplay(starts, fault, verdict == JournalVerdict.Torn && starts.Count > 0);
     }
 
-    private static string? Take(
-        ReadOnlySpan<byte> payload, List<ReplayedStart> starts, Action<JournalEntry.Opened, SeenStep>? watch)
+    private static string? Take(ReadOnlySpan<byte> payload, List<ReplayedStart> starts, StepWatcher watcher)
     {
         if (JournalCodec.Decode(payload, out var fault) is not { } entry) return fault;
         var last = starts.LastOrDefault();
@@ -43,9 +44,8 @@ public sealed record JournalReplay(IReadOnlyList<ReplayedStart> Starts, string? 
         if (RecordedNode.Create(opened, out fault) is not { } node)
             return $"{fault}; replay it with release {opened.Release}";
         last?.End();
-        starts.Add(new ReplayedStart(
-            opened, node, last?.At ?? Instant.Zero, last?.LastStep ?? 0,
-            step => watch?.Invoke(opened, step)));
+        watcher.Record?.AddLane(opened.Id.Name, opened.Role, opened.Datacenter);
+        starts.Add(new ReplayedStart(opened, node, last?.At ?? Instant.Zero, last?.LastStep ?? 0, watcher));
         return null;
     }
 }

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Journals;
 using Hyperscale.Det.Sim.Cli.Pages;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Cli.Journals;
 
@@ -10,7 +12,7 @@ namespace Hyperscale.Det.Sim.Cli.Journals;
 /// stops after different effects, because later inputs answer the recorded ones.</remarks>
 /// <param name="begin">Where this start begins on the time line of the journal.</param>
 public sealed class ReplayedStart(
-    JournalEntry.Opened opened, INode node, Instant begin, long stepsBefore, Action<SeenStep> watch)
+    JournalEntry.Opened opened, INode node, Instant begin, long stepsBefore, StepWatcher watcher)
 {
     private static readonly TimeSpan HangsAfter = TimeSpan.FromSeconds(30);
 
@@ -94,8 +96,14 @@ public sealed class ReplayedStart(
         _now = given.Now;
         _outbox.Clear();
         NodeVerdict? verdict = null;
-        var error = ErrorOf(() => verdict = running.Step(given.Input, given.Now, _outbox));
-        watch(new SeenStep(running, At, given.Now, given.Input, verdict, _outbox));
+        var error = ErrorOf(() =>
+        {
+            if (watcher.OnInput(new(Opened.Id.Name, running, At, _now, given.Input), _outbox))
+                Debugger.Break();
+            verdict = running.Step(given.Input, given.Now, _outbox);
+        });
+        if (verdict is null) watcher.End();
+        else watcher.OnStep($"{verdict}", _outbox.Effects, running.NextDeadline);
         if (Difference(recorded, verdict, error) is { } difference)
         {
             Find($"{Name(given)}: {difference}", error);
@@ -121,7 +129,8 @@ public sealed class ReplayedStart(
             (JournalEntry.Stepped stepped, _)
                 when stepped.Effects != (_fingerprints ??= new()).OfEffects(_outbox) =>
                 "the effects differ from the journal; here they are: " + string.Join(", ", _outbox.Effects
-                    .CountBy(effect => Subject.Of(effect).Kind).Select(kind => $"{kind.Value} {kind.Key}")
+                    .CountBy(effect => StepItem.OfEffect(effect).Kind)
+                    .Select(kind => $"{kind.Value} {kind.Key}")
                     .DefaultIfEmpty("none")),
             _ => null,
         };
@@ -146,7 +155,7 @@ public sealed class ReplayedStart(
     private string Name(JournalEntry.Given given) => $"step {LastStep} at {At}, {Name(given.Input)}";
 
     private static string Name(NodeInput input) =>
-        Subject.Of(input).Kind + (input is NodeInput.Received received ? $" from {received.From}" : "");
+        StepItem.OfInput(input).Kind + (input is NodeInput.Received received ? $" from {received.From}" : "");
 
     private static Exception? ErrorOf(Action ofNode)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Cli.Pages;
 

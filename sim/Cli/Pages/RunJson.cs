@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Cli.Pages;
 
@@ -31,9 +32,10 @@ internal static class RunJson
             record.StepsBefore,
             record.StepsAfter,
             Lanes = record.Lanes.Select(lane =>
-                new { lane.Key.Name, Role = lane.Value.Role.Word(), lane.Value.Datacenter }),
+                new { Name = lane.Key, Role = lane.Value.Role.Word(), lane.Value.Datacenter }),
             Subjects = record.Subjects.Keys.Select(subject => new { subject.Kind, subject.Topic }),
             Shapes = record.Shapes.Keys,
+            Lines = record.Lines.Keys,
             Steps = StepsOf(record),
             Held = record.Held.Select(held => new[] { held.Key.Step, held.Key.Effect, held.Value }),
             Marks = record.Marks.Where(mark => mark.At <= end).OrderBy(mark => mark.At).Select(mark => new

@@ -1,53 +1,76 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Journals;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
-
-using Recording = (string Json, System.Collections.Generic.List<(long At, ulong Step, ulong State)> Prints);
+using Prints = System.Collections.Generic.List<(long At, ulong Step, ulong State)>;
 
 namespace Hyperscale.Det.Sim.Cli.Pages;
 
-/// <summary>Runs plans and records them for a page.</summary>
-/// <param name="From">Earlier steps are left out.</param>
-/// <param name="StepsMax">Later steps are left out.</param>
-internal sealed record WatchedRun(Instant From, int StepsMax, bool IsCompared)
+/// <summary>Turns a watched run into the data of its page, and into what a comparison needs.</summary>
+internal sealed class WatchedRun
 {
-    public Recording Run(Plan plan, string title, ITrace? trace, out RunResult result)
-    {
-        var record = new RunRecord(From, StepsMax);
-        foreach (var place in NodePlace.Of(plan.Topology))
-            record.AddLane(place.Id, place.Role, place.Datacenter);
-        record.Marks.AddRange(FaultMarks.Of(plan));
-        var watcher = new WorldWatcher(record, IsCompared);
-        result = PlanRunner.Run(plan, trace, checkers: [watcher, .. AllCheckers.Create()]);
-        var end = Instant.Zero + result.Simulated;
-        if (result.Failure is { } failure)
-        {
-            watcher.OnFailed();
-            record.Marks.Add(new Mark("failure", failure.Checker, end, end, [], failure.Message));
-        }
+    private readonly StepFingerprints _fingerprints = new();
 
-        var heading = new RunHeading(
-            title, $"{result.Events:N0} events · hash {result.Hash:x16}", result.Failure?.Message,
-            result.Failure?.Detail ?? "every rule held");
-        return (RunJson.Of(record, heading, end), watcher.Prints);
+    /// <summary>For each step: its time, and fingerprints of what it did and of the state after it.</summary>
+    public Prints Prints { get; } = [];
+
+    /// <summary>Empty if the run has no page.</summary>
+    public static string ToJson(IWorldPlan plan, StepWatcher watcher, WorldResult result, string title)
+    {
+        if (watcher.Record is not { } record) return "";
+        if (plan is ClusterPlan cluster) record.Marks.AddRange(FaultMarks.Of(cluster.Plan));
+        var end = plan is ClusterPlan ? watcher.Cluster.PageNow : Instant.Zero + result.Simulated;
+        return ToJson(
+            record, title, $"{result.Events:N0} events · hash {result.Hash:x16}", result.Failure, end);
+    }
+
+    public static string ToJson(
+        RunRecord record, string title, string figures, RunFailure? failure, Instant end)
+    {
+        if (failure is not null)
+            record.Marks.Add(new Mark("failure", failure.Checker, end, end, [], failure.Message));
+        var heading = new RunHeading(title, figures, failure?.Message, failure?.Detail ?? "every rule held");
+        return RunJson.Of(record, heading, end);
+    }
+
+    /// <summary>Runs the second plan of a comparison. Both copies of the simulator can call it, so it has
+    /// only the types of .NET.</summary>
+    /// <param name="stepsMax">0 for no page.</param>
+    public static (string Json, Prints Prints) RunOther(string plan, string title, long from, int stepsMax)
+    {
+        var read = AllProfiles.ReadPlan(plan, out var fault) ?? throw new ArgumentException(fault);
+        var run = new WatchedRun();
+        var record = stepsMax == 0 ? null : new RunRecord(new Instant(from), stepsMax);
+        var watcher = new StepWatcher { Record = record, Seen = run.Print };
+        return (ToJson(read, watcher, read.Watch(watcher), title), run.Prints);
     }
 
     /// <summary>From the copy of the simulator that has a mutant, runs a plan in the first copy.</summary>
-    public Recording RunOnRealCore(Plan plan, string title) => (Recording)AssemblyLoadContext.Default
-        .LoadFromAssemblyName(typeof(WatchedRun).Assembly.GetName())
-        .GetType(typeof(WatchedRun).FullName!, throwOnError: true)!
-        .GetMethod(nameof(RunForOtherCopy))!
-        .Invoke(
-            null, BindingFlags.DoNotWrapExceptions, null,
-            [PlanFile.Write(plan), title, From.Nanoseconds, StepsMax], null)!;
+    public static (string Json, Prints Prints) RunOnRealCore(
+        string plan, string title, long from, int steps) =>
+        ((string, Prints))AssemblyLoadContext.Default
+            .LoadFromAssemblyName(typeof(WatchedRun).Assembly.GetName())
+            .GetType(typeof(WatchedRun).FullName!, throwOnError: true)!
+            .GetMethod(nameof(RunOther))!
+            .Invoke(null, BindingFlags.DoNotWrapExceptions, null, [plan, title, from, steps], null)!;
 
-    /// <summary>The two copies share only the types of .NET.</summary>
-    public static Recording RunForOtherCopy(string plan, string title, long from, int stepsMax) =>
-        new WatchedRun(new Instant(from), stepsMax, IsCompared: true).Run(
-            PlanFile.Read(plan, out var fault) ?? throw new ArgumentException(fault, nameof(plan)), title,
-            null, out _);
+    /// <param name="step">Of a node.</param>
+    public void Print(SeenStep step)
+    {
+        var effects = new Outbox<NodeEffect>();
+        foreach (var one in step.Effects) effects.Emit((NodeEffect)one.Effect);
+        var print = new Fingerprint();
+        print.Add(step.At);
+        print.Add(step.Node);
+        print.Add(_fingerprints.OfInput((NodeInput)step.Input));
+        print.Add(step.Verdict);
+        print.Add(_fingerprints.OfEffects(effects));
+        var state = step.Verdict == SeenStep.Threw ? 0 : StepFingerprints.OfState((INode)step.Machine);
+        Prints.Add((step.At.Nanoseconds, print.Value, state));
+    }
 }

@@ -37,7 +37,8 @@ internal static partial class TestMethods
             SkippedPlaces = runtime.RandomInteger(SkippedPlacesMax),
         };
         var story = new FailureStory();
-        var stage = batch.CreateStage(runtime, EngineRun.FirstGuessOfTurns, story, details: null);
+        var stage =
+            batch.CreateStage(runtime, EngineRun.FirstGuessOfTurns, story, story.Watch(findsCauses: false));
         var schedule = new Schedule(runtime, stage, search: null);
         runtime.OnFailure += e =>
         {

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;
 
@@ -33,26 +34,28 @@ internal sealed record ClusterPlan(Plan Plan, DirectoryInfo? TlaTraces = null) :
 
     public bool IsShownWithFailure => false;
 
-    public IEnumerable<string> Lines()
-    {
-        var options = Plan.Options;
-        object[] parts =
-        [
-            string.Join(", ", options.Families), options.Network, options.Disk, options.Host,
-            options.Workload, options.Gate, options.Manager, options.Worker,
-        ];
-        return parts.Select(part => $"  {part}");
-    }
+    public bool HasPage => true;
+
+    // The command plan writes its settings.
+    public IEnumerable<string> Lines() =>
+    [
+        $"  nodes: {WorldNames.Of(Plan.Topology).Count()}; kinds of faults: "
+            + string.Join(", ", Plan.Options.Families.Select(one => $"{one}").DefaultIfEmpty("none")),
+    ];
 
     public string Write() => PlanFile.Write(Plan);
 
     public WorldResult Run(TextWriter? trace = null) => TlaTraces is null
-        ? PlanRunner.Run(Plan, trace is null ? null : new TraceFile(trace))
+        ? PlanRunner.Run(Plan, trace is null ? null : new StepWatcher { Trace = trace }.Cluster)
         : TlaTraceFile.Run(Plan, TlaTraces);
+
+    public WorldResult Watch(StepWatcher watcher) => PlanRunner.Run(Plan, watcher.Cluster);
 
     public void Tell(FailureStory story)
     {
-        var end = PlanRunner.Run(Plan, story.Words).Simulated;
+        var counter = new StepWatcher();
+        Watch(counter);
+        var end = Watch(story.Watch(counter.Count)).Simulated;
         var begun = Plan.Faults.Where(fault => fault.At <= end && fault.At < Plan.FaultsEnd);
         foreach (var fault in begun.OrderBy(fault => fault.At))
             story.ListFault(Instant.Zero + fault.At, PlanFile.Line(fault));

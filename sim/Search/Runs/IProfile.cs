@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
 
@@ -39,8 +40,13 @@ public interface IWorldPlan
 
     WorldResult Run(TextWriter? trace = null);
 
-    /// <summary>Runs it again, for its last steps.</summary>
-    void Tell(FailureStory story) => Run(story.Lines);
+    /// <summary>Whether the machines tell a watcher their steps. Else the world only writes text.</summary>
+    bool HasPage => false;
+
+    WorldResult Watch(StepWatcher watcher) => Run(watcher.Lines);
+
+    /// <summary>Runs it again, for the causes of its failure.</summary>
+    void Tell(FailureStory story) => Watch(story.Watch());
 
     /// <summary>The smallest plan that was found in time; null if this one breaks no rule.</summary>
     ShrunkWorld? Shrink(TimeSpan within);

@@ -4,6 +4,7 @@ using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
 
@@ -19,9 +20,9 @@ internal static class RebuiltRun
         old.Trace?.OnNote(old.Now, $"a new cluster starts, and its time begins at 0: {planned}");
 
         var rule = new RebuildKeepsJobs(old, Instant.Zero + planned.BackupAt ?? old.Now);
-        // A page has the lanes of one cluster.
         var next = new World(
-            rebuild.PlanNext(), [rule, .. AllCheckers.CreateForRebuilt()], trace: old.Trace as TraceFile);
+            rebuild.PlanNext(), [rule, .. AllCheckers.CreateForRebuilt()],
+            trace: old.Trace as ClusterWatcher);
         var held = rebuild.Prepare(next);
         foreach (var job in rule.Kept) next.Clients.Adopt(job);
         next.RunUntil(DecidedAt);

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;
+using Hyperscale.Det.Sim.Search.Small.Ledgers;
 
 namespace Hyperscale.Det.Sim.Search.Small;
 
@@ -16,6 +18,8 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
     public string Profile => Worlds.Name;
 
     public bool IsShownWithFailure => false;
+
+    public bool HasPage => NewWorld is LedgerWorld;
 
     private SmallWorld NewWorld => Worlds.Create(Seed, new Rules());
 
@@ -50,7 +54,11 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
     public string Write() => JsonSerializer.Serialize(
         new Written(FormatVersion, Profile, Seed, Moves ?? Play().Moves), PlanJson.Options) + "\n";
 
-    public WorldResult Run(TextWriter? trace = null) => Play(trace);
+    public WorldResult Run(TextWriter? trace = null) =>
+        trace is null ? Play() : Watch(new StepWatcher { Trace = trace });
+
+    public WorldResult Watch(StepWatcher watcher) =>
+        HasPage ? Play(watcher.Trace, watcher) : Play(watcher.Lines);
 
     public ShrunkWorld? Shrink(TimeSpan within)
     {
@@ -72,11 +80,12 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
         }
     }
 
-    public SmallResult Play(TextWriter? trace = null) => new SmallRun(Worlds, Seed, trace).Run(run =>
-    {
-        if (Moves is null) SeededMoves.Make(run, Seed);
-        else run.Follow(Moves);
-    });
+    public SmallResult Play(TextWriter? trace = null, StepWatcher? watcher = null) =>
+        new SmallRun(Worlds, Seed, trace, watcher).Run(run =>
+        {
+            if (Moves is null) SeededMoves.Make(run, Seed);
+            else run.Follow(Moves);
+        });
 
     private sealed record Written(int Format, string Profile, ulong Seed, IReadOnlyList<string> Moves);
 }

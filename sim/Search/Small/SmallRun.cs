@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Small;
@@ -12,10 +13,15 @@ public sealed record SmallResult(
     IReadOnlyDictionary<string, long> Counts) : WorldResult(Failure, Hash, Moves.Count, Simulated);
 
 /// <summary>Makes the moves that somebody chooses in one small world.</summary>
-internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? trace = null)
+internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? trace, StepWatcher? watcher)
 {
-    private readonly Rules _rules =
-        new() { Trace = trace, Spec = new SpecTrace { IsKept = profile.TlaTraces is not null } };
+    private readonly Rules _rules = new()
+    {
+        Trace = trace,
+        Watcher = watcher,
+        Spec = new SpecTrace { IsKept = profile.TlaTraces is not null },
+    };
+
     private readonly List<string> _made = [];
     private readonly Dictionary<string, Rng> _numbers = [];
     private SmallWorld? _world;
@@ -34,6 +40,7 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
             trace?.Write("the faults end\n");
             _world.Finish();
         });
+        watcher?.End();
         if (failure is not null) trace?.Write($"FAILED {failure.Message}\n");
         if (profile.TlaTraces is { } folder)
             TlaTraceFile.Write(folder, profile.Name, seed, _rules.Spec.Lines);
@@ -48,6 +55,7 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
     public void Make(Move move)
     {
         trace?.Write($"{World.Now} {move.Name}\n");
+        watcher?.NextCause = Cause.None;
         _made.Add(move.Name);
         // So a move keeps its numbers when a shrinker takes other moves away.
         if (!_numbers.TryGetValue(move.Name, out var rng))

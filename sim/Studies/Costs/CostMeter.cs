@@ -63,7 +63,11 @@ public sealed class CostMeter : ITrace
 
     void ITrace.OnEvent(Instant at, SimEvent simEvent) => _isMeasuring = at >= _from && at < _until;
 
-    void ITrace.OnInput(SimHost host, NodeInput input) => _began = _clock();
+    bool ITrace.OnInput(SimHost host, NodeInput input, IOutbox outbox)
+    {
+        _began = _clock();
+        return false;
+    }
 
     void ITrace.OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {

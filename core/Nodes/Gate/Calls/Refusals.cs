@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
@@ -31,12 +32,15 @@ internal static class Refusals
     }
 
     /// <summary>Never says that nothing was done if another gate may have carried the request out.</summary>
-    public static void Answer(this Turn turn, Asked asked, ClientResponse response) => turn.Answer(
+    public static void Answer(
+        this Turn turn, Asked asked, ClientResponse response,
+        [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) => turn.Answer(
         asked.Caller,
         asked is { MayBeDone: true, Request: ClientRequest.SubmitJob or ClientRequest.CancelJob }
             && WhyRefused(response) is { } reason
             ? new ClientResponse.OutcomeUnknown(reason)
-            : response);
+            : response,
+        file, line);
 
     /// <summary>Refuses a job that the cluster cannot run.</summary>
     public static NodeVerdict RefuseJob(

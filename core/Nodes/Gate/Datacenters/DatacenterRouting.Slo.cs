@@ -53,7 +53,7 @@ public sealed partial class DatacenterRouting
     /// <summary>Tells operators of targets that became slow for a datacenter, or recovered.</summary>
     private SloVerdict Step(SloInput input, Turn turn)
     {
-        var findings = new Outbox<TargetFinding>();
+        var findings = new Outbox<TargetFinding> { Watcher = turn.Outbox.Watcher };
         var verdict = _slo.Step(input, turn.Now, findings);
         foreach (var finding in findings)
             turn.Tell(new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));

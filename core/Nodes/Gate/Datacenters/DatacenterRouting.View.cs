@@ -127,7 +127,7 @@ public sealed partial class DatacenterRouting
     private void RecordPressure(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
         if (heartbeat.Resources is not { } told) return;
-        var effects = new Outbox<PressureEffect>();
+        var effects = new Outbox<PressureEffect> { Watcher = turn.Outbox.Watcher };
         _pressures[heartbeat.Datacenter].Step(new PressureInput(from, told), turn.Now, effects);
         foreach (var (isPressed, known) in effects)
             turn.Tell(new TelemetryEvent.DatacenterPressed(

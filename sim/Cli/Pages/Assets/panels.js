@@ -2,6 +2,7 @@
 
 const CHAIN_PAGE = 30;
 const CAUSES_DRAWN = 14;
+const SOURCES_MAX = 4;
 
 const stepHeading = step => [
   make('h2', `Step ${view.run.numberOf(step)} · ${step.lane.name}`),
@@ -29,6 +30,15 @@ function fateOf(step, item) {
 
 const effectText = item => [make('b', kindText(item)), item.peer && ` to ${item.peer.name}`];
 
+const lineText = item => item.line && make('div.source', item.line);
+
+/** The lines of what a step has decided, and of the effect that has led on. */
+function sourcesOf(step, via) {
+  const items = [...step.inner, ...via ? [] : step.effects].filter(item => item.subject.topic === 0);
+  return [...items.slice(0, SOURCES_MAX), via].filter(item => item?.line)
+    .map(item => make('div.source', `${item.subject.kind}: ${item.line}`));
+}
+
 function stepPanel({ step }) {
   const { root } = step.lane;
   const changes = differences(root, step.version - 1, root, step.version);
@@ -37,8 +47,12 @@ function stepPanel({ step }) {
     make('h3', 'Input'),
     make('div.card', make('b', inputText(step)),
       step.cause && make('div', link(step.cause, faint(`↰ ${causeText(step)}`))), itemTree(step.input)),
+    step.inner.length > 0 && make('h3', `Within the node (${step.inner.length})`),
+    paged(step.inner, 20, item =>
+      make('div.card', effectText(item), lineText(item), item.subject.topic === 0 && itemTree(item))),
     make('h3', `Effects (${step.effects.length})`),
-    paged(step.effects, 20, item => make('div.card', effectText(item), fateOf(step, item), itemTree(item))),
+    paged(step.effects, 20, item =>
+      make('div.card', effectText(item), lineText(item), fateOf(step, item), itemTree(item))),
     make('h3', `Changes of the state (${changes.length})`),
     changeList(changes),
   ];
@@ -55,6 +69,7 @@ function whyPanel({ run, step, chain, past }) {
     button('button', showChain, 'Zoom to the causes'),
     make('ol.chain', paged(chain, CHAIN_PAGE, one => make('li',
       link(one, make('b', one.lane.name), ' ', inputText(one)), make('div', effectsText(one)),
+      sourcesOf(one, chain[chain.indexOf(one) - 1]?.via),
       faint(one.cause ? causeText(one) : 'came from outside, or from before the page begins')))),
     make('h3', `Faults in its past (${faults.length})`),
     paged(faults.reverse(), 5, markCard),

@@ -27,15 +27,16 @@ class Run {
   #readSteps(data) {
     const clocks = data.steps.clockAhead.map(summed);
     const shapes = data.shapes.map(shape => {
-      const [lane, verdict, ...items] = shape.split(' ');
-      const parts = items.map(item => item.split(':'))
-        .map(([subject, peer]) => ({ subject: this.subjects[subject], peer: peer && this.#laneOf(peer) }));
-      return { lane: this.lanes[lane], clock: clocks[lane], verdict, given: parts.shift(), parts };
+      const [[lane, verdict, ...items], [, ...within]] = shape.split(' |').map(half => half.split(' '));
+      const read = list => list.map(item => item.split(':')).map(([subject, peer, line]) =>
+        ({ subject: this.subjects[subject], peer: peer && this.#laneOf(peer), line: data.lines[line] }));
+      const [given, ...parts] = read(items);
+      return { lane: this.lanes[lane], clock: clocks[lane], verdict, given, parts, inner: read(within) };
     });
     this.time.forEach((time, index) => {
-      const { lane, clock, verdict, given, parts } = shapes[data.steps.shape[index]];
-      const itemOf = ({ subject, peer }) =>
-        ({ subject, peer, version: subject.steps.push(index) - 1, results: [], left: null });
+      const { lane, clock, verdict, given, parts, inner } = shapes[data.steps.shape[index]];
+      const itemOf = ({ subject, peer, line }) =>
+        ({ subject, peer, line, version: subject.steps.push(index) - 1, results: [], left: null });
       const cause = this.steps[index - data.steps.cause[index]];
       const via = cause?.effects[data.steps.effect[index] - 1];
       const input = given.subject ? itemOf(given) : via;
@@ -43,6 +44,7 @@ class Run {
       const version = lane.steps.push(index) - 1;
       const step =
         { index, time, lane, version, verdict, cause, via, input, from, effects: parts.map(itemOf) };
+      step.inner = inner.map(itemOf);
       via?.results.push(step);
       this.steps.push(step);
       this.ownTime.push(time + clock[version]);
@@ -96,9 +98,10 @@ class Run {
       const none = new Uint8Array(subject.steps.length);
       return [subject, has(subject.kind) ? none.fill(1) : subject.root.search(word, none)];
     }));
-    const inItem = item => hits.get(item.subject)[item.version] === 1 || has(item.peer?.name);
+    const inItem = item => hits.get(item.subject)[item.version] === 1 || has(item.peer?.name)
+      || has(item.line);
     return step => has(step.lane.name) || has(step.from?.name) || has(step.verdict)
-      || inItem(step.input) || step.effects.some(inItem);
+      || inItem(step.input) || step.effects.some(inItem) || step.inner.some(inItem);
   }
 }
 

@@ -42,8 +42,8 @@ internal sealed class DecisionActors(LedgerWorld world, Stage stage, Action? fol
     public void AddNewLeaders<TCommand>(string of, ModelLog<TCommand> log, Action<long> change)
     {
         var limit = new Limit($"new leaders of {of}", stage.Faults);
-        Add<FailureActor>($"a new leader of {of} drops what is proposed", () => true, () => change(0), limit);
-        Add<FailureActor>(
+        AddFault($"a new leader of {of} drops what is proposed", () => true, () => change(0), limit);
+        AddFault(
             $"a new leader of {of} keeps what is proposed", () => !log.IsEmpty, () => change(log.Count),
             limit);
     }
@@ -53,9 +53,21 @@ internal sealed class DecisionActors(LedgerWorld world, Stage stage, Action? fol
         var limit = new Limit(kind, stage.Faults);
         foreach (var link in links)
         {
-            Add<FailureActor>(
+            AddFault(
                 $"{link} {what}", () => world.NextOn(link) is not null, () => strike(link), limit,
                 () => world.NextOn(link));
+        }
+    }
+
+    private void AddFault(
+        string name, Func<bool> isPossible, Action strike, Limit limit, Func<string?>? next = null)
+    {
+        Add<FailureActor>(name, isPossible, Strike, limit, next);
+
+        void Strike()
+        {
+            stage.Story?.ListFault(Now, name);
+            strike();
         }
     }
 }

@@ -79,7 +79,7 @@ internal sealed record ClusterProgram(
     {
         var (watcher, told) = (new PromiseWatcher(stage.Rules.Promises!), new ToldEvents());
         if (Bug is not null) rules = rules.Where(rule => rule.Name == OnlyJudge).Prepend(told);
-        return new World(plan, [watcher, .. rules], trace: stage.ClusterTrace)
+        return new World(plan, [watcher, .. rules], trace: stage.Rules.Watcher?.Cluster)
         {
             // Every gate is a replica.
             Topology = WorldNames.Configured(plan.Topology) with { ReplicasPerGroup = Math.Max(3, Gates) },

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Monitors;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small;
 using Microsoft.Coyote;
@@ -32,12 +33,18 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
         new(program, DepthFirst.Configure()) { Faults = faults, IsComplete = true, Seed = seed };
 
     /// <param name="usualTurns">How many turns the earlier schedules had.</param>
-    /// <param name="details">Gets what the machines do; null if nobody reads it.</param>
-    public Stage CreateStage(IActorRuntime runtime, int usualTurns, FailureStory? story, TextWriter? details)
+    /// <param name="watcher">Gets what the machines do; null if nobody reads it.</param>
+    public Stage CreateStage(
+        IActorRuntime runtime, int usualTurns, FailureStory? story, StepWatcher? watcher)
     {
         var promises = new Promises(runtime, program.OnlyJudge) { Story = story };
-        var trace = details ?? story?.Lines;
-        var rules = new Rules { Trace = trace, Promises = promises, Bug = program.EffectBug };
+        var rules = new Rules
+        {
+            Trace = watcher?.Trace,
+            Watcher = watcher,
+            Promises = promises,
+            Bug = program.EffectBug,
+        };
         return new Stage(runtime, rules)
         {
             Seed = Seed,
@@ -45,7 +52,6 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
             SkippedPlaces = SkippedPlaces,
             UsualTurns = usualTurns,
             Story = story,
-            ClusterTrace = details is null ? story?.Words : new TraceFile(details),
         };
     }
 

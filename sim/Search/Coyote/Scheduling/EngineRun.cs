@@ -1,5 +1,6 @@
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Monitors;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Actors;
@@ -36,7 +37,7 @@ internal sealed class EngineRun(Batch batch)
     public FailureStory? Story { get; init; }
 
     /// <summary>Gets what the machines do; null if nobody reads it.</summary>
-    public TextWriter? Details { get; init; }
+    public StepWatcher? Watcher { get; init; }
 
     public Explored Run()
     {
@@ -86,7 +87,7 @@ internal sealed class EngineRun(Batch batch)
     private void Begin(IActorRuntime runtime)
     {
         var usualTurns = _explored.Schedules == 0 ? FirstGuessOfTurns : (int)(_turns / _explored.Schedules);
-        _schedule = new Schedule(runtime, batch.CreateStage(runtime, usualTurns, Story, Details), _search);
+        _schedule = new Schedule(runtime, batch.CreateStage(runtime, usualTurns, Story, Watcher), _search);
         _schedule.Start(batch.Program);
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote;
 using Microsoft.Coyote.SystematicTesting;
@@ -52,8 +53,8 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
 
     /// <summary>Returns the broken rule, or null.</summary>
     /// <param name="story">Gets each step in words.</param>
-    /// <param name="details">Gets what the machines do; null if nobody reads it.</param>
-    public RunFailure? Replay(FailureStory story, TextWriter? details = null)
+    /// <param name="watcher">Gets what the machines do; null if nobody reads it.</param>
+    public RunFailure? Replay(FailureStory story, StepWatcher? watcher = null)
     {
         var configuration = Configuration.Create().WithReproducibleTrace(Trace);
         var batch = new Batch(Program, configuration)
@@ -62,7 +63,8 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
             Faults = Faults,
             SkippedPlaces = SkippedPlaces,
         };
-        var result = new EngineRun(batch) { Story = story, Details = details }.Run();
+        var result = new EngineRun(batch) { Story = story, Watcher = watcher }.Run();
+        watcher?.End();
         var saved = JsonNode.Parse(Trace)!["Steps"]!.AsArray().Count;
         if (result.Report!.TotalExploredFairSteps + result.Report.TotalExploredUnfairSteps > saved)
             story.AddStep($"the trace ends after {saved} choices; Coyote has made the later ones anew");
@@ -73,7 +75,7 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
     public void Tell(TextWriter output, RunFailure failure, string command)
     {
         var story = new FailureStory();
-        Replay(story);
+        Replay(story, story.Watch());
         story.Write(output, failure, command);
     }
 

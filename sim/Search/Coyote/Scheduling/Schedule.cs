@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote.Actors;
 using Microsoft.Coyote.Runtime;
@@ -72,6 +73,7 @@ internal sealed class Schedule(IActorRuntime runtime, Stage stage, DepthFirst? s
         {
             if (!World.TellsSteps) stage.Story?.AddStep(StepOf(source));
             if (source.Actor != typeof(TimerActor)) _order.Add(source.Name);
+            stage.Rules.Watcher?.NextCause = Cause.None;
             stage.Turns++;
             source.Happen();
             World.AfterTurn();

@@ -28,9 +28,6 @@ internal sealed class Stage(ICoyoteRuntime runtime, Rules rules)
     /// <summary>Gets the steps in words; null if nobody reads them.</summary>
     public FailureStory? Story { get; init; }
 
-    /// <summary>Gets what the nodes of a cluster do; null if nobody reads it.</summary>
-    public ITrace? ClusterTrace { get; init; }
-
     /// <summary>How many events have happened.</summary>
     public int Turns { get; set; }
 

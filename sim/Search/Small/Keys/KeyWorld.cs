@@ -35,7 +35,7 @@ internal sealed class KeyWorld : LedgerWorld
     {
         _settings = settings;
         rules.Spec.Begin("Idempotency", $"MaxJobs={KeyedJobs.TracedMax}");
-        (Log, Truth) = (new(settings.Room), new KeyTruth(this));
+        (Log, Truth) = (new(settings.Room, rules), new KeyTruth(this));
         (_gates, Jobs) = ([NewGate(0), NewGate(1)], new KeyedJobs(this));
         OfferMessages();
         Offer("time passes", 8, dice => Pass(Second * dice.Between(1, 8)));

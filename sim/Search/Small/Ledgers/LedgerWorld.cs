@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Search.Small.Ledgers;
 
@@ -33,7 +34,7 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
     public void Send(string link, string name, Action arrive)
     {
         if (_messages.Count == MessagesMax) _messages.RemoveAt(0);
-        _messages.Add(new Letter(link, name, arrive));
+        _messages.Add(new Letter(link, name, arrive, Rules.Watcher?.Last ?? Cause.None));
     }
 
     /// <summary>The oldest message on a connection; null if there is none.</summary>
@@ -72,7 +73,7 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(_now);
-        foreach (var (link, name, _) in _messages.OrderBy(message => message.Link, StringComparer.Ordinal))
+        foreach (var (link, name, _, _) in _messages.OrderBy(message => message.Link, StringComparer.Ordinal))
             fingerprint.Add($"{link}: {name}");
     }
 
@@ -104,7 +105,9 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
     private void Deliver(Letter message)
     {
         Rules.Trace?.Write($"    {message.Name}\n");
+        Rules.Watcher?.NextCause = message.Sender;
         message.Arrive();
+        Rules.Watcher?.NextCause = Cause.None;
     }
 
     private Letter Take(Rng dice) => TakeAt((int)dice.Below(_messages.Count));
@@ -118,5 +121,5 @@ internal abstract class LedgerWorld(Rules rules) : SmallWorld(rules)
         return message;
     }
 
-    private sealed record Letter(string Link, string Name, Action Arrive);
+    private sealed record Letter(string Link, string Name, Action Arrive, Cause Sender);
 }

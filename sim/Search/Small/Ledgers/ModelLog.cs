@@ -1,13 +1,15 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Search.Small.Ledgers;
 
 /// <summary>Replication as its users see it: an entry is committed later, or lost with a change of the
 /// leader.</summary>
 /// <param name="room">How many entries may wait for their commit.</param>
-internal sealed class ModelLog<TCommand>(int room)
+internal sealed class ModelLog<TCommand>(int room, Rules rules)
 {
     private readonly Queue<(TCommand Command, WallTime Stamp)> _proposed = [];
+    private readonly Queue<Cause> _proposers = [];
 
     public IEnumerable<TCommand> Proposed => _proposed.Select(entry => entry.Command);
 
@@ -29,12 +31,15 @@ internal sealed class ModelLog<TCommand>(int room)
     {
         if (!HasRoom) return false;
         _proposed.Enqueue((command, stamp));
+        _proposers.Enqueue(rules.Watcher?.Last ?? Cause.None);
         return true;
     }
 
     public (TCommand Command, WallTime Stamp) Commit()
     {
         Op++;
+        var proposer = _proposers.Dequeue();
+        rules.Watcher?.NextCause = proposer;
         return _proposed.Dequeue();
     }
 
@@ -46,6 +51,8 @@ internal sealed class ModelLog<TCommand>(int room)
         for (; kept > 0; kept--) commit();
         var lost = _proposed.Count;
         _proposed.Clear();
+        _proposers.Clear();
+        rules.Watcher?.NextCause = Cause.None;
         return lost;
     }
 

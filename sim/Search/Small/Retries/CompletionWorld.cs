@@ -39,7 +39,7 @@ internal sealed class CompletionWorld : LedgerWorld
             "BestEffort", $"Slots={SpecTrace.Numbers(slots)}", $"Mins={{{terms.MinDcs}}}",
             $"Efforts={Only(effort is not null)}", $"Waits={Only(waits)}",
             $"Merges={Only(terms.LateResults == LateResultPolicy.UpdateResult)}");
-        (Log, _truth) = (new(room), new CompletionTruth(settings, rules));
+        (Log, _truth) = (new(room, rules), new CompletionTruth(settings, rules));
         string[] names = [.. Enumerable.Range(0, slots).Select(slot => $"dc{slot}")];
         Propose(new JobCommand.JobCreated(JobOf(slots, 1, effort), null, terms) { Datacenters = names });
         Commit(isLed: true);

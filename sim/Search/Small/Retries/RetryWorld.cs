@@ -44,7 +44,7 @@ internal sealed class RetryWorld : LedgerWorld
         rules.Spec.Begin(
             "RetryBudget", $"Slots={SpecTrace.Numbers(slots)}", $"Workflows={SpecTrace.Numbers(workflows)}",
             $"Total={total}", $"Cap={cap}");
-        (Log, _gate, Truth) = (new(room), new(_ledger), new RetryTruth(total, cap, rules));
+        (Log, _gate, Truth) = (new(room, rules), new(_ledger), new RetryTruth(total, cap, rules));
         var spec = JobOf(slots, workflows);
         _spec = spec with { Datacenters = spec.Datacenters with { MovesOnLoss = settings.MovesOnLoss } };
         var terms = new JobTerms(total, cap, slots, null, LateResultPolicy.LogOnly);

@@ -24,7 +24,8 @@ internal sealed class RetryingDatacenter
 
     public RetryingDatacenter(RetryWorld world, SlotKey slot, JobSpec spec, RetryShare share, int room)
     {
-        (_world, Key, Log, _machine) = (world, slot, new(room), new(_ledger, LedgerWorld.Resend));
+        (_world, Key, Log) = (world, slot, new(room, world.Rules));
+        _machine = new(_ledger, LedgerWorld.Resend);
         Part = new ModelPart(spec.Workflows.Count);
         _ledger.Apply(world.Wall, new DispatchCommand.SlotReserved(slot, Fence: 1, Gate, spec, null, share));
         _ledger.Apply(world.Wall, new DispatchCommand.SlotStarted(slot, Fence: 1, Gate));

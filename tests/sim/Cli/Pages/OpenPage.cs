@@ -26,15 +26,14 @@ public sealed class OpenPage : IAsyncDisposable
     }
 
     /// <summary>Returns the exit code.</summary>
-    public async Task<int> ReplayAsync(params string[] arguments)
+    public Task<int> ReplayAsync(params string[] arguments) => OpenAsync(["replay", .. arguments]);
+
+    /// <summary>Lets Coyote find the planted bugs of a suite, and shows the schedule of one.</summary>
+    public Task<int> ReplayScheduleAsync(string suite, string bug)
     {
-        _browser ??= await Browser.StartAsync(1500, 900);
-        var path = Path.Combine(_directory, $"{++_files}.html");
-        var code = SimCommands.Invoke(["replay", "--html", path, .. arguments], active: null);
-        Bytes = new FileInfo(path).Length;
-        await Page.GoToAsync($"file://{path}");
-        await Page.WaitForExpressionAsync("!!sheets.diagram");
-        return code;
+        string[] search = ["explore", "--coyote", "--planted", "--suite", suite, "--schedules", _directory];
+        if (!File.Exists(Path.Combine(_directory, $"{bug}.schedule"))) SimCommands.Invoke(search, null);
+        return OpenAsync(["explore", "--coyote", "--replay", Path.Combine(_directory, $"{bug}.schedule")]);
     }
 
     public Task<T> ValueAsync<T>(string script) => Page.EvaluateExpressionAsync<T>(script);
@@ -58,5 +57,16 @@ public sealed class OpenPage : IAsyncDisposable
     {
         if (_browser is not null) await _browser.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
+    }
+
+    private async Task<int> OpenAsync(string[] command)
+    {
+        _browser ??= await Browser.StartAsync(1500, 900);
+        var path = Path.Combine(_directory, $"{++_files}.html");
+        var code = SimCommands.Invoke([.. command, "--html", path], active: null);
+        Bytes = new FileInfo(path).Length;
+        await Page.GoToAsync($"file://{path}");
+        await Page.WaitForExpressionAsync("!!sheets.diagram");
+        return code;
     }
 }

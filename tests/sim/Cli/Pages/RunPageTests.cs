@@ -27,6 +27,7 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         Assert.Matches(
             "(?s)JobEnded.*SlotFinished from.*AttemptFinished from.*WorkloadExited.*StartAttempt from",
             await page.TextAsync(".chain"));
+        Assert.Matches(@"SlotFinished: core/Nodes/Manager/\w+\.cs:\d+", await page.TextAsync(".chain"));
 
         await page.PressAsync("s");
         Assert.Matches(@"(?s)GateNode.*Ledger.*Ended \d+", await page.TextAsync("#panel"));
@@ -97,6 +98,31 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
 
         await page.ReplayAsync("--plan", page.Saved(Calm), "--against-plan", page.Saved(Calm));
         Assert.Equal("The runs take the same steps", await page.TextAsync("#panel"));
+    }
+
+    [Fact]
+    public async Task The_page_of_a_small_world_leads_from_an_answer_to_its_question()
+    {
+        Assert.Equal(0, await page.ReplayAsync("--seed", "1", "--profile", "retries"));
+
+        await page.FilterAsync("datacenter answered");
+        await page.PressAsync("w");
+
+        Assert.Matches(
+            @"(?s)Answered from gate.*Answer: \S+RetryBudgetGate\.cs:\d+.*Ask: \S+RetryBudgetManager\.cs",
+            await page.TextAsync(".chain"));
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("a-share-is-the-whole-budget", "RetriesKeepBudget")]
+    [InlineData("a-grant-is-not-sent", "GrantedRetryStarts")]
+    public async Task A_schedule_of_coyote_has_the_same_page(string bug, string rule)
+    {
+        Assert.Equal(1, await page.ReplayScheduleAsync("failures", bug));
+
+        Assert.Contains(rule, await page.TextAsync("#outcome"), StringComparison.Ordinal);
+        await page.FilterAsync("core/Decisions/RetriesAndBestEffort");
+        Assert.Matches(@"core/Decisions/\S+\.cs:\d+", await page.TextAsync("#panel"));
     }
 
     [Fact]

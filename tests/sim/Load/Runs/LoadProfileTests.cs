@@ -74,7 +74,7 @@ public sealed class LoadProfileTests
     [Theory]
     [InlineData(
         "run --profile load --tla-traces traces", "--tla-traces: the profile load has no TLA+ module")]
-    [InlineData("replay --profile load --seed 1 --html run.html", "--html is about the nodes of a cluster")]
+    [InlineData("replay --profile load --seed 1 --html run.html", "the profile load has no page")]
     public async Task An_option_about_clusters_is_refused(string line, string reason)
     {
         var (exitCode, output) = await SimCall.Run(line.Split(' '));

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
@@ -38,7 +39,7 @@ public sealed class SmokeTests
         var plan = PlanGenerator.Generate(3, Profile.Smoke);
         using var writer = new StringWriter();
 
-        var traced = PlanRunner.Run(plan, new TraceFile(writer));
+        var traced = PlanRunner.Run(plan, new StepWatcher { Trace = writer }.Cluster);
 
         Assert.Equal(PlanRunner.Run(plan).Hash, traced.Hash);
         Assert.Contains("gate-1", writer.ToString(), StringComparison.Ordinal);

@@ -15,7 +15,7 @@ using System.Collections.Immutable;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
 
-/// <summary>Where a gate sends jobs for what it hears, learns and is told (AD-36, AD-43, AD-45).</summary>
+/// <summary>Where a gate sends jobs for what it hears, learns and is told (AD-43, AD-45).</summary>
 public sealed class GateRoutingTests
 {
     private static readonly NodeId East = GateBench.East;

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Sim.Search.Runs;
+namespace Hyperscale.Det.Sim.Search.Records;
 
 /// <summary>Messages that nodes send all the time, whether they have work or not.</summary>
 internal static class RoutineMessages

@@ -1,15 +1,19 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Sim.Cli.Pages;
+namespace Hyperscale.Det.Sim.Search.Records;
 
 /// <summary>What an input or effect is about, as a page names it.</summary>
 /// <param name="Peer">The other end of a message; empty for the rest.</param>
 /// <param name="Value">The part that is worth showing.</param>
-internal readonly record struct Subject(string Kind, Topic Topic, string Peer, object Value)
+internal readonly record struct StepItem(string Kind, Topic Topic, string Peer, object Value)
 {
-    public static Subject Of(NodeInput input) => input switch
+    public static StepItem OfInput(object input) => input switch
     {
         NodeInput.Received received => Of(received.Message) with { Peer = received.From.Name },
         NodeInput.ClientRequested asked => Named(asked.Request, Topic.Jobs) with { Value = asked },
@@ -21,7 +25,7 @@ internal readonly record struct Subject(string Kind, Topic Topic, string Peer, o
         _ => Named(input, Topic.Jobs),
     };
 
-    public static Subject Of(NodeEffect effect) => effect switch
+    public static StepItem OfEffect(object effect) => effect switch
     {
         NodeEffect.Send send => Of(send.Message) with { Peer = send.To.Name },
         NodeEffect.SendDatagram datagram => Of(datagram.Message) with { Peer = datagram.To.Name },
@@ -35,7 +39,24 @@ internal readonly record struct Subject(string Kind, Topic Topic, string Peer, o
         _ => Named(effect, Topic.Jobs),
     };
 
-    private static Subject Of(Message message) => message switch
+    /// <summary>An effect of a machine within a node. Replicas and members have so many that only their kinds
+    /// are shown.</summary>
+    public static StepItem OfInner(object effect)
+    {
+        var type = effect.GetType();
+        var kind = type.DeclaringType is { } set ? $"{set.Name}.{type.Name}" : type.Name;
+        return effect switch
+        {
+            VsrEffect.Send send => Brief($"{kind}.{send.Message.GetType().Name}", Topic.Ledgers),
+            VsrEffect or ReplicaEffect => Brief(kind, Topic.Ledgers),
+            SwimEffect or GossipEffect or LatencyEffect or CapacityEffect => Brief(kind, Topic.Routine),
+            _ => new(kind, Topic.Jobs, "", effect),
+        };
+
+        static StepItem Brief(string kind, Topic topic) => new(kind, topic, "", kind);
+    }
+
+    private static StepItem Of(Message message) => message switch
     {
         Message.ClientCall call => Named(call.Request, Topic.Jobs) with { Value = call },
         Message.ClientAnswer answer => Named(answer.Response, Topic.Jobs) with { Value = answer },
@@ -60,7 +81,7 @@ internal readonly record struct Subject(string Kind, Topic Topic, string Peer, o
         _ => Topic.Jobs,
     };
 
-    private static Subject Named(object value, Topic topic) => new(value.GetType().Name, topic, "", value);
+    private static StepItem Named(object value, Topic topic) => new(value.GetType().Name, topic, "", value);
 }
 
 /// <summary>The colours and switches of a page, in their order there.</summary>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 
-namespace Hyperscale.Det.Sim.Cli.Pages;
+namespace Hyperscale.Det.Sim.Search.Records;
 
 /// <summary>Finds the step of a node that asked for an input: from its disk, timer or workloads.</summary>
 internal sealed class LocalCauses
@@ -11,7 +11,7 @@ internal sealed class LocalCauses
     private Instant _deadline = Instant.Never;
     private long _lsn;
 
-    public Cause OnInput(NodeInput input)
+    public Cause OnInput(object input)
     {
         if (input is NodeInput.Started started)
         {
@@ -21,7 +21,7 @@ internal sealed class LocalCauses
 
         object? key = input switch
         {
-            NodeInput.Tick => _deadline,
+            _ when input.GetType().Name == nameof(NodeInput.Tick) => _deadline,
             NodeInput.Durable durable => durable.Lsn,
             NodeInput.SnapshotDurable durable => (nameof(NodeEffect.Snapshot), durable.Lsn),
             NodeInput.WorkloadReported reported => reported.Attempt,
@@ -37,7 +37,7 @@ internal sealed class LocalCauses
         return key is null ? Cause.None : _asked.GetValueOrDefault(key, Cause.None);
     }
 
-    public void OnEffect(NodeEffect effect, Cause cause)
+    public void OnEffect(object effect, Cause cause)
     {
         object? key = effect switch
         {

@@ -7,7 +7,7 @@ using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Values;
 
-namespace Hyperscale.Det.Sim.Cli.Pages;
+namespace Hyperscale.Det.Sim.Search.Records;
 
 /// <summary>Reads one version of a value after another into a tree of cells.</summary>
 /// <remarks>It reads fields, because properties may fill caches, and watching must not change a

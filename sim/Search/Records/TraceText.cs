@@ -8,27 +8,41 @@ using Hyperscale.Det.Sim.Cluster.Values;
 using Hyperscale.Det.Sim.Engine;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
-namespace Hyperscale.Det.Sim.Search.Runs;
+namespace Hyperscale.Det.Sim.Search.Records;
 
-/// <summary>Writes a run as text: events, and the inputs, verdicts and effects of nodes.</summary>
-public sealed class TraceFile(TextWriter writer) : ITrace
+/// <summary>Writes steps for a trace: their inputs, verdicts and effects.</summary>
+internal static class TraceText
 {
     private const int LineMax = 2000;
 
-    private string _event = "";
-
-    public void OnEvent(Instant at, SimEvent simEvent) => _event = $"   [{simEvent}]";
-
-    public void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects) =>
-        OnStep(host.Clock.WorldAt(host.LocalNow), host.Id, input, verdict.ToString(), effects);
-
-    public void OnStep(Instant at, NodeId node, NodeInput input, string verdict, Outbox<NodeEffect> effects)
+    /// <param name="cause">The event of the world; null if it has none.</param>
+    public static string Of(SeenStep step, object? cause)
     {
-        Line($"{Time(at)} {node,-16} {verdict,-12} <- {Describe(input)}{_event}");
-        foreach (var effect in effects.Effects) Line($"{"",14} {node,-16} {"",-12} -> {Describe(effect)}");
+        if (step.Input is not NodeInput input) return OfMachine(step);
+        var indent = $"{"",28} {step.Node,-16} {"",-12}";
+        return string.Concat(
+        [
+            Line($"step {step.Number,-8} {Time(step.At)} {step.Node,-16} {step.Verdict,-12} <- "
+                + Describe(input) + (cause is null ? "" : $"   [{cause}]")),
+            .. step.Inner.Select(one => Line($"{indent} .. {DescribeInner(one.Effect)}", one)),
+            .. step.Effects.Select(one => Line($"{indent} -> {Describe((NodeEffect)one.Effect)}", one)),
+        ]);
     }
 
-    public void OnNote(Instant at, string note) => Line($"{Time(at)} -- {note}");
+    public static string OfNote(Instant at, string note) => Line($"{"",13} {Time(at)} -- {note}");
+
+    private static string OfMachine(SeenStep step) => string.Concat(
+    [
+        Line($"    step {step.Number}: {step.At} {step.Node} ({step.Machine.GetType().Name}): "
+            + $"{step.Input}: {step.Verdict}"),
+        .. step.Inner.Concat(step.Effects).Select(one => Line($"        {one.Line}: {one.Effect}")),
+    ]);
+
+    // The node's own effects repeat what replicas and members send.
+    private static string DescribeInner(object effect) =>
+        StepItem.OfInner(effect) is { Topic: Topic.Jobs, Kind: var kind }
+            ? $"{kind.Split('.')[0]}.{TextOf(effect)}"
+            : StepItem.OfInner(effect).Kind;
 
     private static string Time(Instant at) =>
         string.Create(CultureInfo.InvariantCulture, $"{at.Nanoseconds / 1_000_000_000m,14:F6}");
@@ -107,9 +121,7 @@ public sealed class TraceFile(TextWriter writer) : ITrace
 
     private static string Of(AttemptStats stats) => $"{stats.Requests} requests, {stats.Errors} errors";
 
-    private void Line(string line)
-    {
-        writer.Write(line.Length <= LineMax ? line : string.Concat(line.AsSpan(0, LineMax), "..."));
-        writer.Write('\n');
-    }
+    private static string Line(string line, Emitted emitted = default) =>
+        (line.Length <= LineMax ? line : string.Concat(line.AsSpan(0, LineMax), "..."))
+        + (emitted.Line is null ? "\n" : $"   at {emitted.Line}\n");
 }

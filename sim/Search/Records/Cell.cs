@@ -1,7 +1,7 @@
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Sim.Cluster.Values;
 
-namespace Hyperscale.Det.Sim.Cli.Pages;
+namespace Hyperscale.Det.Sim.Search.Records;
 
 /// <summary>A field or element of a watched value, with everything that it has ever been.</summary>
 /// <remarks>The state of a node is a tree of cells, and so is each kind of message that it sends. Only
