@@ -46,7 +46,7 @@ public sealed partial record JobSpec(
     [Field(14, Max = JobLimits.MillionthsMax)]
     public int? MaxMissingLoad { get; init; }
 
-    [JobField(0, Seen.ByAll, "Latency targets, by which gates avoid slow datacenters",
+    [JobField(0, Seen.ByAll, "Latency goals, by which gates avoid slow datacenters",
         Example = "{ 'p95Ms': 200 }")]
     [Field(6)]
     public SloSpec? Slo { get; init; } = Slo;
@@ -208,9 +208,9 @@ public sealed partial record BestEffortSpec(
 
 [Encoded, JobBlock("slo")]
 public sealed partial record SloSpec(
-    [JobField(0, Seen.ByAll, "Target for the median latency, in milliseconds", Example = "50")]
+    [JobField(0, Seen.ByAll, "Goal for the median latency, in milliseconds", Example = "50")]
     [Field(1, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P50Ms,
-    [JobField(0, Seen.ByAll, "Target for the 95th percentile", Rule = "at least `p50Ms`", Example = "200")]
+    [JobField(0, Seen.ByAll, "Goal for the 95th percentile", Rule = "at least `p50Ms`", Example = "200")]
     [Field(2, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P95Ms,
-    [JobField(0, Seen.ByAll, "Target for the 99th percentile", Rule = "at least `p95Ms`", Example = "500")]
+    [JobField(0, Seen.ByAll, "Goal for the 99th percentile", Rule = "at least `p95Ms`", Example = "500")]
     [Field(3, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P99Ms);

@@ -1,10 +1,14 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Nodes;
 
 /// <summary>Settings of draining nodes.</summary>
-/// <param name="Timeout">How long a node that was asked to stop waits for its work.</param>
-public sealed record DrainConfig(Duration Timeout)
+[Settings]
+public sealed partial record DrainConfig(
+    [Setting("DRAIN_TIMEOUT_SECONDS",
+        "how long the node waits for its work before it stops", Min = "0s", Max = "1d")]
+    Duration Timeout)
 {
     /// <summary>Less than service managers wait before they kill a process.</summary>
     public static readonly DrainConfig Default = new(Duration.FromSeconds(5));
@@ -12,14 +16,6 @@ public sealed record DrainConfig(Duration Timeout)
     /// <summary>All settings start with this.</summary>
     public const string Prefix = "DRAIN_";
 
-    /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults;
-    /// faults are added to <paramref name="faults"/>.</summary>
-    public static DrainConfig Read(IEnumerable<GivenSetting> settings, ICollection<string> faults)
-    {
-        var reader = new SettingsReader(Prefix, settings, faults);
-        var timeout = reader.Time(
-            "DRAIN_TIMEOUT_SECONDS", Default.Timeout, Duration.Zero, Duration.FromMinutes(24 * 60));
-        reader.Done();
-        return new DrainConfig(timeout);
-    }
+    public static DrainConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
+        new SettingsReader(Prefix, given, faults).Read(Default, Declared);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.ResourceGuards;
@@ -8,6 +9,7 @@ using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes;
@@ -222,4 +224,27 @@ public sealed record ClientConfig(
         BackoffMax: Duration.FromSeconds(5),
         GiveUpAfter: Duration.FromSeconds(30),
         PendingMax: 10_000);
+}
+
+/// <summary>Lists the settings of operators, for the manual and the simulator.</summary>
+public static class AllSettings
+{
+    /// <summary>One list for each record.</summary>
+    public static ImmutableArray<ImmutableArray<SettingText>> Describe() =>
+    [
+        Describe(IdempotencyConfig.Default, IdempotencyConfig.Declared),
+        Describe(ResourceConfig.Default, ResourceConfig.Declared),
+        Describe(SloConfig.Default, SloConfig.Declared),
+        Describe(CapacityConfig.Default, CapacityConfig.Declared),
+        Describe(RetryBudgetConfig.Standard, RetryBudgetConfig.Declared),
+        Describe(BestEffortConfig.Standard, BestEffortConfig.Declared),
+        Describe(AdaptiveRoutingConfig.Default, AdaptiveRoutingConfig.Declared),
+        Describe(FileConfig.Default, FileConfig.Declared),
+        Describe(ArchiveConfig.Default, ArchiveConfig.Declared),
+        Describe(DrainConfig.Default, DrainConfig.Declared),
+    ];
+
+    private static ImmutableArray<SettingText> Describe<TConfig>(
+        TConfig defaults, IEnumerable<Setting<TConfig>> declared) =>
+        [.. declared.Select(setting => setting.Describe(defaults))];
 }

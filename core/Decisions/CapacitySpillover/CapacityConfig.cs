@@ -1,21 +1,31 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Decisions.CapacitySpillover;
 
-/// <summary>Settings of spillover and of reported capacity, each with its environment variable.</summary>
-/// <param name="MaxWait">A job stays at its primary if the wait is not longer than this.</param>
-/// <param name="MaxLatencyPenaltyMs">How much longer the round trip to another datacenter may be, in
-/// milliseconds.</param>
-/// <param name="MinImprovementRatio">The share of the wait that spillover must save.</param>
-/// <param name="StalenessThreshold">After this time without a report, a manager's cores count as
-/// unavailable.</param>
-/// <param name="HeartbeatInterval">Between two reports of a manager.</param>
-public sealed record CapacityConfig(
+/// <summary>Settings of spillover and of reported capacity.</summary>
+[Settings]
+public sealed partial record CapacityConfig(
+    [Setting("SPILLOVER_ENABLED",
+        "whether jobs leave full datacenters; with false, a job waits in its `preferred` one")]
     bool IsSpilloverEnabled,
+    [Setting("SPILLOVER_MAX_WAIT_SECONDS",
+        "a job accepts such a wait in a `preferred` datacenter that has some free cores, but too few",
+        Min = "0s", Max = "1d")]
     Duration MaxWait,
+    [Setting("SPILLOVER_MAX_LATENCY_PENALTY_MS",
+        "how many milliseconds longer the round trip to the other datacenter may be", Min = 0, Max = 10_000)]
     int MaxLatencyPenaltyMs,
+    [Setting("SPILLOVER_MIN_IMPROVEMENT_RATIO",
+        "the part of the wait that another datacenter must save", Min = 0, Max = 1)]
     double MinImprovementRatio,
+    [Setting("CAPACITY_STALENESS_THRESHOLD_SECONDS",
+        "after this time without a report, a datacenter counts as full", Min = "1s", Max = "1h")]
     Duration StalenessThreshold,
+    [Setting("CAPACITY_HEARTBEAT_INTERVAL_SECONDS",
+        "how often managers report their free cores; at most half of "
+        + "`CAPACITY_STALENESS_THRESHOLD_SECONDS`",
+        Min = "100ms", Max = nameof(CapacityConfig.HeartbeatIntervalMax))]
     Duration HeartbeatInterval)
 {
     /// <summary>Settings of spillover start with this.</summary>
@@ -31,11 +41,13 @@ public sealed record CapacityConfig(
     /// <summary>The setting that stops jobs starts with this.</summary>
     public const string JobStopPrefix = "JOB_STOP_WITHOUT_";
 
-    /// <summary>How long a datacenter goes on with any job while no gate answers it; null for no
-    /// limit.</summary>
+    [Setting("JOB_STOP_WITHOUT_GATE_SECONDS",
+        "a datacenter that reaches no gate for this long stops the load of every job; if it is not set,"
+        + " the load goes on", Min = "15s", Max = "30d")]
     public Duration? JobStopWithoutGate { get; init; }
 
-    /// <summary>The default limit for a job's wait for cores.</summary>
+    [Setting("JOB_MAX_WAIT_SECONDS",
+        "how long a job without `maxWait` may wait for cores", Min = "1s", Max = "30d")]
     public Duration JobMaxWait { get; init; } = Duration.FromSeconds(24 * 3600);
 
     public static readonly CapacityConfig Default = new(
@@ -46,40 +58,13 @@ public sealed record CapacityConfig(
         StalenessThreshold: Duration.FromSeconds(30),
         HeartbeatInterval: Duration.FromSeconds(5));
 
-    private static readonly Duration Second = Duration.FromSeconds(1);
-    private static readonly Duration Hour = Duration.FromMinutes(60);
+    // A report must not be outdated before the next one comes.
+    private Duration HeartbeatIntervalMax => StalenessThreshold / 2;
 
-    /// <summary>Reads the settings that start with one of the prefixes. Missing ones get their defaults;
-    /// faults are added to <paramref name="faults"/>.</summary>
     public static CapacityConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults)
     {
         List<GivenSetting> all = [.. given];
-        var spillover = new SettingsReader(SpilloverPrefix, all, faults);
-        var capacity = new SettingsReader(CapacityPrefix, all, faults);
-        var jobs = new SettingsReader(JobPrefix, all, faults);
-        var stops = new SettingsReader(JobStopPrefix, all, faults);
-        var stop = stops.Time("JOB_STOP_WITHOUT_GATE_SECONDS", Duration.Zero, Second * 15, Hour * 24 * 30);
-        var staleness = capacity.Time(
-            "CAPACITY_STALENESS_THRESHOLD_SECONDS", Default.StalenessThreshold, Second, Hour);
-        // A report must not be outdated before the next one comes.
-        var most = staleness / 2;
-        var absent = Default.HeartbeatInterval < most ? Default.HeartbeatInterval : most;
-        var config = new CapacityConfig(
-            spillover.Flag("SPILLOVER_ENABLED", Default.IsSpilloverEnabled),
-            spillover.Time("SPILLOVER_MAX_WAIT_SECONDS", Default.MaxWait, Duration.Zero, Hour * 24),
-            spillover.Whole("SPILLOVER_MAX_LATENCY_PENALTY_MS", Default.MaxLatencyPenaltyMs, 0, 10_000),
-            spillover.Real("SPILLOVER_MIN_IMPROVEMENT_RATIO", Default.MinImprovementRatio, 0, 1),
-            staleness,
-            capacity.Time(
-                "CAPACITY_HEARTBEAT_INTERVAL_SECONDS", absent, Duration.FromMilliseconds(100), most))
-        {
-            JobMaxWait = jobs.Time("JOB_MAX_WAIT_SECONDS", Default.JobMaxWait, Second, Hour * 24 * 30),
-            JobStopWithoutGate = stop == Duration.Zero ? null : stop,
-        };
-        spillover.Done();
-        capacity.Done();
-        jobs.Done();
-        stops.Done();
-        return config;
+        return ((string[])[SpilloverPrefix, CapacityPrefix, JobPrefix, JobStopPrefix]).Aggregate(
+            Default, (config, prefix) => new SettingsReader(prefix, all, faults).Read(config, Declared));
     }
 }

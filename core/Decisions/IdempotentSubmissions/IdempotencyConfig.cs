@@ -1,26 +1,31 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.IdempotentSubmissions;
 
-/// <summary>Settings of idempotency keys, each with its environment variable.</summary>
-/// <param name="PendingTtl">How long a submission may wait for its first datacenter before it is
-/// withdrawn.</param>
-/// <param name="CommittedTtl">How long an answer is kept after the end of its job.</param>
-/// <param name="RejectedTtl">How long a final refusal is kept.</param>
-/// <param name="MaxEntries">How many answers of ended jobs and how many expired keys a node keeps; its ledger
-/// groups share them evenly.</param>
-/// <param name="CleanupInterval">How often expired keys are removed.</param>
-/// <param name="WaitForPending">Whether a repeat waits for the first submission's answer. If not, it is told
-/// at once that there is no answer yet.</param>
-/// <param name="PendingWaitTimeout">How long a submission waits for its answer.</param>
-public sealed record IdempotencyConfig(
+/// <summary>Settings of idempotency keys.</summary>
+[Settings]
+public sealed partial record IdempotencyConfig(
+    [Setting("IDEMPOTENCY_PENDING_TTL_SECONDS",
+        "a job that no datacenter takes within this time is withdrawn", Min = "1s", Max = "1h")]
     Duration PendingTtl,
+    [Setting("IDEMPOTENCY_COMMITTED_TTL_SECONDS",
+        "how long a key returns its job after the job's end", Min = "1s", Max = "30d")]
     Duration CommittedTtl,
+    [Setting("IDEMPOTENCY_REJECTED_TTL_SECONDS",
+        "how long a key returns its refusal", Min = "1s", Max = "30d")]
     Duration RejectedTtl,
+    [Setting("IDEMPOTENCY_MAX_ENTRIES",
+        "keys of ended jobs that a node keeps", Min = 1, Max = IdempotencyConfig.MaxEntriesMax)]
     int MaxEntries,
+    [Setting("IDEMPOTENCY_CLEANUP_INTERVAL_SECONDS",
+        "how often expired keys are removed", Min = "1s", Max = "1h")]
     Duration CleanupInterval,
+    [Setting("IDEMPOTENCY_WAIT_FOR_PENDING", "whether a repeated submission waits for the first")]
     bool WaitForPending,
+    [Setting("IDEMPOTENCY_PENDING_WAIT_TIMEOUT",
+        "how long a submission waits for its response", Min = "1s", Max = "1h")]
     Duration PendingWaitTimeout)
 {
     /// <summary>All settings start with this.</summary>
@@ -37,27 +42,8 @@ public sealed record IdempotencyConfig(
         WaitForPending: true,
         PendingWaitTimeout: Duration.FromSeconds(30));
 
-    private static readonly Duration Second = Duration.FromSeconds(1);
-    private static readonly Duration Hour = Duration.FromMinutes(60);
-    private static readonly Duration Month = Duration.FromMinutes(30 * 24 * 60);
-
-    /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults;
-    /// faults are added to <paramref name="faults"/>.</summary>
-    public static IdempotencyConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults)
-    {
-        var reader = new SettingsReader(Prefix, given, faults);
-        var config = new IdempotencyConfig(
-            reader.Time("IDEMPOTENCY_PENDING_TTL_SECONDS", Default.PendingTtl, Second, Hour),
-            reader.Time("IDEMPOTENCY_COMMITTED_TTL_SECONDS", Default.CommittedTtl, Second, Month),
-            reader.Time("IDEMPOTENCY_REJECTED_TTL_SECONDS", Default.RejectedTtl, Second, Month),
-            reader.Whole("IDEMPOTENCY_MAX_ENTRIES", Default.MaxEntries, 1, MaxEntriesMax),
-            reader.Time("IDEMPOTENCY_CLEANUP_INTERVAL_SECONDS", Default.CleanupInterval, Second, Hour),
-            reader.Flag("IDEMPOTENCY_WAIT_FOR_PENDING", Default.WaitForPending),
-            reader.Time(
-                "IDEMPOTENCY_PENDING_WAIT_TIMEOUT", Default.PendingWaitTimeout, Second, Hour));
-        reader.Done();
-        return config;
-    }
+    public static IdempotencyConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
+        new SettingsReader(Prefix, given, faults).Read(Default, Declared);
 
     /// <summary>What a node with this many ledger groups keeps in each of them.</summary>
     public KeyRetention RetentionOf(int groups) => new(

@@ -1,24 +1,34 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Decisions.ResourceGuards;
 
-/// <summary>Settings of resource guards, each with its environment variable.</summary>
-/// <param name="SampleInterval">How often process trees are measured.</param>
-/// <param name="WarnThreshold">Share of a budget where the guard warns; at most
-/// <paramref name="ThrottleThreshold"/>.</param>
-/// <param name="ThrottleThreshold">Share of a budget where it throttles; at most
-/// <paramref name="KillThreshold"/>.</param>
-/// <param name="GracePeriod">How long a level must be exceeded before it applies.</param>
+/// <summary>Settings of resource guards.</summary>
 /// <param name="ProcessNoise">Q of the filters, in percent squared.</param>
 /// <param name="MeasurementNoise">R of the filters, in percent squared.</param>
-public sealed record ResourceConfig(
+[Settings]
+public sealed partial record ResourceConfig(
+    [Setting("RESOURCE_GUARD_ENABLED", "whether workloads are watched")]
     bool IsEnabled,
+    [Setting("RESOURCE_GUARD_SAMPLE_INTERVAL_SECONDS", "how often it is measured", Min = "100ms", Max = "1m")]
     Duration SampleInterval,
+    [Setting("RESOURCE_GUARD_WARN_THRESHOLD",
+        "from this part of its budget on, a workload is warned",
+        Min = 0.01, Max = nameof(ResourceConfig.ThrottleThreshold))]
     double WarnThreshold,
+    [Setting("RESOURCE_GUARD_THROTTLE_THRESHOLD",
+        "from this part on, it is slowed down", Min = 0.01, Max = nameof(ResourceConfig.KillThreshold))]
     double ThrottleThreshold,
+    [Setting("RESOURCE_GUARD_KILL_THRESHOLD", "from this part on, it is killed", Min = 0.01, Max = 10)]
     double KillThreshold,
+    [Setting("RESOURCE_GUARD_GRACE_PERIOD_SECONDS",
+        "how long it must use too much before that happens", Min = "0s", Max = "1h")]
     Duration GracePeriod,
+    [Setting("RESOURCE_GUARD_KALMAN_PROCESS_NOISE",
+        "higher values follow sudden changes faster", Min = 0.001, Max = 1_000_000)]
     double ProcessNoise,
+    [Setting("RESOURCE_GUARD_KALMAN_MEASUREMENT_NOISE",
+        "higher values smooth the measurements more", Min = 0.001, Max = 1_000_000)]
     double MeasurementNoise)
 {
     /// <summary>All settings start with this.</summary>
@@ -32,9 +42,6 @@ public sealed record ResourceConfig(
 
     private const double MemorySlack = 1.0 / 16;
     private const long MemoryReserve = 32L * 1024 * 1024;
-    private const double ThresholdMax = 10;
-    private const double NoiseMin = 0.001;
-    private const double NoiseMax = 1_000_000;
 
     public static readonly ResourceConfig Default = new(
         IsEnabled: true,
@@ -46,32 +53,8 @@ public sealed record ResourceConfig(
         ProcessNoise: 10,
         MeasurementNoise: 25);
 
-    /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults;
-    /// faults are added to <paramref name="faults"/>.</summary>
-    public static ResourceConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults)
-    {
-        var reader = new SettingsReader(Prefix, given, faults);
-        var kill = reader.Real("RESOURCE_GUARD_KILL_THRESHOLD", Default.KillThreshold, 0.01, ThresholdMax);
-        var throttle = reader.Real(
-            "RESOURCE_GUARD_THROTTLE_THRESHOLD", Math.Min(Default.ThrottleThreshold, kill), 0.01, kill);
-        var config = new ResourceConfig(
-            reader.Flag("RESOURCE_GUARD_ENABLED", Default.IsEnabled),
-            reader.Time(
-                "RESOURCE_GUARD_SAMPLE_INTERVAL_SECONDS", Default.SampleInterval,
-                Duration.FromMilliseconds(100), Duration.FromSeconds(60)),
-            reader.Real(
-                "RESOURCE_GUARD_WARN_THRESHOLD", Math.Min(Default.WarnThreshold, throttle), 0.01, throttle),
-            throttle,
-            kill,
-            reader.Time(
-                "RESOURCE_GUARD_GRACE_PERIOD_SECONDS", Default.GracePeriod, Duration.Zero,
-                Duration.FromSeconds(3600)),
-            reader.Real("RESOURCE_GUARD_KALMAN_PROCESS_NOISE", Default.ProcessNoise, NoiseMin, NoiseMax),
-            reader.Real(
-                "RESOURCE_GUARD_KALMAN_MEASUREMENT_NOISE", Default.MeasurementNoise, NoiseMin, NoiseMax));
-        reader.Done();
-        return config;
-    }
+    public static ResourceConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
+        new SettingsReader(Prefix, given, faults).Read(Default, Declared);
 
     /// <summary>The kernel's memory limit for a workload. It is above the guard's kill threshold, because the
     /// kernel also counts buffers, page tables and the supervisor.</summary>

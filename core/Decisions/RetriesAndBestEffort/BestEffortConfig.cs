@@ -1,18 +1,26 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 
-/// <summary>Settings of best effort, each with its environment variable.</summary>
-/// <param name="DefaultMinDcs">How many datacenters a job needs by default.</param>
+/// <summary>Settings of best effort.</summary>
 /// <param name="DefaultDeadline">The default deadline; null computes it from the job's workflows.</param>
-/// <param name="DeadlineMax">The longest deadline that a job may set.</param>
-/// <param name="CheckInterval">How often a gate checks for passed deadlines. This is a safety net for the
-/// timers.</param>
-public sealed record BestEffortConfig(
+[Settings]
+public sealed partial record BestEffortConfig(
+    [Setting("BEST_EFFORT_DEFAULT_MIN_DCS",
+        "datacenters that must complete, for a job without `minDcs`",
+        Min = 1, Max = BestEffortConfig.MinDcsMax)]
     int DefaultMinDcs,
     Duration? DefaultDeadline,
+    [Setting("BEST_EFFORT_DEADLINE_MAX_SECONDS",
+        "the longest deadline that a job can set", Min = "1s", Max = "30d")]
     Duration DeadlineMax,
+    [Setting("BEST_EFFORT_LATE_RESULT_POLICY",
+        "what happens to a result after its job's end: it is only logged, or also added to the job's "
+        + "result")]
     LateResultPolicy LateResults,
+    [Setting("BEST_EFFORT_CHECK_INTERVAL_SECONDS",
+        "how often a gate looks for passed deadlines, in case it missed one", Min = "1s", Max = "1m")]
     Duration CheckInterval)
 {
     /// <summary>All settings start with this.</summary>
@@ -27,29 +35,15 @@ public sealed record BestEffortConfig(
         LateResults: LateResultPolicy.LogOnly,
         CheckInterval: Duration.FromSeconds(5));
 
-    private static readonly Duration Second = Duration.FromSeconds(1);
-
-    /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults;
-    /// faults are added to <paramref name="faults"/>.</summary>
-    public static BestEffortConfig Read(IEnumerable<GivenSetting> settings, ICollection<string> faults)
+    [Setting("BEST_EFFORT_DEFAULT_DEADLINE_SECONDS",
+        "deadline of a job without `deadline`; 0 computes it from the workflows",
+        Min = "0s", Max = nameof(DeadlineMax))]
+    private Duration DefaultDeadlineOrZero
     {
-        var reader = new SettingsReader(Prefix, settings, faults);
-        var max = reader.Time(
-            "BEST_EFFORT_DEADLINE_MAX_SECONDS", Standard.DeadlineMax, Second, Standard.DeadlineMax);
-        var given = reader.Time("BEST_EFFORT_DEFAULT_DEADLINE_SECONDS", Duration.Zero, Duration.Zero, max);
-        var config = new BestEffortConfig(
-            reader.Whole("BEST_EFFORT_DEFAULT_MIN_DCS", Standard.DefaultMinDcs, 1, MinDcsMax),
-            given > Duration.Zero ? given : null,
-            max,
-            reader.OneOf("BEST_EFFORT_LATE_RESULT_POLICY", "log_only", ["log_only", "update_result"]) switch
-            {
-                "update_result" => LateResultPolicy.UpdateResult,
-                _ => LateResultPolicy.LogOnly,
-            },
-            reader.Time(
-                "BEST_EFFORT_CHECK_INTERVAL_SECONDS", Standard.CheckInterval, Second,
-                Duration.FromMinutes(1)));
-        reader.Done();
-        return config;
+        get => DefaultDeadline ?? Duration.Zero;
+        init => DefaultDeadline = value > Duration.Zero ? value : null;
     }
+
+    public static BestEffortConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
+        new SettingsReader(Prefix, given, faults).Read(Standard, Declared);
 }

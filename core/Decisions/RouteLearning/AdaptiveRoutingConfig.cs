@@ -1,14 +1,25 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>Settings of route learning, each with its environment variable.</summary>
-/// <param name="EwmaAlpha">Weight of a new sample.</param>
-/// <param name="MinSamples">With this many samples, the observations get their full weight.</param>
-/// <param name="MaxStaleness">After this time without a sample, the observations get no weight.</param>
-/// <param name="LatencyCapMs">The highest overhead that counts. No answer counts as this much.</param>
-public sealed record AdaptiveRoutingConfig(
-    bool IsEnabled, double EwmaAlpha, int MinSamples, Duration MaxStaleness, int LatencyCapMs)
+/// <summary>Settings of route learning.</summary>
+[Settings]
+public sealed partial record AdaptiveRoutingConfig(
+    [Setting("ADAPTIVE_ROUTING_ENABLED", "whether gates learn from earlier jobs")]
+    bool IsEnabled,
+    [Setting("ADAPTIVE_ROUTING_EWMA_ALPHA", "weight of the newest job in the average", Min = 0.001, Max = 1)]
+    double EwmaAlpha,
+    [Setting("ADAPTIVE_ROUTING_MIN_SAMPLES",
+        "jobs until the average has its full weight", Min = 1, Max = 1_000_000)]
+    int MinSamples,
+    [Setting("ADAPTIVE_ROUTING_MAX_STALENESS_SECONDS",
+        "after this time without a job, the average is forgotten", Min = "1s", Max = "1d")]
+    Duration MaxStaleness,
+    [Setting("ADAPTIVE_ROUTING_LATENCY_CAP_MS",
+        "the longest delay that counts, in milliseconds. A datacenter that does not respond gets this "
+        + "delay", Min = 1, Max = 3_600_000)]
+    int LatencyCapMs)
 {
     /// <summary>All settings start with this.</summary>
     public const string Prefix = "ADAPTIVE_ROUTING_";
@@ -33,16 +44,8 @@ public sealed record AdaptiveRoutingConfig(
         foreach (var name in (string[])["ENABLED", "EWMA_ALPHA", "MIN_SAMPLES", "MAX_STALENESS_SECONDS"])
             reader.Formerly(OlderPrefix + name, Prefix + name);
         var isBlended = reader.OlderFlag("ROUTE_LEARNING_USE_BLENDED_LATENCY", "ADAPTIVE_ROUTING_ENABLED");
-        var config = new AdaptiveRoutingConfig(
-            reader.Flag("ADAPTIVE_ROUTING_ENABLED", Default.IsEnabled) && isBlended,
-            reader.Real("ADAPTIVE_ROUTING_EWMA_ALPHA", Default.EwmaAlpha, 0.001, 1),
-            reader.Whole("ADAPTIVE_ROUTING_MIN_SAMPLES", Default.MinSamples, 1, 1_000_000),
-            reader.Time(
-                "ADAPTIVE_ROUTING_MAX_STALENESS_SECONDS", Default.MaxStaleness, Duration.FromSeconds(1),
-                Duration.FromMinutes(24 * 60)),
-            reader.Whole("ADAPTIVE_ROUTING_LATENCY_CAP_MS", Default.LatencyCapMs, 1, 3_600_000));
-        reader.Done();
+        var config = reader.Read(Default, Declared);
         foreach (var warning in reader.Warnings) warnings.Add(warning);
-        return config;
+        return config with { IsEnabled = config.IsEnabled && isBlended };
     }
 }

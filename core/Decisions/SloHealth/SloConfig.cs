@@ -1,33 +1,47 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-/// <summary>Settings of latency targets and comparisons, each with its environment variable.</summary>
-/// <param name="IsEnabled">Whether latencies are reported and compared.</param>
-/// <param name="TDigestDelta">Compression of the managers' latency digests.</param>
-/// <param name="TDigestMaxUnmerged">How many samples a digest merges at once.</param>
-/// <param name="WindowDuration">Length of a window of latencies.</param>
-/// <param name="MaxWindows">How many windows are kept.</param>
-/// <param name="EvaluationWindow">How far back latencies are judged.</param>
+/// <summary>Settings of latency targets and comparisons.</summary>
 /// <param name="Target">Default targets for percentiles that a job with targets does not set.</param>
-/// <param name="P50Weight">Weight of the p50 ratio in the score; the three weights add up to 1.</param>
-/// <param name="MinSampleCount">From this many latencies on, a request is compared and its score gets full
-/// weight.</param>
 /// <param name="Slow">From these ratios on, a datacenter is slow.</param>
-/// <param name="SummaryTtl">How long a gate uses a datacenter's last report.</param>
-public sealed record SloConfig(
+[Settings]
+public sealed partial record SloConfig(
+    [Setting("SLO_ENABLED", "whether failures and latencies are compared")]
     bool IsEnabled,
+    [Setting("SLO_TDIGEST_DELTA",
+        "precision of the collected percentiles; higher is more precise and needs more memory",
+        Min = ScaleK1.DeltaMin, Max = ScaleK1.DeltaMax)]
     int TDigestDelta,
+    [Setting("SLO_TDIGEST_MAX_UNMERGED",
+        "latencies that are collected before they are summarized",
+        Min = TDigest.MaxUnmergedMin, Max = TDigest.MaxUnmergedMax)]
     int TDigestMaxUnmerged,
+    [Setting("SLO_WINDOW_DURATION_SECONDS",
+        "latencies are collected in windows of this length", Min = "1s", Max = "1h")]
     Duration WindowDuration,
+    [Setting("SLO_MAX_WINDOWS", "how many windows are kept", Min = 1, Max = SloLimits.WindowsMax)]
     int MaxWindows,
+    [Setting("SLO_EVALUATION_WINDOW_SECONDS",
+        "how old the latencies of a datacenter's summary may be; at most all windows together",
+        Min = "1s", Max = nameof(SloConfig.AllWindows))]
     Duration EvaluationWindow,
     LatencySlo Target,
+    [Setting("SLO_P50_WEIGHT", "weight of p50 in the score; the three weights add up to 1", Min = 0, Max = 1)]
     double P50Weight,
+    [Setting("SLO_P95_WEIGHT", "weight of p95", Min = 0, Max = 1)]
     double P95Weight,
+    [Setting("SLO_P99_WEIGHT", "weight of p99", Min = 0, Max = 1)]
     double P99Weight,
+    [Setting("SLO_MIN_SAMPLE_COUNT",
+        "requests for a comparison. Fewer need a larger difference in failures. Below ten times as "
+        + "many, a slow p95 or p99 counts only with a slower p50", Min = 1, Max = 1_000_000)]
     int MinSampleCount,
     SlowRatios Slow,
+    [Setting("SLO_GOSSIP_SUMMARY_TTL_SECONDS",
+        "how long a gate uses a report; at least twice `CAPACITY_HEARTBEAT_INTERVAL_SECONDS`",
+        Min = nameof(SloConfig.SummaryTtlMin), Max = "1h")]
     Duration SummaryTtl)
 {
     /// <summary>All settings start with this.</summary>
@@ -52,14 +66,12 @@ public sealed record SloConfig(
         Slow: new SlowRatios(1.5, 2, 3),
         SummaryTtl: Duration.FromSeconds(30));
 
-    private static readonly Duration Second = Duration.FromSeconds(1);
-    private static readonly Duration Hour = Duration.FromMinutes(60);
-    private static readonly Duration Day = Hour * 24;
-
     /// <summary>Where the levels exceeding, meeting, warning and violating end.</summary>
     public SloLevelBounds Levels { get; init; } = SloLevelBounds.Default;
 
-    /// <summary>From this ratio at p99 on, a datacenter becomes unhealthy.</summary>
+    [Setting("SLO_UNHEALTHY_P99_RATIO",
+        "a datacenter becomes unhealthy if its p99 is this many times the expected one, for all targets",
+        Min = 1, Max = SloLimits.RatioMax)]
     public double UnhealthyP99Ratio { get; init; } = 5;
 
     public SustainedTimes Sustained { get; init; } = SustainedTimes.Default;
@@ -69,6 +81,115 @@ public sealed record SloConfig(
     /// <summary>How many windows the evaluation covers, including the current one.</summary>
     public int WindowsJudged =>
         (int)((EvaluationWindow.Nanoseconds - 1) / WindowDuration.Nanoseconds) + 1;
+
+    [Setting("SLO_P50_TARGET_MS",
+        "goal in milliseconds for jobs whose `slo` has no `p50Ms`", Min = 1, Max = LatencySlo.TargetMsMax)]
+    private int? P50Ms { get => Target.P50Ms; init => Target = Target with { P50Ms = value }; }
+
+    [Setting("SLO_P95_TARGET_MS",
+        "the same for `p95Ms`; at least the goal for p50",
+        Min = nameof(P95MsMin), Max = LatencySlo.TargetMsMax)]
+    private int? P95Ms { get => Target.P95Ms; init => Target = Target with { P95Ms = value }; }
+
+    [Setting("SLO_P99_TARGET_MS",
+        "the same for `p99Ms`; at least the goal for p95",
+        Min = nameof(P99MsMin), Max = LatencySlo.TargetMsMax)]
+    private int? P99Ms { get => Target.P99Ms; init => Target = Target with { P99Ms = value }; }
+
+    [Setting("SLO_BUSY_P50_RATIO",
+        "a datacenter is slow if its p50 is this many times the expected one",
+        Min = 1, Max = SloLimits.RatioMax)]
+    private double P50Ratio { get => Slow.P50; init => Slow = Slow with { P50 = value }; }
+
+    [Setting("SLO_DEGRADED_P95_RATIO", "the same for p95", Min = 1, Max = SloLimits.RatioMax)]
+    private double P95Ratio { get => Slow.P95; init => Slow = Slow with { P95 = value }; }
+
+    [Setting("SLO_DEGRADED_P99_RATIO", "the same for p99", Min = 1, Max = SloLimits.RatioMax)]
+    private double P99Ratio { get => Slow.P99; init => Slow = Slow with { P99 = value }; }
+
+    [Setting("SLO_BUSY_WINDOW_SECONDS",
+        "a datacenter is busy after it was slow at p50 for this long, for all targets. It needs as long"
+        + " to recover", Min = "0s", Max = "1d")]
+    private Duration BusyAfter { get => Sustained.Busy; init => Sustained = Sustained with { Busy = value }; }
+
+    [Setting("SLO_DEGRADED_WINDOW_SECONDS", "the same for degraded, by p95 or p99", Min = "0s", Max = "1d")]
+    private Duration DegradedAfter
+    {
+        get => Sustained.Degraded;
+        init => Sustained = Sustained with { Degraded = value };
+    }
+
+    [Setting("SLO_UNHEALTHY_WINDOW_SECONDS", "the same for unhealthy", Min = "0s", Max = "1d")]
+    private Duration UnhealthyAfter
+    {
+        get => Sustained.Unhealthy;
+        init => Sustained = Sustained with { Unhealthy = value };
+    }
+
+    [Setting("SLO_EXCEEDING_BELOW",
+        "below this score, the level is `exceeding`, which is the best", Min = 0, Max = SloLimits.RatioMax)]
+    private double ExceedingBelow
+    {
+        get => Levels.Exceeding;
+        init => Levels = Levels with { Exceeding = value };
+    }
+
+    [Setting("SLO_MEETING_BELOW",
+        "else, below this score, it is `meeting`", Min = nameof(ExceedingBelow), Max = SloLimits.RatioMax)]
+    private double MeetingBelow { get => Levels.Meeting; init => Levels = Levels with { Meeting = value }; }
+
+    [Setting("SLO_WARNING_BELOW",
+        "else, below this score, it is `warning`", Min = nameof(MeetingBelow), Max = SloLimits.RatioMax)]
+    private double WarningBelow { get => Levels.Warning; init => Levels = Levels with { Warning = value }; }
+
+    [Setting("SLO_VIOLATING_BELOW",
+        "else, below this score, it is `violating`, and above it `critical`",
+        Min = nameof(WarningBelow), Max = SloLimits.RatioMax)]
+    private double ViolatingBelow
+    {
+        get => Levels.Violating;
+        init => Levels = Levels with { Violating = value };
+    }
+
+    [Setting("SLO_ENABLE_RESOURCE_PREDICTION",
+        "whether jobs with an `slo` prefer datacenters whose workers are under less pressure")]
+    private bool Predicts
+    {
+        get => Prediction.IsEnabled;
+        init => Prediction = Prediction with { IsEnabled = value };
+    }
+
+    [Setting("SLO_CPU_LATENCY_CORRELATION", "the risk that fully used cores add", Min = 0, Max = 10)]
+    private double CpuCorrelation
+    {
+        get => Prediction.CpuCorrelation;
+        init => Prediction = Prediction with { CpuCorrelation = value };
+    }
+
+    [Setting("SLO_MEMORY_LATENCY_CORRELATION", "the risk that full memory adds", Min = 0, Max = 10)]
+    private double MemoryCorrelation
+    {
+        get => Prediction.MemoryCorrelation;
+        init => Prediction = Prediction with { MemoryCorrelation = value };
+    }
+
+    [Setting("SLO_PREDICTION_BLEND_WEIGHT",
+        "the share of that risk in the *predicted score*; 1 is the best score", Min = 0, Max = 1)]
+    private double BlendWeight
+    {
+        get => Prediction.BlendWeight;
+        init => Prediction = Prediction with { BlendWeight = value };
+    }
+
+    private int P95MsMin => P50Ms ?? 1;
+
+    private int P99MsMin => P95Ms ?? P95MsMin;
+
+    // Only kept windows can be judged.
+    private Duration AllWindows => WindowDuration * MaxWindows;
+
+    // Another value counts only while the settings are read.
+    private Duration SummaryTtlMin { get; init; } = Duration.FromSeconds(10);
 
     /// <summary>Whether a batch has enough requests and time to be compared. The next one then begins.
     /// </summary>
@@ -90,95 +211,14 @@ public sealed record SloConfig(
         Duration heartbeatInterval)
     {
         var reader = new SettingsReader(Prefix, given, faults);
-        var config = ReadWindows(reader, Default);
-        config = ReadScore(reader, config);
-        config = ReadRules(reader, config, heartbeatInterval * 2);
-        config = ReadHealth(reader, config);
         foreach (var name in Unused) reader.Unused(name);
-        reader.Done();
+        var least = Duration.Longer(Duration.FromSeconds(1), heartbeatInterval * 2);
+        var config = reader.Read(Default with { SummaryTtlMin = least }, Declared);
         foreach (var warning in reader.Warnings) warnings.Add(warning);
         if (Math.Abs(config.P50Weight + config.P95Weight + config.P99Weight - 1) > 1e-9)
             faults.Add("SLO_P50_WEIGHT: with SLO_P95_WEIGHT and SLO_P99_WEIGHT must add up to 1");
-        return config;
+        return config with { SummaryTtlMin = Default.SummaryTtlMin };
     }
-
-    private static SloConfig ReadWindows(SettingsReader reader, SloConfig absent)
-    {
-        var width = reader.Time("SLO_WINDOW_DURATION_SECONDS", absent.WindowDuration, Second, Hour);
-        var windows = reader.Whole("SLO_MAX_WINDOWS", absent.MaxWindows, 1, SloLimits.WindowsMax);
-        // Only kept buckets can be judged.
-        var most = width * windows;
-        var window = absent.EvaluationWindow < most ? absent.EvaluationWindow : most;
-        return absent with
-        {
-            TDigestDelta = reader.Whole(
-                "SLO_TDIGEST_DELTA", absent.TDigestDelta, ScaleK1.DeltaMin, ScaleK1.DeltaMax),
-            TDigestMaxUnmerged = reader.Whole(
-                "SLO_TDIGEST_MAX_UNMERGED", absent.TDigestMaxUnmerged, TDigest.MaxUnmergedMin,
-                TDigest.MaxUnmergedMax),
-            WindowDuration = width,
-            MaxWindows = windows,
-            EvaluationWindow = reader.Time("SLO_EVALUATION_WINDOW_SECONDS", window, Second, most),
-        };
-    }
-
-    private static SloConfig ReadScore(SettingsReader reader, SloConfig absent)
-    {
-        var p50 = Target("SLO_P50_TARGET_MS", min: null);
-        var p95 = Target("SLO_P95_TARGET_MS", min: p50);
-        return absent with
-        {
-            Target = new LatencySlo(p50, p95, Target("SLO_P99_TARGET_MS", min: p95 ?? p50)),
-            P50Weight = reader.Real("SLO_P50_WEIGHT", absent.P50Weight, 0, 1),
-            P95Weight = reader.Real("SLO_P95_WEIGHT", absent.P95Weight, 0, 1),
-            P99Weight = reader.Real("SLO_P99_WEIGHT", absent.P99Weight, 0, 1),
-            MinSampleCount = reader.Whole("SLO_MIN_SAMPLE_COUNT", absent.MinSampleCount, 1, 1_000_000),
-            Levels = ReadLevels(reader, absent.Levels),
-        };
-
-        int? Target(string name, int? min) =>
-            reader.Whole(name, 0, min ?? 1, LatencySlo.TargetMsMax) is var target and > 0 ? target : null;
-    }
-
-    /// <summary>The bounds must not fall. Defaults are adjusted if they contradict given values.</summary>
-    private static SloLevelBounds ReadLevels(SettingsReader reader, SloLevelBounds absent)
-    {
-        var exceeding = Above("SLO_EXCEEDING_BELOW", absent.Exceeding, 0);
-        var meeting = Above("SLO_MEETING_BELOW", absent.Meeting, exceeding);
-        var warning = Above("SLO_WARNING_BELOW", absent.Warning, meeting);
-        return new(exceeding, meeting, warning, Above("SLO_VIOLATING_BELOW", absent.Violating, warning));
-
-        double Above(string name, double bound, double min) =>
-            reader.Real(name, Math.Max(bound, min), min, SloLimits.RatioMax);
-    }
-
-    private static SloConfig ReadHealth(SettingsReader reader, SloConfig absent) => absent with
-    {
-        UnhealthyP99Ratio =
-            reader.Real("SLO_UNHEALTHY_P99_RATIO", absent.UnhealthyP99Ratio, 1, SloLimits.RatioMax),
-        Sustained = new SustainedTimes(
-            reader.Time("SLO_BUSY_WINDOW_SECONDS", absent.Sustained.Busy, Duration.Zero, Day),
-            reader.Time("SLO_DEGRADED_WINDOW_SECONDS", absent.Sustained.Degraded, Duration.Zero, Day),
-            reader.Time("SLO_UNHEALTHY_WINDOW_SECONDS", absent.Sustained.Unhealthy, Duration.Zero, Day)),
-        Prediction = new PredictionConfig(
-            reader.Flag("SLO_ENABLE_RESOURCE_PREDICTION", absent.Prediction.IsEnabled),
-            reader.Real("SLO_CPU_LATENCY_CORRELATION", absent.Prediction.CpuCorrelation, 0, 10),
-            reader.Real("SLO_MEMORY_LATENCY_CORRELATION", absent.Prediction.MemoryCorrelation, 0, 10),
-            reader.Real("SLO_PREDICTION_BLEND_WEIGHT", absent.Prediction.BlendWeight, 0, 1)),
-    };
-
-    private static SloConfig ReadRules(SettingsReader reader, SloConfig absent, Duration ttlMin) =>
-        absent with
-        {
-            IsEnabled = reader.Flag("SLO_ENABLED", absent.IsEnabled),
-            Slow = new SlowRatios(
-                reader.Real("SLO_BUSY_P50_RATIO", absent.Slow.P50, 1, SloLimits.RatioMax),
-                reader.Real("SLO_DEGRADED_P95_RATIO", absent.Slow.P95, 1, SloLimits.RatioMax),
-                reader.Real("SLO_DEGRADED_P99_RATIO", absent.Slow.P99, 1, SloLimits.RatioMax)),
-            SummaryTtl = reader.Time(
-                "SLO_GOSSIP_SUMMARY_TTL_SECONDS", Duration.Longer(absent.SummaryTtl, ttlMin),
-                Duration.Longer(Second, ttlMin), Hour),
-        };
 }
 
 /// <summary>How many times the expected latency each percentile is.</summary>

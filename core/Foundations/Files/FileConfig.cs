@@ -1,10 +1,12 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Foundations.Files;
 
 /// <summary>Settings of the files that a node keeps for jobs.</summary>
 /// <param name="StoreBytesMax">Most bytes of all files together.</param>
-public sealed record FileConfig(long StoreBytesMax)
+[Settings]
+public sealed partial record FileConfig(long StoreBytesMax)
 {
     /// <summary>1 GiB.</summary>
     public static readonly FileConfig Default = new(1024L * 1024 * 1024);
@@ -24,15 +26,14 @@ public sealed record FileConfig(long StoreBytesMax)
 
     private const int Megabyte = 1024 * 1024;
 
-    /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults;
-    /// faults are added to <paramref name="faults"/>.</summary>
-    public static FileConfig Read(IEnumerable<GivenSetting> settings, ICollection<string> faults)
+    [Setting("FILES_STORE_MAX_MB",
+        "how many MiB of files a node keeps", Min = FileLimits.JobBytesMax / Megabyte, Max = 1024 * 1024)]
+    private int StoreMegabytesMax
     {
-        var reader = new SettingsReader(Prefix, settings, faults);
-        var megabytes = reader.Whole(
-            "FILES_STORE_MAX_MB", (int)(Default.StoreBytesMax / Megabyte), FileLimits.JobBytesMax / Megabyte,
-            1024 * 1024);
-        reader.Done();
-        return new FileConfig((long)megabytes * Megabyte);
+        get => (int)(StoreBytesMax / Megabyte);
+        init => StoreBytesMax = (long)value * Megabyte;
     }
+
+    public static FileConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
+        new SettingsReader(Prefix, given, faults).Read(Default, Declared);
 }

@@ -2,8 +2,8 @@ using Microsoft.CodeAnalysis;
 
 namespace Hyperscale.Det.Kernel.Generators;
 
-/// <summary>Writes the mechanical parts of core while it compiles: fingerprints, codecs, and the fields of
-/// job files.</summary>
+/// <summary>Writes the mechanical parts of core while it compiles: fingerprints, codecs, the fields of job
+/// files, and settings.</summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class CoreGenerator : IIncrementalGenerator
 {
@@ -15,6 +15,7 @@ public sealed class CoreGenerator : IIncrementalGenerator
         Register(context, "Kernel", "Fingerprinted", FingerprintSource.Write);
         Register(context, "Kernel.Wire", "Encoded", CodecSource.Write);
         Register(context, "Kernel.Declarations", "JobBlock", JobBlockSource.Write);
+        Register(context, "Kernel.Settings", "Settings", SettingsSource.Write);
         // The simulator also compiles older releases, which have the markers in these folders.
         Register(context, "Wire", "Encoded", CodecSource.Write);
         Register(context, "Declarations", "JobBlock", JobBlockSource.Write);

@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 

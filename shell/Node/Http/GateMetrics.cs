@@ -107,7 +107,7 @@ internal sealed class GateMetrics(IGateApi gate)
         AddLatency("p99", "99th percentile of the datacenter's recent latencies", recent => recent.P99Ms);
         foreach (var name in (string[])["slo_sample_count", "hyperscale.slo.samples"])
             Add(name, "Number of recent latencies that were measured", slo => slo.Summary.Samples);
-        Add("slo_score", "Recent latencies compared with their targets; 1 is on target, lower is better",
+        Add("slo_score", "Recent latencies compared with their goals; 1 meets them, lower is better",
             slo => slo.Summary.Score);
         Add("slo_routing_factor", "Always 1: latencies do not change the routing score", _ => 1);
         Add("slo_health", "2 if a target is slower or fails more often from here than elsewhere, else 0",

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 

@@ -6,6 +6,7 @@ using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
@@ -15,7 +16,8 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 /// them. A setting that is not drawn has its real default.</summary>
 internal static class TypedSettings
 {
-    // A line is given whole or not at all. Its columns of values belong together.
+    // A line is given whole or not at all. Its columns of values belong together. A setting without a line
+    // gets the ends of its declared range.
     private const string Table = """
         RETRY_BUDGET_DEFAULT 0 3, RETRY_BUDGET_MAX 3 50
         RETRY_BUDGET_PER_WORKFLOW_DEFAULT 1 5, RETRY_BUDGET_PER_WORKFLOW_MAX 1 5
@@ -65,12 +67,20 @@ internal static class TypedSettings
         IDEMPOTENCY_CLEANUP_INTERVAL_SECONDS 1 1h
         """;
 
+    private const string MaxWait = "JOB_MAX_WAIT_SECONDS";
+
+    private static readonly SettingText[] Unlisted =
+    [
+        .. AllSettings.Describe().SelectMany(all => all)
+            .Where(one => one.Name != MaxWait && !Table.Contains($"{one.Name} ", StringComparison.Ordinal)),
+    ];
+
     /// <summary>A third of the settings.</summary>
     public static List<GivenSetting> Draw(ulong seed)
     {
         var rng = Rng.Stream(seed, "typed settings");
         // Runs are shorter than the default of a day.
-        List<GivenSetting> given = [new("JOB_MAX_WAIT_SECONDS", rng.Pick(["60", "2m"]))];
+        List<GivenSetting> given = [new(MaxWait, rng.Pick(["60", "2m"]))];
         foreach (var line in Table.Split('\n').Where(_ => rng.Chance(1, 3)))
         {
             var column = (int)rng.Between(1, 2);
@@ -78,7 +88,13 @@ internal static class TypedSettings
                 .Select(words => new GivenSetting(words[0], words[column])));
         }
 
-        return given;
+        var others = Rng.Stream(seed, "other settings");
+        return
+        [
+            .. given,
+            .. Unlisted.Where(_ => others.Chance(1, 3))
+                .Select(setting => new GivenSetting(setting.Name, others.Pick([.. setting.Values]))),
+        ];
     }
 
     public static Plan AddTo(Plan plan)

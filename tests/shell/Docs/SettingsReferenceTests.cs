@@ -1,52 +1,63 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Config;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary>What <c>shell/docs/settings.md</c> says of settings is what their readers do.</summary>
+/// <summary>Writes the manual's rows of settings from their declarations.</summary>
 public sealed class SettingsReferenceTests
 {
     private const string Older = "Old settings";
 
-    private static readonly ReferencePage Page = new("docs/settings.md");
     private static readonly ReferencePage Upgrades = new("docs/upgrades.md");
 
-    /// <summary>By name: default, what is allowed, and meaning. Other tables have fewer columns.</summary>
-    private static readonly SortedDictionary<string, ReferenceRow> Table = new(
-        DecisionPageTests.Pages.SelectMany(page => new ReferencePage($"docs/{page}").Rows).Concat(Page.Rows)
-            .Where(row => row.Cells.Count == 3).ToDictionary(row => row.Name),
-        StringComparer.Ordinal);
-
+    /// <summary>A row keeps its place. A new one follows that of the setting that is declared before it.
+    /// </summary>
     [Fact]
-    public void Every_setting_is_in_a_table()
+    public void The_manual_has_the_row_of_every_setting()
     {
-        var known = Prefixes().SelectMany(KnownWith).Distinct().ToList();
-        var older = Upgrades.RowsBelow(Older).Select(row => row.Name).ToList();
+        var pages = DecisionPageTests.Pages.Append("settings.md")
+            .ToDictionary(page => page, page => Manual.TextOf(page).Split('\n').ToList());
+        var names = AllSettings.Describe().SelectMany(all => all).Select(setting => setting.Name).ToList();
+        foreach (var lines in pages.Values)
+            lines.RemoveAll(line => NameIn(line) is { } name && !names.Contains(name));
 
-        Page.HasNo([
-            .. known.Except([.. Table.Keys, .. older]).Select(name => $"{name} needs a row"),
-            .. Table.Keys.Except(known).Select(name => $"{name} is not a setting"),
-        ]);
+        foreach (var ofRecord in AllSettings.Describe())
+        {
+            foreach (var (index, setting) in ofRecord.Index())
+            {
+                var near = ofRecord.Take(index + 1).Reverse().Concat(ofRecord).Select(Find)
+                    .FirstOrDefault(place => place.Lines is not null);
+                Assert.True(near.Lines is not null, $"Add a table with {setting.Name} to settings.md");
+                var row = $"| `{setting.Name}` | {setting.Default} | {setting.Allowed} | {setting.About} |";
+                if (NameIn(near.Lines[near.At]) == setting.Name) near.Lines[near.At] = row;
+                else near.Lines.Insert(near.At + 1, row);
+            }
+        }
+
+        foreach (var (page, lines) in pages) Manual.Has(page, string.Join('\n', lines));
+
+        (List<string>? Lines, int At) Find(SettingText setting) => pages.Values
+            .Select(lines => ((List<string>?)lines, lines.FindIndex(line => NameIn(line) == setting.Name)))
+            .FirstOrDefault(place => place.Item2 >= 0);
     }
 
     [Fact]
-    public void The_defaults_are_those_of_the_tables()
-    {
-        var expected = Read([], faults: []);
-        var faults = new List<string>();
-        foreach (var row in Table.Values.Where(row => row.Cells[0] != "none"))
-            if (Read([new GivenSetting(row.Name, row.Cells[0])], faults) != expected)
-                faults.Add($"{row.Name} has another default than {row.Cells[0]}");
-
-        Page.HasNo(faults);
-    }
+    public void Nodes_read_every_declared_setting_with_its_default_and_its_bounds() => Assert.All(
+        AllSettings.Describe().SelectMany(all => all),
+        setting =>
+        {
+            Assert.Contains($"{setting.Name}: is '?'", FaultOf(setting.Name), StringComparison.Ordinal);
+            if (setting.Default == "none") return;
+            Assert.Equal(Read([]), Read([new GivenSetting(setting.Name, setting.Default)]));
+        });
 
     [Fact]
-    public void What_is_allowed_is_what_the_tables_say() => Page.HasNo(
-        from row in Table.Values
-        let allowed = AllowedOf(row.Name)
-        where !Bounds(row.Cells[1]).SequenceEqual(Bounds(allowed))
-        select $"{row.Name} allows {allowed}, not {row.Cells[1]}");
+    public void Every_other_name_is_an_old_setting_of_the_manual() => Upgrades.HasNo(
+        Prefixes().SelectMany(KnownWith)
+            .Except(AllSettings.Describe().SelectMany(all => all).Select(setting => setting.Name))
+            .Except(Upgrades.RowsBelow(Older).Select(row => row.Name)).Select(name => $"{name} needs a row"));
 
     [Fact]
     public void An_old_setting_warns_of_what_its_table_says() => Upgrades.HasNo(
@@ -57,8 +68,8 @@ public sealed class SettingsReferenceTests
         select $"{row.Name} does not warn that it {instead}");
 
     /// <summary>Without warnings, so that equal settings are equal.</summary>
-    private static ReadSettings Read(IReadOnlyList<GivenSetting> given, List<string> faults) =>
-        new GivenSettings(given).Read(faults) with { Warnings = ReadSettings.Default.Warnings };
+    private static ReadSettings Read(IReadOnlyList<GivenSetting> given) =>
+        GivenSettings.OfEnvironment(given) with { Warnings = ReadSettings.Default.Warnings };
 
     private static string FaultOf(string name) => Assert.Throws<ConfigException>(
         () => GivenSettings.OfEnvironment([new GivenSetting(name, "?")])).Message;
@@ -75,13 +86,9 @@ public sealed class SettingsReferenceTests
     private static string[] KnownWith(string prefix) =>
         FaultOf($"{prefix}?").Split("settings of this kind are ")[1].Split(", ");
 
-    /// <summary>For example <c>0 to 50</c>, or <c>true or false</c>.</summary>
-    private static string AllowedOf(string name) =>
-        FaultOf(name).Split("; use ")[^1].Split("from ")[^1];
-
-    /// <summary>Both ends in one unit. An end can be another setting: its default counts.</summary>
-    private static IEnumerable<string> Bounds(string allowed) =>
-        from end in allowed.Split(" to ")
-        let text = Table.TryGetValue(end.Trim('`'), out var other) ? other.Cells[0] : end
-        select Duration.TryParse(text, out var number) ? $"{number}" : text;
+    /// <summary>Null unless it is the row of a setting. Other tables have fewer columns.</summary>
+    private static string? NameIn(string line) =>
+        line.Split('|', StringSplitOptions.TrimEntries) is [_, ['`', .. var name, '`'], _, _, _, _]
+            ? name
+            : null;
 }

@@ -33,7 +33,7 @@ internal static class RunCommand
     public static Command Create(CliContext context, Option<bool> verbose)
     {
         var (file, url) = (SharedOptions.JobFile(), new UrlJobOptions());
-        file.Description += "; or one URL to send GET requests to";
+        file.Description += "; or one URL to send GET requests to, with the threshold errorRate < 0.01";
         var target = SharedOptions.Target();
         var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var key = SharedOptions.Key();

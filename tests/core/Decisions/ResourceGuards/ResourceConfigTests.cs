@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.ResourceGuards;
 

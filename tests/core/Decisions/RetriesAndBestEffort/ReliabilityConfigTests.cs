@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.RetriesAndBestEffort;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Io.Config;
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Shell.Io.Config;
 
 namespace Hyperscale.Det.Tests.Shell.Io.Config;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Runs;
@@ -46,21 +47,21 @@ public sealed class JobWriterTests
         var used = SeedsInCi("load").Select(JobWriter.Write).Concat(browsing).Concat(inClusters)
             .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
 
-        Assert.Equal(
-            OfCommandLine.Concat(OfScripts).Concat(Refused).Order(), AllFields().Except(used).Order());
+        var unused = AllFields().Except(used).ToList();
+        var excused = OfCommandLine.Concat(OfScripts).Concat(Refused).ToList();
+        Assert.True(
+            !unused.Except(excused).Any(),
+            $"Let sim/Load/Jobs/JobWriter.cs draw {string.Join(", ", unused.Except(excused))}");
+        Assert.Empty(excused.Except(unused));
     }
 
     [Fact]
-    public void The_seeds_of_CI_give_every_setting_of_the_manual()
+    public void The_seeds_of_CI_give_every_setting()
     {
-        var documented = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "manual"))
-            .SelectMany(File.ReadLines)
-            .Select(line => line.Split('|')).Where(cells => cells is [_, [' ', '`', ..], _, _, _, _])
-            .Select(cells => cells[1].Trim(' ', '`'));
-
         var given = SeedsInCi("jobs").SelectMany(TypedSettings.Draw).Select(setting => setting.Name);
 
-        Assert.Equal(documented.Order(), given.Distinct().Order());
+        var declared = AllSettings.Describe().SelectMany(all => all).Select(setting => setting.Name);
+        Assert.Empty(declared.Except(given));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Ledgers.Gate;

@@ -1,13 +1,13 @@
 using System.Globalization;
 
-namespace Hyperscale.Det.Kernel;
+namespace Hyperscale.Det.Kernel.Settings;
 
 /// <summary>A setting with its text.</summary>
 /// <param name="Name">Name of the environment variable, also used in the configuration file.</param>
 public readonly record struct GivenSetting(string Name, string Value);
 
-/// <summary>Reads settings with one prefix by name. <see cref="Done"/> reports unknown ones. Every fault
-/// names the setting, its value and what to use.</summary>
+/// <summary>Reads settings with one prefix by name. Every fault names the setting, its value and what to use.
+/// </summary>
 /// <param name="prefix">For example <c>IDEMPOTENCY_</c>. Other settings are ignored.</param>
 /// <param name="given">If a setting is given twice, the last one counts.</param>
 /// <param name="faults">Where faults are added.</param>
@@ -33,36 +33,25 @@ public sealed class SettingsReader(
     /// <summary>Also accepts an older name, unless the newer one is given.</summary>
     public void Formerly(string older, string name) => _olderNames.Add(name, older);
 
-    /// <summary>A duration; a plain number means seconds.</summary>
-    public Duration Time(string name, Duration absent, Duration min, Duration max) =>
-        Take(name) is not { } text ? absent
-        : Duration.TryParse(text, out var value) && value >= min && value <= max ? value
-        : Fault(name, text, $"{Duration.Grammar}, from {min} to {max}", absent);
-
-    public int Whole(string name, int absent, int min, int max) =>
-        Take(name) is not { } text ? absent
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            && value >= min && value <= max ? value
-        : Fault(
-            name, text,
-            string.Create(CultureInfo.InvariantCulture, $"a whole number from {min} to {max}"), absent);
-
-    /// <summary>A number with a decimal point.</summary>
-    public double Real(string name, double absent, double min, double max) =>
-        Take(name) is not { } text ? absent
-        : double.TryParse(
-            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
-            && value >= min && value <= max ? value
-        : Fault(
-            name, text, string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max}"), absent);
-
-    public bool Flag(string name, bool absent) => Take(name) switch
+    /// <summary>Reads those of the settings that have its prefix, and then reports unknown ones.</summary>
+    /// <param name="config">Has the defaults.</param>
+    public TConfig Read<TConfig>(TConfig config, IReadOnlyList<Setting<TConfig>> declared)
     {
-        null => absent,
-        "true" => true,
-        "false" => false,
-        { } text => Fault(name, text, "true or false", absent),
-    };
+        var own = declared.Where(one => one.Name.StartsWith(prefix, StringComparison.Ordinal)).ToList();
+        foreach (var setting in own.OrderBy(CountNeeds))
+        {
+            var text = Take(setting.Name);
+            config = setting.Read(config, text, out var allowed);
+            if (allowed is not null) Fault(setting.Name, text!, allowed, absent: 0);
+        }
+
+        ReportUnknown();
+        return config;
+
+        // A bound is read before the setting that it limits.
+        int CountNeeds(Setting<TConfig> setting) => setting.Needs.Sum(name =>
+            1 + (own.Find(one => one.Name == name) is { } bound ? CountNeeds(bound) : 0));
+    }
 
     /// <summary>An old flag that another setting replaces in part; true if it is missing.</summary>
     public bool OlderFlag(string older, string instead)
@@ -91,14 +80,7 @@ public sealed class SettingsReader(
         Fault(name, text, "a number, a duration, true or false", absent: 0);
     }
 
-    /// <summary>One of several words.</summary>
-    public string OneOf(string name, string absent, IReadOnlyList<string> allowed) =>
-        Take(name) is not { } text ? absent
-        : allowed.Contains(text) ? text
-        : Fault(name, text, string.Join(" or ", allowed), absent);
-
-    /// <summary>Reports all settings that were not read as unknown.</summary>
-    public void Done()
+    private void ReportUnknown()
     {
         foreach (var name in _given.Select(setting => setting.Name).Distinct(StringComparer.Ordinal))
         {
@@ -110,7 +92,6 @@ public sealed class SettingsReader(
 
     private string? Take(string name)
     {
-        Invariant.Holds(name.StartsWith(prefix, StringComparison.Ordinal));
         _known.Add(name);
         var older = ValueOfOlder(name);
         return ValueOf(name) ?? older;
