@@ -49,6 +49,8 @@ internal sealed class ProgressReports(
         var last = (workflow.Failure ?? workflow.Outcome)?.Stats ?? running;
         if (slot.MayMove)
             stats = stats with { Runs = workflow.Earlier.Sum(one => one.Stats.Runs) + last.Runs };
+        var spans = AttemptSpan.List(
+            workflow.Earlier, workflow.Worker.Name, workflow.Failure ?? workflow.Outcome, running);
         return new WorkflowProgress(index, PhaseOf(slot, index), workflow.Worker.Name, stats)
         {
             Attempt = workflow.Attempts,
@@ -64,6 +66,7 @@ internal sealed class ProgressReports(
             RetriedFrom = workflow.Attempts > 1 || workflow.Failure is not null
                 ? workflow.StartOf(slot.Spec.Workflows[index]).Place ?? Duration.Zero
                 : null,
+            Spans = spans is [{ IsLost: false }] ? [] : spans,
         };
     }
 

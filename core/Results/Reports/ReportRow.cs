@@ -60,6 +60,9 @@ public sealed record SlotWorkflow(
     /// <summary>Attempts before the last one.</summary>
     public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
 
+    /// <summary>All its attempts. While it runs, as in <see cref="WorkflowProgress.Spans"/>.</summary>
+    internal IReadOnlyList<AttemptSpan> Spans { get; private init; } = [];
+
     /// <summary>How long the load paused after each of them.</summary>
     internal IReadOnlyList<Duration> Gaps { get; init; } = [];
 
@@ -123,6 +126,7 @@ public sealed record SlotWorkflow(
             Part = workflow.Part,
             Order = workflow.LoadPart is null ? null : workflow,
             Parts = [(progress.Worker, progress.Stats)],
+            Spans = progress.Spans,
         };
 
     internal static SlotWorkflow Of(
@@ -140,6 +144,7 @@ public sealed record SlotWorkflow(
             Order = workflow.LoadPart is null ? null : workflow,
             Kill = result.Outcome.Kill,
             Earlier = result.Earlier,
+            Spans = AttemptSpan.List(result.Earlier, result.Worker, result.Outcome, AttemptStats.None),
             Unknown = result.Unknown,
             NextRun = workflow.Scenario is null
                 ? null

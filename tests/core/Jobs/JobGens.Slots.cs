@@ -46,6 +46,14 @@ internal static partial class JobGens
             Wait = wait,
             RetriesGranted = granted,
             RetryCauses = causes,
+            Spans =
+            [
+                .. causes.Select((_, n) => new AttemptSpan(worker, wait?.Until, s.Ran, n)
+                {
+                    IsLost = n % 2 == 0,
+                    IsHandedOver = n % 3 == 0,
+                }),
+            ],
         }).ToList();
 
     private static Gen<SlotExplanation> SlotExplanationOf(int workflows) =>

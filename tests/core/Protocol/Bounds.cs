@@ -56,6 +56,7 @@ internal static class Bounds
             case JobStatus status: JudgeStatus(status); break;
             case WorkflowProgress progress:
                 Assert.InRange(progress.RetryCauses.Count, 0, EarlierAttempt.CountMax);
+                Assert.InRange(progress.Spans.Count, 0, EarlierAttempt.CountMax + 1);
                 break;
             case SlotExplanation slot:
                 Assert.InRange(slot.Grants.Count, 0, JobLimits.RetryBudgetMax);

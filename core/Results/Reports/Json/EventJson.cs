@@ -20,24 +20,20 @@ public sealed record EventJson(WallTime At, string Text, string Place)
 
     private static IEnumerable<EventJson?> Find(SlotWorkflow run)
     {
-        var last = run.Parts[^1];
         if (run.Order?.LoadPart is { HasMoved: true })
-            yield return AtStart(run.Stats, "move", run.Datacenter);
-        foreach (var (index, earlier) in run.Earlier.Index())
+            yield return Mark(run.Stats.Began, "move", run.Datacenter);
+        foreach (var (earlier, next) in run.Spans.Zip(run.Spans.Skip(1)))
         {
-            var next = run.Earlier.ElementAtOrDefault(index + 1);
-            if (earlier is { State: AttemptState.Lost, IsHandedOver: false })
-                yield return AtEnd(earlier.Stats, "worker lost", earlier.Worker);
-            var text = earlier.IsHandedOver ? "handover" : "retry";
-            yield return AtStart(next?.Stats ?? last.Stats, text, next?.Worker ?? last.Worker);
+            if (earlier.IsLost) yield return Mark(earlier.Reached, "worker lost", earlier.Worker);
+            yield return Mark(next.Began, earlier.IsHandedOver ? "handover" : "retry", next.Worker);
         }
-        if (run.Moved is { IsDone: false }) yield return AtEnd(last.Stats, "datacenter lost", run.Datacenter);
-        else if (run.State == AttemptState.Lost) yield return AtEnd(last.Stats, "worker lost", last.Worker);
+        if (run.Spans is not [.., var last]) yield break;
+        if (run.Moved is { IsDone: false })
+            yield return Mark(last.Reached, "datacenter lost", run.Datacenter);
+        else if (last.IsLost || run.State == AttemptState.Lost)
+            yield return Mark(last.Reached, "worker lost", last.Worker);
     }
 
-    private static EventJson? AtStart(AttemptStats stats, string text, string place) =>
-        stats.Began is { } began ? new(began, text, place) : null;
-
-    private static EventJson? AtEnd(AttemptStats stats, string text, string place) =>
-        stats.Began is { } began ? new(began + stats.Ran, text, place) : null;
+    private static EventJson? Mark(WallTime? time, string text, string place) =>
+        time is { } known ? new(known, text, place) : null;
 }

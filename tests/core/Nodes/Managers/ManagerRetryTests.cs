@@ -56,6 +56,28 @@ public sealed class ManagerRetryTests
     }
 
     [Fact]
+    public void Progress_tells_where_and_when_each_attempt_ran_once_one_is_lost()
+    {
+        Run(answer: null);
+        var stats = Stats with { Began = _bench.Wall, Ran = Seconds(1) };
+        var lost = new AttemptSpan(Worker1.Name, stats.Began, stats.Ran, 0) { IsLost = true };
+        _bench.Receive(Worker1, new Message.AttemptProgressed(Attempt(), 1, stats));
+        _bench.Pass(Seconds(1), Worker1);
+        Assert.Empty(Told().Spans);
+
+        _bench.Join(Worker2);
+        _bench.Pass(Seconds(20), Worker2);
+        Assert.Equal([lost], Told().Spans);
+
+        _bench.Receive(Gate, new Message.RetryAnswered(Second, 1, RetryDecision.Granted, Left: 4));
+        _bench.Accept(Worker2, Second);
+        var began = _bench.Wall;
+        _bench.Receive(Worker2, new Message.AttemptProgressed(Second, 1, stats with { Began = began }));
+        _bench.Pass(Seconds(1), Worker2);
+        Assert.Equal([lost, new AttemptSpan(Worker2.Name, began, stats.Ran, 0)], Told().Spans);
+    }
+
+    [Fact]
     public void Each_retry_is_asked_for_and_granted_once_however_often_the_answer_comes()
     {
         Run(answer: null);
