@@ -3,10 +3,12 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Node.Http;
@@ -14,7 +16,8 @@ namespace Hyperscale.Det.Shell.Node.Http;
 /// <summary>One reader's server-sent events of one job, from its present state to its end.</summary>
 /// <remarks>A reader that is slower than the job sees fewer states and never an older one: nothing is queued
 /// for it, the gate is asked for the newest state once the last event has left.</remarks>
-/// <param name="hasReport">Whether each event has the merged numbers so far, and the clock.</param>
+/// <param name="hasReport">Whether each event has the merged numbers so far, the current ones and the clock.
+/// </param>
 internal sealed class JobEvents(
     JobReader gate, GateRemarks remarks, ApiOptions options, HttpContext context, bool hasReport)
 {
@@ -130,7 +133,12 @@ internal sealed class JobEvents(
         var report = JobReport.Of(status);
         var changes = JobJson.ChangesWithReport(status, report, _latencies);
         _latencies = report.Totals.Stats.Latency;
-        return changes with { Clock = JobClock.Of(changes, JobPlan.Of(status.Spec), options.Time) };
+        var now = new WallTime(options.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        return changes with
+        {
+            Clock = JobClock.Of(changes, JobPlan.Of(status.Spec), options.Time),
+            Current = CurrentLoadJson.Of(status, report, now),
+        };
     }
 
     private Task SendAsync(ProblemJson problem, CancellationToken ending) =>

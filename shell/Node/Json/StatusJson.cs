@@ -65,6 +65,11 @@ public sealed record StatusJson(
     /// <summary>Only in events with a report, until the job has ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClockJson? Clock { get; init; }
+
+    /// <summary>The rate and the latencies of the last seconds; only in events with a report, while the job
+    /// makes load.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CurrentLoadJson? Current { get; init; }
 }
 
 /// <summary>How far a job is by the gate's clock. The reader's own clock may be wrong.</summary>
