@@ -31,6 +31,9 @@ internal sealed partial class FailedIterations(
 
     private static string DescribeFailure(StepSpec step) => $"iterations failed in step '{step.Name}'";
 
+    // Of two steps that fail alike, one has just over half of the errors.
+    private static bool IsMost(decimal errors, decimal all) => 4 * errors > 3 * all;
+
     private static bool IsOnFailures(Threshold limit) =>
         limit is { Metric: ThresholdMetric.ErrorRate, WantsLess: true }
             or { Metric: ThresholdMetric.CheckRate, WantsLess: false, Check: null };
@@ -51,7 +54,7 @@ internal sealed partial class FailedIterations(
         if (more <= 0) return gaps;
         var all = runs.Sum(run => run.Stats.Errors);
         var worst = runs.SelectMany(run => run.Stats.Steps).GroupBy(step => step.Name, StringComparer.Ordinal)
-            .FirstOrDefault(same => 2 * same.Sum(step => step.Errors) > all);
+            .FirstOrDefault(same => IsMost(same.Sum(step => step.Errors), all));
         // If most errors are allowed, they may be those of this step.
         var text = worst is null || 2 * errors <= all
             ? "requests failed"
@@ -105,7 +108,8 @@ internal sealed partial class FailedIterations(
         var (failed, excused, worst) = ExcuseSteps(steps, steps.All, count, countSeen);
         var text = iterations.Disconnected > failed - excused ? "the server broke WebSockets that users held"
             : worst is null ? "iterations failed in several steps"
-            : DescribeFailure(worst);
+            : steps.All.Count(step => step.Errors > 0) == 1 ? DescribeFailure(worst)
+            : $"iterations failed, mostly in step '{worst.Name}'";
         return Split(iterations, failed + iterations.Disconnected, excused, text);
     }
 
@@ -125,8 +129,7 @@ internal sealed partial class FailedIterations(
         ];
     }
 
-    /// <returns>Also the step with more than half of the errors that are not excused; null if none has.
-    /// </returns>
+    /// <returns>Also the step with most of the errors that are not excused; null if none has.</returns>
     private (long Failed, decimal Excused, StepSpec? Worst) ExcuseSteps(
         StepCounts counts, List<StepCount> judged, RequestCounter count, ErrorCounter countSeen)
     {
@@ -139,8 +142,8 @@ internal sealed partial class FailedIterations(
         var failing = judged.FindAll(step => step.Errors > 0);
         var (failed, excused) = (failing.Sum(step => step.Errors), failing.Sum(CountExcused));
         var worst = failing.Find(step => failed == excused
-            ? 2 * step.Errors > failed
-            : 2 * (step.Errors - CountExcused(step)) > failed - excused);
+            ? IsMost(step.Errors, failed)
+            : IsMost(step.Errors - CountExcused(step), failed - excused));
         return (failed, excused, worst?.Spec);
 
         decimal CountExcused(StepCount step)

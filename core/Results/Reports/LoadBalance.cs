@@ -270,7 +270,7 @@ internal sealed partial class LoadBalance
     private LoadGap FindUnknown() => _job.IsRestored
         ? new(Whole / 2, MissingCause.Unknown, "it may have run before the cluster was restored")
         : new(ComputeUnknownShare(_ => true), MissingCause.Unknown,
-            "an attempt was lost with requests that it had not reported");
+            "a lost attempt did not report its last requests");
 
     private int ComputeUnknownShare(Func<SlotWorkflow, bool> counts)
     {

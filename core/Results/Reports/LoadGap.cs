@@ -49,4 +49,13 @@ internal sealed record LoadGap(int Millionths, MissingCause Cause, string Text)
     public static string Percent(int millionths) => millionths < 1000
         ? "less than 0.1%"
         : string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.#}%");
+
+    /// <summary>With all its digits if rounding would hide on which side of a limit it is.</summary>
+    public static string Percent(int millionths, int limit)
+    {
+        var rounded = (millionths + 500) / 1000 * 1000;
+        return millionths < 1000 || (rounded > limit) == (millionths > limit)
+            ? Percent(millionths)
+            : string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.####}%");
+    }
 }

@@ -80,7 +80,8 @@ public sealed record MissingLoad(
                 .OrderByDescending(one => one.Millionths),
         ];
         var (largest, text) = Describe(
-            $"workflow '{workflow}'{(isPartial ? " in the completed datacenters" : "")}", share, main);
+            $"workflow '{workflow}'{(isPartial ? " in the completed datacenters" : "")}", share, tolerance,
+            main);
         List<string> others = [.. main.Where(gap => !text.Contains(gap.Text, StringComparison.Ordinal))
             .Select(gap => $"{gap.Text} ({LoadGap.Percent(gap.Millionths)})")];
         return new(workflow, share, largest.Cause, text, isTolerated)
@@ -92,7 +93,8 @@ public sealed record MissingLoad(
     }
 
     /// <param name="main">The largest first.</param>
-    private static (LoadGap Largest, string Text) Describe(string scope, int share, List<LoadGap> main)
+    private static (LoadGap Largest, string Text) Describe(
+        string scope, int share, int tolerance, List<LoadGap> main)
     {
         if (main.Find(gap => gap.Cause == MissingCause.NeverRan) is { } never)
             return main.Find(gap => gap.Cause == MissingCause.FailedRuns) is { } why
@@ -105,12 +107,13 @@ public sealed record MissingLoad(
         var what = largest.Cause switch
         {
             _ when main.Count > 1 || share - largest.Millionths > share / 10 =>
-                $"is missing, {LoadGap.Percent(largest.Millionths)} because",
+                $"is missing; the largest cause ({LoadGap.Percent(largest.Millionths)}):",
             MissingCause.Unknown => "is unknown:",
             MissingCause.Late => "was not sent on time:",
             MissingCause.Unfinished or MissingCause.FailedRuns => "was not done:",
             _ => "was not sent:",
         };
-        return (largest, $"{upTo}{LoadGap.Percent(share)} of the {load} of {scope} {what} {largest.Text}");
+        var percent = LoadGap.Percent(share, tolerance);
+        return (largest, $"{upTo}{percent} of the {load} of {scope} {what} {largest.Text}");
     }
 }

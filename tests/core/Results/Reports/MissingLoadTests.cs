@@ -39,6 +39,30 @@ public sealed class MissingLoadTests
         Report("'thresholds': []", Rate, Sent(10) with { Dropped = 90 }).Missing
             .Select(one => (one.Millionths, one.Cause, one.IsTolerated, one.Text)));
 
+    [Theory]
+    [InlineData(504, "5.04% of")]
+    [InlineData(496, "5% of")]
+    [InlineData(604, "6% of")]
+    public void A_share_just_above_the_tolerance_is_not_rounded_to_it(int dropped, string text) =>
+        Assert.StartsWith(
+            text, Report(Latency, Users, Sent(10_000 - dropped) with { Dropped = dropped }).Missing[0].Text);
+
+    [Theory]
+    [InlineData(20, 0, "iterations failed in step 'a'")]
+    [InlineData(20, 2, "iterations failed, mostly in step 'a'")]
+    [InlineData(11, 10, "iterations failed in several steps")]
+    public void A_step_is_blamed_only_for_clearly_most_failures(int first, int second, string text)
+    {
+        var stats = Steps(("a", 100, first), ("b", 100 - first, second)) with
+        {
+            Iterations = new IterationStats(100 - first - second, first + second),
+            Unsent = new UnsentLoad { UserTime = 10_000 },
+        };
+        var status = Status(Latency, TwoSteps, Slot(Result(stats))) with { Rules = VerdictRules.Scopes };
+
+        Assert.EndsWith(text, JobReport.Of(status).Missing[0].Text);
+    }
+
     [Fact]
     public void The_text_has_the_largest_cause_with_its_share_and_a_note_has_the_others()
     {
@@ -47,7 +71,8 @@ public sealed class MissingLoadTests
         var report = Report("'thresholds': ['p95Ms < 100']", Rate, stats);
 
         Assert.Equal(
-            "50% of the load of workflow 'w' is missing, 30% because requests were due and dropped",
+            "50% of the load of workflow 'w' is missing; the largest cause (30%): requests were due and "
+            + "dropped",
             report.Missing[0].Text);
         Assert.Contains(
             "workflow 'w' also lacks load because no user had a session for the last iterations (20%)",
