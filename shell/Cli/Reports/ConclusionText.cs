@@ -26,9 +26,8 @@ internal static class ConclusionText
     };
 
     /// <summary>The share of errors. It is 0% only without errors, and 100% only without successes.</summary>
-    public static string ErrorShare(long errors, long requests) => requests == 0 ? Figures.None
-        : errors > 0 && (Int128)errors * 1000 < requests ? "<0.1%"
-        : Figures.Percent(errors, requests);
+    public static string ErrorShare(long errors, long requests) =>
+        requests == 0 ? Figures.None : ErrorPercent.Describe(errors, requests);
 
     public static void Draw(ReportJson report, CliContext context)
     {

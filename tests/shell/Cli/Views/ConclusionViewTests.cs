@@ -14,7 +14,8 @@ public sealed class ConclusionViewTests
     [InlineData(0, 0, "-")]
     [InlineData(0, 10, "0%")]
     [InlineData(1, 1_000_000, "<0.1%")]
-    [InlineData(999_999, 1_000_000, "99.9%")]
+    [InlineData(999_999, 1_000_000, "99.9999%")]
+    [InlineData(399, 20_000, "1.995%")]
     [InlineData(10, 10, "100%")]
     public void A_share_of_errors_is_never_rounded_to_none_or_all(long errors, long requests, string text) =>
         Assert.Equal(text, ConclusionText.ErrorShare(errors, requests));
