@@ -14,7 +14,8 @@ internal static class HtmlReport
     ];
 
     /// <summary>The scripts that show a job on the page of a gate: its result, and its progress.</summary>
-    public static readonly IReadOnlyList<string> Scripts = [.. ResultScripts, "progress.js", "job.js"];
+    public static readonly IReadOnlyList<string> Scripts =
+        [.. ResultScripts, "progress.js", "current.js", "job.js", "running-jobs.js"];
 
     public static string Write(StatusJson status)
     {

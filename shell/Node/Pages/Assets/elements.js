@@ -31,10 +31,34 @@ function figureText(value) {
 const counted = (count, what) => `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
 const msText = value => value === null || value === undefined ? '–' : `${figureText(value)} ms`;
 
-// It is 0% only without errors, and 100% only without successes.
+// A figure that a threshold may judge. 199.6 must not read as 200, because that may be the limit.
+function judgedText(value) {
+  const text = figureText(value), shown = Number(text.replaceAll(',', ''));
+  const isRound = shown % (shown >= 100 ? 10 : shown >= 10 ? 5 : 0.5) === 0;
+  return isRound && shown !== value ? unroundedText(value, 1) : text;
+}
+
+// With more decimals until the last one is not a 0 that rounding has made.
+function unroundedText(value, decimals) {
+  while (decimals < 6 && value.toFixed(decimals).endsWith('0')) decimals++;
+  return value.toLocaleString('en-US', { maximumFractionDigits: decimals });
+}
+
+const judgedMsText = value => value === null || value === undefined ? '–' : `${judgedText(value)} ms`;
+
+// Rounded up to three digits, and to more where that would make a round number. ErrorPercent in core has the rule.
+function percentText(percent) {
+  if (percent === null || percent === undefined) return '–';
+  for (let decimals = percent > 0 ? Math.min(6, Math.max(1, 2 - Math.floor(Math.log10(percent)))) : 0; ; decimals++) {
+    // Without toPrecision, 1.1 * 100 would be rounded up to 111.
+    const exact = +(percent * 10 ** decimals).toPrecision(14), digits = Math.ceil(exact), shown = digits / 10 ** decimals;
+    if (digits === exact || digits % 5 !== 0 || decimals === 6) return shown === 100 && percent < 100 ? '>99.9%' : `${shown}%`;
+  }
+}
+
 function errorShareText({ errors, requests }) {
   if (!requests) return '–';
-  return errors > 0 && errors * 1000 < requests ? '<0.1%' : `${Math.floor(errors * 1000 / requests) / 10}%`;
+  return errors > 0 && errors * 1000 < requests ? '<0.1%' : percentText(100 * errors / requests);
 }
 
 function bytesText(bytes) {
@@ -60,6 +84,16 @@ function durationText(seconds) {
 }
 
 const timeText = iso => iso ? new Date(iso).toLocaleString('sv-SE') : '–';
+
+// The reader's time zone at a time, such as 'UTC+5:30'.
+function zoneText(time = Date.now()) {
+  const ahead = -new Date(time).getTimezoneOffset(), minutes = Math.abs(ahead) % 60;
+  if (ahead === 0) return 'UTC';
+  return `UTC${ahead > 0 ? '+' : '-'}${Math.floor(Math.abs(ahead) / 60)}${minutes ? `:${String(minutes).padStart(2, '0')}` : ''}`;
+}
+
+const zonedTimeText = time => `${timeText(time)} ${zoneText(time)}`;
+const clockText = time => timeText(time).slice(11);
 
 // 'thresholdCrossed' as 'threshold crossed'.
 const wordText = name => name.replace(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`);

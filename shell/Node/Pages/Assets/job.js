@@ -3,6 +3,7 @@ class JobPage {
   static #tickMs = 500;
   #view = new ReportView(place => `#/jobs/${this.id}/${place}`);
   #progress = new ProgressView(() => this.#cancel());
+  #current = new CurrentView();
   #runs = el('a', { hidden: true }, 'History of this name');
   #signal;
   #status = null;
@@ -27,6 +28,7 @@ class JobPage {
       document.title = `${status.name} – Hyperscale`;
       Object.assign(this.#runs, { href: runsLink(status.name), hidden: false });
       this.#progress.show(status);
+      this.#current.show(status.current);
       this.#isStale = true;
       if (isFirst || status.isTerminal) this.#draw();
       // The reason why a job waits can change without an event.
@@ -45,13 +47,15 @@ class JobPage {
   // Events can come twenty times a second. Drawing each of them would let a large page fall behind its job.
   #tick() {
     this.#progress.tick();
+    this.#current.tick();
     if (this.#isStale && !document.hidden) this.#draw();
   }
 
   #draw() {
     this.#isStale = false;
     this.#view.show(this.#status, this.#status.isTerminal ? {}
-      : { progress: this.#progress.element, scheduling: () => schedulingSection(this.#explanation) });
+      : { progress: this.#progress.element, current: this.#current.element,
+        scheduling: () => schedulingSection(this.#explanation) });
   }
 
   async #explain(signal) {
@@ -76,7 +80,7 @@ function schedulingSection(job) {
   const rows = job.waits.map(wait => [wait.datacenter || '–', wait.workflow ?? 'all',
     wait.for === 'running' ? 'runs' : `waits for ${wait.for.replaceAll('_', ' ')}`, wait.reason,
     el('span', { class: 'time' }, timeText(wait.since))]);
-  return scheduling(bareTable('What it does now', ['datacenter', 'workflow', 'now', '~why', 'since'], rows),
+  return scheduling(bareTable('What it does now', ['datacenter', 'workflow', 'now', '~why', `since (${zoneText()})`], rows),
     el('p', { class: 'faint' }, job.completion.when.replace(/^ends/, 'The job ends')),
     el('p', { class: 'faint' }, `${job.retryBudget.granted} of ${job.retryBudget.total} retries used.`),
     job.routing.length === 0 ? null : el('details', {}, el('summary', {}, 'Why these datacenters'),

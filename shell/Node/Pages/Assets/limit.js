@@ -28,7 +28,6 @@ function plotOf(title, unit, format, series) {
 
 function plots() {
   const perSecond = value => `${figureText(value)}/s`;
-  const percent = value => `${figureText(value)}%`;
   const due = ({ numbers }) => numbers.requests + numbers.dropped;
   return [
     plotOf('Throughput', 'requests/s', perSecond, [
@@ -37,7 +36,7 @@ function plots() {
     ]),
     plotOf('Latency', 'ms', msText,
       ['p50', 'p95', 'p99'].map(name => [name, job => job.numbers[`${name}Ms`]])),
-    plotOf('Errors', '%', percent, [
+    plotOf('Errors', '%', percentText, [
       ['not sent', job => due(job) === 0 ? null : job.numbers.dropped * 100 / due(job)],
       ['failed', job => job.numbers.errorRate * 100],
     ]),
@@ -52,7 +51,7 @@ function figures() {
     ['highest load that held', loadText(search.held)],
     ['lowest load that did not', loadText(search.missed)],
     ['successes/s where it held', figureText(best?.throughput)],
-    ['p95 where it held', msText(best?.numbers.p95Ms)],
+    ['p95 where it held', judgedMsText(best?.numbers.p95Ms)],
     ['trials', numberText(search.steps)],
   ];
   return el('dl', { class: 'figures' },
@@ -74,7 +73,7 @@ document.querySelector('main').append(
       'result', '~reason', '#job'],
     search.jobs.map(job => [
       numberText(job.step), job.purpose, job.load.toLocaleString('en-US'), figureText(job.throughput),
-      errorShareText(job.numbers), numberText(job.numbers.dropped), msText(job.numbers.p50Ms),
-      msText(job.numbers.p95Ms), msText(job.numbers.p99Ms), resultOf(job), job.reason, job.id,
+      errorShareText(job.numbers), numberText(job.numbers.dropped), judgedMsText(job.numbers.p50Ms),
+      judgedMsText(job.numbers.p95Ms), judgedMsText(job.numbers.p99Ms), resultOf(job), job.reason, job.id,
     ])),
   el('ul', {}, search.notes.map(note => el('li', {}, note))));

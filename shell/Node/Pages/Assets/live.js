@@ -50,29 +50,47 @@ function askForToken(wasWrong) {
   });
 }
 
+// Yields the statuses in a stream of events, each with its id.
+async function* statusesIn(response) {
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let text = '';
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    const blocks = (text + part.value).split('\n\n');
+    text = blocks.pop();
+    for (const block of blocks) {
+      const fields = Object.fromEntries(block.split('\n').map(line => line.split(/: (.*)/s)));
+      if (fields.event === 'problem') throw new ApiError(JSON.parse(fields.data).detail);
+      if (fields.event === 'status') yield [fields.id, JSON.parse(fields.data)];
+    }
+  }
+}
+
+const eventsPath = id => `/v1/jobs/${id}/events?report=true`;
+
+// The present status of a job, with its numbers so far.
+async function firstEventOf(id, signal) {
+  const closing = new AbortController();
+  try {
+    const response = await ask(eventsPath(id), { signal: AbortSignal.any([signal, closing.signal]) });
+    for await (const [, status] of statusesIn(response)) return status;
+  } finally {
+    closing.abort();
+  }
+}
+
 // Yields the events of a job until it has ended; comes back by itself when the connection breaks.
 async function* eventsOf(id, signal, onTrouble) {
   let last = '';
   while (true) {
     try {
       const headers = last ? { 'Last-Event-ID': last } : {};
-      const response = await ask(`/v1/jobs/${id}/events?report=true`, { headers, signal }, true);
+      const response = await ask(eventsPath(id), { headers, signal }, true);
       if (response.status === 204) return;
-      const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-      let text = '';
-      for (let part = await reader.read(); !part.done; part = await reader.read()) {
-        const blocks = (text + part.value).split('\n\n');
-        text = blocks.pop();
-        for (const block of blocks) {
-          const fields = Object.fromEntries(block.split('\n').map(line => line.split(/: (.*)/s)));
-          if (fields.event === 'problem') throw new ApiError(JSON.parse(fields.data).detail);
-          if (fields.event !== 'status') continue;
-          last = fields.id;
-          const status = JSON.parse(fields.data);
-          onTrouble(null);
-          yield status;
-          if (status.isTerminal) return;
-        }
+      for await (const [eventId, status] of statusesIn(response)) {
+        last = eventId;
+        onTrouble(null);
+        yield status;
+        if (status.isTerminal) return;
       }
     } catch (error) {
       if (signal.aborted) return;
@@ -173,9 +191,7 @@ function datacenterPanel(datacenter, wait, nodes) {
   return panel(
     el('p', {}, `${busy} of ${heard.coresTotal} cores busy, ${counted(heard.workers, 'worker')}`),
     el('meter', { min: 0, max: Math.max(1, heard.coresTotal), value: busy, 'aria-label': `busy cores of ${name}` }),
-    el('p', { class: 'faint' }, [
-      `CPU ${shareText(datacenter.cpuPressure)}, memory ${shareText(datacenter.memoryPressure)}`,
-      health?.prediction && `predicted score ${health.prediction.score.toFixed(2)}`].filter(Boolean).join('; ')),
+    el('p', { class: 'faint' }, `CPU ${shareText(datacenter.cpuPressure)}, memory ${shareText(datacenter.memoryPressure)}`),
     el('p', { class: 'faint' }, [
       heard.queuedWorkflows > 0 ? `${counted(heard.queuedWorkflows, 'workflow')} waiting` : 'nothing waits',
       wait ? wait === '0s' ? 'a new job starts at once' : `a new job would wait ${secondsText(wait)}` : null].filter(Boolean).join('; ')),
@@ -186,15 +202,17 @@ function datacenterPanel(datacenter, wait, nodes) {
 }
 
 async function showCluster(main, signal) {
-  const view = new ClusterView(), jobs = el('div');
+  const view = new ClusterView(), jobs = el('div', { id: 'jobs' }), running = new RunningJobs();
   let list = null;
-  const showList = () => list && replaceKeepingFocus(jobs, jobsTable(list, filter.value));
+  const showList = () => list && replaceKeepingFocus(jobs, jobsTable(list, filter.value, running));
   const filter = el('input', { type: 'search', placeholder: 'Name, conclusion, owner or id', 'aria-label': 'Find jobs',
     size: 28, oninput: showList });
   // A hundred jobs may stand before the nodes.
   const nodes = el('h2', {}, 'Nodes'), toNodes = el('button', { onclick: () => nodes.scrollIntoView() }, 'Go to the nodes');
   main.replaceChildren(el('div', { class: 'bar' }, el('h1', {}, 'Cluster'), toNodes), trouble, view.problems,
     view.datacenters, el('h2', {}, 'Jobs'), el('p', { class: 'bar' }, filter), jobs, nodes, view.nodes);
+  // A job whose gates do not answer must not hold up the rest of the page.
+  let reading = null;
   await repeat(signal, async () => {
     // A gate without a quorum lists no jobs, and that is when the nodes matter most.
     const showNodes = Promise.all(['/v1/cluster', '/v1/routing'].map(path => read(path, signal)))
@@ -205,33 +223,46 @@ async function showCluster(main, signal) {
     const showJobs = read('/v1/jobs?limit=100', signal).then(newest => {
       list = newest;
       showList();
+      reading ??= running.refresh(findJobs(list.jobs, filter.value), signal).then(() => {
+        reading = null;
+        showList();
+      });
     });
     const error = (await Promise.allSettled([showNodes, showJobs])).find(each => each.reason)?.reason;
     if (error) throw error;
   });
 }
 
-// A reader who has moved to a link with the keyboard stays on it.
+// A reader who has moved to a link with the keyboard stays on it, and a scrolled table stays scrolled.
 function replaceKeepingFocus(parent, content) {
   const href = parent.contains(document.activeElement) ? document.activeElement.getAttribute('href') : null;
+  const left = parent.querySelector('.scroll')?.scrollLeft ?? 0;
   parent.replaceChildren(content);
+  parent.querySelector('.scroll')?.scrollTo(left, 0);
   if (href) [...parent.querySelectorAll('a')].find(link => link.getAttribute('href') === href)?.focus({ preventScroll: true });
 }
 
-function jobsTable({ jobs, missing }, wanted) {
+const findJobs = (jobs, wanted) => jobs.filter(job => {
+  const text = [job.name, wordText(job.conclusion ?? job.state), job.owner, job.id].join(' ').toLowerCase();
+  return wanted.toLowerCase().split(/\s+/).every(word => text.includes(word));
+});
+
+// live: what RunningJobs knows of it, if anything.
+function jobRow(job, live) {
+  const numbers = live?.totals ?? job;
+  const why = job.crossed ?? (job.conclusion === 'inconclusive' ? 'too much load is missing' : job.reason === job.state ? '' : job.reason);
+  return [el('a', { href: `#/jobs/${job.id}` }, job.name), badge(job.conclusion ?? job.state, job.errors),
+    errorShareText(numbers), judgedText(numbers.p95Ms), [live?.progress, why && el('div', {}, why)], job.owner ?? '–', timeText(job.submitted), job.id,
+    el('a', { href: runsLink(job.name), 'aria-label': `history of ${job.name}` }, 'history')];
+}
+
+function jobsTable({ jobs, missing }, wanted, running) {
   if (jobs.length === 0) return el('p', {}, 'No jobs yet. Submit one with ', el('code', {}, 'hyperscale submit FILE'), '.');
-  const found = jobs.filter(job => {
-    const text = [job.name, wordText(job.conclusion ?? job.state), job.owner, job.id].join(' ').toLowerCase();
-    return wanted.toLowerCase().split(/\s+/).every(word => text.includes(word));
-  });
-  const rows = found.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
-    badge(job.conclusion ?? job.state, job.errors), errorShareText(job), figureText(job.p95Ms),
-    job.crossed ?? (job.conclusion === 'inconclusive' ? 'too much load is missing' : job.reason === job.state ? '' : job.reason),
-    job.owner ?? '–', timeText(job.submitted), job.id,
-    el('a', { href: runsLink(job.name), 'aria-label': `history of ${job.name}` }, 'history')]);
+  const found = findJobs(jobs, wanted);
   const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer`
     : found.length < jobs.length ? `${found.length} of the newest ${counted(jobs.length, 'job')}` : 'Newest first';
-  return table(note, ['job', 'conclusion', '#errors', '#p95 ms', '~why', 'owner', 'submitted', 'id', 'history'], rows);
+  return table(note, ['job', 'conclusion', '#errors', '#p95 ms', '~progress or reason', 'owner', `submitted (${zoneText()})`, 'id',
+    'history'], found.map(job => jobRow(job, running.find(job))));
 }
 
 let leaving = new AbortController(), jobPage = null;

@@ -38,7 +38,7 @@ class PartsTable {
     const parts = this.#parts, checksOf = part => part.allChecks ?? part.checks ?? [];
     const longest = Math.max(0, ...parts.filter(part => !part.isApart).map(part => sumOf(phaseAverages(part.numbers))));
     const hasPlots = this.#plots.frame && parts.some(part => part.timeline);
-    const latency = (name, field, kind = 'number extra') => ({ name, kind, cell: part => figureText(part.numbers[field]) });
+    const latency = (name, field, kind = 'number extra') => ({ name, kind, cell: part => judgedText(part.numbers[field]) });
     return present([
       { name: 'requests', kind: 'number', cell: part => countText(part.numbers, 'requests') },
       { name: 'errors', kind: 'number', cell: part => PartsTable.#errors(part.numbers) },

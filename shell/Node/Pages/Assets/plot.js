@@ -6,6 +6,7 @@ class Plot {
   static #top = 22;
   static #right = 6;
   static #letterWidth = 6.5;
+  static #lineHeight = 13;
   #legend = el('div', { class: 'legend' });
   #readout = el('div', { class: 'readout', hidden: true });
   #data = null;
@@ -33,7 +34,8 @@ class Plot {
   // data: { series: [{ name, values, shape, colour }], hasDots }, and one of two axes.
   // A value is a number, null for a gap in the line, or undefined where the line just goes on.
   // The shape is 'line' (the default), 'dashes', 'bars' or 'area'. Bars and areas are stacked.
-  // Time: { periods: [[from, to]], span, events: [{ at, text, place }] }, in seconds since the start.
+  // Time: { periods: [[from, to]], span, events: [{ at, text, place }] }, in seconds since the start, and `began`: the
+  // start in milliseconds since 1970, if it is known.
   // Any other: { axis: { title, positions, text, ticks } }, with rising positions, text(i) for the chosen point, and
   // optional ticks: [{ at, text }], the most important first.
   show(data) {
@@ -50,9 +52,9 @@ class Plot {
     if (!this.#data || width === 0) return;
     const series = this.#stacked();
     const scale = Plot.#ticks(Math.max(0, ...series.flatMap(line => line.tops).filter(Number.isFinite)), 4);
-    const top = scale.at(-1) || 1, right = width - Plot.#right, base = height - Plot.#bottom;
+    const top = scale.at(-1) || 1, right = width - Plot.#right, base = height - Plot.#bottom - (this.#data.began ? Plot.#lineHeight : 0);
     const y = value => base - (base - Plot.#top) * value / top;
-    this.#axis = this.#data.axis ?? this.#timeAxis(Math.floor((right - Plot.#left) / 55));
+    this.#axis = this.#data.axis ?? this.#timeAxis(right - Plot.#left);
     const { positions, title, range: [first, last] = [positions[0], positions.at(-1)] } = this.#axis;
     const inset = this.#axis.range ? 0 : 8;
     const place = at =>
@@ -62,7 +64,7 @@ class Plot {
     this.drawing.setAttribute('viewBox', `0 0 ${width} ${height}`);
     this.drawing.replaceChildren(
       el('text', { class: 'unit', x: 0, y: 11 }, this.unit),
-      el('text', { class: 'unit', x: (Plot.#left + right) / 2, y: height - 4, 'text-anchor': 'middle' }, title),
+      el('text', { class: 'unit', x: (this.#data.began ? right : Plot.#left + right) / 2, y: height - 4, 'text-anchor': 'middle' }, title),
       ...scale.flatMap(tick => [
         el('line', { class: 'grid', x1: Plot.#left, x2: right, y1: y(tick), y2: y(tick) }),
         el('text', { x: Plot.#left - 6, y: y(tick) + 4, 'text-anchor': 'end' }, Plot.#short(tick)),
@@ -133,26 +135,28 @@ class Plot {
     const { positions, ticks } = this.#axis, taken = [];
     const wanted = ticks ?? Plot.#ticks(positions.at(-1), 6)
       .filter(at => at >= positions[0] && at <= positions.at(-1)).map(at => ({ at, text: Plot.#short(at) }));
-    return wanted.flatMap(({ at, text }) => {
+    return wanted.flatMap(({ at, text, below }) => {
       const half = text.length * Plot.#letterWidth / 2, x = Math.max(half, Math.min(place(at), width - half));
       if (taken.some(other => Math.abs(other.x - x) < other.half + half + 6)) return [];
       taken.push({ x, half });
       return [el('line', { class: 'grid', x1: place(at), x2: place(at), y1: base, y2: base + 4 }),
-        el('text', { x, y: base + 16, 'text-anchor': 'middle' }, text)];
+        el('text', { x, y: base + 16, 'text-anchor': 'middle' }, text),
+        ...below ? [el('text', { x, y: base + 16 + Plot.#lineHeight, 'text-anchor': 'middle' }, below)] : []];
     });
   }
 
   #point(values, i, y) { return `${this.x(i).toFixed(1)} ${y(values[i]).toFixed(1)}`; }
 
   // A value stands in the middle of its period, so that plots with longer periods line up with the others.
-  #timeAxis(ticksMax) {
-    const { periods, span } = this.#data, ticks = [];
+  #timeAxis(width) {
+    const { periods, span, began } = this.#data, ticks = [], ticksMax = Math.floor(width / (began ? 70 : 55));
     const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600, 86400, 604800];
     const step = steps.find(each => span / each <= ticksMax) ?? span;
     for (let at = 0; at <= span; at += step) ticks.push({ at, text: spanText(at) });
     const text = ([from, to]) => to - from > 1 ? `${spanText(from)} to ${spanText(to)}` : spanText(from);
     return { title: `time since the start (${span >= 3600 ? 'h:min:s' : 'min:s'})`, range: [0, span], ticks,
-      positions: periods.map(([from, to]) => (from + to) / 2), text: i => text(periods[i]) };
+      positions: periods.map(([from, to]) => (from + to) / 2), text: i => text(periods[i]),
+      ...began ? timeOfDayAxis(began, span, ticks, periods) : {} };
   }
 
   static #ticks(most, count) {
@@ -193,6 +197,7 @@ class Plot {
     this.cursor.setAttribute('visibility', isChosen ? 'visible' : 'hidden');
     this.#readout.hidden = !isChosen;
     const { series } = this.#data, valueOf = line => this.format(line.values[this.#at] ?? null);
+    const times = isChosen && this.#axis.times?.(this.#at) || [];
     this.drawing.setAttribute('aria-valuemax', Math.max(0, this.#count - 1));
     this.drawing.setAttribute('aria-valuenow', this.#at ?? 0);
     this.drawing.setAttribute('aria-valuetext', !isChosen ? series.map(line => line.name).join(', ')
@@ -203,10 +208,24 @@ class Plot {
     this.#readout.replaceChildren(
       ...series.map(line => el('div', {}, swatch(line.colour, line.shape), `${line.name} `, el('b', {}, valueOf(line)))),
       ...this.#eventsAt(this.#at).map(text => el('div', {}, text)),
-      el('div', { class: 'faint' }, `at ${this.#axis.text(this.#at)}`));
+      el('div', { class: 'faint' }, `at ${this.#axis.text(this.#at)}`),
+      ...times.map(text => el('div', { class: 'faint' }, text)));
     const size = this.#readout.offsetWidth;
     this.#readout.style.left = `${Math.max(0, x + 12 + size <= width ? x + 12 : x - 12 - size)}px`;
   }
+}
+
+// Adds the time of day to an axis. Logs are often in UTC, so a chosen point also has that.
+function timeOfDayAxis(began, span, ticks, periods) {
+  const timeAt = seconds => began + 1000 * seconds, utcText = time => new Date(time).toISOString().slice(0, 19).replace('T', ' ');
+  const ends = [began, timeAt(span)], [day, lastDay] = ends.map(time => timeText(time).slice(0, 10));
+  const tickText = time => day === lastDay || span < 3600 ? clockText(time) : timeText(time).slice(5, 16);
+  const period = ([from, to], write) => write(timeAt(from)) + (to - from > 1 ? ` to ${write(timeAt(to)).slice(11)}` : '');
+  return {
+    title: `time of day (${day}, ${[...new Set(ends.map(zoneText))].join(' to ')}); time since the start`,
+    ticks: ticks.map(({ at, text }) => ({ at, text: tickText(timeAt(at)), below: text })),
+    times: i => [...new Set([`${period(periods[i], timeText)} ${zoneText(timeAt(periods[i][0]))}`, `${period(periods[i], utcText)} UTC`])],
+  };
 }
 
 // pointOf(i): the place of a value, as 'x y'.

@@ -64,7 +64,7 @@ class ReportPlots {
     const timeline = loadTimeline(sentLoad), grid = this.frame.grid([timeline]);
     return this.#draw(`Planned and sent load${isOnly ? '' : `: ${visibleText(name)}`}`, unitText(sentLoad.unit), { ...grid.time, series: [
       // The area is the load that counts, so the gap above it is what the conclusion names.
-      ...sentLoad.proven ? [{ name: 'proven', values: grid.levels(timeline, 'proven'), shape: 'area' }] : [],
+      ...sentLoad.proven ? [{ name: 'done', values: grid.levels(timeline, 'proven'), shape: 'area' }] : [],
       { name: 'sent', values: grid.levels(timeline, 'sent'), ...sentLoad.proven ? {} : { shape: 'area' } },
       { name: 'planned', values: grid.levels(timeline, 'planned'), shape: 'dashes', colour: 'ink' }] });
   }

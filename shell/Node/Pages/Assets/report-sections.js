@@ -11,9 +11,8 @@ function thresholdsSection({ report, isTerminal }) {
     return passed ? el('span', { class: 'good' }, isTerminal ? '✓ passed' : '✓ holds so far')
       : el('span', { class: 'bad' }, '✗ crossed');
   };
-  // A small error rate must not read as 0.
-  const measured = value => value === null ? 'nothing'
-    : value.toLocaleString('en-US', value < 1 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 3 });
+  // A share has all its digits, so that it cannot seem to contradict the verdict.
+  const measured = value => value === null ? 'nothing' : unroundedText(value, Math.abs(value) < 1 ? 6 : 3);
   const rows = report.thresholds.map(threshold =>
     [verdict(threshold), threshold.text, measured(threshold.value), place(threshold)]);
   return section('thresholds', 'Thresholds', 'Thresholds',
@@ -56,7 +55,7 @@ function baselineSection({ baseline }) {
     .filter(each => !(each.datacenter ?? each.workflow) || each.change in kinds);
   const rows = shown.map(each => {
     const { metric, a, b, change } = each;
-    const text = value => metric === 'error rate' && value !== null ? `${figureText(100 * value)}%` : figureText(value);
+    const text = value => metric === 'error rate' && value !== null ? percentText(100 * value) : figureText(value);
     return [el('span', { class: kinds[change] ?? 'faint' }, wordText(change)), placeOf(each), metric, text(a), text(b)];
   });
   return section('baseline', 'Baseline', 'Baseline',

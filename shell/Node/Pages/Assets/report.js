@@ -15,8 +15,8 @@ class ReportView {
     window.onbeforeprint = () => this.#unfoldForPrinting();
   }
 
-  // status: a job's status with its report. live: what only the live page has: the element `progress`, and
-  // `scheduling`, a function that makes that section.
+  // status: a job's status with its report. live: what only the live page has: the elements `progress` and
+  // `current`, and `scheduling`, a function that makes that section.
   show(status, live = {}) {
     this.#status = status;
     this.#live = live;
@@ -24,11 +24,13 @@ class ReportView {
   }
 
   #draw() {
-    const status = this.#status, { report } = status, { progress, scheduling } = this.#live;
+    const status = this.#status, { report } = status, { progress, current, scheduling } = this.#live;
     const waits = status.state === 'accepted' && report.totals.requests === 0;
     this.#plots.frame = TimeFrame.of(report, status.isTerminal);
     const sections = present(waits ? this.#whileWaiting(scheduling?.()) : this.#sections(scheduling?.()));
-    update(this.element, reportHead(status), progress && kept(progress), waits ? null : totalFigures(report.totals),
+    const totals = totalFigures(report.totals), figures = !current ? totals
+      : el('div', { class: 'so-far' }, el('div', {}, el('p', { class: 'label' }, 'Since the start'), totals), kept(current));
+    update(this.element, reportHead(status), progress && kept(progress), waits ? null : figures,
       contents(sections, this.#linkTo), sections);
     markSection();
   }

@@ -21,7 +21,7 @@ class RunsView {
   #plots = [
     ['Latency', 'ms', msText, { p50: 'p50Ms', p95: 'p95Ms', p99: 'p99Ms' }],
     ['Rate', 'requests/s', figureText, { requests: 'rate' }],
-    ['Errors', '% of requests', value => value === null ? '–' : `${figureText(value)}%`, { errors: 'errorPercent' }],
+    ['Errors', '% of requests', percentText, { errors: 'errorPercent' }],
   ].map(([title, unit, format, fields]) => ({ fields,
     plot: new Plot(title, format, { unit, onOpen: i => location.hash = `#/jobs/${this.#ended[i].id}` }) }));
   #figures = el('section', { hidden: true }, this.#verdicts,
@@ -48,8 +48,8 @@ class RunsView {
   #draw(runs) {
     const times = runs.map(run => timeText(run.submitted)), isOneDay = times.every(time => time.startsWith(times[0].slice(0, 10)));
     const ticks = times.map((time, at) => ({ at, text: isOneDay ? time.slice(11) : time.slice(5, 16) })).reverse();
-    const axis = { title: `jobs, by time of submission (${isOneDay ? 'h:min:s' : 'month-day h:min'})`,
-      positions: [...runs.keys()], ticks, text: i => `${times[i]}, ${wordText(runs[i].conclusion ?? runs[i].state)}` };
+    const axis = { title: `jobs, by time of submission (${isOneDay ? 'h:min:s' : 'month-day h:min'}, ${zoneText()})`,
+      positions: [...runs.keys()], ticks, text: i => `${zonedTimeText(runs[i].submitted)}, ${wordText(runs[i].conclusion ?? runs[i].state)}` };
     for (const { plot, fields } of this.#plots)
       plot.show({ axis, hasDots: true, series: Object.entries(fields).map(([name, field]) =>
         ({ name, values: runs.map(run => run[field] ?? null), colour: percentileColours[name] ?? 'c0' })) });
@@ -64,10 +64,10 @@ class RunsView {
 
   static #rows(runs) {
     return table(runs.length === runsMax ? `The newest ${runsMax} jobs` : 'Newest first',
-      ['submitted', 'conclusion', '#requests/s', '#errors', '#p50 ms', '#p95 ms', '#p99 ms', '~planned load', 'owner'],
+      [`submitted (${zoneText()})`, 'conclusion', '#requests/s', '#errors', '#p50 ms', '#p95 ms', '#p99 ms', '~planned load', 'owner'],
       runs.map(run => [el('a', { href: `#/jobs/${run.id}`, class: 'time' }, timeText(run.submitted)),
         badge(run.conclusion ?? run.state, run.errors), figureText(run.rate), errorShareText(run),
-        ...[run.p50Ms, run.p95Ms, run.p99Ms].map(figureText), run.load ?? '–', run.owner ?? '–']));
+        ...[run.p50Ms, run.p95Ms, run.p99Ms].map(judgedText), run.load ?? '–', run.owner ?? '–']));
   }
 }
 

@@ -11,12 +11,16 @@ class TimeFrame {
   constructor({ timeline, workflows, events = [] }, isFinal) {
     const [start, end] = rangeOf(timeline);
     this.#start = start;
+    // A timeline without a start time counts from 1970, and has no time of day.
+    this.began = start >= Date.UTC(2000) / 1000 ? 1000 * start : null;
     this.events = events.map(event => ({ ...event, at: Date.parse(event.at) / 1000 - start }));
     // The present interval of a running job is not over.
     this.#knownUntil = isFinal ? Infinity : end - timeline.seconds;
     // The plan goes on if the load has ended early.
     const planned = workflows.filter(each => each.sentLoad).map(each => rangeOf(loadTimeline(each.sentLoad))[1]);
     this.span = Math.min(Math.max(end, ...planned), this.#knownUntil) - start;
+    // A lost worker is marked where its numbers end, and that is after the last whole interval.
+    if (!isFinal) this.span = Math.max(this.span, ...this.events.map(event => event.at));
   }
 
   // The load fills its first and last periods only in part, so a constant rate would begin as a ramp and end in a
@@ -46,7 +50,7 @@ class TimeFrame {
       return groups.map((group, i) => valueOf(group, periods[i][1] - periods[i][0]));
     };
     return {
-      time: { periods, span: this.span, events: this.events },
+      time: { periods, span: this.span, began: this.began, events: this.events },
       rates: (timeline, field) => values(timeline, (group, length) => sumOf(group.map(each => each[field])) / length),
       levels: (timeline, field) => values(timeline, group => group[0]?.[field] ?? null),
       latencies: (timeline, field) => values(timeline, group => highestLatency(group, field)),
@@ -56,7 +60,7 @@ class TimeFrame {
 
 // In seconds since 1970.
 function rangeOf({ start, seconds, intervals }) {
-  const from = Date.parse(start) / 1000;
+  const from = Date.parse(start) / 1000 || 0;
   return [from, from + seconds * intervals.length];
 }
 

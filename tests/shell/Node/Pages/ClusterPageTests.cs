@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Nodes.ClusterReports;
 using Hyperscale.Det.Tests.Shell.Node.Access;
 using Hyperscale.Det.Tests.Shell.Node.Http;
@@ -45,5 +47,41 @@ public sealed class ClusterPageTests
         await browser.Page.TypeAsync("[aria-label='Find nodes']", "up worker-499");
         await browser.WaitForTextAsync("1 of 1,003 nodes");
         Assert.Matches(@"^dc-a/worker-499\s.*1 of 4\s+12%\s+40%", await browser.TextAsync("#nodes tbody tr"));
+    }
+
+    [Fact]
+    public async Task Running_jobs_show_progress_errors_and_p95_and_each_refresh_reads_only_four()
+    {
+        await using var browser = await Browser.StartAsync();
+        await using var api = await Api.StartAsync(Api.Options with { Time = new ClockAfter(seconds: 30) });
+        var job = ShopJob.Running(revision: 2, orders: 7);
+        List<JobSummary> jobs =
+        [
+            .. Enumerable.Range(1, 100).Select(i =>
+                new JobSummary(new JobId(0, i), $"shop-{i}", JobState.Running, "", job.Submitted)),
+        ];
+        var (lists, reads) = (0, new ConcurrentQueue<JobId>());
+        api.Gate.Answer = async (request, cancellation) =>
+        {
+            if (request is ClientRequest.WatchJob) await Task.Delay(Timeout.Infinite, cancellation);
+            if (request is ClientRequest.GetJob read) reads.Enqueue(read.Job);
+            if (request is ClientRequest.ListJobs) Interlocked.Increment(ref lists);
+            return request switch
+            {
+                ClientRequest.ListJobs => new ClientResponse.Jobs(jobs, []),
+                ClientRequest.GetJob one when one.Job != jobs[1].Id => new ClientResponse.Status(job),
+                _ => new ClientResponse.Unavailable("no gate leads", Duration.FromSeconds(1)),
+            };
+        };
+        await browser.Page.GoToAsync(api.Url.ToString());
+
+        // The second job cannot be read, and the others still get their turn.
+        await browser.Page.WaitForSelectorAsync("[aria-label='Progress of shop-8']");
+
+        Assert.InRange(reads.Count, 8, 4 * Volatile.Read(ref lists));
+        Assert.Equal(jobs.Take(8).Select(one => one.Id), reads.Take(8));
+        Assert.Matches(
+            @"^shop-1\s+running\s+1%\s+2\.00\s+[01]:\d\d left", await browser.TextAsync("#jobs tbody tr"));
+        Assert.Matches(@"^shop-2\s+running\s+–\s+–", await browser.TextAsync("#jobs tbody tr + tr"));
     }
 }

@@ -2,6 +2,8 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Shell.Node.Pages;
 using Hyperscale.Det.Tests.Shell.Node.Json;
@@ -11,6 +13,8 @@ namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 
 public sealed class HtmlReportTests : IDisposable
 {
+    private const long Start = 1_700_000_000;
+
     private readonly string _file = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid()}.html");
 
     [Fact]
@@ -129,6 +133,68 @@ public sealed class HtmlReportTests : IDisposable
         Assert.Empty(browser.Errors);
     }
 
+    [Theory]
+    [InlineData(
+        Start, "2023-11-15, UTC+5:30", "at 0:01\n2023-11-15 03:43:21 UTC+5:30\n2023-11-14 22:13:21 UTC")]
+    [InlineData(0, "time since the start (min:s)", "at 0:01")]
+    public async Task Plots_have_the_time_of_day_if_their_start_is_known(
+        long start, string axis, string point)
+    {
+        await using var browser = await OpenAsync(Ended(start));
+        await browser.Page.WaitForSelectorAsync("[aria-label=Requests] path");
+        await browser.FocusAsync("[aria-label=Requests]");
+        await browser.Page.Keyboard.PressAsync("End");
+
+        var texts = await browser.Page.EvaluateExpressionAsync<string>("document.activeElement.textContent");
+        Assert.Contains(axis, texts, StringComparison.Ordinal);
+        Assert.Equal(start > 0, texts.Contains("03:43:20", StringComparison.Ordinal));
+        Assert.EndsWith(point, await browser.TextAsync(".readout"), StringComparison.Ordinal);
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
+    public async Task No_figure_is_rounded_to_a_limit_and_error_rates_read_as_in_the_terminal()
+    {
+        (long Errors, long Requests)[] shares =
+        [
+            (399, 20_000), (0, 1), (1, 1), (1, 3), (11, 1000), (1, 1000), (1, 1001), (999_999, 1_000_000),
+            (20_001, 1_000_000), (9_999, 100_000), (2_499, 1_000_000), (999_999_999_999, 1_000_000_000_000),
+        ];
+        var status = Ended();
+        var totals = status.Report!.Totals with { Errors = 399, Requests = 20_000, P95Ms = 199.6m };
+        var report = status.Report with
+        {
+            Totals = totals,
+            Thresholds = [new("errorRate < 0.02", 0.019995m, Passed: true)],
+            Datacenters = [.. shares.Select((one, i) =>
+                new PartJson($"dc-{i}", totals with { Errors = one.Errors, Requests = one.Requests }))],
+        };
+        await using var browser = await OpenAsync(status with { Report = report });
+
+        Assert.Matches(@"(?s)errors\s+1\.995%.*p95\s+199\.6 ms", await browser.TextAsync(".figures"));
+        Assert.EndsWith(
+            "0.019995\twhole job", await browser.TextAsync("#thresholds"), StringComparison.Ordinal);
+        Assert.Equal(
+            shares.Where(one => one.Errors > 0)
+                .Select(one => $" ({ErrorPercent.Describe(one.Errors, one.Requests)})"),
+            await browser.Page.EvaluateExpressionAsync<string[]>(
+                "[...document.querySelectorAll('#datacenters .bad small')].map(one => one.textContent)"));
+    }
+
+    [Fact]
+    public async Task The_banner_says_once_what_is_missing_and_then_what_to_do()
+    {
+        var status = Ended();
+        var missing = new MissingLoadJson("w", 0.5m, MissingCause.Dropped, "up to 50% is missing", false)
+        {
+            Cure = "Lower the load",
+        };
+        await using var browser =
+            await OpenAsync(status with { Report = status.Report! with { MissingLoad = [missing] } });
+
+        Assert.Equal("Up to 50% is missing.\nLower the load.", await browser.TextAsync(".alert"));
+    }
+
     [Fact]
     public void A_report_has_no_part_of_the_job_file()
     {
@@ -140,20 +206,22 @@ public sealed class HtmlReportTests : IDisposable
 
     public void Dispose() => File.Delete(_file);
 
-    private async Task<Browser> OpenShopAsync()
+    private Task<Browser> OpenShopAsync() => OpenAsync(JobJson.Full(ShopJob.Ended()));
+
+    private async Task<Browser> OpenAsync(StatusJson status)
     {
-        await File.WriteAllTextAsync(
-            _file, HtmlReport.Write(JobJson.Full(ShopJob.Ended())), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(_file, HtmlReport.Write(status), TestContext.Current.CancellationToken);
         var browser = await Browser.StartAsync(width: 380);
+        await browser.Page.EmulateTimezoneAsync("Asia/Kolkata");
         await browser.Page.GoToAsync($"file://{_file}");
         return browser;
     }
 
-    private static StatusJson Ended()
+    private static StatusJson Ended(long start = Start)
     {
         var latency = LatencyHistogram.From([(2_000, 20)]);
-        var timeline = Timeline.Of(1_700_000_000, new TimelineInterval(10, 0, 0, 1000, latency))
-            .Merge(Timeline.Of(1_700_000_001, new TimelineInterval(20, 1, 0, 1000, latency)))
+        var timeline = Timeline.Of(start, new TimelineInterval(10, 0, 0, 1000, latency))
+            .Merge(Timeline.Of(start + 1, new TimelineInterval(20, 1, 0, 1000, latency)))
             .WithErrorKinds([new TimelineErrors("<b>late</b>", [0, 1])])!;
         var stats = AttemptStats.None with
         {

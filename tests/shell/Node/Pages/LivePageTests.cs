@@ -149,17 +149,37 @@ public sealed class LivePageTests
         Assert.Empty(browser.Errors);
     }
 
+    [Fact]
+    public async Task The_page_shows_the_last_seconds_until_they_are_old_and_marks_a_loss_at_once()
+    {
+        await using var browser = await Browser.StartAsync(width: 380);
+        await using var api = await Api.StartAsync(Api.Options with { Time = new ClockAfter(seconds: 8) });
+        var job = new WatchedJob(ShopJob.Running(revision: 2, orders: 7));
+        api.Gate.Answer = (request, cancellation) => request is ClientRequest.ExplainJob
+            ? Task.FromResult<ClientResponse>(new ClientResponse.Explained(JobSamples.Explanation()))
+            : job.AnswerAsync(request, cancellation);
+        await browser.Page.EmulateTimezoneAsync("UTC");
+        await browser.Page.GoToAsync($"{api.Url.ToString().TrimEnd('/')}/#/jobs/{JobSamples.Id}");
+
+        await browser.WaitForTextAsync("Now: 22:13:22 to 22:13:27 UTC\n\nrequests/s\n50.0\nerrors\n1.2%");
+        await browser.WaitForTextAsync("26 completed\n4 under way");
+        await browser.WaitForTextAsync("No new numbers for");
+        Assert.Contains("requests/s\n–", await browser.TextAsync("#current"), StringComparison.Ordinal);
+
+        job.Become(ShopJob.Retrying(revision: 3));
+        await browser.WaitForTextAsync("Workflow 'buy' in dc-a waits to resume.");
+        await browser.WaitForTextAsync("26 completed\n4 interrupted");
+        await browser.Page.WaitForFunctionAsync(
+            "() => document.querySelector('[aria-label=Requests]').textContent.includes('worker lost')");
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
+            "document.documentElement.scrollWidth <= innerWidth"));
+        Assert.Empty(browser.Errors);
+    }
+
     private static HttpContent Job(string url, string time = "60s", string more = "") =>
         Api.Json(Encoding.UTF8.GetBytes($$"""
             { "name": "{{Name}}", {{more}} "workflows": [
               { "name": "browse", "kind": "http", "vus": 2, "duration": "{{time}}",
                 "http": { "url": "{{url}}/" } } ] }
             """));
-
-    /// <summary>Stands still, years before the browser's clock.</summary>
-    private sealed class ClockAfter(int seconds) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() =>
-            DateTimeOffset.FromUnixTimeMilliseconds(ShopJob.Began.UnixMilliseconds).AddSeconds(seconds);
-    }
 }

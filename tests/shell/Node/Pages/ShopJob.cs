@@ -26,8 +26,21 @@ internal static class ShopJob
         JobState.Running, revision,
         [
             new SlotStatus(0, "dc-a", SlotPhase.Running, "", null,
-                [new WorkflowProgress(0, WorkflowPhase.Running, "worker", Stats(orders))]),
+                [new WorkflowProgress(0, WorkflowPhase.Running, "worker", Live(orders))]),
         ]);
+
+    /// <summary>Its worker was lost after the six seconds, with four iterations under way.</summary>
+    public static JobStatus Retrying(long revision)
+    {
+        var stats = Live(orders: 7);
+        var lost = new AttemptOutcome(AttemptState.Lost, "", null, stats, default);
+        var progress = new WorkflowProgress(0, WorkflowPhase.Retrying, "worker", stats)
+        {
+            Attempt = 1,
+            Spans = AttemptSpan.List([], "worker", lost, AttemptStats.None),
+        };
+        return Job(JobState.Running, revision, [new(0, "dc-a", SlotPhase.Running, "", null, [progress])]);
+    }
 
     public static JobStatus Ended()
     {
@@ -45,6 +58,12 @@ internal static class ShopJob
         var spec = JobSpecReader.Read(file.ToArray(), null, [])!;
         return JobSamples.Status(state, revision) with { Spec = spec, Slots = slots, Since = Began };
     }
+
+    private static AttemptStats Live(long orders) => Stats(orders) with
+    {
+        Ran = Duration.FromSeconds(6),
+        Iterations = new IterationStats(Completed: 26, Running: 4),
+    };
 
     private static AttemptStats Stats(long orders) => AttemptStats.None with
     {
