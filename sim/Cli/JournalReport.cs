@@ -2,7 +2,6 @@ using System.Reflection;
 using Hyperscale.Det.Sim.Cli.Journals;
 using Hyperscale.Det.Sim.Cli.Pages;
 using Hyperscale.Det.Sim.Search.Records;
-using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -2,8 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cli.Pages;
-using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;

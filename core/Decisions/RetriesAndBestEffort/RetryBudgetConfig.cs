@@ -1,4 +1,3 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;

@@ -7,7 +7,6 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Files;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Ledgers.Gate;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Settings;
 
 namespace Hyperscale.Det.Shell.Io.Config;

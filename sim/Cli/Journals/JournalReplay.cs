@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Journals;
-using Hyperscale.Det.Sim.Cli.Pages;
 using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Cli.Journals;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Journals;
-using Hyperscale.Det.Sim.Cli.Pages;
 using Hyperscale.Det.Sim.Search.Records;
 
 namespace Hyperscale.Det.Sim.Cli.Journals;

@@ -23,7 +23,7 @@ internal sealed class WatchedRun
     public static string ToJson(IWorldPlan plan, StepWatcher watcher, WorldResult result, string title)
     {
         if (watcher.Record is not { } record) return "";
-        if (plan is ClusterPlan cluster) record.Marks.AddRange(FaultMarks.Of(cluster.Plan));
+        if (plan is ClusterPlan cluster) record.Marks.InsertRange(0, FaultMarks.Of(cluster.Plan));
         var end = plan is ClusterPlan ? watcher.Cluster.PageNow : Instant.Zero + result.Simulated;
         return ToJson(
             record, title, $"{result.Events:N0} events · hash {result.Hash:x16}", result.Failure, end);

@@ -1,7 +1,5 @@
-using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Nodes.Journals;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Network;

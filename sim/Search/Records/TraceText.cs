@@ -3,9 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Values;
-using Hyperscale.Det.Sim.Engine;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Sim.Search.Records;

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;

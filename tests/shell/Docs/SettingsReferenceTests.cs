@@ -1,4 +1,3 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Config;

@@ -8,7 +8,6 @@ using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Records;
-using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Bounded;
 

@@ -3,7 +3,6 @@ using Hyperscale.Det.Sim.Cluster.Disk;
 using Hyperscale.Det.Sim.Cluster.Network;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Records;
-using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 

@@ -1,7 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Records;
-using Hyperscale.Det.Sim.Search.Runs;
 using Microsoft.Coyote.Actors;
 using Microsoft.Coyote.Runtime;
 

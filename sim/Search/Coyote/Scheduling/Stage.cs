@@ -1,4 +1,3 @@
-using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -81,6 +82,22 @@ public sealed class FailureStoryTests
             '\n',
             MutantShelf.Sources[line.Split(':')[0]].Split('\n')
                 .Skip(int.Parse(line.Split(':')[1], CultureInfo.InvariantCulture) - 3).Take(6));
+    }
+
+    [Theory]
+    [InlineData("smoke")]
+    [InlineData("retries")]
+    [InlineData("cores")]
+    public void A_trace_numbers_its_steps_and_changes_no_hash(string profile)
+    {
+        var plan = AllProfiles.Named(profile)!.Draw(1);
+        using var trace = new StringWriter();
+        var watcher = new StepWatcher { Trace = trace };
+
+        Assert.Equal(plan.Run().Hash, plan.Watch(watcher).Hash);
+
+        var numbers = Regex.Matches($"{trace}", @"(?m)^ *step (\d+)").Select(step => step.Groups[1].Value);
+        Assert.Equal(Enumerable.Range(1, (int)watcher.Count).Select(number => $"{number}"), numbers);
     }
 
     [Fact]
