@@ -51,7 +51,7 @@ public sealed class Job : JobPart
         set => Set("maxMissingLoad", value);
     }
 
-    /// <summary>Latency targets, by which gates avoid slow datacenters.</summary>
+    /// <summary>Latency goals, by which gates avoid slow datacenters.</summary>
     public Slo? Slo { get => Get<Slo?>("slo"); set => Set("slo", value); }
 
     /// <summary>Conditions that the result must meet.</summary>
@@ -175,13 +175,13 @@ public sealed class BestEffort : JobPart
 /// <summary>What the manual's job-file.md has under 'slo'.</summary>
 public sealed class Slo : JobPart
 {
-    /// <summary>Target for the median latency, in milliseconds.</summary>
+    /// <summary>Goal for the median latency, in milliseconds.</summary>
     public int? P50Ms { get => Get<int?>("p50Ms"); set => Set("p50Ms", value); }
 
-    /// <summary>Target for the 95th percentile.</summary>
+    /// <summary>Goal for the 95th percentile.</summary>
     public int? P95Ms { get => Get<int?>("p95Ms"); set => Set("p95Ms", value); }
 
-    /// <summary>Target for the 99th percentile.</summary>
+    /// <summary>Goal for the 99th percentile.</summary>
     public int? P99Ms { get => Get<int?>("p99Ms"); set => Set("p99Ms", value); }
 }
 

@@ -48,6 +48,9 @@ public sealed class SettingsReferenceTests
         setting =>
         {
             Assert.Contains($"{setting.Name}: is '?'", FaultOf(setting.Name), StringComparison.Ordinal);
+            var faults = new List<string>();
+            foreach (var end in setting.Values) new GivenSettings([new(setting.Name, end)]).Read(faults);
+            Assert.DoesNotContain(faults, fault => fault.Contains("; use ", StringComparison.Ordinal));
             if (setting.Default == "none") return;
             Assert.Equal(Read([]), Read([new GivenSetting(setting.Name, setting.Default)]));
         });
