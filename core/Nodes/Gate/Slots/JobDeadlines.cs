@@ -154,12 +154,17 @@ internal sealed partial class JobDeadlines(
         if (job.Terms.Rules < VerdictRules.Counts) return true;
         if (job.IsCancelling || results < job.Terms.MinDcs) return true;
 
+        var end = GetEnd(job, turn.Now);
         foreach (var slot in works.GetSlots(job))
         {
+            // The log may take only some of them at a time, so the next try goes on with the rest.
+            if (slot.Life.KeptAt >= end) continue;
             if (slot.Life.Proposed is not null || slot.Life.Workflows.Count == 0) continue;
             var saved = new JobCommand.SlotSaved(slot.Key, [], LastNumbers.GetNewest(slot));
             if (!works.Propose(slot, saved, turn)) return false;
+            slot.Life.OnKept(turn.Now);
         }
+
         return true;
     }
 

@@ -43,6 +43,9 @@ public sealed partial class SlotLife
     /// <summary>When the slot last left a datacenter; null if never.</summary>
     public Instant? MovedAt { get; private set; }
 
+    /// <summary>When its numbers were last proposed because its job's deadline had come.</summary>
+    public Instant? KeptAt { get; private set; }
+
     /// <summary>When its load has surely stopped, unless a gate confirms it again; null unless its part may
     /// move.</summary>
     public Instant? StoppedAt { get; private set; }
@@ -234,6 +237,8 @@ public sealed partial class SlotLife
         Invariant.Holds(running is not null);
         Become(running with { IsSaved = true });
     }
+
+    public void OnKept(Instant now) => KeptAt = now;
 
     // ---- A part that may move
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -12,7 +13,12 @@ public sealed class GateCollectingTests
 {
     private static readonly Duration Second = Duration.FromSeconds(1);
 
-    private readonly GateBench _bench = new(config: GateConfig.Default);
+    // Its log takes one entry at a time, as a real one does with the numbers of many datacenters.
+    private readonly GateBench _bench = new(config: GateConfig.Default with
+    {
+        ReplicaLimits = ReplicaLimits.Default with { InFlightMax = 1 },
+    });
+
     private readonly SlotKey _slow;
     private long _revision;
 
