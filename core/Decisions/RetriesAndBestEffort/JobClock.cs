@@ -54,7 +54,10 @@ internal sealed partial class JobClock(JobTimes job)
             age += ran ?? Duration.Zero;
             // The time since its backup does not count against a job that an operator has resumed.
             if (job.IsRestored && age > job.Waited) age = job.Waited;
-            _slots[i] = Of(i, epoch) ?? (age is { } time ? new SlotClock(epoch, now, now - time) : null);
+            // A new leader cannot know whether the slot has waited since its start, so it assumes not.
+            _slots[i] = Of(i, epoch) ?? (age is { } time
+                ? new SlotClock(epoch, now, now - time, Duration.Shorter(time, job.Patience))
+                : null);
         }
     }
 

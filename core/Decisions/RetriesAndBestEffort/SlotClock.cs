@@ -6,12 +6,13 @@ namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 /// ready waits for cores. The slot itself waits only while nothing of it runs.</summary>
 /// <param name="now">When this gate first knew of the start.</param>
 /// <param name="startedAt">When the slot started.</param>
+/// <param name="worked">How much of the time between them does not count as a wait.</param>
 [Fingerprinted]
-public sealed partial class SlotClock(int epoch, Instant now, Instant startedAt)
+public sealed partial class SlotClock(int epoch, Instant now, Instant startedAt, Duration worked)
 {
     // Running time up to the last report.
     private Duration _ran;
-    private Duration _worked;
+    private Duration _worked = worked;
 
     // A start is sent only when there are cores for it.
     private SlotActivity _activity = new(WaitsForCores: false, Works: true);

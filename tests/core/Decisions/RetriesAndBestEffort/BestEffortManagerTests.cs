@@ -76,6 +76,23 @@ public sealed class BestEffortManagerTests
     }
 
     [Theory]
+    [InlineData(1, 2, 9)]
+    [InlineData(3600, 3600, 10)]
+    public void A_new_leader_does_not_take_the_time_since_a_start_for_a_wait(int age, int waited, int left)
+    {
+        var job = new JobTimes(
+            Job, JobActivity.Load, MaxWait: Second * 10, default, Second * waited, Term: Second * 7200, null,
+            [new(1, Age: Second * age, Ran: null)]);
+        var now = Instant.Zero + (Second * 4000);
+        _machine.Step(new DeadlineInput.Changed(job), now, new());
+
+        var waits = new SlotActivity(WaitsForCores: true, Works: false);
+        _machine.Step(new DeadlineInput.SlotHeard(new SlotKey(Job, 0, 1), waits), now, new());
+
+        Assert.Equal(now + (Second * left), _machine.GetEnd(job, now));
+    }
+
+    [Theory]
     [InlineData(20, 30)]
     [InlineData(31, 31)]
     [InlineData(300, 300)]
