@@ -181,7 +181,8 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         if (past.Heard.Term == judge.Recorder.GetTerm(slot.Datacenter))
             _found.Compare("requests", told.Requests, new Interval(past.Heard.Requests, double.MaxValue));
         if (real.IsLast) CompareWithTarget(process, real);
-        if (real.IsLast || !Workflow.MakesLoad) _found.Compare("unknown time", unknown.Milliseconds, 0);
+        // The workers of early releases do not pass on that numbers are the last ones.
+        if (told.IsLast || !Workflow.MakesLoad) _found.Compare("unknown time", unknown.Milliseconds, 0);
         else CompareUnknownOfLost(attempt, process, told.Ran, unknown);
         var measured = isFinal ? past.Finished?.Stats ?? told : told;
         return judge.HasOlderBuild ? null : real with

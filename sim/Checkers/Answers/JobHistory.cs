@@ -17,6 +17,9 @@ internal sealed class JobHistory
     /// </summary>
     public SortedKeys<AttemptKey> Asked { get; } = [];
 
+    /// <summary>Those that the gates have granted.</summary>
+    public SortedKeys<AttemptKey> Granted { get; } = [];
+
     /// <summary>Null until a datacenter is asked to run it.</summary>
     public JobSpec? Spec { get; set; }
 

@@ -149,7 +149,9 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
             SlotState.Failed => completed < models.Count && (results.Any(EndsForGood)
                 || IsBroken
                 || (mayBeStopped && results.Any(one => one.Outcome.State == AttemptState.Cancelled))),
-            SlotState.Cancelled => mayBeStopped || slot.IsLate || job.State == JobState.Cancelled,
+            // A gate stops the load before its disk has the cancellation, and may then lose that.
+            SlotState.Cancelled => mayBeStopped || slot.IsLate || job.State == JobState.Cancelled
+                || History is { IsCancelAsked: true, IsCancelPromised: false },
         };
         if (!isPossible) Found.Add("cannot have ended so");
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -91,6 +92,9 @@ public abstract class JobRecorder(string name)
             case Message.AttemptRefused refused: Get(refused.Attempt).IsRefused = true; break;
             case Message.AttemptFinished finished: Get(finished.Attempt).Finished ??= finished.Outcome; break;
             case Message.RetryAsked asked: GetHistory(asked.Attempt.Slot.Job).Asked.Add(asked.Attempt); break;
+            case Message.RetryAnswered { Decision: RetryDecision.Granted } answer:
+                GetHistory(answer.Attempt.Slot.Job).Granted.Add(answer.Attempt);
+                break;
             case Message.SlotFinished finished: Get(finished.Slot).Finished = finished.Outcome; break;
             default: break;
         }

@@ -50,7 +50,8 @@ internal sealed class RetriesModel
     /// <summary>Whether the gates may have had no retry left for this workflow.</summary>
     public bool MayDeny(SlotKey slot, int workflow, JobStatus job)
     {
-        var own = Started.Count(IsOwn);
+        // Managers can store an attempt, and lose it before any of them has sent it.
+        var own = Math.Max(Started.Count(IsOwn), _history.Granted.Count(IsOwn));
         return own + CountAtMost(one => !IsOwn(one)) + job.Slots.Count - job.Spec.Datacenters.Count >= Budget
             || own + CountAtMost(one => !IsOwn(one) && one.Workflow == workflow) >= WorkflowBudget;
 

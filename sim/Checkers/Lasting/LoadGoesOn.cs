@@ -51,8 +51,9 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         var slots = jobs.SelectMany(job => job.Parts, (job, slot) => (job, slot))
             .Where(one => one.slot.Outcome is null).ToList();
         var due = slots.SelectMany(one => DueLoad.In(one.job, one.slot, World)).ToList();
+        var booked = slots.SelectMany(one => DueLoad.ListBooked(one.job, one.slot, World)).ToList();
         foreach (var load in due)
-            if (PlaceFor(load, due, working) is { } place)
+            if (PlaceFor(load, due, booked, working) is { } place)
                 Demand(load.Job, load.Slot, load.Workflow, $"{load} does not run, and could in {place}");
         foreach (var (job, slot) in slots.Where(one => IsDone(one.job, one.slot, working)))
             Demand(job, slot, Result, $"{slot.KeyIn(job.Id)} has no result, and all its load is done");
@@ -101,11 +102,12 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
                     || terms.RetryBudget >= losses * job.Workflows.Count * job.Datacenters.Count));
     }
 
-    private string? PlaceFor(DueLoad load, List<DueLoad> due, WorkingPart working)
+    private string? PlaceFor(DueLoad load, List<DueLoad> due, List<Need> booked, WorkingPart working)
     {
         var (job, own) = (load.Job, load.Slot.Datacenter);
         List<Need> all = [.. due.Select(one => one.Need).OrderByDescending(need => need.Cores)];
-        if (!load.IsStarted) return PlaceToStart(load, all, working);
+        if (!load.IsStarted)
+            return PlaceToStart(load, [.. all.Concat(booked).OrderByDescending(need => need.Cores)], working);
         if (!load.MayRetry() && !load.MayMove && WasTried(load) && Excuse(Probe.ExcusedNoRetryLeft))
             return null;
         if (Need.Fit(all, working.IdleIn(own))) return own;

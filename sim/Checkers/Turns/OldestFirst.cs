@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers.Turns;
@@ -21,6 +22,10 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
     // Judged a little after their starts, because the older slot may be on its way too.
     private readonly Queue<SlotStay> _moved = [];
 
+    // When the last slot that was judged moved to each datacenter.
+    private readonly SortedMap<string, Instant> _lastMoves = [];
+    private readonly SortedKeys<JobId> _passed = [];
+
     public override void OnSample()
     {
         while (_moved.TryPeek(out var moved) && World.Now >= moved.LeftAt + AtOnce) Judge(_moved.Dequeue());
@@ -37,6 +42,9 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
 
     private void Judge(SlotStay moved)
     {
+        var followsMove = World.Topology.Gates.Count > 1
+            && _lastMoves.TryGetValue(moved.Datacenter, out var last) && moved.ArrivedAt < last + Together;
+        _lastMoves[moved.Datacenter] = moved.ArrivedAt;
         var older = World.Plan.Topology.Datacenters.Where(place => place.Name != moved.Datacenter)
             .SelectMany(place => QueueOf(place.Name)
                 .TakeWhile(stay => stay.Job.Submitted + Together < moved.Job.Submitted));
@@ -49,7 +57,9 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
             var isWider = stay.Job.Needs.Max(need => need.Cores) > moved.Job.Needs.Max(need => need.Cores);
             if (isWider && moved.Job.Needs.Count > 1 && World.Topology.Gates.Count > 1) continue;
             if (IsDisturbed(stay.Job.Id, Harm.Any, stay.Job.SeenAt, Scope.Cluster)) continue;
-            Require(!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id),
+            if (!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id)) continue;
+            // Just after a move, gates can disagree about the cores that it has left. That may cost one turn.
+            Require(followsMove && _passed.Add(stay.Job.Id),
                 $"{moved.Job}, submitted at {moved.Job.SeenAt}, moved to free cores in {moved.Datacenter} at "
                 + $"{moved.ArrivedAt}; {stay.Job}, submitted at {stay.Job.SeenAt}, fits on them and still "
                 + $"waits in {stay.Datacenter}");

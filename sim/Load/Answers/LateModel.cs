@@ -18,7 +18,9 @@ internal sealed class LateModel(JobStatus job, WorkflowLoad load)
     {
         if (load.Spec is not ({ Rate: not null } or { Vus: not null, Iterations: null })) return 0;
         var share = Interval.Between(FindShare(ForgivenMs + RoundingMs), FindShare(ForgivenMs - RoundingMs));
-        return share.Most == 0 ? 0 : Interval.Larger(0, share.Widen(Rounding));
+        // In a very short plan, one millisecond is more than that.
+        var rounding = Math.Max(Rounding, 1 / (load.Plan.End - load.Plan.Start));
+        return share.Most == 0 ? 0 : Interval.Larger(0, share.Widen(rounding));
     }
 
     // If all parts lag alike, the target gets the whole plan, and only later.

@@ -133,6 +133,8 @@ internal sealed class NumbersModel(JobStatus job, List<CountedAttempt> attempts,
     {
         var all = parts.Select(part => part.Iterations).OfType<IterationStats>().ToList();
         var isWhole = all.Count > 0 && !parts.Exists(part => part is { Iterations: null, Requests: > 0 });
+        // An attempt that is lost before its first iteration leaves no numbers.
+        if (told is null && all.TrueForAll(one => one.Begun == 0)) return;
         found.CompareExactly(
             "completed, failed, unfinished and cut-off iterations",
             told is null ? null : $"{(told.Completed, told.Failed, told.Unfinished, told.CutOff)}",

@@ -28,6 +28,8 @@ internal sealed partial class CauseChain(RunRecord record)
     public IEnumerable<(string Title, List<string> Lines)> Tell(string rule, bool isInStep)
     {
         var jobs = JobId().Matches(rule).Select(match => match.Value).Distinct().ToList();
+        // A job that is late breaks its rule at whichever timer comes next.
+        isInStep &= jobs is [] || !StepWords.IsIdle(_steps[^1]);
         var chain = ListCauses(isInStep ? _steps.Count - 1 : FindNamed(rule, jobs.FirstOrDefault()));
         if (jobs is [])
             jobs.AddRange(chain.Select(one => FindJob(_steps[one.Step])).OfType<string>().Take(1));
