@@ -23,7 +23,7 @@ internal static class IterationLines
         [
             (all.Sum(one => one.Completed), "completed"), (all.Sum(one => one.Overdue), "of them overdue"),
             (all.Sum(one => one.Failed), "failed"), (all.Sum(one => one.Unfinished), "unfinished"),
-            (all.Sum(one => one.CutOff), "cut off by the end"),
+            (all.Sum(one => one.CutOff), "cut off"),
         ];
         return string.Join(", ", counts.Where((one, index) => index == 0 || one.Count > 0)
             .Select(one => $"{Figures.Count(one.Count)} {one.Word}"));

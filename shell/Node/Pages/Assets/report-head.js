@@ -50,7 +50,7 @@ function iterationFact({ report, isTerminal, current }) {
   // Until the job ends, cutOff includes the iterations that are under way.
   const running = Math.min(count('cutOff'), current?.runningIterations ?? 0);
   const others = [[count('overdue'), 'of them overdue'], [count('failed'), 'failed'], [count('unfinished'), 'unfinished'],
-    [running, 'under way'], [count('cutOff') - running, isTerminal ? 'cut off by the end' : 'interrupted']]
+    [running, 'under way'], [count('cutOff') - running, isTerminal ? 'cut off' : 'interrupted']]
     .filter(([number]) => number > 0).map(([number, words]) => `${numberText(number)} ${words}`);
   return fact('iterations', `${numberText(count('completed'))} completed`, others.join(', '));
 }
