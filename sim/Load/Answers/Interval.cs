@@ -30,5 +30,6 @@ internal readonly record struct Interval(double Least, double Most)
 
     public override string ToString() => Least == Most
         ? FormattableString.Invariant($"{Least:0.######}")
+        : Most == double.MaxValue ? FormattableString.Invariant($"at least {Least:0.######}")
         : FormattableString.Invariant($"{Least:0.######} to {Most:0.######}");
 }

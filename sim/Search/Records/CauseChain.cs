@@ -25,20 +25,42 @@ internal sealed partial class CauseChain(RunRecord record)
 
     /// <summary>Lists of lines, each with its title.</summary>
     /// <param name="isInStep">Whether the rule broke within the last step.</param>
-    public IEnumerable<(string Title, List<string> Lines)> Tell(string rule, bool isInStep)
+    /// <param name="isThrown">Whether a machine has thrown in that step.</param>
+    public IEnumerable<(string Title, List<string> Lines)> Tell(string rule, bool isInStep, bool isThrown)
     {
-        var jobs = JobId().Matches(rule).Select(match => match.Value).Distinct().ToList();
-        // A job that is late breaks its rule at whichever timer comes next.
-        isInStep &= jobs is [] || !StepWords.IsIdle(_steps[^1]);
-        var chain = ListCauses(isInStep ? _steps.Count - 1 : FindNamed(rule, jobs.FirstOrDefault()));
-        if (jobs is [])
-            jobs.AddRange(chain.Select(one => FindJob(_steps[one.Step])).OfType<string>().Take(1));
-        yield return ($"other decisions about job {string.Join(" and ", jobs)}:", ListDecisions(jobs, chain));
-        var title = isInStep
-            ? "the causes of the step that broke it, oldest first:"
-            : "no single step broke it; the causes of the last one that it is about, oldest first:";
-        yield return (title, [.. chain.AsEnumerable().Reverse().SelectMany(Describe)]);
+        var named = Subject().Matches(rule).Select(match => match.Value).Distinct().ToList();
+        var subjects = named.FindAll(
+            one => !named.Exists(other => other.StartsWith($"{one}/", StringComparison.Ordinal)));
+        // What is late breaks its rule at whichever step comes next.
+        isInStep &= isThrown || subjects is [] || subjects.Exists(one => IsAbout(_steps[^1], one));
+        var chain = ListCauses(isInStep ? _steps.Count - 1 : FindNamed(rule, subjects.FirstOrDefault()));
+        if (subjects is [])
+            subjects.AddRange(chain.Select(one => FindJob(_steps[one.Step])).OfType<string>().Take(1));
+        yield return ($"other decisions about {string.Join(" and ", subjects)}:",
+            ListDecisions(subjects, chain));
+        yield return (
+            $"the causes of the {(isInStep ? "step that broke it" : "last step about it")}, oldest first:",
+            Fold(chain.AsEnumerable().Reverse().Select(cause => Describe(cause).ToList())));
     }
+
+    /// <summary>A timer that repeats a step is told once.</summary>
+    private static List<string> Fold(IEnumerable<List<string>> steps)
+    {
+        var (lines, before, repeats) = (new List<string>(), new List<string>(), 0);
+        foreach (var step in steps)
+        {
+            repeats = step.Count > 1 && step.Skip(1).SequenceEqual(before.Skip(1)) ? repeats + 1 : 0;
+            if (repeats > 1) lines.RemoveAt(lines.Count - 1);
+            if (repeats == 0) lines.AddRange(step);
+            else lines.Add($"{step[0]}, and has done that {repeats + 1} times");
+            before = step;
+        }
+
+        return lines;
+    }
+
+    private static bool IsAbout(SeenStep step, string subject) =>
+        !StepWords.IsIdle(step) && TextsOf(step).Any(text => text.Contains(subject, StringComparison.Ordinal));
 
     private static IEnumerable<string> TextsOf(SeenStep step) =>
         step.Effects.Concat(step.Inner).Select(one => one.Effect).Prepend(step.Input)
@@ -50,13 +72,12 @@ internal sealed partial class CauseChain(RunRecord record)
     private static IEnumerable<string> Indent(IEnumerable<string> lines) =>
         lines.Select(line => $"    {line}");
 
-    private int FindNamed(string rule, string? job)
+    private int FindNamed(string rule, string? subject)
     {
-        var named = job is null
+        var named = subject is null
             ? _steps.FindLastIndex(step =>
                 rule.Contains(step.Node, StringComparison.Ordinal) && !StepWords.IsIdle(step))
-            : _steps.FindLastIndex(step => !StepWords.IsIdle(step)
-                && TextsOf(step).Any(text => text.Contains(job, StringComparison.Ordinal)));
+            : _steps.FindLastIndex(step => IsAbout(step, subject));
         return named >= 0 ? named : Math.Max(0, _steps.FindLastIndex(step => !StepWords.IsIdle(step)));
     }
 
@@ -82,22 +103,27 @@ internal sealed partial class CauseChain(RunRecord record)
     }
 
     // What a node remembers causes nothing directly, but a wrong decision is often such a memory.
-    private List<string> ListDecisions(List<string> jobs, List<Cause> chain)
+    private List<string> ListDecisions(List<string> subjects, List<Cause> chain)
     {
         var decisions =
             from index in Enumerable.Range(0, _steps.Count).Reverse()
             where !chain.Exists(cause => cause.Step == index)
             let step = _steps[index]
             from line in StepWords.ListDecisions(step).Reverse()
-            where jobs.Exists(job => line.Contains(job, StringComparison.Ordinal))
+            where subjects.Exists(subject => line.Contains(subject, StringComparison.Ordinal))
             select (step, line);
         return
         [
-            .. decisions.Take(DecisionsMax).Reverse().GroupBy(one => one.step, one => one.line)
+            .. decisions.DistinctBy(one => (one.step.Node, one.line)).Take(DecisionsMax).Reverse()
+                .GroupBy(one => one.step, one => one.line)
                 .SelectMany(same => Indent(same).Prepend(StepWords.Describe(same.Key))),
         ];
     }
 
     [GeneratedRegex(@"\b[0-9]{3}-[0-9]{10}\b")]
     private static partial Regex JobId();
+
+    /// <summary>A job, one of its slots, or a workflow in that slot with all its attempts.</summary>
+    [GeneratedRegex(@"\b[0-9]{3}-[0-9]{10}(/[0-9]+\.[0-9]+(/w[0-9]+)?)?\b")]
+    private static partial Regex Subject();
 }

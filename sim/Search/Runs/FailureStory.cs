@@ -72,13 +72,15 @@ public sealed partial class FailureStory
     {
         _watcher?.End();
         output.WriteLine($"broken: {failure.Message}");
-        WriteList(null, ListFrames(failure.Detail));
+        var frames = ListFrames(failure.Detail);
+        WriteList(null, frames);
         WriteList(
             Faults.Count > FaultsMax ? $"the last {FaultsMax} of {Faults.Count} faults:" : "the faults:",
             [.. Faults.TakeLast(FaultsMax)
                 .Select(one => Clip($"{StepWords.FormatTime(one.At)} {one.Text}"))]);
         var causes = _causes is { IsEmpty: false } chain
-            ? chain.Tell(failure.Message, _watcher!.Cluster.IsInStep).Prepend(("notes:", _notes))
+            ? chain.Tell(failure.Message, _watcher!.Cluster.IsInStep, isThrown: frames.Count > 0)
+                .Prepend(("notes:", _notes))
             : [("the last steps:", [.. _steps])];
         foreach (var (title, lines) in causes) WriteList(title, lines);
         if (command is null) return;
