@@ -2,6 +2,7 @@ using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -81,12 +82,24 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
     private static IEnumerable<FileId> ListLacking(SimHost host) =>
         ListFiles(host).Where(file => !host.Files.IsWhole(file));
 
+    /// <summary>A gate that lags behind still names files that later entries have replaced.</summary>
+    private static IEnumerable<FileId> ListReplaced(SimHost host, List<SimHost> members) =>
+        from replica in host.Replicas
+        let ledgers = members.Select(one => (one.Node as GateNode)?.Ledger).OfType<JobLedger>()
+        let newest = ledgers.MaxBy(ledger => ledger.AppliedOp(replica.Group))?.ArchiveOf(replica.Group)
+        from file in ledgers.SelectMany(ledger => ledger.ArchiveOf(replica.Group)?.Files ?? [])
+        where newest?.Files.Contains(file) == false
+        select file;
+
     private void LosesNothing(SimHost host, List<SimHost> others)
     {
-        foreach (var file in others.Append(host).SelectMany(ListFiles).Where(host.Files.IsWhole))
+        List<SimHost> members = [.. others, host];
+        var held = members.SelectMany(ListFiles).Except(ListReplaced(host, members)).Where(host.Files.IsWhole)
+            .ToList();
+        foreach (var file in held)
             Require(others.Exists(other => other.Files.IsWhole(file)),
                 $"{host.Id} may be wiped, and has the only copy of {file.Name}");
-        var own = ListFiles(host).Where(file => file.IsArchive && host.Files.IsWhole(file)).ToList();
+        var own = ListFiles(host).Intersect(held).Where(file => file.IsArchive).ToList();
         foreach (var file in own.Intersect(_earlier))
             Require(others.Count(other => other.Files.IsWhole(file)) >= host.Replicas[0].Quorum,
                 $"{host.Id} may be wiped, and too few others have {file.Name}");
