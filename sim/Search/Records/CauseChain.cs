@@ -59,8 +59,8 @@ internal sealed partial class CauseChain(RunRecord record)
         return lines;
     }
 
-    private static bool IsAbout(SeenStep step, string subject) =>
-        !StepWords.IsIdle(step) && TextsOf(step).Any(text => text.Contains(subject, StringComparison.Ordinal));
+    private static bool IsAbout(SeenStep step, string subject) => !StepWords.IsIdle(step)
+        && TextsOf(step).Any(text => text.Contains(subject, StringComparison.Ordinal));
 
     private static IEnumerable<string> TextsOf(SeenStep step) =>
         step.Effects.Concat(step.Inner).Select(one => one.Effect).Prepend(step.Input)

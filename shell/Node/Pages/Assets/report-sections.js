@@ -11,10 +11,17 @@ function thresholdsSection({ report, isTerminal }) {
     return passed ? el('span', { class: 'good' }, isTerminal ? '✓ passed' : '✓ holds so far')
       : el('span', { class: 'bad' }, '✗ crossed');
   };
-  // A share has all its digits, so that it cannot seem to contradict the verdict.
-  const measured = value => value === null ? 'nothing' : unroundedText(value, Math.abs(value) < 1 ? 6 : 3);
+  // As in the terminal: with as many decimals as it needs to stay on its side of the limit.
+  const measured = ({ text, value }) => {
+    if (value === null) return 'nothing';
+    const marks = [0, 1, parseFloat(text.split(/[<>=]/).pop())].filter(Number.isFinite);
+    const misleads = mark => Math.sign(value.toFixed(decimals) - mark) !== Math.sign(value - mark);
+    let decimals = Math.abs(value) < 1 && !/^\s*\w+Ms\b/.test(text) ? 4 : 2;
+    while (decimals < 6 && marks.some(misleads)) decimals++;
+    return value.toLocaleString('en-US', { maximumFractionDigits: decimals });
+  };
   const rows = report.thresholds.map(threshold =>
-    [verdict(threshold), threshold.text, measured(threshold.value), place(threshold)]);
+    [verdict(threshold), threshold.text, measured(threshold), place(threshold)]);
   return section('thresholds', 'Thresholds', 'Thresholds',
     el('div', { class: 'tight' }, bareTable('Thresholds', ['verdict', 'threshold', '#measured', 'of'], rows)));
 }
