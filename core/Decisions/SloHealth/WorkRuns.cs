@@ -56,9 +56,15 @@ internal sealed partial class WorkRuns(SloConfig config)
         var before = runs.Find(one => one.Datacenter == run.Datacenter);
         if (before?.Job == run.Job || before?.Until > run.Until || now - run.Until >= KeptFor) return null;
 
+        var from = run.Requests.Min(one => one.From);
+        run = run with { IsCrowded = before?.Until > from + ((run.Until - from) / 2) };
         runs.RemoveAll(one => one.Datacenter == run.Datacenter);
+        // Among many runs at once, some differ by chance. Their batches are compared instead.
         List<(string, RequestFinding)> evidence =
-            [.. runs.SelectMany(other => Compare(run, before, other, now))];
+        [
+            .. runs.Where(other => !run.IsCrowded && !other.IsCrowded)
+                .SelectMany(other => Compare(run, before, other, now)),
+        ];
         _works[work] = [.. runs, run];
         if (_works.Count > SloLimits.WorksMax) _works.Remove(_works.MinBy(one => one.Value[^1].Until).Key);
         return evidence;
@@ -145,6 +151,9 @@ internal sealed partial class WorkRuns(SloConfig config)
         JobId Job, string Datacenter, List<Measurement> Requests, RequestGrade Grade)
     {
         public Instant Until { get; } = Requests.Max(one => one.Until);
+
+        /// <summary>Whether the last run of its work there was still running for most of its time.</summary>
+        public bool IsCrowded { get; init; }
 
         public Measurement? Find(string request) => Requests.Find(one => one.Request == request);
     }

@@ -66,6 +66,18 @@ public sealed class WorkRunsTests
         Assert.Equal(standing, _gate.StandingOf("east", again));
     }
 
+    [Theory]
+    [InlineData(80, TargetStanding.Failing)]
+    [InlineData(98, TargetStanding.Unblamed)]
+    public void A_target_that_recovers_under_many_runs_at_once_blames_nobody(int earlier, TargetStanding east)
+    {
+        _gate.Run("west", earlier, Red);
+        _gate.Run("east", 100, Red);
+        _gate.Run("west", 101, Green);
+
+        Assert.Equal(east, _gate.StandingOf("east", 101));
+    }
+
     [Fact]
     public void A_good_run_before_two_bad_ones_is_no_evidence()
     {
