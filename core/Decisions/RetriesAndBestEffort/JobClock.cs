@@ -14,6 +14,9 @@ internal sealed partial class JobClock(JobTimes job)
     private Instant? _loadUntil;
     private Instant? _enoughAt;
 
+    // By how much the job's patience had ended before this clock began.
+    private Duration _overdue;
+
     // Results that came in time may have been lost with the last leader. Datacenters repeat them until then.
     private Instant? _repeatsUntil;
 
@@ -44,7 +47,8 @@ internal sealed partial class JobClock(JobTimes job)
         (Job, _loadUntil) = (job, now + job.LoadLeft);
         if (job.Activity != JobActivity.Load || job.IsCancelling) return;
         if (job.IsCollecting) _enoughAt ??= now;
-        _waitsUntil ??= now + (job.Patience - Duration.Shorter(job.Waited, job.Patience));
+        if (_waitsUntil is null) _overdue = Duration.Longer(job.Waited, job.Patience) - job.Patience;
+        _waitsUntil ??= now + (job.Patience + _overdue - job.Waited);
         for (var i = 0; i < job.Slots.Count; i++)
         {
             if (i == _slots.Count) _slots.Add(null);
@@ -56,7 +60,7 @@ internal sealed partial class JobClock(JobTimes job)
             if (job.IsRestored && age > job.Waited) age = job.Waited;
             // A new leader cannot know whether the slot has waited since its start, so it assumes not.
             _slots[i] = Of(i, epoch) ?? (age is { } time
-                ? new SlotClock(epoch, now, now - time, Duration.Shorter(time, job.Patience))
+                ? new SlotClock(epoch, now, now - time, Duration.Longer(time, _overdue) - _overdue)
                 : null);
         }
     }

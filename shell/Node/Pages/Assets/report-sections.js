@@ -15,10 +15,11 @@ function thresholdsSection({ report, isTerminal }) {
   const measured = ({ text, value }) => {
     if (value === null) return 'nothing';
     const marks = [0, 1, parseFloat(text.split(/[<>=]/).pop())].filter(Number.isFinite);
-    const misleads = mark => Math.sign(value.toFixed(decimals) - mark) !== Math.sign(value - mark);
+    const show = () => value.toLocaleString('en-US', { maximumFractionDigits: decimals });
+    const misleads = mark => Math.sign(show().replaceAll(',', '') - mark) !== Math.sign(value - mark);
     let decimals = Math.abs(value) < 1 && !/^\s*\w+Ms\b/.test(text) ? 4 : 2;
     while (decimals < 6 && marks.some(misleads)) decimals++;
-    return value.toLocaleString('en-US', { maximumFractionDigits: decimals });
+    return show();
   };
   const rows = report.thresholds.map(threshold =>
     [verdict(threshold), threshold.text, measured(threshold), place(threshold)]);

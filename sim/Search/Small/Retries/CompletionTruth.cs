@@ -182,7 +182,9 @@ internal sealed class CompletionTruth(CompletionSettings settings, Rules rules)
                 ? Instant.Later(end, _repeatsUntil)
                 : waitsUntil;
         return Enumerable.Range(0, _heard.Length).Where(slot => _hasCompleted[slot] is null)
-            .Select(slot => _startedAt[slot] is null ? waitsUntil : _heard[slot].GetDeadline(waitsUntil))
+            .Select(slot => _startedAt[slot] is { } at
+                ? _heard[slot].GetDeadline(waitsUntil, at)
+                : waitsUntil)
             .DefaultIfEmpty(Instant.Zero).Max();
     }
 }

@@ -18,14 +18,15 @@ internal sealed class HeardSlot(Instant since)
     public void Add(SlotActivity? activity, Instant now) => _reports.Add((now, activity ?? Activity));
 
     /// <summary>Its term stands still while a workflow waits for cores, unless it falls silent. Only the time
-    /// in which nothing runs counts against <c>maxWait</c>.</summary>
-    public Instant GetDeadline(Instant waitsUntil)
+    /// in which nothing runs counts against <c>maxWait</c>, and only if this leader has seen it.</summary>
+    public Instant GetDeadline(Instant waitsUntil, Instant start)
     {
         var end = Instant.Later(At, _reports[0].At + CompletionTruth.Term + Sum(does => does.WaitsForCores));
         if (!Activity.WaitsForCores) return end;
         end = Instant.Later(end, At + SilentAfter);
         if (Activity.Works) return end;
-        return Instant.Sooner(end, waitsUntil + Sum(does => does.Works || !does.WaitsForCores));
+        var unseen = Instant.Later(_reports[0].At, start) - start;
+        return Instant.Sooner(end, waitsUntil + unseen + Sum(does => does.Works || !does.WaitsForCores));
     }
 
     private Duration Sum(Func<SlotActivity, bool> counts) => _reports.Zip(_reports.Skip(1))
