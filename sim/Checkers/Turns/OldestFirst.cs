@@ -56,9 +56,9 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
             var isWider = stay.Job.Needs.Max(need => need.Cores) > moved.Job.Needs.Max(need => need.Cores);
             if (isWider && moved.Job.Needs.Count > 1 && World.Topology.Gates.Count > 1) continue;
             if (IsDisturbed(stay.Job.Id, Harm.Any, stay.Job.SeenAt, Scope.Cluster)) continue;
-            if (!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id)) continue;
+            var isFair = !CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id);
             // Just after a move, gates can disagree about the cores that it has left. That may cost one turn.
-            Require(followsMove && _passed.Add(stay.Job.Id),
+            Require(isFair || (followsMove && _passed.Add(stay.Job.Id)),
                 $"{moved.Job}, submitted at {moved.Job.SeenAt}, moved to free cores in {moved.Datacenter} at "
                 + $"{moved.ArrivedAt}; {stay.Job}, submitted at {stay.Job.SeenAt}, fits on them and still "
                 + $"waits in {stay.Datacenter}");
