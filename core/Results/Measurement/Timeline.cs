@@ -100,6 +100,24 @@ public sealed partial class Timeline
         return new Timeline(seconds, first, [.. sums], TimelineErrors.Sum(kinds));
     }
 
+    /// <summary>Adds up those that are near each other in time. One sum of all could have far longer
+    /// intervals, as after a wrong clock.</summary>
+    internal static List<Timeline> MergeNear(IEnumerable<Timeline> all)
+    {
+        var sums = new List<Timeline>();
+        foreach (var next in all.Where(one => !one.IsEmpty).OrderBy(one => one.First * one.Seconds))
+        {
+            if (sums is [.., var last] && next.First * next.Seconds < last.NearUntil)
+                sums[^1] = last.Merge(next);
+            else sums.Add(next);
+        }
+
+        return sums;
+    }
+
+    // In seconds since 1970. A later one would make its intervals more than twice as long.
+    private long NearUntil => (First + Intervals.Length + IntervalsMax) * Seconds;
+
     /// <summary>Only the counts, without the kinds of errors.</summary>
     public Timeline WithoutLatencies() => Intervals.IsEmpty
         ? this

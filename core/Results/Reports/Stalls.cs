@@ -83,31 +83,39 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
 
     private LoadGap FindSilences()
     {
-        var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
+        var timelines = Timeline.MergeNear(runs.Select(run => run.Stats.Timeline));
         var limits = StepNames.ToLookup(ComputeSilenceLimit);
         var (least, largest) = (limits.Min(same => same.Key), limits.Max(same => same.Key));
         // A rare slow step explains no more silence than its own requests took.
         var explained = runs.SelectMany(run => run.Stats.Steps)
             .Where(step => !limits[least].Contains(step.Name))
             .Sum(step => step.Latency.MillisecondsAbove(Duration.Zero));
-        var sure = CreateGap(timeline, largest, explained: 0);
-        var rest = CreateGap(timeline, least, explained);
+        var sure = CreateGap(timelines, largest, explained: 0);
+        var rest = CreateGap(timelines, least, explained);
         return rest.Millionths > sure.Millionths ? rest : sure;
     }
 
-    private LoadGap CreateGap(Timeline timeline, Duration limit, long explained)
+    private LoadGap CreateGap(List<Timeline> timelines, Duration limit, long explained)
     {
-        var silence = new Silence(timeline, limit);
+        var silences = timelines.Select(timeline => new Silence(timeline, limit)).ToList();
+        var atPeak = timelines.Zip(silences, SumAtPeak).Sum();
+        var length = silences.Aggregate(Duration.Zero, (sum, one) => sum + one.Length);
+        var count = silences.Sum(one => one.Count);
+        var time = ReportNotes.Seconds(Duration.Shorter(length, workflow.Duration));
+        var text = $"no request succeeded for {time}" + (count > 1 ? $" in {count} pauses" : "");
+        var lost = silences.Sum(one => one.Lost.Sum());
+        return CreateGap(lost - explained, text, Math.Max(0, atPeak - explained));
+    }
+
+    private long SumAtPeak(Timeline timeline, Silence silence)
+    {
         var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds) ?? timeline.Start.UnixMilliseconds;
         var (length, peak) = (Duration.FromSeconds(timeline.Seconds), PlannedLoad.FindPeak(workflow));
         // The middle of the first interval, in the time of the plan.
         var first = timeline.Start - new WallTime(began) + (workflow.WarmUp ?? Duration.Zero) + (length / 2);
-        var atPeak = silence.Lost.Where((_, i) =>
-            peak.Exists(stage => stage.From <= first + (length * i) && first + (length * i) < stage.To));
-        var time = ReportNotes.Seconds(Duration.Shorter(silence.Length, workflow.Duration));
-        var text = $"no request succeeded for {time}"
-            + (silence.Count > 1 ? $" in {silence.Count} pauses" : "");
-        return CreateGap(silence.Lost.Sum() - explained, text, Math.Max(0, atPeak.Sum() - explained));
+        return silence.Lost.Where((_, i) => IsAtPeak(first + (length * i))).Sum();
+
+        bool IsAtPeak(Duration at) => peak.Exists(stage => stage.From <= at && at < stage.To);
     }
 
     // Nothing says that a step without a threshold is too slow, as long as it is answered.

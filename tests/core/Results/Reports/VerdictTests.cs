@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Tests.Core.Load;
 
@@ -51,6 +52,26 @@ public sealed class VerdictTests
         AssertMissing((18 / 30.0) + (44 / 444.0), report);
         Assert.Contains("no request succeeded for 20 s", report.MissingLoad![0].Text);
         Assert.Contains("maxMissingLoad", report.MissingLoad[0].Cure, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    public void A_wrong_clock_in_one_datacenter_makes_no_silence(int hoursAhead)
+    {
+        var requests = 0;
+        var own = Result(Users, (_, _) => ++requests % 7 == 0 ? (503, 300) : (200, 10));
+        var (stats, ahead) = (own.Outcome.Stats, 3600 * hoursAhead);
+        Assert.True(
+            Timeline.TryCreate(1, stats.Timeline.First + ahead, stats.Timeline.Intervals, out var late));
+        var other = own with { Outcome = own.Outcome with { Stats = stats with { Timeline = late } } };
+        var job = End(
+            Users, "'datacenters': { 'count': 2 }, 'thresholds': ['p50Ms < 500', 'errorRate < 0.2'],", own);
+        SlotStatus second = new(1, "b", SlotPhase.Reported, "", new(SlotState.Completed, "", [other]), []);
+
+        var report = ReportJson.Of(job with { Slots = [job.Slots[0], second] });
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
     }
 
     [Fact]
