@@ -17,6 +17,18 @@ public static class RetryOrMove
             .Append(isLeaving ? PartLack.Cores : PartLack.None).Max();
     }
 
+    /// <summary>At a new leader, which may still find workers: null if more of them would change the lack.
+    /// </summary>
+    /// <remarks>Any other lack is told at once, or a manager that keeps restarting would hold its parts
+    /// forever.</remarks>
+    public static PartLack? FindSureLack(IReadOnlyList<LocalWorkflow> workflows, bool isLeaving)
+    {
+        var lack = FindLack(workflows, isLeaving);
+        var withWorkers = workflows.Select(one =>
+            one is LocalWorkflow.Due due ? due with { HasWorker = true, HasCores = true } : one);
+        return FindLack([.. withWorkers], isLeaving) == lack ? lack : null;
+    }
+
     /// <summary>At the gate: a datacenter without workers lacks everything, whatever its manager says.
     /// Managers before protocol 4.12 say nothing.</summary>
     public static PartLack CorrectLack(PartLack told, bool hasWorkers) =>

@@ -18,14 +18,13 @@ internal sealed class PartLacks(
 
     /// <summary>Only a part that may move lacks anything. Null while a new leader may still find workers for
     /// it.</summary>
-    /// <remarks>A part that has cores need not wait for that: a manager that keeps restarting would hold it
-    /// forever.</remarks>
     public PartLack? Of(SlotRecord slot)
     {
         if (slot is not { MayMove: true, IsStarted: true }) return PartLack.None;
-        var lack = RetryOrMove.FindLack(
-            [.. slot.Workflows.Select((_, i) => Describe(slot, i))], context.IsLeaving);
-        return context.IsGathering && lack > PartLack.Retry ? null : lack;
+        List<LocalWorkflow> workflows = [.. slot.Workflows.Select((_, i) => Describe(slot, i))];
+        return context.IsGathering
+            ? RetryOrMove.FindSureLack(workflows, context.IsLeaving)
+            : RetryOrMove.FindLack(workflows, context.IsLeaving);
     }
 
     private LocalWorkflow Describe(SlotRecord slot, int index)

@@ -59,6 +59,10 @@ public static class AllProfiles
         ("lasting", 10_400_000_563),
         // A manager that keeps restarting must not hold a part without load.
         ("lasting", 337),
+        // The same with a workflow that cannot be tried again there.
+        ("lasting", 14_750_731_600_000_126),
+        // A report can tell of such a workflow before its part moves.
+        ("lasting", 96),
         // A slow state transfer must end although the group goes on writing.
         ("lasting", 453),
         // A gate that stops must not call the other gates silent.

@@ -106,6 +106,20 @@ public sealed class LostLoadTests : IBudgetLedger
     }
 
     [Fact]
+    public void A_new_leader_tells_at_once_what_no_further_worker_would_bring()
+    {
+        var lost = new LocalWorkflow.Due(
+            HasWorker: false, HasCores: false, NeedsRetry: true, WasLost: true, WasUnheard: false);
+
+        Assert.Null(Find(lost));
+        Assert.Null(Find(lost with { HasWorker = true }));
+        Assert.Equal(PartLack.Retry, Find(lost with { HasWorker = true, HasCores = true }));
+        Assert.Equal(PartLack.Everything, Find(lost, new LocalWorkflow.Ended(WorkflowEnd.Lost)));
+
+        static PartLack? Find(params LocalWorkflow[] all) => RetryOrMove.FindSureLack(all, isLeaving: false);
+    }
+
+    [Fact]
     public void A_part_lacks_what_its_worst_workflow_lacks()
     {
         var running = new LocalWorkflow.Running();
