@@ -119,8 +119,22 @@ public sealed partial class PlannedSlot
             if (booking is not null && _bookings.Remove(booking)) Remove(booking, free);
             _later.RemoveAt(i--);
             Run(seats, free);
+            DropBookingsUnder(seats, free);
             starts.Add(new CoreGrant(Key, seats));
         }
+    }
+
+    /// <summary>A slot does not give way to its own bookings, so their times may no longer hold.</summary>
+    private void DropBookingsUnder(IReadOnlyList<Seat> taken, FreeCores free)
+    {
+        var end = free.Now + taken.Max(seat => seat.Need.Length);
+        foreach (var booking in _bookings.FindAll(one => one.At < end && one.Seats.Any(IsTaken)))
+        {
+            _bookings.Remove(booking);
+            Remove(booking, free);
+        }
+
+        bool IsTaken(Seat booked) => taken.Any(seat => seat.Worker == booked.Worker);
     }
 
     internal void Run(IReadOnlyList<Seat> seats, FreeCores free)

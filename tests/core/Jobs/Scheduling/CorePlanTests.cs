@@ -51,6 +51,23 @@ public sealed class CorePlanTests
         Assert.Equal([1, 2], bench.ListHolds());
     }
 
+    [Fact]
+    public void A_job_that_takes_its_own_booked_cores_books_again_and_leaves_the_gap_to_others()
+    {
+        var job = new JobNeeds([Step(2, 1), Step(3, 2), Step(1, 30)]);
+        var bench = new PlanBench(3).Submit(job);
+        LaterWork[] later = [Ready(1), Ready(2)];
+        RunningWork first = new(0, Worker1, new CoreUse(2, At(1)));
+        bench.Plan.Set(Slot(1), job, [first], later.Select(work => work with { IsReady = false }));
+        bench.Schedule();
+        bench.Plan.Set(Slot(1), job, [first], later);
+        Assert.Equal(2, Assert.Single(bench.Schedule().Starts).Seats[0].Need.Workflow);
+
+        Assert.Equal([1], bench.Submit(cores: 2, seconds: 5).ListStarts());
+
+        LaterWork Ready(int workflow) => new([job.All[workflow]], At(0)) { IsReady = true };
+    }
+
     [Theory]
     [InlineData(19, true)]
     [InlineData(21, false)]
