@@ -140,7 +140,8 @@ internal sealed partial class JobDeadlines(
 
     private IEnumerable<string> ListWaiting(LedgerJob job, Instant now) =>
         from slot in works.GetSlots(job)
-        where slot.Stored.IsOpen && FindClock(slot.Key)?.OnlyWaits == true && !slot.Life.IsSilent(now)
+        where slot.Life.Phase is LifePhase.Queued || FindClock(slot.Key)?.OnlyWaits == true
+        where slot.Stored.IsOpen && !slot.Life.IsSilent(now)
         where releases.KnowWaits(topology.ReplicasOfGroup(job.Id.Group))
         select slot.Datacenter;
 

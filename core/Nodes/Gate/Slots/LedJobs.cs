@@ -86,6 +86,8 @@ internal sealed class LedJobs(
         {
             slot.Life.CheckInvariants(slot.Stored);
             if (works.Timers.Has(slot.Id) || slot.Life.Proposed is not null) continue;
+            // A slot that its datacenter has forgotten has a timer in SlotLosses.
+            if (slot.Life.IsForgotten) continue;
             Invariant.Holds(!slot.Stored.IsOpen || slot.Life.Phase is LifePhase.Running);
             var needsPlace = !job.IsCancelling && !job.IsHeld && !job.AwaitsBefore;
             Invariant.Holds(slot.Life.Phase is not LifePhase.Unplaced || !needsPlace);

@@ -49,6 +49,26 @@ public sealed class GateLossTests
     }
 
     [Fact]
+    public void A_part_that_has_moved_and_gets_no_cores_in_time_says_so()
+    {
+        var bench = new GateBench(config: GateConfig.Default);
+        var job = bench.Run(Load with { MaxWait = Duration.FromSeconds(30) }).Job;
+
+        for (var second = 0; second < 90 && !bench.Job(job).IsEnded; second++)
+        {
+            bench.Heartbeat("west", GateBench.West);
+            if (bench.Job(job).Slots is [_, { Datacenter: "west" } heir])
+                bench.Receive(
+                    GateBench.West, new Message.SlotReserved(heir.KeyIn(job), Duration.FromMinutes(10)));
+            bench.Pass(Duration.FromSeconds(1));
+        }
+
+        Assert.EndsWith(
+            "west had no free cores for a workflow while the job could wait", bench.Job(job).Reason,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_slow_load_keeps_its_place_when_a_restarted_manager_has_forgotten_it()
     {
         var slow = Reported with { Ran = Duration.FromSeconds(20) };
