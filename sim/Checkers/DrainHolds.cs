@@ -5,6 +5,7 @@ using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -30,6 +31,13 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
 
     // The files of ended jobs at the last wipe. Newer ones may still be on their way.
     private List<FileId> _earlier = [];
+
+    private bool ObeysProbes =>
+        World.Plan.Operations.Any(one => one is PlannedOperation.Replace { Obeys: AllClear.Probes });
+
+    // Heartbeats wait behind a piece.
+    private Duration PieceTime => Duration.FromSeconds(World.Plan.Faults.OfType<PlannedFault.NarrowPath>()
+        .Select(path => FileLimits.PieceBytes / path.BytesPerSecond).DefaultIfEmpty().Max());
 
     public override void OnStarted(SimHost host, RecoveredLog recovered) => _startedAt[host.Id] = World.Now;
 
@@ -70,7 +78,7 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
         _wholeSince = isWhole && whyNot is not null ? _wholeSince ?? World.Now : null;
         if (whyNot is null) LosesNothing(host, members.FindAll(one => one != host));
         else if (!ExcusesNodes(World.Plan.Options.Families.Count > 0))
-            Require(!(World.Now - _wholeSince > AllowedWithin),
+            Require(!(World.Now - _wholeSince > AllowedWithin + PieceTime),
                 $"all data is copied, and {host.Id} is kept: {whyNot}");
     }
 
@@ -103,7 +111,8 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.Received)
         foreach (var file in own.Intersect(_earlier))
             Require(others.Count(other => other.Files.IsWhole(file)) >= host.Replicas[0].Quorum,
                 $"{host.Id} may be wiped, and too few others have {file.Name}");
-        _earlier = own;
+        // A probe says only that a node has once caught up, so it vouches for no later file.
+        if (_earlier.Count == 0 || !ObeysProbes) _earlier = own;
         foreach (var replica in host.Replicas)
         {
             var intact = others.Count(other => other.Replicas.Length == 0

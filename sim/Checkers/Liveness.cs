@@ -74,6 +74,9 @@ public sealed class OneAnswer() : Checker("one-answer", CheckerViews.None)
 {
     private readonly SortedMap<long, int> _asked = [];
 
+    // An operator may still ask after the jobs have settled.
+    public override bool IsAtRest => World.Clients.OpenCount == 0;
+
     public override void OnAsked(SimHost host, long requestId, ClientRequest request) =>
         Require(_asked.TryAdd(requestId, host.Life), $"request {requestId} is asked twice");
 

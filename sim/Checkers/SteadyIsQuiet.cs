@@ -22,16 +22,20 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _sent = [];
     private readonly Dictionary<(int Place, string To, int Group, long View), long> _told = [];
     private readonly Dictionary<NodeId, Instant> _startedAt = [];
+    private readonly Dictionary<string, Instant> _managersDifferUntil = [];
     private Instant _gatesDifferUntil = Instant.Zero;
 
     public override void OnStarted(SimHost host, RecoveredLog recovered) => _startedAt[host.Id] = World.Now;
 
     // A manager that lives very briefly may reach only some gates. The others then hand their jobs over.
+    // So do managers after a worker's last heartbeat, and a frozen worker ends long after it was told to.
     public override void OnEnded(SimHost host, CrashExtent extent)
     {
         var life = World.Now - _startedAt.GetValueOrDefault(host.Id);
         if (host.Place.Role == NodeRole.Manager && life < AnsweredWithin)
             _gatesDifferUntil = World.Now + FaultHits.AftermathMax;
+        if (host.Place.Role == NodeRole.Worker)
+            _managersDifferUntil[host.Place.Datacenter] = World.Now + FaultHits.AftermathMax;
     }
 
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -76,7 +80,9 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
 
     private bool IsJudged(SimHost host) => World.Now >= Formed && !IsExcused(host,
         IsHit(Harm.Nodes, World.Now, Scope.Around(host).WithOuterPaths()) || HasOlderBuild(World.Now)
-        || (host.Place.Role == NodeRole.Gate && World.Now < _gatesDifferUntil));
+        || World.Now < (host.Place.Role == NodeRole.Gate
+            ? _gatesDifferUntil
+            : _managersDifferUntil.GetValueOrDefault(host.Place.Datacenter)));
 
     // A world with a slow path, short logs or copies of messages may always repeat some of them.
     private bool IsExcused(SimHost host, bool isHit)

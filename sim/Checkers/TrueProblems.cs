@@ -169,7 +169,9 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     private (string Node, Duration Until)? CulpritOf(PlannedFault fault) => fault switch
     {
         PlannedFault.Crash crash => (crash.Node, crash.At + crash.Restart),
-        PlannedFault.DiskLoss loss => (loss.Node, loss.At + loss.Restart),
+        // A disk that its cluster cannot spare is not lost.
+        PlannedFault.DiskLoss loss when World.HostOf(loss.Node) is var host
+            && (!host.IsRunning || host.Life > 1) => (loss.Node, loss.At + loss.Restart),
         PlannedFault.StaysDown down => (down.Node, World.Faults.AllUpAt - Instant.Zero),
         PlannedFault.Stop stop => (stop.Node, Duration.Zero),
         PlannedFault.DiskFull full => (full.Node, full.Until),

@@ -19,6 +19,7 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
 
     private readonly SortedMap<AttemptKey, List<(Instant At, long Requests)>> _reports = [];
     private readonly SortedMap<JobId, Instant> _endedAt = [];
+    private readonly SortedMap<int, Instant> _ledAt = [];
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
@@ -32,6 +33,9 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
     {
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobEnded ended })
             _endedAt.TryAdd(ended.Job, World.Now);
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.GroupLed { IsLed: true } led }
+            && host.Place.Role == NodeRole.Gate)
+            _ledAt[led.Group] = World.Now;
     }
 
     public override void OnAnswer(
@@ -100,6 +104,8 @@ public sealed class TrueStatus() : Checker("true-status", CheckerViews.Sent | Ch
     private void IsShown(JobStatus job, SlotStatus slot, SimProcess process, Instant askedAt)
     {
         if (askedAt < process.StartedAt + ShownWithin || job.State == JobState.Cancelling) return;
+        // A new leader says that it has not heard yet. The loss of any datacenter can move the lead.
+        if (slot.IsUnheard && askedAt < _ledAt.GetValueOrDefault(job.Id.Group) + ShownWithin) return;
 
         var reported = _reports.GetValueOrDefault(process.Attempt)
             ?.FindLast(one => one.At + ShownWithin <= askedAt);

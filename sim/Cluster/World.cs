@@ -162,7 +162,8 @@ public sealed class World : INetworkEnds
         _hosts.Any(host => (host.Node as GateNode)?.Ledger.FileOf(job) is { } file && !HasCopyOf(file));
 
     bool INetworkEnds.IsListening(int node) => _hosts[node] is { IsRunning: true } host
-        && !(host.IsPaused && host.MailboxCount >= Plan.Options.Host.MailboxMax / 2);
+        && (host.MailboxCount < Plan.Options.Host.MailboxMax / 2
+            || (!host.IsPaused && host.SlowBy == Duration.Zero));
 
     bool INetworkEnds.IsMachineUp(int node) => _hosts[node].IsMachineUp;
 

@@ -88,7 +88,9 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
     {
         if (Processes is not [var only] || Workflow.Iterations is null) return;
         var least = only.Reports.Where(one => one.Requests == told.Stats.Requests).Min(one => one.Runs) ?? 0;
-        _found.Compare("iterations", told.Outcome.Stats.Runs ?? 0, new Interval(least, double.MaxValue));
+        // A retry may never have reached its worker.
+        var runs = told.Earlier.Sum(one => one.Stats.Runs ?? 0) + (told.Outcome.Stats.Runs ?? 0);
+        _found.Compare("iterations", runs, new Interval(least, double.MaxValue));
     }
 
     /// <summary>Load that the numbers lack is unknown.</summary>
@@ -182,8 +184,9 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
             _found.Compare("requests", told.Requests, new Interval(past.Heard.Requests, double.MaxValue));
         if (real.IsLast) CompareWithTarget(process, real);
         // The workers of early releases do not pass on that numbers are the last ones.
-        if (told.IsLast || !Workflow.MakesLoad) _found.Compare("unknown time", unknown.Milliseconds, 0);
-        else CompareUnknownOfLost(attempt, process, told.Ran, unknown);
+        var isLast = judge.HasOlderBuild ? told.IsLast : real.IsLast;
+        if (isLast || !Workflow.MakesLoad) _found.Compare("unknown time", unknown.Milliseconds, 0);
+        else CompareUnknownOfLost(attempt, process, told, unknown);
         var measured = isFinal ? past.Finished?.Stats ?? told : told;
         return judge.HasOlderBuild ? null : real with
         {
@@ -194,7 +197,8 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
 
     private bool IsSame(AttemptStats? real, AttemptStats told) => real?.Requests == told.Requests
         && real.Errors == told.Errors
-        && (judge.HasOlderBuild || (real.Ran, real.IsLast) == (told.Ran, told.IsLast));
+        && (judge.HasOlderBuild
+            || (real.Ran, real.IsLast, real.Lag.Count) == (told.Ran, told.IsLast, told.Lag.Count));
 
     /// <summary>The target is the judge, because a process and its result could have the same error.
     /// </summary>
@@ -208,8 +212,10 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
 
     /// <summary>It is at most the rest of its load, and at most the time until its manager gave it up. If its
     /// worker never told its end, it is at least the time of the load that its numbers lack.</summary>
-    private void CompareUnknownOfLost(int attempt, SimProcess process, Duration ran, Duration unknown)
+    private void CompareUnknownOfLost(int attempt, SimProcess process, AttemptStats told, Duration unknown)
     {
+        // A tool may tell its requests only at its end.
+        var ran = Workflow.Kind != WorkflowKind.Http && told.Requests == 0 ? Duration.Zero : told.Ran;
         var end = Instant.Sooner(GetHistory(attempt + 1).OfferedAt, _world.Now);
         var silence = judge.HasWrongClock
             ? process.Workflow.Duration

@@ -104,9 +104,15 @@ internal sealed class EndModel
             || _job.Slots.Any(slot => waitsUntil + MeasureLongestRun(slot) - Rounding <= EndedAt);
     }
 
-    private Duration MeasureLongestRun(SlotStatus slot) => _judge.World.Processes.Of(_job.Id, slot.Datacenter)
-        .Where(process => process is { ExitCode: 0, IsStopped: false } && process.EndedAt < EndedAt)
-        .Select(process => process.EndedAt - process.StartedAt).DefaultIfEmpty().Max();
+    /// <summary>A datacenter that falls silent while it waits for cores cannot tell of a later run.</summary>
+    private Duration MeasureLongestRun(SlotStatus slot)
+    {
+        var longest = _judge.World.Processes.Of(_job.Id, slot.Datacenter)
+            .Where(process => process is { ExitCode: 0, IsStopped: false } && process.EndedAt < EndedAt)
+            .Select(process => process.EndedAt - process.StartedAt).DefaultIfEmpty().Max();
+        var silence = _judge.MeasureOutages(_judge.AskedAt, Scope.WayTo(slot.Datacenter));
+        return Duration.Longer(longest - silence, Duration.Zero);
+    }
 
     /// <summary>Without a deadline of its own, a job has at least the time of its longest workflow.</summary>
     private Duration Deadline

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Load.Answers;
@@ -27,8 +28,10 @@ internal static class LoggedLateness
             .SelectMany(datacenter => world.Processes.Of(job.Id, datacenter))
             .Where(process => process.Workflow.Name == name && process.Machine is not null).ToList();
         if (processes.Count == 0) return 0;
-        var began = processes.Min(process => process.StartedAt);
-        var times = processes.SelectMany(one => one.Machine!.Runs)
+        // If all parts have started again, the plan begins anew.
+        var began = processes.Where(one => workflow.RestartsOnRetry && one.ExitCode == 0)
+            .Min(one => (Instant?)one.StartedAt) ?? processes.Min(one => one.StartedAt);
+        var times = processes.SelectMany(one => one.Machine!.Runs).Where(run => run.At >= began)
             .Select(run => (run.At - began).Milliseconds)
             .Order().ToList();
         var (plan, copies) = (new LoadPlanned(workflow), job.Spec.Datacenters.Copies);

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
@@ -33,6 +34,8 @@ public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
         base.OnEffect(host, effect);
         if (effect is NodeEffect.Emit(TelemetryEvent.RetryGranted granted)) KeepsBudgets(granted.Attempt);
         if (effect is NodeEffect.Emit(TelemetryEvent.JobEnded ended)) JudgeAt(host, ended.Job);
+        // A late entry may have changed a job that now goes to the archive.
+        if (effect is NodeEffect.UseFile(FileEffect.WritePiece { File.IsArchive: true })) JudgeEndedAt(host);
     }
 
     public override void OnAnswer(
@@ -60,9 +63,7 @@ public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
 
     public override void OnEnd()
     {
-        foreach (var host in World.Hosts)
-            foreach (var job in (host.Node as GateNode)?.Ledger.All.Where(job => job.IsEnded) ?? [])
-                JudgeAt(host, job.Id);
+        foreach (var host in World.Hosts) JudgeEndedAt(host);
         foreach (var last in _judged.Values.GroupBy(
             one => one.Job.Id, (_, all) => all.MaxBy(one => one.Requests)!))
             if (last.Report is not null) HasLateNumbers(last.Job);
@@ -103,6 +104,12 @@ public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
         var excess = new RetriesModel(history.Spec!, World.Plan.Options.Gate.RetryBudget, history)
             .FindExcess();
         Require(excess is null, $"with {retry}, its job {excess}");
+    }
+
+    private void JudgeEndedAt(SimHost host)
+    {
+        foreach (var job in (host.Node as GateNode)?.Ledger.All.Where(job => job.IsEnded) ?? [])
+            JudgeAt(host, job.Id);
     }
 
     private void JudgeAt(SimHost host, JobId id)

@@ -89,7 +89,7 @@ internal sealed class GateBeliefs(
     /// <summary>Compares all that has changed in this step.</summary>
     public void Compare()
     {
-        AbandonEndedSteps();
+        AbandonEndedSteps(isStepOver: true);
         foreach (var (name, known) in _known.Where(one => one.Value.IsDue))
         {
             known.IsDue = false;
@@ -208,9 +208,10 @@ internal sealed class GateBeliefs(
     }
 
     // A job that runs the steps of another one ends without an event. Only its leader gives its cores back.
-    private void AbandonEndedSteps()
+    // The ledger is that of the step's end, so within a step the event of a result may still come.
+    private void AbandonEndedSteps(bool isStepOver = false)
     {
-        var led = _dispatches.Values
+        var led = _dispatches.Values.Where(one => isStepOver || one.Overhead is null)
             .Where(one => one.IsOfSteps && Gate.LedGroups.Contains(one.Key.Job.Group));
         foreach (var dispatch in led.ToList())
             if (!Gate.Ledger.TryGet(dispatch.Key.Job, out var job) || job.IsEnded) Abandon(dispatch);

@@ -43,7 +43,8 @@ internal sealed class KnownDelays(AdaptiveRoutingConfig settings)
     {
         var meanMs = Math.Min(settings.LatencyCapMs, told.Mean.Nanoseconds / 1e6);
         var isNewer = (told.Samples, meanMs).CompareTo((own.Samples, own.MeanMs + 0.001)) > 0;
-        return (isNewer || GetTrust(own, now) == 0) && told.Age < settings.MaxStaleness
+        // A gate with route learning off ignores the others.
+        return settings.IsEnabled && (isNewer || GetTrust(own, now) == 0) && told.Age < settings.MaxStaleness
             ? [own with
             {
                 MeanMs = meanMs,

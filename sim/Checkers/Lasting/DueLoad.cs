@@ -45,10 +45,10 @@ internal sealed record DueLoad(LedgerJob Job, LedgerSlot Slot, int Workflow, boo
     /// <summary>A started job keeps the cores of its later workflows, also in a pause.</summary>
     public static IEnumerable<Need> ListBooked(LedgerJob job, LedgerSlot slot, World world)
     {
+        if (slot.Stage != SlotStage.Starting) return [];
         var last = LastOf(job, slot, world);
-        return job.WorkflowsOf(slot).Where((order, index) => slot.Stage == SlotStage.Starting
-            && order is { IsDone: false, IsFirst: false, Part.Index: 0 } && last[index] is null)
-            .Select(Need.Of);
+        return job.WorkflowsOf(slot).Where((order, index) =>
+            order is { IsDone: false, IsFirst: false, Part.Index: 0 } && last[index] is null).Select(Need.Of);
     }
 
     /// <summary>The newest workload of each workflow in the slot.</summary>

@@ -82,8 +82,14 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         if (Excuses(job.Id, hasExcuse)) return;
 
         var working = new WorkingPart(World);
+        // A part that has moved waits for cores only as long as a new job.
+        var mayWait = job.Ended - job.Submitted < job.Spec.MaxWait.GetValueOrDefault(
+            World.Plan.Options.Gate.Capacity.JobMaxWait);
+        var needs = job.Spec.Workflows.Where(one => one.Part.Index == 0).Select(Need.Of)
+            .OrderByDescending(need => need.Cores).ToList();
         var isPlaced = job.Spec.Datacenters.MovesOnLoss
-            ? Datacenters.Any(name => Fits(job.Spec, name, working))
+            ? Datacenters.Any(name =>
+                Fits(job.Spec, name, working) && (mayWait || Need.Fit(needs, working.IdleIn(name))))
             : job.Slots.All(slot => Fits(job.Spec, slot.Datacenter, working));
         Require(!isPlaced, $"{job.Id} has failed, although its load had a place: {job.Reason}");
     }
@@ -110,6 +116,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
             return PlaceToStart(load, [.. all.Concat(booked).OrderByDescending(need => need.Cores)], working);
         if (!load.MayRetry() && !load.MayMove && WasTried(load) && Excuse(Probe.ExcusedNoRetryLeft))
             return null;
+        if (OutlastsEachLeader(load) && Excuse(Probe.ExcusedByFault)) return null;
         if (Need.Fit(all, working.IdleIn(own))) return own;
 
         // Work that was not lost waits its turn, while its datacenter is large enough.
@@ -138,6 +145,18 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         return places.Count >= rivals.Count && homes.OfType<string>().All(places.Contains)
             ? string.Join(" and ", places)
             : null;
+    }
+
+    /// <summary>Whether its worker stays silent, and no leader lives until that worker's lease is over.
+    /// </summary>
+    private bool OutlastsEachLeader(DueLoad load)
+    {
+        var down = World.Faults.Lasting.Active.OfType<PlannedFault.StaysDown>().ToList();
+        var worker = DueLoad.LastOf(load.Job, load.Slot, World)[load.Workflow]?.Host.Id.Name;
+        return down.Exists(one => one.Node == worker && one.How != Outage.Restarting)
+            && World.Topology.Datacenter(load.Slot.Datacenter)!.Managers.All(manager => down.Exists(one =>
+                one.Node == manager.Name && one.How == Outage.Restarting
+                && one.UpFor < World.Plan.Options.Manager.DeadAfterTakeover));
     }
 
     // An attempt can be lost before its process starts.

@@ -26,6 +26,9 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     // Retries that their managers have granted, and that have not started.
     private readonly SortedKeys<AttemptKey> _granted = [];
     private readonly CrowdedSlots _crowded = new();
+
+    // A job rather waits than go where a gate has found a target slow (AD-42).
+    private readonly HashSet<(NodeId Gate, string Datacenter, string Target)> _blamed = [];
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
 
@@ -36,6 +39,12 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         if (told is TelemetryEvent.RetryGranted granted) _granted.Add(granted.Attempt);
         if (told is TelemetryEvent.AttemptStarted started) _granted.Remove(started.Attempt);
         if (told is TelemetryEvent.SlotRefused refused) _crowded.OnRefused(refused, World);
+        if (told is TelemetryEvent.TargetJudged(var datacenter, var target, var isSlow))
+        {
+            if (isSlow) _blamed.Add((host.Id, datacenter, target));
+            else _blamed.Remove((host.Id, datacenter, target));
+        }
+
         if (told is not TelemetryEvent.SlotEnded ended) return;
         foreach (var retry in _granted.Where(one => one.Slot == ended.Slot).ToList()) _granted.Remove(retry);
     }
@@ -123,7 +132,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         var homes = job.Slots
             .Select(stay => stay is null || _crowded.Contains(stay.Key) ? null : stay.Datacenter).ToList();
         var room = job.Places.Where(name => coresOf(name).HasRoomFor(waiter, homes.Contains(name))
-            && (homes.Contains(name) || !_crowded.KeepsOut(job.Id, name, World.Now))).ToList();
+            && (homes.Contains(name) || !KeepsOut(name, job))).ToList();
         if (room.Count < homes.Count) return null;
         var others = room.Where(name => !homes.Contains(name)).ToList();
         foreach (var home in homes.Where(home => home is null || !room.Contains(home)))
@@ -136,6 +145,9 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
         return room;
     }
+
+    private bool KeepsOut(string datacenter, QueuedJob job) =>
+        _crowded.KeepsOut(job.Id, datacenter, World.Now) || _blamed.Any(one => one.Datacenter == datacenter);
 
     /// <summary>The cores that are idle now, and those that were idle for all of
     /// <see cref="StartWithin"/>.</summary>

@@ -59,8 +59,8 @@ public sealed record DiskOptions(
 /// <param name="BatchMax">Limit for the inputs between two writes to the log.</param>
 /// <param name="BatchCost">The shortest time of a batch.</param>
 /// <param name="BootTime">The shortest time between a process's start and the opening of its log.</param>
-/// <param name="MailboxMax">Limit for the waiting inputs of a running node. A paused one loses the messages
-/// beyond half of it.</param>
+/// <param name="MailboxMax">Limit for the waiting inputs of a running node. A paused or slow one loses the
+/// messages beyond half of it.</param>
 /// <param name="InvariantsEvery">How many steps pass between two checks of a node's invariants.</param>
 public sealed record HostOptions(
     int BatchMax, Duration BatchCost, Duration BootTime, int MailboxMax, int InvariantsEvery)

@@ -29,6 +29,10 @@ public sealed class CoreBuild
     /// <summary>Whether its gates move ended jobs to files, which data format 6 brought.</summary>
     public bool HasArchive => DataFormat >= 6;
 
+    /// <summary>Whether a default budget grows with the worker and the load, as it does since format 20.
+    /// </summary>
+    public bool ScalesBudgets => DataFormat >= 20;
+
     private long DataFormat => Convert.ToInt64(
         _core.Like(typeof(IdentityFile)).GetField(nameof(IdentityFile.DataFormat))!.GetRawConstantValue(),
         null);

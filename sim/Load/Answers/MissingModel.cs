@@ -75,6 +75,9 @@ internal sealed class MissingModel
         var due = _load.Spec is { Kind: WorkflowKind.Http, Rate: not null }
             ? _load.PlannedRuns
             : _load.Stats.Sum(one => (_load.Spec.Tool is null ? null : one.Runs) ?? one.Requests) + dropped;
+        // A restart makes load due once more.
+        if (_load.Spec is { RestartsOnRetry: true, Rate: not null })
+            due = new(due.Least, Math.Max(due.Most, _load.Stats.Sum(one => one.Runs ?? 0) + dropped));
         // A request that a user cannot send ends the iteration.
         if (_load is { Spec: { Scenario: not null, Rate: null }, HasIterations: true })
             due = Math.Min(due.Most, Math.Max(dropped, _load.SumIterations(all => all.Begun)));
