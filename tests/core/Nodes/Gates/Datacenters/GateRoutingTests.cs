@@ -226,9 +226,14 @@ public sealed class GateRoutingTests
     public void A_datacenter_that_refuses_a_slot_does_not_count_as_slow()
     {
         var bench = LearningAtOnce();
-        var key = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
 
-        bench.Receive(East, new Message.SlotRefused(key, "no capacity now"));
+        // One late job never counts.
+        for (var job = 0; job < 2; job++)
+        {
+            var key = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
+            bench.Receive(East, new Message.SlotRefused(key, "no capacity now"));
+            bench.Pass(Duration.FromMilliseconds(10));
+        }
 
         Assert.Equal(0, ObservedInEast(bench));
     }
