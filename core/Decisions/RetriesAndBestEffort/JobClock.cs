@@ -47,8 +47,12 @@ internal sealed partial class JobClock(JobTimes job)
         (Job, _loadUntil) = (job, now + job.LoadLeft);
         if (job.Activity != JobActivity.Load || job.IsCancelling) return;
         if (job.IsCollecting) _enoughAt ??= now;
-        if (_waitsUntil is null) _overdue = Duration.Longer(job.Waited, job.Patience) - job.Patience;
-        _waitsUntil ??= now + (job.Patience + _overdue - job.Waited);
+        if (_waitsUntil is null)
+        {
+            _overdue = Duration.Longer(job.Waited, job.Patience) - job.Patience;
+            _waitsUntil = now + (job.Patience + _overdue - job.Waited);
+        }
+
         for (var i = 0; i < job.Slots.Count; i++)
         {
             if (i == _slots.Count) _slots.Add(null);

@@ -60,11 +60,9 @@ internal sealed partial class WorkRuns(SloConfig config)
         run = run with { IsCrowded = before?.Until > from + ((run.Until - from) / 2) };
         runs.RemoveAll(one => one.Datacenter == run.Datacenter);
         // Among many runs at once, some differ by chance. Their batches are compared instead.
-        List<(string, RequestFinding)> evidence =
-        [
-            .. runs.Where(other => !run.IsCrowded && !other.IsCrowded)
-                .SelectMany(other => Compare(run, before, other, now)),
-        ];
+        List<(string, RequestFinding)> evidence = run.IsCrowded
+            ? []
+            : [.. runs.Where(one => !one.IsCrowded).SelectMany(other => Compare(run, before, other, now))];
         _works[work] = [.. runs, run];
         if (_works.Count > SloLimits.WorksMax) _works.Remove(_works.MinBy(one => one.Value[^1].Until).Key);
         return evidence;

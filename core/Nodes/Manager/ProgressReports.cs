@@ -46,11 +46,11 @@ internal sealed class ProgressReports(
         var stats = ProgressPace.Thinned(
             AttemptStats.Sum([workflow.Done with { Users = null }, running]), parts);
         // A sum has no runs. Without them, all that a lost datacenter has made would count as skipped.
-        var last = (workflow.Failure ?? workflow.Outcome)?.Stats ?? running;
+        var end = workflow.Failure ?? workflow.Outcome;
+        var last = end?.Stats ?? running;
         if (slot.MayMove)
             stats = stats with { Runs = workflow.Earlier.Sum(one => one.Stats.Runs) + last.Runs };
-        var spans = AttemptSpan.List(
-            workflow.Earlier, workflow.Worker.Name, workflow.Failure ?? workflow.Outcome, running);
+        var hasLoss = end is { State: AttemptState.Lost, IsHandedOver: false };
         return new WorkflowProgress(index, PhaseOf(slot, index), workflow.Worker.Name, stats)
         {
             Attempt = workflow.Attempts,
@@ -66,7 +66,9 @@ internal sealed class ProgressReports(
             RetriedFrom = workflow.Attempts > 1 || workflow.Failure is not null
                 ? workflow.StartOf(slot.Spec.Workflows[index]).Place ?? Duration.Zero
                 : null,
-            Spans = spans is [{ IsLost: false }] ? [] : spans,
+            Spans = workflow.Earlier.Count > 0 || hasLoss
+                ? AttemptSpan.List(workflow.Earlier, workflow.Worker.Name, end, running)
+                : [],
         };
     }
 

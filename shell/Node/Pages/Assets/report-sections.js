@@ -11,16 +11,9 @@ function thresholdsSection({ report, isTerminal }) {
     return passed ? el('span', { class: 'good' }, isTerminal ? '✓ passed' : '✓ holds so far')
       : el('span', { class: 'bad' }, '✗ crossed');
   };
-  // As in the terminal: with as many decimals as it needs to stay on its side of the limit.
-  const measured = ({ text, value }) => {
-    if (value === null) return 'nothing';
-    const marks = [0, 1, parseFloat(text.split(/[<>=]/).pop())].filter(Number.isFinite);
-    const show = () => value.toLocaleString('en-US', { maximumFractionDigits: decimals });
-    const misleads = mark => Math.sign(show().replaceAll(',', '') - mark) !== Math.sign(value - mark);
-    let decimals = Math.abs(value) < 1 && !/^\s*\w+Ms\b/.test(text) ? 4 : 2;
-    while (decimals < 6 && marks.some(misleads)) decimals++;
-    return show();
-  };
+  // A share has all its digits, so that it cannot seem to contradict the verdict. A latency has microseconds.
+  const measured = ({ text, value }) => value === null ? 'nothing'
+    : unroundedText(value, Math.abs(value) < 1 && !/^\s*\w+Ms\b/.test(text) ? 6 : 3);
   const rows = report.thresholds.map(threshold =>
     [verdict(threshold), threshold.text, measured(threshold), place(threshold)]);
   return section('thresholds', 'Thresholds', 'Thresholds',
