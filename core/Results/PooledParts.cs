@@ -40,6 +40,7 @@ internal static class PooledParts
             var all = workflow.Select(read).OrderBy(one => spec.Workflows[one.Index].IsDone).ToList();
             var first = all.Select(one => one.Stats).Aggregate((a, b) => a.WithPartsOf(b));
             if (!IsWithinLimits(first)) return parts;
+            if (first.Timeline.Blurs(all.Select(one => one.Stats.Timeline))) return parts;
             pooled.AddRange(workflow.Select(part =>
                 change(part, read(part).Index == all[0].Index ? first : read(part).Stats.WithoutParts())));
         }

@@ -100,23 +100,23 @@ public sealed partial class Timeline
         return new Timeline(seconds, first, [.. sums], TimelineErrors.Sum(kinds));
     }
 
-    /// <summary>Adds up those that are near each other in time. One sum of all could have far longer
-    /// intervals, as after a wrong clock.</summary>
+    /// <summary>Adds up those that are near each other in time.</summary>
     internal static List<Timeline> MergeNear(IEnumerable<Timeline> all)
     {
         var sums = new List<Timeline>();
-        foreach (var next in all.Where(one => !one.IsEmpty).OrderBy(one => one.First * one.Seconds))
+        foreach (var next in all.Where(one => !one.IsEmpty).OrderBy(one => one.Start.UnixMilliseconds))
         {
-            if (sums is [.., var last] && next.First * next.Seconds < last.NearUntil)
-                sums[^1] = last.Merge(next);
+            if (sums is [.., var last] && last.Merge(next) is var sum && !sum.Blurs([last, next]))
+                sums[^1] = sum;
             else sums.Add(next);
         }
 
         return sums;
     }
 
-    // In seconds since 1970. A later one would make its intervals more than twice as long.
-    private long NearUntil => (First + Intervals.Length + IntervalsMax) * Seconds;
+    /// <summary>Whether this sum has far longer intervals than its parts, as after a wrong clock. Scattered
+    /// errors would then look like a silence.</summary>
+    internal bool Blurs(IEnumerable<Timeline> parts) => Seconds > 2 * parts.Max(part => part.Seconds);
 
     /// <summary>Only the counts, without the kinds of errors.</summary>
     public Timeline WithoutLatencies() => Intervals.IsEmpty

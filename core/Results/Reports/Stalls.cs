@@ -83,7 +83,7 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
 
     private LoadGap FindSilences()
     {
-        var timelines = Timeline.MergeNear(runs.Select(run => run.Stats.Timeline));
+        var timelines = Timeline.MergeNear(runs.SelectMany(run => run.Parts, (_, one) => one.Stats.Timeline));
         var limits = StepNames.ToLookup(ComputeSilenceLimit);
         var (least, largest) = (limits.Min(same => same.Key), limits.Max(same => same.Key));
         // A rare slow step explains no more silence than its own requests took.

@@ -32,6 +32,22 @@ public sealed class WideJobTests
     public void Counts_too_large_to_add_up_still_reach_the_gate() => Assert.Equal(
         2 * JobLimits.CountMax, ResultOf(workers: 2, WithStep(JobLimits.CountMax)).Steps[0].Requests);
 
+    [Theory]
+    [InlineData(10, new[] { 11, 0 })]
+    [InlineData(8 * 3600, new[] { 1, 1 })]
+    public void The_timeline_of_a_worker_with_a_wrong_clock_stays_apart(int secondsAhead, int[] intervals)
+    {
+        foreach (var (index, (worker, attempt)) in Run(Spread(2)).Index())
+        {
+            var timeline = Timeline.Of(index * secondsAhead, TimelineInterval.None with { Requests = 1 });
+            _bench.Finish(worker, attempt, Completed with { Stats = Stats with { Timeline = timeline } });
+        }
+
+        var parts = Arrived<Message.SlotFinished>().Outcome.Workflows;
+
+        Assert.Equal(intervals, parts.Select(part => part.Stats.Timeline.Intervals.Length));
+    }
+
     [Fact]
     public void Progress_has_the_steps_of_each_workflow_once()
     {

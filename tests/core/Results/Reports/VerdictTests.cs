@@ -13,6 +13,7 @@ public sealed class VerdictTests
     private const string A = "{ 'name': 'a', 'url': 'http://h/' }";
     private const string B = "{ 'name': 'b', 'url': 'http://h/' }";
     private const string Users = $"'vus': 4, 'duration': '30s', 'steps': [{A}]";
+    private const string AllowsErrors = "'thresholds': ['p50Ms < 500', 'errorRate < 0.2'],";
     private const string Browsing = "{ 'name': 'c', 'url': 'http://h/', 'repeat': 100, 'think': '1s' }";
 
     [Theory]
@@ -59,17 +60,24 @@ public sealed class VerdictTests
     [InlineData(8)]
     public void A_wrong_clock_in_one_datacenter_makes_no_silence(int hoursAhead)
     {
-        var requests = 0;
-        var own = Result(Users, (_, _) => ++requests % 7 == 0 ? (503, 300) : (200, 10));
-        var (stats, ahead) = (own.Outcome.Stats, 3600 * hoursAhead);
-        Assert.True(
-            Timeline.TryCreate(1, stats.Timeline.First + ahead, stats.Timeline.Intervals, out var late));
-        var other = own with { Outcome = own.Outcome with { Stats = stats with { Timeline = late } } };
-        var job = End(
-            Users, "'datacenters': { 'count': 2 }, 'thresholds': ['p50Ms < 500', 'errorRate < 0.2'],", own);
-        SlotStatus second = new(1, "b", SlotPhase.Reported, "", new(SlotState.Completed, "", [other]), []);
+        var job = End(Users, $"'datacenters': {{ 'count': 2 }}, {AllowsErrors}", WithErrors(hoursAhead: 0));
+        SlotStatus second = new(
+            1, "b", SlotPhase.Reported, "", new(SlotState.Completed, "", [WithErrors(hoursAhead)]), []);
 
         var report = ReportJson.Of(job with { Slots = [job.Slots[0], second] });
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    public void A_wrong_clock_of_a_retry_makes_no_silence(int hoursAhead)
+    {
+        var first = new EarlierAttempt(1, "first", AttemptState.Lost, "", WithErrors(hoursAhead: 0).Stats);
+        var result = WithErrors(hoursAhead) with { Attempts = 2, Earlier = [first] };
+
+        var report = ReportJson.Of(End(Users, AllowsErrors, result));
 
         Assert.Equal(JobConclusion.Passed, report.Conclusion);
     }
@@ -462,6 +470,16 @@ public sealed class VerdictTests
     {
         var stats = new ScriptedHost(workflow.Replace('\'', '"'), loops) { Target = target }.Run();
         return new(0, 1, "worker", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default));
+    }
+
+    private static WorkflowResult WithErrors(int hoursAhead)
+    {
+        var requests = 0;
+        var result = Result(Users, (_, _) => ++requests % 7 == 0 ? (503, 300) : (200, 10));
+        var own = result.Stats.Timeline;
+        Assert.True(Timeline.TryCreate(1, own.First + (3600 * hoursAhead), own.Intervals, out var late));
+        var stats = result.Stats with { Timeline = late };
+        return result with { Outcome = result.Outcome with { Stats = stats } };
     }
 
     private static JobStatus End(string workflow, string job, params WorkflowResult[] results) => new(
