@@ -63,8 +63,6 @@ public static class AllProfiles
         ("lasting", 14_750_731_600_000_126),
         // A report can tell of such a workflow before its part moves.
         ("lasting", 96),
-        // A slow state transfer must end although the group goes on writing.
-        ("lasting", 453),
         // A gate that stops must not call the other gates silent.
         ("one-fault", 10_400_000_362),
         // Gates that lead nothing must not pass a submission back and forth.

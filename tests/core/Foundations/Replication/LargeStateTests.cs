@@ -27,6 +27,20 @@ public sealed class LargeStateTests
         Assert.Equal(VsrStatus.Normal, trio.Nodes[2].Replica.Status);
     }
 
+    [Fact]
+    public void A_slow_transfer_does_not_start_again_while_the_group_goes_on_writing()
+    {
+        var trio = new ReplicaTrio(Content(1024 * 1024));
+        trio.LoseDisk(2);
+        trio.Settle(until: () => trio.Captures > 0);
+
+        trio.Commit(slow: 2);
+        trio.Settle();
+
+        Assert.Equal(trio.Nodes[0].Replica.Commit, trio.Nodes[2].Replica.Commit);
+        Assert.Equal(1, trio.Captures);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

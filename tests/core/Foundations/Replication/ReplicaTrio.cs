@@ -25,17 +25,33 @@ internal sealed class ReplicaTrio
         Nodes = [.. _names.Select(_ => new Node())];
         for (var i = 0; i < Nodes.Count; i++) Start(i, 0, null);
         Settle();
-        // More entries than are kept for those that lag: from then on only the state tells what was before.
-        for (var entry = 0; entry < 3000; entry++)
-        {
-            var leader = Nodes.First(node => node.Replica.IsPrimary).Replicas;
-            Step(Nodes.FindIndex(node => node.Replicas == leader), new ReplicaInput.Proposed(
-                0, new byte[] { 1 }, new WallTime(entry)));
-            Settle();
-        }
+        Commit();
+        Settle();
     }
 
     public List<Node> Nodes { get; }
+
+    /// <summary>How often a node has captured its state for another one.</summary>
+    public int Captures { get; private set; }
+
+    /// <summary>Commits more entries than a log keeps. Then only the state tells what was before.</summary>
+    /// <param name="slow">A node whose messages stay on their way meanwhile.</param>
+    public void Commit(int? slow = null)
+    {
+        var held = new List<(int From, ReplicaEffect.Send Send)>();
+        var leader = Nodes.FindIndex(node => node.Replica.IsPrimary);
+        for (var entry = 0; entry < 3000; entry++)
+        {
+            Step(leader, new ReplicaInput.Proposed(0, new byte[] { 1 }, new WallTime(entry)));
+            while (_network.TryDequeue(out var sent))
+            {
+                if (Array.IndexOf(_names, sent.Send.To) == slow) held.Add(sent);
+                else Deliver(sent.From, sent.Send);
+            }
+        }
+
+        held.ForEach(_network.Enqueue);
+    }
 
     /// <summary>The node's disk is empty and it begins its second life.</summary>
     public void LoseDisk(int i)
@@ -52,14 +68,14 @@ internal sealed class ReplicaTrio
     }
 
     /// <summary>Delivers everything, and lets time pass until nobody has anything left to do.</summary>
-    public void Settle()
+    public void Settle(Func<bool>? until = null)
     {
         for (var steps = 0; steps < 100_000; steps++)
         {
+            if (until?.Invoke() == true) return;
             if (_network.TryDequeue(out var sent))
             {
-                var to = Array.IndexOf(_names, sent.Send.To);
-                Step(to, new ReplicaInput.Received(_names[sent.From], sent.Send.Messages));
+                Deliver(sent.From, sent.Send);
                 continue;
             }
 
@@ -72,6 +88,9 @@ internal sealed class ReplicaTrio
 
         Assert.Fail("the replicas do not come to rest");
     }
+
+    private void Deliver(int from, ReplicaEffect.Send send) =>
+        Step(Array.IndexOf(_names, send.To), new ReplicaInput.Received(_names[from], send.Messages));
 
     private void Start(int i, int kept, long? newLife)
     {
@@ -104,6 +123,7 @@ internal sealed class ReplicaTrio
                     node.State = restore.State;
                     break;
                 case ReplicaEffect.CaptureGroup capture:
+                    Captures++;
                     Step(i, new ReplicaInput.GroupCaptured(0, capture.Asked, node.State));
                     break;
                 default:
