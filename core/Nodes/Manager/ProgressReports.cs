@@ -50,7 +50,7 @@ internal sealed class ProgressReports(
         var last = end?.Stats ?? running;
         if (slot.MayMove)
             stats = stats with { Runs = workflow.Earlier.Sum(one => one.Stats.Runs) + last.Runs };
-        var hasLoss = end is { State: AttemptState.Lost, IsHandedOver: false };
+        var spans = AttemptSpan.List(workflow.Earlier, workflow.Worker.Name, end, running);
         return new WorkflowProgress(index, PhaseOf(slot, index), workflow.Worker.Name, stats)
         {
             Attempt = workflow.Attempts,
@@ -66,9 +66,7 @@ internal sealed class ProgressReports(
             RetriedFrom = workflow.Attempts > 1 || workflow.Failure is not null
                 ? workflow.StartOf(slot.Spec.Workflows[index]).Place ?? Duration.Zero
                 : null,
-            Spans = workflow.Earlier.Count > 0 || hasLoss
-                ? AttemptSpan.List(workflow.Earlier, workflow.Worker.Name, end, running)
-                : [],
+            Spans = spans is [{ IsLost: false }] ? [] : spans,
         };
     }
 

@@ -85,8 +85,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         // A part that has moved waits for cores only as long as a new job.
         var mayWait = job.Ended - job.Submitted < job.Spec.MaxWait.GetValueOrDefault(
             World.Plan.Options.Gate.Capacity.JobMaxWait);
-        var needs = job.Spec.Workflows.Where(one => one.Part.Index == 0).Select(Need.Of)
-            .OrderByDescending(need => need.Cores).ToList();
+        var needs = Need.List(job.Spec.Workflows);
         var isPlaced = job.Spec.Datacenters.MovesOnLoss
             ? Datacenters.Any(name =>
                 Fits(job.Spec, name, working) && (mayWait || Need.Fit(needs, working.IdleIn(name))))

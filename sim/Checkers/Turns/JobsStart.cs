@@ -27,7 +27,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     private readonly SortedKeys<AttemptKey> _granted = [];
     private readonly CrowdedSlots _crowded = new();
 
-    // A job rather waits than go where a gate has found a target slow (AD-42).
+    // A job rather waits than go where a gate has found its target failing (AD-42).
     private readonly HashSet<(NodeId Gate, string Datacenter, string Target)> _blamed = [];
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
@@ -147,7 +147,13 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     }
 
     private bool KeepsOut(string datacenter, QueuedJob job) =>
-        _crowded.KeepsOut(job.Id, datacenter, World.Now) || _blamed.Any(one => one.Datacenter == datacenter);
+        _crowded.KeepsOut(job.Id, datacenter, World.Now) || Shuns(job, datacenter);
+
+    // The event does not say whether the target fails or is only slow.
+    private bool Shuns(QueuedJob job, string datacenter) =>
+        !job.Spec.Datacenters.Preferred.Contains(datacenter)
+        && _blamed.Any(one => one.Datacenter == datacenter
+            && WorkflowRequests.ListNames(job.Spec.AllWorkflows).Contains(one.Target));
 
     /// <summary>The cores that are idle now, and those that were idle for all of
     /// <see cref="StartWithin"/>.</summary>

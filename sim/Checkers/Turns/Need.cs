@@ -8,6 +8,10 @@ internal readonly record struct Need(int Cores, int Workers)
 {
     public static Need Of(WorkflowSpec workflow) => new(workflow.Cores, workflow.Part.Count);
 
+    /// <summary>One for each workflow, however many workers share it; largest first.</summary>
+    public static List<Need> List(IEnumerable<WorkflowSpec> workflows) =>
+        [.. workflows.Where(one => one.Part.Index == 0).Select(Of).OrderByDescending(need => need.Cores)];
+
     /// <summary>Whether all needs fit at once, be it that a scheduler fills the emptiest workers first or the
     /// fullest.</summary>
     /// <param name="needs">Largest first.</param>

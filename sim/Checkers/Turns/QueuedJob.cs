@@ -17,16 +17,10 @@ internal sealed class QueuedJob(JobId id, JobSpec spec, WallTime submitted, Inst
     public Instant SeenAt { get; } = seenAt;
 
     /// <summary>What its first workflows need, largest first.</summary>
-    public IReadOnlyList<Need> Needs { get; } =
-    [
-        .. spec.Workflows.Where(workflow => workflow is { IsFirst: true, Part.Index: 0 })
-            .Select(Need.Of).OrderByDescending(need => need.Cores),
-    ];
+    public IReadOnlyList<Need> Needs { get; } = Need.List(spec.Workflows.Where(one => one.IsFirst));
 
     /// <summary>What all its workflows need.</summary>
-    public IReadOnlyList<Need> AllNeeds { get; } =
-        [.. spec.Workflows.Where(one => one.Part.Index == 0).Select(Need.Of)
-            .OrderByDescending(need => need.Cores)];
+    public IReadOnlyList<Need> AllNeeds { get; } = Need.List(spec.Workflows);
 
     public bool HasLater => AllNeeds.Count > 1;
 
