@@ -7,8 +7,14 @@ cd "$(mktemp -d -p "$PWD")"
 export XDG_STATE_HOME=$PWD XDG_CACHE_HOME=$PWD KUBECACHEDIR=$PWD/cache
 kubectl config set-context --current --namespace hyperscale >/dev/null
 node "$here/target.js" >target.log &
-trap '[ $? = 0 ] || kubectl get pods --all-namespaces >&2; kill $(jobs -p)' EXIT
+trap '[ $? = 0 ] || show_pods >&2; kill $(jobs -p)' EXIT
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+
+# With the last words of those that have crashed.
+show_pods() {
+    kubectl get pods --all-namespaces
+    kubectl get pods -o name | xargs -n1 kubectl logs --previous --prefix --tail 5 2>/dev/null || true
+}
 
 hyperscale() { "$NEW" "$@"; }
 
