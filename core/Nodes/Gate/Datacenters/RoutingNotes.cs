@@ -12,6 +12,13 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 {
     private const int LearnedMax = 4;
 
+    // Those that lack the workers for one of the job's workflows.
+    private readonly IReadOnlyList<string> _tooSmall = [];
+
+    public RoutingNotes(EligibleDatacenters eligible, IReadOnlyList<string> chosen)
+        : this(eligible.Decision, chosen) =>
+        _tooSmall = [.. eligible.All.Where(there => there.IsTooSmall).Select(there => there.Name)];
+
     /// <summary>The datacenters that the job would have got if they had the cores.</summary>
     public IReadOnlyList<string> Spilled => [.. ListPassed(PassReason.Full).Select(one => one.Left)];
 
@@ -106,11 +113,13 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         select Note(DecisionNote.Learning, $"fallback: {one.Left} is degraded, so the job goes to {Chosen}");
 
     private IEnumerable<DecisionNote> DescribeExcluded() =>
-        from left in decision.Excluded
-        where IsPreferred(left.Datacenter)
+        from left in decision.Excluded.Select(one => (Name: one.Datacenter, Why: RoutingTexts.Of(one)))
+            .Concat(_tooSmall.Except([.. chosen, .. Spilled])
+                .Select(name => (Name: name, Why: "it lacks the workers for a workflow")))
+        where IsPreferred(left.Name)
         select Note(
             DecisionNote.Learning,
-            $"fallback: the job prefers {left.Datacenter}, but {RoutingTexts.Of(left)}. It goes to {Chosen}");
+            $"fallback: the job prefers {left.Name}, but {left.Why}. It goes to {Chosen}");
 
     // Shares and the sizes of workers can overrule the router.
     private IEnumerable<PassedOver> ListPassed(PassReason why) => decision.Passed

@@ -41,7 +41,8 @@ internal sealed class JobPlacement(
             return new Placement.Refused(RefusalCause.WorkersTooSmall, [fault]);
 
         var decision = routing.Route(spec, turn);
-        var first = ChooseFirst(spec, decision, turn.Now);
+        var eligible = eligibility.ListForNewJob(spec, decision, turn.Now);
+        var first = ChooseFirst(spec, eligible);
         if (first.Count == 0)
         {
             TellRouted(spec, decision, [], turn);
@@ -56,7 +57,7 @@ internal sealed class JobPlacement(
         {
             Datacenters = places,
             Owner = submit.Owner,
-            Notes = releases.AllKnowNotes ? new RoutingNotes(decision, places).All(withUnused: false) : [],
+            Notes = releases.AllKnowNotes ? new RoutingNotes(eligible, places).All(withUnused: false) : [],
         };
         return SubmissionCheck.Encode(created, out var faults) is { } entry
             ? new Placement.Placed(entry, decision)
@@ -69,11 +70,12 @@ internal sealed class JobPlacement(
         if (eligibility.FindSizeFault(spec, config.TermsOf(spec).MinDcs, now) is { } fault)
             return new ClientResponse.Invalid([fault]);
         var decision = routing.Preview(DatacenterRouting.RequestOf(spec), now);
-        var places = ChooseFirst(spec, decision, now);
+        var eligible = eligibility.ListForNewJob(spec, decision, now);
+        var places = ChooseFirst(spec, eligible);
         return new ClientResponse.Routed(RoutingReport.Of(decision))
         {
             Choices = [new GateChoice(self.Name, places)],
-            Notes = new RoutingNotes(decision, places).All(withUnused: true),
+            Notes = new RoutingNotes(eligible, places).All(withUnused: true),
         };
     }
 
@@ -93,10 +95,8 @@ internal sealed class JobPlacement(
             turn.Tell(new TelemetryEvent.SlotAssigned(new SlotKey(id, slot, 1), created.Datacenters[slot]));
     }
 
-    private IReadOnlyList<string> ChooseFirst(JobSpec spec, RoutingDecision decision, Instant now) =>
-        eligibility.ListForNewJob(spec, decision, now) is { First: not null } eligible
-            ? eligible.ChooseFirst(spec.Datacenters.Named)
-            : [];
+    private static IReadOnlyList<string> ChooseFirst(JobSpec spec, EligibleDatacenters eligible) =>
+        eligible.First is null ? [] : eligible.ChooseFirst(spec.Datacenters.Named);
 
     private static void TellRouted(
         JobSpec spec, RoutingDecision decision, IReadOnlyList<string> places, Turn turn) =>

@@ -1,3 +1,4 @@
+using System.Text;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
@@ -67,6 +68,25 @@ public sealed class GateFallbackTests
         Assert.Single(_bench.Told.OfType<TelemetryEvent.SlotSpilled>());
     }
 
+    [Theory]
+    [InlineData("east", "fallback: the job prefers east, but it lacks the workers for a workflow. "
+        + "It goes to west")]
+    [InlineData("west", null)]
+    public void A_job_tells_that_its_preferred_datacenter_is_too_small(string preferred, string? note)
+    {
+        Heartbeat(GateBench.East, "east", workers: 4);
+        Heartbeat(GateBench.West, "west", coresFree: 0);
+
+        var job = _bench.Submit(JobSpecReader.Read(Encoding.UTF8.GetBytes($$"""
+            { "name": "j", "datacenters": { "preferred": ["{{preferred}}"] }, "workflows": [
+              { "name": "w", "kind": "http", "cores": 2, "vus": 2, "duration": "1s",
+                "http": { "url": "http://h/" } }] }
+            """), null, [], [])!);
+
+        Assert.Equal("west", _bench.Job(job).Slots[0].Datacenter);
+        Assert.Equal(note, _bench.Status(job).Decisions.SingleOrDefault()?.Text);
+    }
+
     private void PassUntilInWest(JobId job)
     {
         for (var second = 0; second < 20 && _bench.Job(job).Slots[0].Datacenter != "west"; second++)
@@ -76,13 +96,14 @@ public sealed class GateFallbackTests
         }
     }
 
-    private void Heartbeat(NodeId manager, string datacenter, int coresFree = 4) => _bench.Receive(
-        manager,
-        new Message.ManagerHeartbeat(
-            datacenter, new BootId(1), ++_beat, IsPrimary: true, View: 1, Workers: 1, 4, coresFree,
-            LargestWorkerCores: 4, QueuedWorkflows: 0)
-        {
-            Capacity = HeartbeatCapacity.None,
-            Minor = _minor,
-        });
+    private void Heartbeat(NodeId manager, string datacenter, int coresFree = 4, int workers = 1) =>
+        _bench.Receive(
+            manager,
+            new Message.ManagerHeartbeat(
+                datacenter, new BootId(1), ++_beat, IsPrimary: true, View: 1, workers, 4, coresFree,
+                LargestWorkerCores: 4 / workers, QueuedWorkflows: 0)
+            {
+                Capacity = HeartbeatCapacity.None,
+                Minor = _minor,
+            });
 }
