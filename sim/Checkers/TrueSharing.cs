@@ -1,5 +1,6 @@
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
@@ -8,11 +9,14 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A result names other jobs exactly if they have loaded its target at the same time.</summary>
-public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
+public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.Steps)
 {
     private static readonly Duration MustTell = Duration.FromSeconds(2);
 
     private readonly SortedMap<JobId, List<SimProcess>> _loads = [];
+
+    // Jobs whose load seems to last longer, because a manager's log had no room for its end.
+    private readonly SortedKeys<JobId> _endedLate = [];
     private Instant _gateStartedAt;
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -27,6 +31,14 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
         _loads[process.Attempt.Slot.Job].Add(process);
     }
 
+    public override void OnStep(
+        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+        if (verdict != NodeVerdict.Overloaded) return;
+        if (input is NodeInput.Received { Message: Message.AttemptFinished finished })
+            _endedLate.Add(finished.Attempt.Slot.Job);
+    }
+
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
@@ -38,6 +50,8 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.None)
         foreach (var other in job.SharedWith)
             Require(
                 Excuses(job.Id, blind > Duration.Zero)
+                || ((_endedLate.Contains(job.Id) || _endedLate.Contains(other.Id))
+                    && MeasureOverlap(job.Id, other.Id, Instant.Zero) is not null)
                 || MeasureOverlap(job.Id, other.Id, Instant.Zero) > Duration.Zero,
                 $"{job.Id} has never met {other.Id}");
         if (job.SharedWith.Count == OtherJob.CountMax || job.Slots.Any(job.IsUnreported)) return;

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
 
@@ -104,14 +105,16 @@ internal sealed class EndModel
             || _job.Slots.Any(slot => waitsUntil + MeasureLongestRun(slot) - Rounding <= EndedAt);
     }
 
-    /// <summary>A datacenter that falls silent while it waits for cores cannot tell of a later run.</summary>
+    /// <summary>A gate learns of a run with the next report of progress. A datacenter that falls silent while
+    /// it waits for cores cannot tell of it at all.</summary>
     private Duration MeasureLongestRun(SlotStatus slot)
     {
         var longest = _judge.World.Processes.Of(_job.Id, slot.Datacenter)
             .Where(process => process is { ExitCode: 0, IsStopped: false } && process.EndedAt < EndedAt)
             .Select(process => process.EndedAt - process.StartedAt).DefaultIfEmpty().Max();
         var silence = _judge.MeasureOutages(_judge.AskedAt, Scope.WayTo(slot.Datacenter));
-        return Duration.Longer(longest - silence, Duration.Zero);
+        var interval = ProgressPace.IntervalOf(_job.Spec.Workflows.Count * _job.Spec.Datacenters.Count);
+        return Duration.Longer(longest - silence - interval, Duration.Zero);
     }
 
     /// <summary>Without a deadline of its own, a job has at least the time of its longest workflow.</summary>

@@ -111,8 +111,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
     {
         var (job, own) = (load.Job, load.Slot.Datacenter);
         List<Need> all = [.. due.Select(one => one.Need).OrderByDescending(need => need.Cores)];
-        if (!load.IsStarted)
-            return PlaceToStart(load, [.. all.Concat(booked).OrderByDescending(need => need.Cores)], working);
+        if (!load.IsStarted) return PlaceToStart(load, all, booked, working);
         if (!load.MayRetry() && !load.MayMove && WasTried(load) && Excuse(Probe.ExcusedNoRetryLeft))
             return null;
         if (OutlastsEachLeader(load) && Excuse(Probe.ExcusedByFault)) return null;
@@ -127,7 +126,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
     }
 
     /// <summary>The slots of a job start together, each in a datacenter of its own.</summary>
-    private string? PlaceToStart(DueLoad load, List<Need> all, WorkingPart working)
+    private string? PlaceToStart(DueLoad load, List<Need> all, List<Need> booked, WorkingPart working)
     {
         var (job, slot) = (load.Job, load.Slot);
         var places = Datacenters.Where(name => Fits(job.Spec, name, working)).ToList();
@@ -135,7 +134,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         places.RemoveAll(name => job.RivalsOf(slot).Except(rivals).Any(one => one.Datacenter == name));
 
         // A slot may wait its turn in a datacenter that works.
-        if (!places.TrueForAll(name => Need.Fit(all, working.IdleIn(name)))) return null;
+        if (!places.TrueForAll(HasRoom)) return null;
         places.RemoveAll(name => _crowded.KeepsOut(job.Id, name, World.Now));
         if (slot.Moved is not null) return places.FirstOrDefault();
 
@@ -144,6 +143,10 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
         return places.Count >= rivals.Count && homes.OfType<string>().All(places.Contains)
             ? string.Join(" and ", places)
             : null;
+
+        bool HasRoom(string name) =>
+            Need.Fit([.. all.Concat(booked).OrderByDescending(need => need.Cores)], working.IdleIn(name))
+            && new SpareCores(working.SizesIn(name), working.IdleIn(name)).FitBeside(booked, all);
     }
 
     /// <summary>Whether its worker stays silent, and no leader lives until that worker's lease is over.

@@ -7,17 +7,17 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Sim.Checkers.Lasting;
 
 /// <summary>While nodes catch up over a narrow link, no piece of a file crosses it again and again, and a
-/// heartbeat waits behind less than two pieces.</summary>
+/// heartbeat waits behind at most two pieces.</summary>
+/// <remarks>Small messages do not count, because they can fill the narrowest link by themselves.</remarks>
 public sealed class PacedCatchUp() : Checker("paced-catch-up", CheckerViews.Sent | CheckerViews.Received)
 {
     private const int LargeBytesMin = 4096;
     private const int CopiesMax = 2;
-
-    // The usual messages can fill much of the narrowest link too.
     private const int AheadBytesMax = 2 * FileLimits.PieceBytes;
 
     private readonly SortedMap<(NodeId From, NodeId To, int Life, FileId File, long At), int> _copies = [];
-    private readonly SortedMap<(NodeId From, NodeId To, long Sequence), Instant> _sentAt = [];
+    private readonly SortedMap<(NodeId From, NodeId To), long> _arrivedBytes = [];
+    private readonly SortedMap<(NodeId From, NodeId To, long Sequence), (Instant At, long Bytes)> _sent = [];
 
     private PlannedFault.NarrowPath? Narrow => World.Plan.Options.Families.Count == 0
         ? World.Plan.Faults.OfType<PlannedFault.NarrowPath>().FirstOrDefault()
@@ -26,16 +26,19 @@ public sealed class PacedCatchUp() : Checker("paced-catch-up", CheckerViews.Sent
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is Message.ReplicaHeartbeat beat && Narrow is not null)
-            _sentAt[(host.Id, to, beat.Sequence)] = World.Now;
+            _sent[(host.Id, to, beat.Sequence)] = (World.Now, _arrivedBytes.GetValueOrDefault((host.Id, to)));
     }
 
     public override void OnReceived(SimHost host, NodeId from, Message message)
     {
+        var arrived = _arrivedBytes.GetValueOrDefault((from, host.Id));
+        if (CountBytes(message) is >= LargeBytesMin and var large)
+            _arrivedBytes[(from, host.Id)] = arrived + large;
         if (message is Message.ReplicaHeartbeat beat
-            && _sentAt.Remove((from, host.Id, beat.Sequence), out var sentAt))
+            && _sent.Remove((from, host.Id, beat.Sequence), out var sent))
         {
-            var bytes = (World.Now - sentAt).Milliseconds * Narrow!.BytesPerSecond / 1000;
-            Require(bytes <= AheadBytesMax || World.Now - sentAt < Duration.FromSeconds(3),
+            var bytes = arrived - sent.Bytes;
+            Require(bytes <= AheadBytesMax || World.Now - sent.At < Duration.FromSeconds(3),
                 $"a heartbeat of {from} to {host.Id} has waited behind {bytes} bytes");
         }
 
@@ -48,4 +51,11 @@ public sealed class PacedCatchUp() : Checker("paced-catch-up", CheckerViews.Sent
         var copies = _copies[key] = _copies.GetValueOrDefault(key) + 1;
         Require(copies <= CopiesMax, $"{host.Id} gets a piece of {told.File.Name} {copies} times");
     }
+
+    private static long CountBytes(Message message) => message switch
+    {
+        Message.OfFile file => file.Told.Piece.Length,
+        Message.Replication replication => replication.Messages.Sum(one => one.CommandBytes),
+        _ => 0,
+    };
 }

@@ -21,9 +21,7 @@ internal sealed record Waiter(QueuedJob Job, IReadOnlyList<Need> Needs, int? Wor
 }
 
 /// <summary>The idle cores of one datacenter, and who must get them.</summary>
-/// <remarks>Only started slots and the first waiting one book cores, and no more than they need. Messages do
-/// not show which workers the manager chose. So cores count as free only if they are free whatever it chose.
-/// </remarks>
+/// <remarks>Only started slots and the first waiting one book cores, and no more than they need.</remarks>
 /// <param name="sizes">All cores of each worker.</param>
 /// <param name="idle">The idle cores of each worker.</param>
 /// <param name="firsts">The slots that may be the first to wait.</param>
@@ -36,10 +34,8 @@ internal sealed class IdleCores(
     // The manager counts a job's length from a little later, and others' from a little earlier.
     private static readonly Duration Margin = Duration.FromSeconds(1);
 
-    // Limit for the choices of workers that are tried for one question.
-    private const int ChoicesMax = 500;
-
     private readonly int _total = idle.Sum();
+    private readonly SpareCores _spare = new(sizes, idle);
 
     /// <summary>Whether the waiter would start here at once.</summary>
     /// <param name="isHere">Whether it is in this datacenter's queue. That queue may get the cores before
@@ -61,9 +57,9 @@ internal sealed class IdleCores(
         ];
         var ahead = firsts.Where(first => !waiter.IsReady && IsAhead(first, job, isHere)).ToList();
         if (ahead.Count == 0)
-            return FitsBeside([.. booked, .. older.SelectMany(one => one.AllNeeds)], waiter.Needs);
+            return _spare.FitBeside([.. booked, .. older.SelectMany(one => one.AllNeeds)], waiter.Needs);
         // It passes the first only with all its workflows.
-        return Need.Fit(job.AllNeeds, idle) && ahead.All(first => FitsBeside(
+        return Need.Fit(job.AllNeeds, idle) && ahead.All(first => _spare.FitBeside(
             [
                 .. booked,
                 .. EndsBefore(first) ? [] : first.Job.AllNeeds,
@@ -76,33 +72,4 @@ internal sealed class IdleCores(
 
     private static bool IsAhead(Waiter first, QueuedJob job, bool isHere) =>
         first.Job != job && (!isHere || first.Job.Submitted <= job.Submitted);
-
-    /// <summary>Whether the needs fit, on whichever workers the kept cores are.</summary>
-    private bool FitsBeside(List<Need> kept, IReadOnlyList<Need> needs)
-    {
-        var untouched = idle.OrderDescending().Skip(kept.Sum(need => need.Workers));
-        if (Need.Fit(needs, [.. untouched])) return true;
-        List<int[]> left = [idle];
-        foreach (var need in kept)
-        {
-            left = [.. left.SelectMany(free => Without(need, free, from: 0)).Take(ChoicesMax)];
-            if (left.Count == ChoicesMax || !left.TrueForAll(free => Need.Fit(needs, free))) return false;
-            left = [.. left.DistinctBy(free => string.Join(',', free))];
-        }
-
-        return true;
-    }
-
-    /// <summary>What stays free, for each choice of workers that are large enough.</summary>
-    private IEnumerable<int[]> Without(Need need, int[] free, int from)
-    {
-        if (need.Workers == 0) return [free];
-        var large = Enumerable.Range(from, sizes.Length - from).Where(worker => sizes[worker] >= need.Cores);
-        return large.SkipLast(need.Workers - 1).SelectMany(worker =>
-        {
-            int[] rest = [.. free];
-            rest[worker] = Math.Max(0, rest[worker] - need.Cores);
-            return Without(need with { Workers = need.Workers - 1 }, rest, worker + 1);
-        });
-    }
 }
