@@ -94,6 +94,9 @@ public sealed partial class PlannedSlot
             if (_bookings.Count == BookingsMax) return;
             if (_bookings.Exists(one => one.Workflow == work.Workflow)) continue;
             var ready = Instant.Later(free.Now, FindReadyAt(work, ends));
+            // A slot that waits runs nothing before its start, whatever the workflow depends on.
+            if (Rank == CorePlan.FirstWaiting && _bookings is [var start, ..])
+                ready = Instant.Later(ready, start.At);
             var before = previous.Find(one => one.Workflow == work.Workflow);
             // A worker that it needs may only be restarting. Its booking lasts until it is ready.
             var booking = FindBooking(Steer(work, before, steer), ready, before, free, rank)

@@ -142,6 +142,19 @@ public sealed class CorePlanTests
         Assert.Equal(job, Assert.Single(bench.Schedule().Offers).Slot.Job.Op);
     }
 
+    [Theory]
+    [InlineData(59, true)]
+    [InlineData(61, false)]
+    public void A_waiting_slot_books_nothing_for_the_time_before_its_start(int seconds, bool passes)
+    {
+        // These never fit together, so the slot begins with one, and the other depends on none.
+        JobNeeds pair = new([Step(4, 10), Step(4, 10)]);
+
+        var bench = new PlanBench(4).Submit(pair, othersAt: 60).Submit(cores: 1, seconds);
+
+        Assert.Equal(passes ? [2] : [], bench.ListHolds());
+    }
+
     [Fact]
     public void A_booking_leaves_a_worker_that_takes_no_more_work()
     {

@@ -48,7 +48,7 @@ internal sealed class PlanBench
     /// <param name="othersAt">When its other datacenters expect cores.</param>
     public PlanBench Submit(JobNeeds job, int? othersAt = null)
     {
-        Plan.Enqueue(new CoreAsk(Slot(++_jobs), default, job, job.First)
+        Plan.Enqueue(new CoreAsk(Slot(++_jobs), default, job, job.GetBeginning(_sizes.OrderDescending()))
         {
             OthersAt = othersAt is { } seconds ? At(seconds) : null,
         });
