@@ -100,8 +100,9 @@ public sealed record SlotWorkflow(
 
     /// <summary>How much of one datacenter's load, or of the total, its datacenter makes, in millionths.
     /// </summary>
-    internal int WeightIn(JobSpec job) =>
-        Order?.LoadPart is { } part ? job.Datacenters.MillionthsOf(part.Index) : JobLimits.MillionthsMax;
+    internal int WeightIn(JobSpec job) => Order?.LoadPart is { IsOfTotal: true } part
+        ? job.Datacenters.MillionthsOf(part.Index)
+        : JobLimits.MillionthsMax;
 
     /// <summary>What its dropped requests are a share of. A rate with steps drops whole runs, and so do the
     /// tools that count runs.</summary>

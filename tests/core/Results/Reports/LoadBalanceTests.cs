@@ -94,9 +94,11 @@ public sealed class LoadBalanceTests
     }
 
     [Theory]
-    [InlineData(200, "50% of the peak load")]
-    [InlineData(100, "2.4% of the load")]
-    public void Drops_count_against_a_short_spike_only_if_they_were_in_it(int firstDrop, string text)
+    [InlineData(200, 1, "50% of the peak load")]
+    [InlineData(200, 2, "50% of the peak load")]
+    [InlineData(100, 1, "2.4% of the load")]
+    public void Drops_count_against_a_short_spike_only_if_they_were_in_it(
+        int firstDrop, int datacenters, string text)
     {
         const string Spike = """
             'rate': 10, 'http': { 'url': 'http://h/' }, 'stages': [{ 'duration': '200s', 'rate': 10 },
@@ -114,10 +116,16 @@ public sealed class LoadBalanceTests
             Began = new(Noon),
             Timeline = seconds.Aggregate((a, b) => a.Merge(b)),
         };
+        var job = Job(Spike, "'p95Ms < 9'", Result(stats));
+        var places = job.Spec.Datacenters with { Count = datacenters, MovesOnLoss = datacenters > 1 };
 
-        var missing = Assert.Single(JobReport.Of(Job(Spike, "'p95Ms < 9'", Result(stats))).Missing);
+        var report = JobReport.Of(job with
+        {
+            Spec = job.Spec with { Datacenters = places },
+            Slots = [.. Enumerable.Range(0, datacenters).Select(slot => job.Slots[0] with { Slot = slot })],
+        });
 
-        Assert.StartsWith(text, missing.Text, StringComparison.Ordinal);
+        Assert.StartsWith(text, Assert.Single(report.Missing).Text, StringComparison.Ordinal);
     }
 
     [Theory]
