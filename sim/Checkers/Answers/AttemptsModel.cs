@@ -132,8 +132,9 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
     public bool? MayRetry(int attempt, AttemptState state)
     {
         var process = FindProcess(attempt);
-        // A tool that has failed by itself has judged the target.
-        var hasJudged = Workflow.Tool is not null && process is { ExitCode: not null }
+        // A tool, or a command with results, that has failed by itself has judged the target.
+        var hasJudged = Workflow is { Tool: not null } or { Exec.Results: not null }
+            && process is { ExitCode: not null }
             && (process.IsStopped
                 || (process.Behaviour.Fate != WorkloadFate.DoesNotStart && process.Fault is null));
         bool? isWorthIt = state switch
