@@ -217,6 +217,33 @@ public sealed class LoadMachineTests
         Assert.Equal((1, 8), (stats.Requests, stats.Latency.Max.Milliseconds));
     }
 
+    [Theory]
+    [InlineData('a', true)]
+    [InlineData('b', false)]
+    [InlineData('c', false)]
+    public void A_user_keeps_only_the_newest_64_KiB_of_earlier_messages(char awaited, bool hasToWait)
+    {
+        var talks = 0;
+        var host = new ScriptedHost($$"""
+            "vus": 1, "iterations": 1,
+            "steps": [{ "webSocket": { "url": "ws://t.test/" } }, { "webSocket": { "await": "{{awaited}}" } }]
+            """)
+        {
+            Target = (_, _) => (101, 1),
+            OnTalk = (user, now) =>
+            {
+                var isOpening = ++talks == 1;
+                foreach (var letter in "abc"u8)
+                    user.OnMessage([.. Enumerable.Repeat(letter, 32_768)], default, now, isGreeting: false);
+                if (isOpening) user.OnSent(now);
+            },
+        };
+
+        var stats = host.Run();
+
+        Assert.Equal((2, "", hasToWait), (stats.Requests, Kinds(stats), talks == 2));
+    }
+
     [Fact]
     public void Nobody_logs_in_for_a_run_that_is_late_beyond_the_end()
     {

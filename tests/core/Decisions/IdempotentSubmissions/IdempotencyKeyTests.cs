@@ -57,6 +57,14 @@ public sealed class IdempotencyKeyTests
     }
 
     [Theory]
+    [InlineData("a", 1, true)]
+    [InlineData("a", 2, false)]
+    [InlineData("b", 1, false)]
+    [InlineData("A", 1, false)]
+    public void A_series_belongs_to_one_client_and_one_nonce(string client, ulong nonce, bool isSame) =>
+        Assert.Equal(isSame, new KeySeries("a", 1) == new KeySeries(client, nonce));
+
+    [Theory]
     [InlineData("c:1:0123456789ABCDEF")]
     [InlineData("c:01:0123456789abcdef")]
     [InlineData("c:-1:0123456789abcdef")]

@@ -37,6 +37,20 @@ public sealed class WalDamageTests
             }
         }, iter: 200);
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_frame_cannot_count_more_records_than_its_body_has(int count, bool isValid)
+    {
+        var place = default(WalFrame) with { Sequence = 1, FirstLsn = 1 };
+        var (bytes, _) = WalFrame.Encode(place, [new WalRecord(WalRecordKind.LogEntry, new byte[20])]);
+        Assert.True(WalFrame.TryReadHeader(bytes, out var frame, out _, out _));
+
+        var isRead = (frame with { Count = count }).TryReadRecords(bytes.AsMemory(WalFrame.HeaderBytes), []);
+
+        Assert.Equal(isValid, isRead);
+    }
+
     [Fact]
     public void A_flipped_bit_in_a_frame_that_others_follow_is_found_and_named() =>
         Gen.Select(Shapes, Gen.Double[0, 1], Gen.Int[0, 7]).Sample((shape, where, bit) =>
