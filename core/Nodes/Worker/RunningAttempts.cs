@@ -136,10 +136,7 @@ internal sealed partial class RunningAttempts(
     {
         var stopped = 0;
         foreach (var workload in _workloads.Values)
-        {
             if (workload.Stop(StopCause.LeaseExpired, "", turn)) stopped++;
-            else workload.Hasten(turn);
-        }
 
         turn.Tell(new TelemetryEvent.LeaseExpired(worker, stopped));
     }

@@ -76,6 +76,10 @@ internal sealed partial class Workload(
 
     private ResourceLimits Budget => WorkflowLimits.Of(Spec, workerBytes / _config.Cores);
 
+    private Duration KillInterval => Duration.Longer(_config.StopGrace, Duration.FromMilliseconds(1));
+
+    private Instant HungAt => (StartedAt + Spec.Duration + Spec.Overtime) ?? Instant.Never;
+
     /// <summary>Whether its guard has stopped it.</summary>
     [MemberNotNullWhen(true, nameof(Guard))]
     private bool IsStoppedByGuard => Cause == StopCause.Guarded;
@@ -94,7 +98,7 @@ internal sealed partial class Workload(
     {
         Invariant.Holds(this is { StartedAt: null, Cause: null });
         StartedAt = turn.Now;
-        stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Overtime);
+        stopAt.Set(Attempt, HungAt);
         var limits = ResourceConfig.Fit(Budget, workerBytes);
         if (_config.Resources.IsEnabled)
             Guard = new(limits, _config.Resources, turn.Now, generatesLoad: Spec.Kind != WorkflowKind.Exec);
@@ -112,7 +116,12 @@ internal sealed partial class Workload(
     /// <summary>Stops it; false if it is already stopping.</summary>
     public bool Stop(StopCause cause, string reason, Turn turn)
     {
-        if (Cause is not null) return false;
+        if (Cause is not null)
+        {
+            Hasten(turn);
+            return false;
+        }
+
         Cause = cause;
         _stopReason = reason;
         if (StartedAt is null)
@@ -129,15 +138,6 @@ internal sealed partial class Workload(
         return true;
     }
 
-    /// <summary>Cuts the workload's lease short to the guard's kill time, because another worker may get the
-    /// same work after that.</summary>
-    public void Hasten(Turn turn)
-    {
-        if (!IsStoppedByGuard) return;
-        Show(Guard, new GuardInput.Hasten(turn.Now + _config.StopGrace), turn);
-        stopAt.Set(Attempt, Guard.NextDeadline);
-    }
-
     public void OnStopDue(Turn turn)
     {
         if (Cause is null)
@@ -149,12 +149,12 @@ internal sealed partial class Workload(
         if (IsStoppedByGuard)
         {
             Show(Guard, new GuardInput.Tick(), turn);
-            stopAt.Set(Attempt, Guard.NextDeadline);
+            Hasten(turn);
             return;
         }
 
         // Try again later, in case the process tree survives the kill.
-        stopAt.Set(Attempt, turn.Now + Duration.Longer(_config.StopGrace, Duration.FromMilliseconds(1)));
+        stopAt.Set(Attempt, turn.Now + KillInterval);
         turn.Outbox.Emit(new NodeEffect.StopWorkload(Attempt, WorkloadSignal.Kill));
     }
 
@@ -186,6 +186,15 @@ internal sealed partial class Workload(
         Guard?.CheckInvariants();
         // A workload that its guard kills is stopping, for this reason unless an earlier one exists.
         Invariant.Holds(Guard?.Evidence is null || Cause == StopCause.Guarded);
+    }
+
+    /// <summary>A guard leaves a workload more time to end than any other stop does. That must not delay such
+    /// a stop: clients are told when the load ends, and another worker may get the same work.</summary>
+    private void Hasten(Turn turn)
+    {
+        if (!IsStoppedByGuard) return;
+        Show(Guard, new GuardInput.Hasten(turn.Now + KillInterval), turn);
+        stopAt.Set(Attempt, Guard.NextDeadline);
     }
 
     private void Show(ResourceGuard guard, GuardInput input, Turn turn)
@@ -226,7 +235,7 @@ internal sealed partial class Workload(
                 break;
             case GuardEffect.Terminate:
                 Stop(StopCause.Guarded, "", turn);
-                stopAt.Set(Attempt, guard.NextDeadline);
+                stopAt.Set(Attempt, Instant.Sooner(guard.NextDeadline, HungAt));
                 break;
             case GuardEffect.Kill:
                 turn.Outbox.Emit(new NodeEffect.StopWorkload(Attempt, WorkloadSignal.Kill));

@@ -142,14 +142,29 @@ public sealed class WorkerGuardTests
         var left = _bench.Node.LeaseUntil - _bench.Now;
         Assert.InRange(left.Milliseconds, 1, 4000);
 
-        _bench.Pass(left + Duration.FromMilliseconds(499));
-        Assert.DoesNotContain(new NodeEffect.StopWorkload(Attempt(), WorkloadSignal.Kill), _bench.Workloads);
-        _bench.Pass(Duration.FromMilliseconds(1));
-        Assert.Contains(new NodeEffect.StopWorkload(Attempt(), WorkloadSignal.Kill), _bench.Workloads);
-        _bench.Exit(Attempt(), 137);
-        Assert.True(Finished(Attempt()).Kill!.WasForced);
-        Assert.Equal(AttemptState.KilledByGuard, _bench.Told
-            .OfType<TelemetryEvent.AttemptEnded>().Single().State);
+        AssertKilledAfter(left + Duration.FromMilliseconds(500));
+    }
+
+    [Fact]
+    public void A_cancel_does_not_leave_it_the_five_seconds()
+    {
+        _bench.Start(Attempt(), Small);
+        _bench.Use(Attempt(), seconds: 6, gib: 2);
+
+        _bench.Receive(new Message.StopAttempt(Attempt(), 1, "cancelled"));
+
+        AssertKilledAfter(Duration.FromMilliseconds(500));
+    }
+
+    [Fact]
+    public void The_five_seconds_do_not_prolong_its_duration_and_timeout()
+    {
+        _bench.Start(Attempt(), Small with { Duration = Seconds(6), Timeout = Seconds(1) });
+        var hungAt = _bench.Now + Seconds(7);
+
+        _bench.Use(Attempt(), seconds: 6, gib: 2);
+
+        AssertKilledAfter(hungAt - _bench.Now + Duration.FromMilliseconds(500));
     }
 
     [Fact]
@@ -283,4 +298,16 @@ public sealed class WorkerGuardTests
 
     private AttemptOutcome Finished(AttemptKey attempt) =>
         _bench.SentTo<Message.AttemptFinished>(Dispatch.Manager).Last(m => m.Attempt == attempt).Outcome;
+
+    private void AssertKilledAfter(Duration time)
+    {
+        _bench.Pass(time - Duration.FromMilliseconds(1));
+        Assert.DoesNotContain(new NodeEffect.StopWorkload(Attempt(), WorkloadSignal.Kill), _bench.Workloads);
+        _bench.Pass(Duration.FromMilliseconds(1));
+        Assert.Contains(new NodeEffect.StopWorkload(Attempt(), WorkloadSignal.Kill), _bench.Workloads);
+        _bench.Exit(Attempt(), 137);
+        Assert.True(Finished(Attempt()).Kill!.WasForced);
+        Assert.Equal(AttemptState.KilledByGuard, _bench.Told
+            .OfType<TelemetryEvent.AttemptEnded>().Single().State);
+    }
 }
