@@ -11,6 +11,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Settings;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Quotas;
 
 namespace Hyperscale.Det.Nodes;
 
@@ -204,6 +205,9 @@ public sealed record WorkerConfig(
 
     /// <summary>Version and commit of the program, for operators.</summary>
     public string? Release { get; init; }
+
+    /// <summary>Which commands and load tools it runs.</summary>
+    public CommandPolicy Commands { get; init; } = CommandPolicy.Default;
 
     public static WorkerConfig Default(int cores) => new(
         cores,

@@ -59,6 +59,9 @@ internal sealed partial class PeerReleases
     // The one that books cores for later workflows, and tells waits worker by worker.
     private const int Bookings = 20;
 
+    // The one that keeps the idempotency keys of each owner apart.
+    private const int Owners = 23;
+
     // Longer than a restart, or an outage that running jobs survive.
     private static readonly Duration GoneAfter = Duration.FromMinutes(10);
 
@@ -163,6 +166,10 @@ internal sealed partial class PeerReleases
 
     /// <summary>Whether all gates can tell that a job ended while it waited for cores.</summary>
     public bool KnowWaits(IEnumerable<NodeId> gates) => AllKnow(gates, Bookings, ifUnheard: false);
+
+    /// <summary>Whether all gates would find a job under its owner's key. One that was not heard yet counts
+    /// as older, because it would make a second job.</summary>
+    public bool KnowOwnedKeys(IEnumerable<NodeId> gates) => AllKnow(gates, Owners, ifUnheard: false);
 
     /// <summary>The terms as all nodes apply them. An older gate would keep another conclusion for the job,
     /// and an older manager does not tell which load is unknown.</summary>

@@ -35,9 +35,17 @@ public sealed record Topology(
     }
 
     /// <summary>The ledger group whose primary decides about a key.</summary>
-    public int GroupOfKey(IdempotencyKey key) =>
+    public int GroupOfKey(IdempotencyKey key)
+    {
+        if (OwnedKeys.FindGroup(key) is { } named && named < LedgerGroups) return named;
         // Mixed again, because the group's own table is ordered by the hash itself.
-        (int)(Rng.Mix(key.Hash ^ 0xD1B5_4A32_D192_ED03UL) % (ulong)LedgerGroups);
+        return (int)(Rng.Mix(key.Hash ^ 0xD1B5_4A32_D192_ED03UL) % (ulong)LedgerGroups);
+    }
+
+    /// <summary>The key that the ledger stores for a token's name. Without a token it is the bare key.
+    /// </summary>
+    public IdempotencyKey ScopeKey(IdempotencyKey bare, string? owner) =>
+        owner is null ? bare : OwnedKeys.Create(bare, owner, GroupOfKey(bare));
 
     /// <summary>The nodes that keep a ledger group of this gate or manager.</summary>
     public IReadOnlyList<NodeId> ReplicasOf(NodeId member, int group) => Gates.Contains(member)

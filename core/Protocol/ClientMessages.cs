@@ -36,10 +36,14 @@ public abstract partial record ClientRequest
         [Field(1, Codec = typeof(JobFields))] JobSpec Spec,
         [Field(2)] IdempotencyKey? Key = null) : ClientRequest
     {
-        /// <summary>The name of the submitter's token; null without one. A repeated key does not change the
-        /// owner.</summary>
+        /// <summary>The name of the submitter's token; null without one. Each name has its own keys.
+        /// </summary>
         [Field(3, Max = JobLimits.NameLengthMax)]
         public string? Owner { get; init; }
+
+        /// <summary>Whether the gate that was asked serves everybody, without a token.</summary>
+        [Field(4)]
+        public bool IsAnonymous { get; init; }
     }
 
     public sealed record GetJob([Field(1)] JobId Job) : ClientRequest

@@ -23,6 +23,7 @@ internal sealed class FullHelp(HelpAction usual, IReadOnlyList<CommandGroup> gro
         ("HYPERSCALE_GATE", "A cluster's gates, which take jobs: URL,URL. 'run' and 'limit' ignore it"),
         ("HYPERSCALE_TOKEN", "Your token, if the gates ask for one"),
         ("HYPERSCALE_CA", "File with the certificate authority of the gates"),
+        ("HYPERSCALE_SECURITY", "'open' lets everybody use ports that have no TLS or no tokens"),
         ("NO_COLOR", "If set, there are no colors"),
         ("XDG_STATE_HOME", "Where idempotency keys are kept; ~/.local/state by default"),
     ];

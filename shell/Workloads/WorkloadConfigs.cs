@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
 
 namespace Hyperscale.Det.Shell.Workloads;
@@ -27,7 +28,15 @@ internal static class WorkloadConfigs
     private static readonly string[] RuntimePlaces =
         ["DOTNET_ROOT", "DOTNET_ROLL_FORWARD", "DOTNET_EnableWriteXorExecute"];
 
-    private static readonly string[] KeptNames = ["PATH", "HOME", "LANG", "TZ"];
+    // Windows opens no socket without the last one.
+    private static readonly string[] KeptNames = ["PATH", "HOME", "LANG", "TZ", "SystemRoot"];
+
+    // What our own processes need beside those, to find libraries, authorities and host names.
+    private static readonly string[] OwnPrefixes =
+    [
+        .. RuntimePlaces, PlatformSetting.Variable, "TMPDIR", "LD_LIBRARY_PATH", "SSL_", "OPENSSL_",
+        "RES_OPTIONS", "LOCALDOMAIN", "HOSTALIASES",
+    ];
 
     private static readonly string[] UserNames = ["HOME", "USER", "LOGNAME"];
 
@@ -39,7 +48,7 @@ internal static class WorkloadConfigs
     {
         IReadOnlyList<string> environment =
         [
-            .. Kept(rules, directory),
+            .. Kept(rules, workflow, directory),
             .. CommandVariables(attempt, workflow),
             .. workflow.Files.Count > 0 ? [$"HYPERSCALE_FILES={directory}"] : (string[])[],
         ];
@@ -89,8 +98,15 @@ internal static class WorkloadConfigs
         (WorkloadProgram.Supervise, WorkloadControl.Encode(command, WorkloadJson.Default.CommandConfig));
 
     /// <summary>The environment of our own processes.</summary>
-    public static IReadOnlyList<string> OwnEnvironment() =>
-        [.. Inherited().Where(variable => !IsRuntimeSetting(variable)), .. RuntimeSettings];
+    /// <param name="isClean">Whether to leave out the operator's variables. A command of the same user can
+    /// read those of any such process.</param>
+    public static IReadOnlyList<string> OwnEnvironment(bool isClean = false)
+    {
+        var inherited = Inherited().Where(variable => !IsRuntimeSetting(variable));
+        if (isClean)
+            inherited = inherited.Where(variable => IsKept(variable) || StartsWithAny(variable, OwnPrefixes));
+        return [.. inherited, .. RuntimeSettings];
+    }
 
     /// <inheritdoc cref="HttpLoadConfig.Of"/>
     public static HttpLoadConfig HttpConfigOf(
@@ -100,14 +116,14 @@ internal static class WorkloadConfigs
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
     /// <summary>What a command has of the worker's environment.</summary>
-    private static IEnumerable<string> Kept(WorkloadRules rules, string? directory)
+    private static IEnumerable<string> Kept(WorkloadRules rules, WorkflowSpec workflow, string? directory)
     {
-        var kept = rules.Commands is null
+        var kept = rules.Commands.SharesEnvironment(workflow)
             ? Inherited().Where(variable => !IsOurs(variable))
-            : Inherited().Where(variable => KeptNames.Contains(NameOf(variable)));
+            : Inherited().Where(IsKept);
         if (rules.User is { } user)
             kept = kept.Where(variable => !UserNames.Contains(NameOf(variable))).Append($"HOME={user.Home}");
-        return rules.GivesDirectories
+        return rules.GivesDirectory(workflow)
             ? kept.Where(variable => NameOf(variable) != "TMPDIR").Append($"TMPDIR={directory}")
             : kept;
     }
@@ -153,6 +169,10 @@ internal static class WorkloadConfigs
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
             if (variable.Key is not "NOTIFY_SOCKET") yield return $"{variable.Key}={variable.Value}";
     }
+
+    private static bool IsKept(string variable) => KeptNames.Contains(
+        NameOf(variable),
+        OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
 
     private static bool IsOurs(string variable) =>
         variable.StartsWith("HYPERSCALE_", StringComparison.Ordinal);

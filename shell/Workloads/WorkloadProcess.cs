@@ -166,7 +166,8 @@ internal sealed class WorkloadProcess
             // Only a supervisor that changes its user needs them.
             if (OperatingSystem.IsLinux()) Capabilities.PassOn(user is not null);
             _fault = _rules.FaultOf(_workflow);
-            if (_fault is null && (_workflow.Files.Count > 0 || (isCommand && _rules.GivesDirectories)))
+            var hasDirectory = _workflow.Files.Count > 0 || (isCommand && _rules.GivesDirectory(_workflow));
+            if (_fault is null && hasDirectory)
                 directory = _files!.MakeWorkDirectory(_workflow.Files, areCopies: isCommand, user);
             if (_fault is null) RunProcess(directory);
         }
@@ -200,8 +201,8 @@ internal sealed class WorkloadProcess
         var (mode, order) = WorkloadConfigs.For(_attempt, _workflow, directory, _rules);
         var path = OperatingSystem.IsLinux() ? ReplacedProgram.PathOf(_program.Path) : _program.Path;
         var began = Stopwatch.GetTimestamp();
-        using var child = Os.Children.StartWorkload(
-            [path, .. _program.Arguments, mode], WorkloadConfigs.OwnEnvironment());
+        var environment = WorkloadConfigs.OwnEnvironment(isClean: _rules.Commands.IsAllowed);
+        using var child = Os.Children.StartWorkload([path, .. _program.Arguments, mode], environment);
         var outputReader = new Thread(() => ReadOutput(child.Output)) { IsBackground = true };
         outputReader.Start();
         var exitCode = 0;

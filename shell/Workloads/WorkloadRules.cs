@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Targets;
+using Hyperscale.Det.Nodes.Quotas;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
@@ -13,11 +14,11 @@ namespace Hyperscale.Det.Shell.Workloads;
 
 /// <summary>What the operator of a worker lets workloads do.</summary>
 /// <param name="Targets">Where load may go; null for everywhere.</param>
-/// <param name="Commands">Null runs every command, with the worker's variables.</param>
+/// <param name="Commands">The worker's machine asks it before a workload starts.</param>
 /// <param name="User">Who runs commands; null for the worker's own user.</param>
-public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Commands, ProcessUser? User)
+public sealed record WorkloadRules(AllowedTargets? Targets, CommandPolicy Commands, ProcessUser? User)
 {
-    public static readonly WorkloadRules None = new(null, null, null);
+    public static readonly WorkloadRules None = new(null, CommandPolicy.Default, null);
 
     private const string UserField = "$.commands.user";
     private const string UserVariable = "HYPERSCALE_COMMANDS_USER";
@@ -32,13 +33,24 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
     /// <inheritdoc cref="HttpLoadConfig.Source"/>
     public Func<WorkflowSpec, string?> SourceOf { get; init; } = _ => null;
 
-    /// <summary>Whether each command gets a directory of its own, also without files.</summary>
-    public bool GivesDirectories => Commands is not null || User is not null;
+    /// <summary>Whether a command gets a directory of its own, also without files.</summary>
+    public bool GivesDirectory(WorkflowSpec workflow) =>
+        !Commands.SharesEnvironment(workflow) || User is not null;
 
     /// <exception cref="ConfigException">This worker cannot run commands as the user in its file.</exception>
-    public static WorkloadRules Of(NodeSettings settings) => new(
-        settings.AllowedTargets, settings.Commands,
-        UserOf(settings.Commands?.User, UserField) ?? UserOf(DefaultUser, UserVariable));
+    public static WorkloadRules Of(NodeSettings settings)
+    {
+        var user = UserOf(settings.Commands?.User, UserField) ?? UserOf(DefaultUser, UserVariable);
+        var commands = new CommandPolicy
+        {
+            IsAllowed = settings.Commands is not null,
+            Programs = settings.Commands?.Allowed,
+            HasOtherUser = user is not null && Os.IsNative && !NativeUsers.IsOwnOrRoot(user.Id),
+            IsShared = settings.Tls is not null || settings.IsOpen,
+            IsEmbedded = settings.IsEmbedded,
+        };
+        return new WorkloadRules(settings.AllowedTargets, commands, user);
+    }
 
     /// <summary>Says that this host lacks the user in a node's file; null if it does not.</summary>
     public static string? MissingUser(NodeSettings settings) =>
@@ -48,7 +60,7 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
 
     /// <summary>Why a workload is not run; null if it is. It may wait for a name server.</summary>
     public string? FaultOf(WorkflowSpec workflow) =>
-        CommandFault(workflow) ?? (workflow.Tool?.Url is { } url ? TargetFault(new Uri(url)) : null);
+        workflow.Tool?.Url is { } url ? TargetFault(new Uri(url)) : null;
 
     /// <summary>A tool makes its own connections. So every address that it could choose must be
     /// allowed.</summary>
@@ -69,16 +81,6 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
         {
             return $"the addresses of {host} could not be checked against allowedTargets: {e.Message}";
         }
-    }
-
-    private string? CommandFault(WorkflowSpec workflow)
-    {
-        var program = workflow.Exec?.Command[0]
-            ?? (workflow.Tool is { } tool ? ToolRules.Of(tool.Tool).Name : null);
-        if (program is null || Commands?.Allows(program) != false) return null;
-        var allowed = Commands.Allowed!;
-        return $"this worker does not allow the command {program}; "
-            + (allowed.Count == 0 ? "it runs no commands" : $"it allows {string.Join(", ", allowed)}");
     }
 
     /// <param name="source">Where the operator has named the user.</param>

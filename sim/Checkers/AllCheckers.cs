@@ -85,8 +85,10 @@ public static class AllCheckers
     }
 
     private static Checker[] OfSubmissions() =>
-        [new OneJobPerSubmission(),
-        new OwnJob(), new OneJobPerKey(), new OwnJob(), new TrueRefusals(), new WorkersFound()];
+    [
+        new OneJobPerSubmission(), new OwnJob(), new OneJobPerKey(), new OwnKeys(), new TrueRefusals(),
+        new WorkersFound(), new AllowedCommands(),
+    ];
 
     private static Checker[] OfEmergencies() =>
         [new TimelyStops(), new StopHolds(), new ErrorContained(), new TrueSharing()];

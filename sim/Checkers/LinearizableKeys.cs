@@ -17,7 +17,8 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
-        if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
+        if (request is not ClientRequest.SubmitJob { Key: { } bare } submit) return;
+        var key = World.Topology.ScopeKey(bare, submit.Owner);
         if (!_keys.TryGetValue(key, out var history))
         {
             _keys.Add(key, history = new KeyCalls());
@@ -31,7 +32,8 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
+        if (request is not ClientRequest.SubmitJob { Key: { } bare } submit) return;
+        var key = World.Topology.ScopeKey(bare, submit.Owner);
         var history = _keys[key];
         if (MayBeForgotten(key, history.Calls[0].Asked)) return;
         history.OnAnswer(PayloadOf(submit.Spec), response, askedAt, World.Now);

@@ -24,9 +24,11 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
-        if (request is not ClientRequest.SubmitJob { Key: { } key } || _histories.ContainsKey(key)) return;
+        if (request is not ClientRequest.SubmitJob { Key: { } bare, Owner: var owner }) return;
+        var key = World.Topology.ScopeKey(bare, owner);
+        if (_histories.ContainsKey(key)) return;
         var group = World.Topology.GroupOfKey(key);
-        var history = new KeyHistory(key) { FirstAskedAt = World.Now };
+        var history = new KeyHistory(key) { FirstAskedAt = World.Now, Bare = bare, Owner = owner };
         // Another build does not show when the key's job ends, so it may be at once.
         if (HasOlderBuild(Instant.Zero)) history.EndedAt = World.Now;
         _histories.Add(key, history);
@@ -37,7 +39,8 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
+        if (request is not ClientRequest.SubmitJob { Key: { } bare } submit) return;
+        var key = World.Topology.ScopeKey(bare, submit.Owner);
         var history = _histories[key];
         var given = PayloadOf(submit.Spec);
         var isLater = history.Answer is { } first && askedAt > first.At;
@@ -76,7 +79,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         _hasForgottenEarly |= keys.EvictedEarly + keys.ForgottenEarly > 0;
         foreach (var history in histories)
         {
-            var found = keys.Look(history.Key);
+            var found = Look(gate.Ledger, keys, history);
             if (EndOf(gate.Ledger, found) is { } ended)
             {
                 Require(!(found.Entry?.Ended < ended), $"{history.Key} ages before its job's end at {ended}");
@@ -89,6 +92,18 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
             if (found.Standing == KeyStanding.Expired) OnSeenExpired(history);
             if (found.Entry is { Job: { } job } entry) IsOnlyJob(host, history, entry, job);
         }
+    }
+
+    /// <summary>A gate that has not heard all others stores an owner's key bare.</summary>
+    private static KeyFinding Look(JobLedger ledger, KeyIndex keys, KeyHistory history)
+    {
+        var owned = keys.Look(history.Key);
+        if (history.Owner is null || owned.Standing != KeyStanding.Free) return owned;
+
+        var bare = keys.Look(history.Bare);
+        var isOwn = (bare.Entry?.Job ?? bare.Job) is { } id && ledger.TryGet(id, out var job)
+            && job.Owner == history.Owner;
+        return isOwn ? bare : owned;
     }
 
     /// <summary>One step can apply a key's end and its expiry. But a key that counts as expired before its
@@ -190,6 +205,11 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         public Instant FirstAskedAt { get; init; }
 
         public IdempotencyKey Key { get; } = key;
+
+        /// <summary>As the client wrote it.</summary>
+        public IdempotencyKey Bare { get; init; }
+
+        public string? Owner { get; init; }
 
         public Answer? Answer { get; set; }
 

@@ -44,6 +44,9 @@ public sealed partial class GateKeys(IKeyLedger ledger, IdempotencyConfig config
     /// <summary>Whether the key has an answer here, or waits for one.</summary>
     public bool Knows(IdempotencyKey key) => _cache.Knows(key);
 
+    /// <summary>Whether the key waits for its answer here.</summary>
+    public bool IsPending(IdempotencyKey key) => _cache.IsPending(key);
+
     /// <summary>False if a submission is forwarded whatever its payload is.</summary>
     public bool NeedsPayload(IdempotencyKey key) => ledger.Leads(ledger.GroupOf(key)) || Knows(key);
 

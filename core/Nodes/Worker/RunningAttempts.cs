@@ -61,6 +61,17 @@ internal sealed partial class RunningAttempts(
             return;
         }
 
+        if (config.Commands.FindRefusal(workflow) is { } refusal)
+        {
+            var refused = new AttemptOutcome(
+                AttemptState.Failed, JobLimits.Clip(refusal), null, AttemptStats.None, default)
+            {
+                IsUntouched = true,
+            };
+            finished.Add(new Message.AttemptFinished(attempt, refused), turn);
+            return;
+        }
+
         var missing = new SortedKeys<FileId>(
             workflow.Files.Select(file => file.Id).Where(file => !files.Has(file, turn.Now)));
         var workload = new Workload(attempt, workflow, config, _memoryBytes, _stopAt, turn.Now)

@@ -55,6 +55,7 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
             Os.Files.SyncNames(above);
         }
 
+        GitIgnore.AddFolder(PathOf(Private));
         var secrets = new ClusterSecrets(PathOf(Private), cluster.Name, now);
         var joinTokens = cluster.JoinTokens.Select(secrets.Of).ToList();
         var known = joinTokens.ConvertAll(token => token.Known);
@@ -73,6 +74,7 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
     {
         var (certificate, key) = secrets.Of(node, cluster.ClientHosts);
         var neighbours = cluster.Nodes.Where(other => other.Host == node.Host);
+        Add(GitIgnore.Name, GitIgnore.Everything);
         Add(Bundle.Nodes, string.Join('\n', neighbours.Select(other => $"{other.Name}.json")));
         Add($"{node.Name}.json", node.FileText);
         Add(Bundle.CertificateOf(node.Name), certificate);
@@ -93,6 +95,7 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
 
     private void AddClient(string name, ClusterSecrets secrets)
     {
+        _files[$"clients/{name}/{GitIgnore.Name}"] = (GitIgnore.Everything, false);
         _files[$"clients/{name}/ca.crt"] = (secrets.Trusted, false);
         // Apart from ca.crt: everybody with a join token can get a certificate from this authority.
         if (cluster.JoinTokens.Count > 0)
@@ -110,6 +113,10 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
         var earlier = File.Exists(PathOf(Made)) ? File.ReadAllLines(PathOf(Made)) : [];
         // First, so that an interrupted run leaves no file that the next one does not know.
         Note(earlier.Union(_files.Keys));
+        // Not the whole folder, because --out can name one that has the user's files too. The folders of
+        // hosts and clients have their own file, because they are copied elsewhere.
+        foreach (var inner in _files.Keys.Select(file => file.Split('/')[0]).Distinct())
+            GitIgnore.AddFolder(PathOf(inner));
         List<string> added = [], changed = [];
         foreach (var (file, (text, isSecret)) in _files)
         {

@@ -197,7 +197,9 @@ internal sealed class ClusterFileReader
         var ports = new Dictionary<(string Host, int Port), string>();
         foreach (var draft in _drafts)
         {
-            var (text, host) = (fileOf(draft).ToJsonString(Indented), draft.Address.Host);
+            var file = fileOf(draft);
+            if (CommandsBesideKeys.Check(draft, file, _drafts) is { } exposed) _faults.Add(exposed);
+            var (text, host) = (file.ToJsonString(Indented), draft.Address.Host);
             var faults = FaultsOf(() => nodes.Add(new PlannedNode(
                 host, text, NodeSettingsReader.Parse(Encoding.UTF8.GetBytes(text), "", "/", []))));
             _faults.AddRange(faults.Where(told.Add).Select(fault => $"in the file of {draft.Id}{fault}"));

@@ -39,7 +39,6 @@ internal sealed record NodeDraft(
         if (Role != NodeRole.Manager) Copy(shared, file, "allowedTargets");
         if (Role == NodeRole.Worker) Copy(shared, file, "cores", "commands");
         Copy(shared, file, "settings");
-        file["security"] = "required";
         file["tls"] = new JsonObject
         {
             ["certificate"] = Bundle.CertificateOf(name),

@@ -131,6 +131,7 @@ internal sealed partial class GateClient
         limit.CancelAfter(SpanOf(within));
         using var sent = request;
         request.RequestUri = new Uri($"{Name(gate)}/{request.RequestUri}");
+        if (Secrets.Find(gate) is { } secret) request.Headers.Authorization = new("Bearer", secret);
         try
         {
             var response = await _http.SendAsync(request, until, limit.Token);

@@ -7,6 +7,7 @@ using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Node.Json;
 
@@ -35,13 +36,15 @@ internal sealed partial class GateClient : IDisposable
 
     /// <param name="trust">Null to trust whom the system trusts.</param>
     /// <param name="token">Is sent with each request; null for none.</param>
-    /// <exception cref="CliException">A token cannot have these characters.</exception>
+    /// <exception cref="CliException">A token cannot have these characters, or others could read it.
+    /// </exception>
     public GateClient(
         IReadOnlyList<Uri> gates, TimeProvider time, GateTrust? trust = null, string? token = null)
     {
         if (token?.All(c => c is > ' ' and <= '~') == false)
             throw new CliException(
                 ExitCode.Usage, "HYPERSCALE_TOKEN: has characters that no token has; copy the token again");
+        if (token is not null) RefusePlainGates(gates);
         _connectMax = gates.Any(gate => gate.Scheme == Uri.UriSchemeHttps) ? ConnectSecurelyMax : ConnectMax;
         _http = new HttpClient(new SocketsHttpHandler
         {
@@ -59,6 +62,8 @@ internal sealed partial class GateClient : IDisposable
         _time = time;
         _began = time.GetTimestamp();
     }
+
+    public GateSecrets Secrets { get; init; } = GateSecrets.OfUser();
 
     public ClientWords Words { get; set; } = ClientWords.CommandLine;
 
@@ -124,7 +129,9 @@ internal sealed partial class GateClient : IDisposable
         AskAsync(() => new(method, $"v1/troubles?{query}"), ApiJson.Compact.TroublesJson, cancellation);
 
     /// <summary>The live page of a job, at the gate that answered last.</summary>
-    public string PageOf(JobId job) => $"{Name(_gates[_current])}/#/jobs/{job}";
+    public string PageOf(JobId job) => Secrets.Find(_gates[_current]) is { } secret
+        ? $"{Name(_gates[_current])}/#/jobs/{job}?token={secret}"
+        : $"{Name(_gates[_current])}/#/jobs/{job}";
 
     /// <summary>Where a job of this size would go, whatever its target.</summary>
     public Task<RoutingJson> RouteAsync(ClientRequest.PreviewRoute job, CancellationToken cancellation) =>
@@ -175,6 +182,18 @@ internal sealed partial class GateClient : IDisposable
         + "with the same gates";
 
     public void Dispose() => _http.Dispose();
+
+    // A gate can refuse plain HTTP only after the token has crossed the network.
+    private static void RefusePlainGates(IReadOnlyList<Uri> gates)
+    {
+        var plain = gates.FirstOrDefault(gate => gate.Scheme == Uri.UriSchemeHttp && !gate.IsLoopback);
+        if (plain is null || SecurityWord.IsOpenInEnvironment()) return;
+
+        throw new CliException(
+            ExitCode.Usage,
+            $"{Name(plain)}: would show your token to others; use https://. If the gate has no TLS, set "
+            + $"{SecurityWord.Variable}={SecurityWord.Open}");
+    }
 
     private static HttpRequestMessage Posting(string path, ReadOnlyMemory<byte> job, string? target) =>
         new(HttpMethod.Post, target is null ? path : $"{path}?target={Uri.EscapeDataString(target)}")

@@ -30,12 +30,13 @@ internal sealed class LocalJob
 
     private LocalJob(
         string file, string folder, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale,
-        ClientWords? words = null)
+        ClientWords? words = null, Func<string, string?>? environment = null)
     {
+        environment ??= Environment.GetEnvironmentVariable;
         _words = words ?? ClientWords.CommandLine;
         (_file, _folder, _isScaled) = (file, folder, scale is not null);
         _text = JobText.Of(file, saved);
-        var values = new ClientValues(variables, Environment.GetEnvironmentVariable) { Words = _words };
+        var values = new ClientValues(variables, environment) { Words = _words };
         _filled = new ClientFields(scale, Beside, folder).Fill(values.Fill(_text.Json, _unfilled));
         SecretSources = [.. values.SecretSources];
         Bytes = JsonText.Plain(_filled);
@@ -117,7 +118,8 @@ internal sealed class LocalJob
                     ExitCode.Usage,
                     $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
             var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
-            return new LocalJob(file, folder, File.ReadAllBytes(file), variables, scale, words);
+            var environment = SecretsFile.OpenEnvironment(file);
+            return new LocalJob(file, folder, File.ReadAllBytes(file), variables, scale, words, environment);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

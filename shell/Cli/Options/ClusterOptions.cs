@@ -19,6 +19,13 @@ internal sealed class ClusterOptions
     private readonly Option<string?> _data;
     private readonly Option<IPEndPoint> _http;
 
+    private readonly Option<string[]> _commands = new("--allow-command")
+    {
+        HelpName = "PROGRAM",
+        Description = "Let jobs run only this program or load tool. Repeat the option to name more "
+            + "[default: all; none with HYPERSCALE_SECURITY=open]",
+    };
+
     /// <param name="http">What <c>--http</c> is when it is not given.</param>
     public ClusterOptions(IPEndPoint http)
     {
@@ -41,7 +48,7 @@ internal sealed class ClusterOptions
         _http = OptionParsers.EndPoint(
             "--http", http,
             "HTTP address of the first gate; port 0 picks a free port. The other gates use free ports");
-        All = [_gates, _datacenters, _managers, _workers, _cores, _data, _http];
+        All = [_gates, _datacenters, _managers, _workers, _cores, _commands, _data, _http];
     }
 
     public IReadOnlyList<Option> All { get; }
@@ -64,7 +71,10 @@ internal sealed class ClusterOptions
     public ClusterShape Read(ParseResult parsed, int replicas = Replicas) => new(
         Given(parsed, _gates) ?? replicas, parsed.GetValue(_datacenters),
         Given(parsed, _managers) ?? replicas, parsed.GetValue(_workers), parsed.GetValue(_cores),
-        parsed.GetValue(_data), parsed.GetRequiredValue(_http));
+        parsed.GetValue(_data), parsed.GetRequiredValue(_http))
+    {
+        AllowedCommands = parsed.GetValue(_commands) is { Length: > 0 } programs ? programs : null,
+    };
 
     private static int? Given(ParseResult parsed, Option<int> option) =>
         parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;

@@ -19,6 +19,9 @@ internal sealed record ClusterShape(
     /// <summary>Of the first datacenters. The others have letters.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
+    /// <summary>The only programs that jobs may run; null if the user has named none.</summary>
+    public IReadOnlyList<string>? AllowedCommands { get; init; }
+
     /// <summary>With more datacenters, workers and cores, if the job needs them.</summary>
     public ClusterShape GrownFor(JobSpec job)
     {

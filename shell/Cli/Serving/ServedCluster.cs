@@ -1,6 +1,10 @@
+using System.Net;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Cluster;
 using Hyperscale.Det.Shell.Node.Http;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Cli.Serving;
@@ -12,6 +16,9 @@ internal sealed class ServedCluster : IAsyncDisposable
     private readonly bool _isTemporary;
     private readonly List<ApiServer> _apis = [];
 
+    // Null where the system names the user of a connection.
+    private readonly GateSecrets? _secrets = PortGuards.KnowUsers ? null : GateSecrets.OfUser();
+
     private ServedCluster(EmbeddedCluster cluster, bool isTemporary)
     {
         _cluster = cluster;
@@ -20,6 +27,11 @@ internal sealed class ServedCluster : IAsyncDisposable
 
     /// <summary>Where the gates serve HTTP, the first one at the address that was asked for.</summary>
     public IReadOnlyList<Uri> Gates => [.. _apis.Select(api => new Uri(api.Url))];
+
+    /// <summary>The link to the first gate's page, with its token if it has one.</summary>
+    public string Page => _secrets?.Find(Gates[0]) is { } secret
+        ? $"{GateClient.Name(Gates[0])}/#/?token={secret}"
+        : GateClient.Name(Gates[0]);
 
     public string DataDirectory => _cluster.DataDirectory;
 
@@ -33,12 +45,20 @@ internal sealed class ServedCluster : IAsyncDisposable
     public static async Task<ServedCluster> StartAsync(
         ClusterShape shape, ILogger logger, CancellationToken cancellation, DevTroubles? troubles = null)
     {
+        var isOpen = SecurityWord.IsOpenInEnvironment();
+        if (!isOpen && !IPAddress.IsLoopback(shape.Http.Address))
+            throw new ConfigException(
+                $"--http: everyone who reaches {shape.Http} could read and run jobs; use 127.0.0.1, or a "
+                + "cluster with tokens ('hyperscale setup'). To let everybody in, set "
+                + $"{SecurityWord.Variable}={SecurityWord.Open}");
+
         var options = new EmbeddedClusterOptions(
             shape.Gates, shape.Datacenters, shape.Managers, shape.Workers, shape.Cores, shape.DataDirectory)
         {
             // A signal first cancels a job or lets it end; who handles it disposes the cluster.
             EndsOnSignals = false,
             Names = shape.Names,
+            AllowedCommands = shape.AllowedCommands,
             Network = troubles?.Network,
             SourceOf = troubles is null ? null : troubles.SourceOf,
             Settings = GivenSettings.OfEnvironment(GivenSettings.OfProcess()),
@@ -52,6 +72,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             {
                 MoreRoutes = troubles is null ? [] : new TroubleEndpoints(troubles, cluster).Routes,
                 TestTarget = troubles?.Target,
+                IsOpen = isOpen,
             };
             await served.ServeAsync(api, troubles, logger, cancellation);
             return served;
@@ -71,6 +92,7 @@ internal sealed class ServedCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        foreach (var gate in Gates) _secrets?.Forget(gate);
         await Task.WhenAll([.. _apis.Select(api => api.DisposeAsync().AsTask())]);
         await _cluster.DisposeAsync();
     }
@@ -83,6 +105,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             var own = first with
             {
                 Endpoint = _apis.Count == 0 ? first.Endpoint : new(first.Endpoint.Address, 0),
+                OwnSecret = _secrets is null || first.IsOpen ? null : AccessToken.NewText(),
                 // A stopped gate still takes the request that starts it again.
                 Drops = troubles is null
                     ? null
@@ -93,6 +116,7 @@ internal sealed class ServedCluster : IAsyncDisposable
                 new HostedGate(() => _cluster.NodeOf(gate), _cluster.Topology, _cluster.Metrics),
                 logger,
                 cancellation));
+            if (own.OwnSecret is { } secret) _secrets!.Keep(Gates[^1], secret);
         }
     }
 }

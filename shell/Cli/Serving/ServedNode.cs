@@ -70,7 +70,7 @@ internal sealed class ServedNode : IAsyncDisposable
         var tokens = settings.TokensFile is { } file
             ? AccessTokens.Open(file, TimeProvider.System, logger)
             : null;
-        WarnOfCommands(settings, logger);
+        PrepareForCommands(settings, logger);
         if (!Os.IsNative) ShellLog.NodeIsPortable(logger, settings.Id);
         var metrics = new MetricsRegistry();
         RunningNode? node = null;
@@ -89,6 +89,7 @@ internal sealed class ServedNode : IAsyncDisposable
                         Certificates = node.Certificates,
                         Admission = WorkerAdmission.Of(settings, TimeProvider.System),
                         Tokens = tokens,
+                        IsOpen = settings.IsOpen,
                         AllowedTargets = settings.AllowedTargets,
                     },
                     settings.Role == NodeRole.Gate
@@ -111,14 +112,14 @@ internal sealed class ServedNode : IAsyncDisposable
         }
     }
 
-    private static void WarnOfCommands(NodeSettings settings, ILogger logger)
+    private static void PrepareForCommands(NodeSettings settings, ILogger logger)
     {
         if (WorkloadRules.DefaultUser is not null) return;
-        if (settings is { Role: NodeRole.Worker, Commands: null })
-            ShellLog.CommandsUnlimited(logger, settings.Id);
-        else if (settings.Commands is { User: null, Allowed: null or { Count: > 0 } }
-            && Environment.IsPrivilegedProcess)
-            ShellLog.CommandsAreRoots(logger, settings.Id);
+        if (settings.Commands is not { User: null, Allowed: null or { Count: > 0 } }) return;
+
+        // They run as the worker's user, and could read its variables in /proc.
+        Os.Process.HideMemory();
+        if (Environment.IsPrivilegedProcess) ShellLog.CommandsAreRoots(logger, settings.Id);
     }
 
     public static ApiOptions OptionsOf(IPEndPoint endpoint, IdempotencyConfig idempotency) =>

@@ -35,8 +35,8 @@ public sealed record NodeSettings(
     /// <summary>How workers join with a token; null if this node takes no part in that.</summary>
     public JoinSettings? Join { get; init; }
 
-    /// <summary>Whether the node may not start with an address that others can use unprotected.</summary>
-    public bool IsSecurityRequired { get; init; }
+    /// <summary>Whether its ports without TLS or tokens serve everybody, and not only its own user.</summary>
+    public bool IsOpen { get; init; }
 
     /// <summary>Absolute path of the file with the tokens that a gate accepts; null if it asks for
     /// none.</summary>
@@ -50,6 +50,9 @@ public sealed record NodeSettings(
 
     /// <summary>Which commands of jobs a worker runs, and how; null if its operator has not said.</summary>
     public CommandRules? Commands { get; init; }
+
+    /// <summary>Whether the node is part of <c>run</c> or <c>dev</c>, and so has no file.</summary>
+    public bool IsEmbedded { get; init; }
 }
 
 /// <summary>Where a peer is dialled: a host name or IP address and a port.</summary>

@@ -89,7 +89,7 @@ public sealed class NodeSettingsReader
         var topology = ReadTopology(fields, cluster);
         var tls = ReadTls(fields, directory);
         var join = ReadJoin(fields, root, role, directory);
-        var isSecurityRequired = IsSecurityRequired(fields);
+        var isOpen = ReadIsOpen(fields);
         if (fields.Take("settings") is { } given) _settings.Add(given, _faults);
         var settings = _settings.Read(_faults);
         fields.Done();
@@ -101,7 +101,7 @@ public sealed class NodeSettingsReader
         {
             Tls = tls is null ? null : tls.TrustingWorkersOf(join, role.Value, datacenter),
             Join = join,
-            IsSecurityRequired = isSecurityRequired,
+            IsOpen = isOpen,
             TokensFile = tokens.Length == 0 ? null : Path.GetFullPath(tokens, directory),
             AllowedTargets = targets,
             Commands = commands,
@@ -139,13 +139,14 @@ public sealed class NodeSettingsReader
         return join;
     }
 
-    private static bool IsSecurityRequired(StrictObject node)
+    private static bool ReadIsOpen(StrictObject node)
     {
-        const string required = "required";
-        var text = node.Text("security", isRequired: false, $"'{required}'");
-        if (text is not ("" or required))
-            node.Fault("security", $"'{text}' is not allowed; use '{required}' or remove this field");
-        return text == required;
+        var word = node.Text("security", isRequired: false, SecurityWord.Grammar);
+        if (word.Length == 0) return SecurityWord.IsOpenInEnvironment();
+
+        var isOpen = SecurityWord.IsOpen(word);
+        if (isOpen is null) node.Fault("security", $"'{word}' is not allowed; use {SecurityWord.Grammar}");
+        return isOpen ?? false;
     }
 
     private Topology? ReadTopology(StrictObject node, string cluster)

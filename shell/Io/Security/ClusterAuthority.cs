@@ -86,6 +86,7 @@ internal sealed class ClusterAuthority
     /// <summary>Writes a new authority. It never replaces a file.</summary>
     public void Write(string certificateFile, string keyFile)
     {
+        GitIgnore.AddFile(keyFile);
         SecretFile.Write(keyFile, KeyPem, isSecret: true, mayReplace: false);
         SecretFile.Write(certificateFile, CertificatePem, isSecret: false, mayReplace: false);
     }

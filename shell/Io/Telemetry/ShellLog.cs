@@ -60,9 +60,6 @@ public static partial class ShellLog
         + "time, as security.md in the manual says")]
     public static partial void AuthorityEnds(ILogger logger, NodeId node, string end);
 
-    [LoggerMessage(13, LogLevel.Warning, "{Node}: {Warning}")]
-    public static partial void Unprotected(ILogger logger, NodeId node, string warning);
-
     [LoggerMessage(20, LogLevel.Information, "{Node}: connected to {Peer} at {Address}, boot {Boot}")]
     public static partial void PeerConnected(
         ILogger logger, NodeId node, NodeId peer, string address, BootId boot);
@@ -128,11 +125,6 @@ public static partial class ShellLog
     public static partial void Changed(
         ILogger logger, NodeId node, string change, string name, string address, string subject,
         string result, string jobs);
-
-    [LoggerMessage(45, LogLevel.Warning,
-        "{Node}: jobs can run every command as the user of this worker; set commands in its node file to "
-        + "limit that")]
-    public static partial void CommandsUnlimited(ILogger logger, NodeId node);
 
     [LoggerMessage(46, LogLevel.Warning,
         "{Node}: the commands of jobs run as root; set commands.user in its node file to name another user")]

@@ -24,18 +24,8 @@ internal sealed class DatagramSocket(
             SingleReader = true,
         });
 
+    private readonly IPEndPoint _address = (IPEndPoint)socket.LocalEndPoint!;
     private long? _logged;
-
-    /// <summary>A socket at any free port, for a node that nobody needs to find.</summary>
-    public static Socket Unbound(bool isLocal)
-    {
-        var socket = isLocal
-            ? new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp)
-            : new Socket(SocketType.Dgram, ProtocolType.Udp);
-        var any = socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
-        socket.Bind(new IPEndPoint(isLocal ? IPAddress.Loopback : any, 0));
-        return socket;
-    }
 
     /// <summary>Queues a message; one that finds no room is lost.</summary>
     public void Send(NodeId to, Message message) => _queue.Writer.TryWrite((to, message));
@@ -100,6 +90,8 @@ internal sealed class DatagramSocket(
     {
         if (datagram.Length > Frame.DatagramBytesMax)
             Ignore(from, $"it is longer than {Frame.DatagramBytesMax} bytes");
+        else if (context.Options.Guard?.IsOwnDatagram((IPEndPoint)from, _address) == false)
+            Ignore(from, "its sender is not a process of this node's user");
         else if (!DatagramFormat.TryRead(
             datagram.Span, cluster, out var sender, out var message, out var fault))
             Ignore(from, fault);

@@ -1,7 +1,9 @@
+using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Io.Transport;
 
@@ -9,16 +11,22 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 /// each direction. Both ends say who they are, each judges the other.</summary>
 internal sealed class PeerHandshake
 {
+    private const string Stranger =
+        "the peer is not a process of this node's user on this host; other nodes need \"tls\" in all files";
+
     private readonly Handshake _judge;
     private readonly IdRefusals _refusals;
     private readonly PeerTls? _tls;
+    private readonly IPortGuard? _guard;
 
     /// <param name="tls">Null for connections without TLS.</param>
-    public PeerHandshake(Hello own, IReadOnlyList<ClusterMember> members, PeerTls? tls, Duration lease)
+    public PeerHandshake(
+        Hello own, IReadOnlyList<ClusterMember> members, PeerTls? tls, TransportOptions options)
     {
         _judge = new Handshake(own, members);
-        _refusals = new IdRefusals(own, lease);
+        _refusals = new IdRefusals(own, options.WorkerLease);
         _tls = tls;
+        _guard = tls is null ? options.Guard : null;
     }
 
     /// <summary>Notes how a dial ended. True if this node must leave its id to another process.</summary>
@@ -37,6 +45,9 @@ internal sealed class PeerHandshake
     public async Task<Greeting> DialAsync(
         PeerConnection connection, FrameReader frames, NodeId expected, CancellationToken cancellation)
     {
+        if (_guard?.IsOwnListener((IPEndPoint)connection.Socket.RemoteEndPoint!) == false)
+            return new Greeting(null, "?", Stranger);
+        _guard?.Add(connection.Socket);
         if (_tls is null) return await GreetAsync(connection, frames, expected, cancellation);
         if (await _tls.DialAsync(connection, cancellation) is { } fault)
             return new Greeting(null, "?", fault);
@@ -61,6 +72,7 @@ internal sealed class PeerHandshake
             return new Greeting(null, "?", PeerTls.OnlyPeer);
         }
 
+        if (IsStranger(connection.Socket)) return new Greeting(null, "?", Stranger);
         var greeting = Judge(payload.Span, null);
         // One who shows the certificate of another node hears nothing of this one.
         if (CertificateRefusal(greeting, connection) is { } refused) return refused;
@@ -76,6 +88,10 @@ internal sealed class PeerHandshake
 
     /// <inheritdoc cref="PeerTls.EndOf"/>
     public DateTimeOffset? EndOf(PeerConnection connection) => _tls?.EndOf(connection);
+
+    private bool IsStranger(Socket accepted) =>
+        _guard?.IsOwnClient((IPEndPoint)accepted.RemoteEndPoint!, (IPEndPoint)accepted.LocalEndPoint!)
+        == false;
 
     private async Task<Greeting?> TryGreetAsync(
         PeerConnection connection, FrameReader frames, NodeId expected, CancellationToken cancellation)

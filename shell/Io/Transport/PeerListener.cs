@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Io.Transport;
 
@@ -20,6 +21,7 @@ public sealed class PeerListener : IDisposable
         Stream = stream;
         Datagrams = datagrams;
         Address = (IPEndPoint)stream.LocalEndPoint!;
+        PortGuards.OfSystem.Add(stream);
     }
 
     /// <summary>Where it listens, with the port that was taken where any would do.</summary>

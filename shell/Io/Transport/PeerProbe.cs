@@ -29,7 +29,7 @@ internal sealed class PeerProbe(NodeSettings node, NodeCertificates? certificate
                 : DataLayout.Of(node.Topology, node.Id).Digest(LayoutOrigin.Unknown),
         },
         node.Topology.Members, certificates is null ? null : new PeerTls(certificates),
-        TransportOptions.Default.WorkerLease);
+        TransportOptions.Default.For(node));
 
     public async Task<ProbeResult> TryAsync(NodeId peer, CancellationToken cancellation)
     {

@@ -68,16 +68,17 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
         _dialed = parts.Addresses.Where(peer => peer.Key != parts.Self)
             .ToDictionary(peer => peer.Key, peer => new DialedPeer(peer.Key, parts.Addresses, _context));
         _accepted = new AcceptedPeers(_context, _dialed);
-        // TLS protects only connections. Who could send datagrams could say that any node is dead.
-        if (parts.Certificates is not null)
+        // Only nodes that listen get datagrams.
+        if (parts.Listener is not { } listener) return;
+        // Who could send them unchecked could say that any node is dead. TLS protects only connections.
+        if (parts.Certificates is not null || parts.Options.Guard is { ChecksDatagrams: false })
         {
-            parts.Listener?.Datagrams.Dispose();
+            listener.Datagrams.Dispose();
             return;
         }
 
         _datagrams = new DatagramSocket(
-            parts.Listener?.Datagrams ?? DatagramSocket.Unbound(parts.Options.IsLocal),
-            parts.Topology.ClusterId,
+            listener.Datagrams, parts.Topology.ClusterId,
             new PeerEndPoints(parts.Addresses, parts.Time, Dns.GetHostAddressesAsync), _context);
     }
 
@@ -102,7 +103,7 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             Process = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
         };
         var tls = _parts.Certificates is { } certificates ? new PeerTls(certificates) : null;
-        var handshake = new PeerHandshake(own, topology.Members, tls, _parts.Options.WorkerLease);
+        var handshake = new PeerHandshake(own, topology.Members, tls, _parts.Options);
         foreach (var peer in _dialed.Values) Run(() => peer.RunAsync(handshake, _ending.Token));
         if (_datagrams is not null) Run(() => _datagrams.RunAsync(boot, _stopping.Token));
         if (_parts.Certificates is not null) Run(() => _parts.Certificates.WatchAsync(_stopping.Token));

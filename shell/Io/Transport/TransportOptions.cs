@@ -2,6 +2,9 @@ using Hyperscale.Det.Foundations.Links;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Io.Transport;
 
@@ -33,9 +36,11 @@ public sealed record TransportOptions(
         Link: LinkConfig.For(ManagerConfig.Default.LeaseTerm),
         FlushWithin: TimeSpan.FromSeconds(1));
 
-    /// <summary>Whether all peers are at 127.0.0.1. Then no port is open to the network, so a laptop's
-    /// firewall asks nothing.</summary>
-    public bool IsLocal { get; init; }
+    /// <summary>Says who may be a peer without TLS; null if everybody may.</summary>
+    internal IPortGuard? Guard { get; init; } = PortGuards.OfSystem;
+
+    /// <summary>The options of the node with this file.</summary>
+    public TransportOptions For(NodeSettings node) => node.IsOpen ? this with { Guard = null } : this;
 
     /// <summary>The options of a node with this role.</summary>
     public TransportOptions For(NodeRole role) =>

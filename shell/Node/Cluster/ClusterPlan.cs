@@ -14,10 +14,10 @@ internal sealed class ClusterPlan
     private const string ClusterId = "embedded";
 
     private readonly Dictionary<NodeId, PeerAddress> _addresses = [];
-    private readonly ReadSettings _settings;
+    private readonly EmbeddedClusterOptions _options;
 
-    private ClusterPlan(Topology topology, ReadSettings settings) =>
-        (Topology, _settings) = (topology, settings);
+    private ClusterPlan(Topology topology, EmbeddedClusterOptions options) =>
+        (Topology, _options) = (topology, options);
 
     public Topology Topology { get; }
 
@@ -33,7 +33,7 @@ internal sealed class ClusterPlan
             .Union(lettered).Take(options.Datacenters).Order(StringComparer.Ordinal)
             .Select(name => new DatacenterTopology(name, Names($"{name}/manager", options.Managers)))
             .ToList();
-        var plan = new ClusterPlan(new Topology(ClusterId, gates, datacenters), options.Settings);
+        var plan = new ClusterPlan(new Topology(ClusterId, gates, datacenters), options);
         try
         {
             foreach (var gate in gates) plan.Add(gate, NodeRole.Gate, "", dataDirectory);
@@ -59,11 +59,14 @@ internal sealed class ClusterPlan
         var listener = role == NodeRole.Worker ? null : PeerListener.BindLasting(IPAddress.Loopback);
         if (listener is not null) _addresses.Add(id, PeerAddress.Of(listener.Address));
         var directory = listener is null ? "" : Path.Combine(dataDirectory, id.Name);
-        Nodes.Add(new PlannedNode(
-            new NodeSettings(
-                id, role, datacenter, listener?.Address, null, directory, cores, Topology, _addresses,
-                _settings),
-            listener));
+        var settings = new NodeSettings(
+            id, role, datacenter, listener?.Address, null, directory, cores, Topology, _addresses,
+            _options.Settings)
+        {
+            Commands = _options.AllowedCommands is { } allowed ? new CommandRules(allowed, User: null) : null,
+            IsEmbedded = true,
+        };
+        Nodes.Add(new PlannedNode(settings, listener));
     }
 
     private static List<NodeId> Names(string prefix, int count) =>

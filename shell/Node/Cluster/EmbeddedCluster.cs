@@ -47,7 +47,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
             Network = options.Network is { } network ? network.Around : null,
             SourceOf = options.SourceOf,
             Host = NodeHostOptions.Default with { StopWithin = StopWithin },
-            Transport = TransportOptions.Default with { FlushWithin = FlushWithin, IsLocal = true },
+            Transport = TransportOptions.Default with { FlushWithin = FlushWithin },
         };
         _directory = ClusterDirectory.Open(options.DataDirectory);
         _services = _services with { TemporaryDirectory = _directory.Path };

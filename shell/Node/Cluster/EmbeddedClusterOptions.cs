@@ -24,6 +24,9 @@ public sealed record EmbeddedClusterOptions(
     /// <summary>Of the first datacenters. The others have letters.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
+    /// <summary>The only programs that jobs may run; null if the user has named none.</summary>
+    public IReadOnlyList<string>? AllowedCommands { get; init; }
+
     /// <summary>Of every node.</summary>
     public ReadSettings Settings { get; init; } = ReadSettings.Default;
 

@@ -66,7 +66,9 @@ internal sealed record NodePlan(
     public static NodePlan Of(NodeSettings settings, NodeServices services)
     {
         var (id, datacenter, topology) = (settings.Id, settings.Datacenter, settings.Topology);
+        var rules = settings.Role == NodeRole.Worker ? WorkloadRules.Of(settings) : WorkloadRules.None;
         var config = ConfigOf(settings, services);
+        if (config is WorkerConfig worker) config = worker with { Commands = rules.Commands };
         INode node = config switch
         {
             GateConfig ofGate => new GateNode(id, topology, ofGate),
@@ -87,7 +89,7 @@ internal sealed record NodePlan(
                 ? new NoLog()
                 : OpenDisk(settings, services, observer),
             settings.Role == NodeRole.Worker
-                ? ProcessWorkloadRunner.With(files, WorkloadRules.Of(settings) with
+                ? ProcessWorkloadRunner.With(files, rules with
                 {
                     SourceOf = workflow => services.SourceOf?.Invoke(datacenter, workflow),
                 })

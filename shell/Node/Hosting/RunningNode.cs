@@ -101,7 +101,7 @@ public sealed class RunningNode : IAsyncDisposable
             };
             if (listener is null && settings.Listen is not null)
                 listener = PeerListener.Bind(settings.Listen);
-            return Start(plan, services, listener);
+            return Start(plan, services with { Transport = services.Transport.For(settings) }, listener);
         }
         catch (ConfigException)
         {

@@ -26,8 +26,14 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
     /// <summary>Chooses requests whose connection is closed without a response; null for none.</summary>
     internal Func<HttpRequest, bool>? Drops { get; init; }
 
-    /// <summary>Who may use the API; null for everybody.</summary>
+    /// <summary>Who may use the API; null for the node's own user.</summary>
     public AccessTokens? Tokens { get; init; }
+
+    /// <summary>Whether everybody may use an API without tokens.</summary>
+    public bool IsOpen { get; init; }
+
+    /// <summary>What the node's own user shows where the system cannot name it; null where it can.</summary>
+    internal string? OwnSecret { get; init; }
 
     /// <summary>Where jobs may send load; null for everywhere.</summary>
     public AllowedTargets? AllowedTargets { get; init; }

@@ -34,7 +34,7 @@ public sealed class ApiServer : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = options.StopWithin);
         _app = builder.Build();
-        var access = new RequestAccess(node, options.Tokens, logger);
+        var access = new RequestAccess(node, options, logger);
         var probes = new ProbeEndpoints(node, _metrics);
         var routes = node is IGateApi gate
             ? OpenApiDocument.AddTo([.. RoutesOf(gate, logger), .. probes.Routes])

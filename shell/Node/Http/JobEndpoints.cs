@@ -200,7 +200,11 @@ internal sealed class JobEndpoints(
         HttpContext context, IdempotencyKey? key, JobSpec spec, List<JobNote> notes)
     {
         var caller = RequestAccess.CallerOf(context);
-        var submit = new ClientRequest.SubmitJob(spec, key) { Owner = caller?.Name };
+        var submit = new ClientRequest.SubmitJob(spec, key)
+        {
+            Owner = caller?.Name,
+            IsAnonymous = caller is null && options.IsOpen,
+        };
         if (await _quotas.SubmitAsync(caller, submit, context.RequestAborted) is not { } answer)
         {
             await Problems.WriteAsync(

@@ -73,6 +73,12 @@ internal sealed class JobEvents(
         {
             await Task.Delay(options.EventInterval, ending);
             var answer = await WatchAsync(new ClientRequest.WatchJob(last.Id, last.Revision), ending);
+            if (RequestAccess.IsRevoked(context, options.Tokens))
+            {
+                await SendAsync(Problems.TokenUnknown(), ending);
+                return null;
+            }
+
             switch (answer)
             {
                 case ClientResponse.Status { Job: var job } when job.Revision != last.Revision:

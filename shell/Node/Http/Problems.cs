@@ -42,6 +42,17 @@ internal static class Problems
         "token-unknown", StatusCodes.Status401Unauthorized, "This token is not valid",
         "the gate does not know this token; check that it is complete, or ask the operator for a new one");
 
+    public static ProblemJson OtherUser() => Of(
+        "other-user", StatusCodes.Status403Forbidden, "This node serves only its own user",
+        "a node without tokens serves only the user who runs it, on its own host; ask as that user, or let "
+        + "its operator add tokens");
+
+    public static ProblemJson OwnSecretNeeded() => TokenNeeded() with
+    {
+        Detail = "this gate serves only the user who runs it; send the token that it has printed as "
+            + "'Authorization: Bearer TOKEN', or use the command hyperscale with the printed URL",
+    };
+
     public static ProblemJson RoleNeeded(string needed, string name, string role) => Of(
         "role-needed", StatusCodes.Status403Forbidden, "This token may not do that",
         $"this needs a token with the role {needed}; '{name}' has the role {role}");

@@ -1,14 +1,19 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Hyperscale.Det.Shell.Node.Http;
 
-/// <summary>Asks each request for its token, and logs who changed what.</summary>
-/// <param name="tokens">Null if everybody may use the API.</param>
-internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger logger)
+/// <summary>Lets in the holders of tokens, or else the node's own user, and logs who changed what.</summary>
+internal sealed class RequestAccess(INodeApi node, ApiOptions options, ILogger logger)
 {
     private const string Scheme = "Bearer ";
     private const string Nothing = "-";
@@ -22,6 +27,10 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
     /// <summary>The name of its token, or else its address.</summary>
     public static string DescribeCaller(HttpContext context) =>
         CallerOf(context)?.Name ?? AddressOf(context.Connection);
+
+    /// <summary>Whether the token with which a long request began is gone from the file.</summary>
+    public static bool IsRevoked(HttpContext context, AccessTokens? tokens) =>
+        tokens is not null && TextOf(context.Request) is { } text && tokens.Find(text) is null;
 
     /// <summary>Null if the caller may cancel the jobs of this owner.</summary>
     public static ProblemJson? RefuseCancel(HttpContext context, string? owner) =>
@@ -42,14 +51,14 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
     /// <summary>Why the request is refused; null if it may go on.</summary>
     public ProblemJson? Refuse(HttpContext context, ApiRoute route)
     {
-        if (tokens is null || route.Needs is not { } needed) return null;
+        if (route.Needs is not { } needed) return null;
+        if (options.Tokens is not { } tokens) return options.IsOpen ? null : RefuseOthers(context);
+
         var text = TextOf(context.Request);
         var token = text is null ? null : tokens.Find(text);
         if (token is null)
         {
-            context.Response.Headers.WWWAuthenticate = text is null
-                ? "Bearer realm=\"hyperscale\""
-                : "Bearer realm=\"hyperscale\", error=\"invalid_token\"";
+            Challenge(context, hasToken: text is not null);
             return text is null ? Problems.TokenNeeded() : Problems.TokenUnknown();
         }
 
@@ -68,6 +77,36 @@ internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger
             context.Features.Get<Subject>()?.Text ?? Nothing, ResultOf(context),
             context.Features.Get<Outcome>()?.Jobs is { } jobs ? $" jobs={Join(jobs)}" : "");
     }
+
+    private ProblemJson? RefuseOthers(HttpContext context)
+    {
+        if (options.OwnSecret is not { } secret) return IsOwnUser(context) ? null : Problems.OtherUser();
+
+        var shown = TextOf(context.Request);
+        var isRight = CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(shown ?? ""), Encoding.UTF8.GetBytes(secret));
+        if (isRight) return null;
+
+        Challenge(context, hasToken: shown is not null);
+        return Problems.OwnSecretNeeded();
+    }
+
+    // The kernel is asked once for each connection.
+    private static bool IsOwnUser(HttpContext context)
+    {
+        var admitted = context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;
+        if (admitted.ContainsKey(typeof(IPortGuard))) return true;
+
+        var connection = context.Connection;
+        var from = new IPEndPoint(connection.RemoteIpAddress!, connection.RemotePort);
+        var to = new IPEndPoint(connection.LocalIpAddress!, connection.LocalPort);
+        return PortGuards.OfSystem.IsOwnClient(from, to) && admitted.TryAdd(typeof(IPortGuard), null);
+    }
+
+    private static void Challenge(HttpContext context, bool hasToken) =>
+        context.Response.Headers.WWWAuthenticate = hasToken
+            ? "Bearer realm=\"hyperscale\", error=\"invalid_token\""
+            : "Bearer realm=\"hyperscale\"";
 
     // The scheme's case does not count (RFC 9110, 11.1).
     private static string? TextOf(HttpRequest request) =>

@@ -13,6 +13,9 @@ internal static partial class NativeUsers
     private const int Output = 1;
     private const int Errors = 2;
 
+    /// <summary>Whether this is the user of this process, or root, who can become it.</summary>
+    public static bool IsOwnOrRoot(uint? user) => user == 0 || user == GetOwnUser();
+
     /// <summary>Null if the host has no such user.</summary>
     public static unsafe ProcessUser? Find(string name)
     {
@@ -53,6 +56,9 @@ internal static partial class NativeUsers
     {
         if (result != 0) throw NativeProcess.Failure(call, Marshal.GetLastPInvokeError());
     }
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    private static partial uint GetOwnUser();
 
     [LibraryImport("libc", EntryPoint = "getpwnam", StringMarshalling = StringMarshalling.Utf8)]
     private static unsafe partial Entry* FindByName(string name);

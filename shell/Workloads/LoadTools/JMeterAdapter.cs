@@ -30,6 +30,8 @@ internal sealed class JMeterAdapter : ToolAdapter
         "-Jsampleresult.timestamp.start=true",
         // Threads of plugins would keep it alive after the test.
         "-Jjmeterengine.force.system.exit=true",
+        // At that port, every user of the host could stop it or make it dump its memory.
+        "-Jjmeterengine.nongui.port=0",
         .. Saved.Select(field => $"{Save}{field}=true"),
         .. Unsaved.Select(field => $"{Save}{field}=false"),
         $"-Jduration={config.Duration}",

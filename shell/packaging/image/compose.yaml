@@ -2,6 +2,6 @@
 # Without that, 'run' starts a target of its own.
 services:
   load:
-    image: hyperscale:0.11.1
+    image: hyperscale:0.12.0
     command: [run, /jobs/ramp.yaml]
     volumes: ["../../examples:/jobs:ro"]

@@ -148,6 +148,10 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         return isWorthIt == true && Workflow.UniqueRows is not null ? null : isWorthIt;
     }
 
+    /// <summary>The rule allowed-commands judges whose command it is.</summary>
+    private bool IsForbiddenCommand =>
+        Workflow.IsFromSharedGate && !_world.Plan.Options.Worker.Commands.IsAllowed;
+
     private AttemptKey CreateKey(int attempt) => new(_key, index, attempt);
 
     private AttemptHistory GetHistory(int attempt) =>
@@ -239,7 +243,7 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
             AttemptState.Completed => process is null
                 ? slot.Moved?.Workflows[index].IsDone == true
                 : isOwnEnd && process is { ExitCode: 0, Fault: null },
-            AttemptState.Failed => process is null ? Workflow.Files.Count > 0
+            AttemptState.Failed => process is null ? Workflow.Files.Count > 0 || IsForbiddenCommand
                 : isOwnEnd ? process is not { ExitCode: 0, Fault: null }
                 : past.StoppedAt + Rounding >= past.StartedAt + process.Workflow.Duration
                     + process.Workflow.Overtime,

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Quotas;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Sim.Cluster.Coverage;
@@ -48,6 +49,7 @@ internal static class EmergencyPlans
         plan = plan with { Topology = plan.Topology with { Datacenters = [.. small] } };
         var count = plan.Topology.Datacenters.Sum(one => one.WorkerCores.Sum()) + (int)rng.Between(1, 4);
         var isStop = plan.Seed % 2 == 0;
+        var length = Second * (isStop ? 25 : 7);
         var options = plan.Options;
         plan = plan with
         {
@@ -56,8 +58,12 @@ internal static class EmergencyPlans
                 : options,
             Targets = [.. Hosts.Select(host => PlannedTarget.Standard with { Host = host })],
             Operations =
-                [.. Enumerable.Range(0, count).Select(i => Submit(plan, i, Second * (isStop ? 25 : 7), rng))],
+                NumberBuilds([.. Enumerable.Range(0, count).Select(i => Submit(plan, i, length, rng))]),
         };
+        // Beside a planted error, all other jobs must complete.
+        var commands = new CommandPolicy { IsAllowed = !isStop || plan.Seed % 4 == 0 };
+        var worker = plan.Options.Worker with { Commands = commands };
+        plan = plan with { Options = plan.Options with { Worker = worker } };
         return isStop ? WithStop(plan, rng) : WithError(plan, rng);
     }
 
@@ -124,6 +130,19 @@ internal static class EmergencyPlans
         };
     }
 
+    /// <summary>Each team counts its own builds, so the teams use the same keys.</summary>
+    private static List<PlannedOperation> NumberBuilds(List<PlannedOperation.Submit> submissions)
+    {
+        var numbered = new List<PlannedOperation>();
+        foreach (var submit in submissions)
+        {
+            var build = submissions.Take(numbered.Count).Count(other => other.Job.Owner == submit.Job.Owner);
+            numbered.Add(submit with { Key = $"build-{build}" });
+        }
+
+        return numbered;
+    }
+
     private static PlannedOperation.Submit Submit(Plan plan, int index, Duration length, Rng rng)
     {
         var kind = rng.Chance(1, 8) ? WorkflowKind.Exec : WorkflowKind.Http;
@@ -136,6 +155,6 @@ internal static class EmergencyPlans
             Before = rng.Chance(1, 6) ? Second : null,
             After = rng.Chance(1, 6) ? Second : null,
         };
-        return new((Second * 6) + (Second * index / 4), Client: 0, job, Watches: true, Key: job.Name);
+        return new((Second * 6) + (Second * index / 4), Client: 0, job, Watches: true);
     }
 }

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Quotas;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
@@ -79,8 +80,10 @@ internal static class HalfBrokenPlans
         var workers = WorldNames.Of(plan.Topology).Where(WorldNames.IsWorker).ToList();
         var kind = defect == Defect.NoProgram ? WorkflowKind.Exec : WorkflowKind.Http;
         var job = CreateJob(plan, "nightly", kind, Second * rng.Pick([2, 12])) with { Files = [1] };
+        var allowing = plan.Options.Worker with { Commands = new CommandPolicy { IsAllowed = true } };
         return plan with
         {
+            Options = plan.Options with { Worker = allowing },
             Operations = [.. Enumerable.Range(1, 6).Select(i => Submit(Second * 8 * i, job))],
             Faults =
             [

@@ -138,7 +138,7 @@ public sealed class ChartTests : IDisposable
     private async Task<CliResult> TryRenderAsync(string cluster, params string[] options)
     {
         await _folder.SetUpAsync(cluster);
-        var values = string.Join(',', Directory.GetFiles(_folder.PathOf("helm")));
+        var values = string.Join(',', Directory.GetFiles(_folder.PathOf("helm"), "*.json"));
         return await RunAsync(
             "helm", ["template", Chart, "--namespace=hyperscale", "--values", values, .. options]);
     }

@@ -38,7 +38,7 @@ public sealed class ServiceTests : IDisposable
     [InlineData("root", false)]
     public async Task The_check_warns_of_a_user_that_this_host_lacks(string user, bool isMissing)
     {
-        await _folder.SetUpAsync(_folder.Local(1, 1, 1) + $"commands: {{ user: {user} }}");
+        await _folder.SetUpAsync(_folder.Local(1, 1, 1, commands: $"user: {user}"));
 
         var result = await SetupFolder.RunAsync(
             ["config", "check", .. Directory.GetFiles(_folder.Host, "*.json")]);

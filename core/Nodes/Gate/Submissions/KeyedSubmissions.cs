@@ -24,7 +24,8 @@ internal sealed partial class KeyedSubmissions(
     RequestForwarding forwarding,
     JobPlacement placement,
     LiveStatuses statuses,
-    SubmissionFiles files)
+    SubmissionFiles files,
+    KeyScopes scopes)
 {
     private readonly Outbox<KeyEffect> _effects = new();
 
@@ -32,8 +33,9 @@ internal sealed partial class KeyedSubmissions(
     public GateKeys Keys { get; } =
         new(new KeyLedger(topology, jobs, replicas), config.Idempotency, config.WaitersMax);
 
-    public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, IdempotencyKey key, Turn turn)
+    public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, IdempotencyKey bare, Turn turn)
     {
+        if (scopes.Choose(bare, submit.Owner, Keys) is not { } key) return forwarding.Postpone(asked, turn);
         // A cached answer does not say who made the job.
         if (submit.Spec.Submitter is not null && !replicas.Leads(topology.GroupOfKey(key)))
             return forwarding.Pass(asked, topology.GroupOfKey(key), turn);
@@ -54,7 +56,8 @@ internal sealed partial class KeyedSubmissions(
     /// <summary>Another gate answered a forwarded request.</summary>
     public void Learn(ClientRequest request, ClientResponse response, Turn turn)
     {
-        if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
+        if (request is not ClientRequest.SubmitJob { Key: { } bare } submit) return;
+        var key = topology.ScopeKey(bare, submit.Owner);
         if (response is ClientResponse.Accepted accepted)
             Step(new KeyInput.AnswerSeen(key, PayloadOf(submit.Spec), accepted.Job, ""), turn);
         else if (response is ClientResponse.Rejected rejected)

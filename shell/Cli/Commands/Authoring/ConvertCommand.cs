@@ -133,10 +133,13 @@ internal static class ConvertCommand
 
     private static ExitCode Finish(ConvertedJob job, string name, string? output, CliContext context)
     {
+        var json = job.ToJson(name == StandardInput ? "converted" : Path.GetFileNameWithoutExtension(name));
+        var passwords = TypedPasswords.TakeFrom(json);
+        if (passwords.Count > 0) job.Note(DescribePasswords(passwords, output));
         foreach (var note in job.Notes) context.WriteError(note);
         if (job.StepCount == 0) throw new CliException(ExitCode.Usage, $"{name}: has no request to convert");
-        var json = job.ToJson(name == StandardInput ? "converted" : Path.GetFileNameWithoutExtension(name));
-        var faults = FaultsOf(json).ConvertAll(fault => $"correct {fault.Path}: it {fault.Message}");
+        var faults = FaultsOf(json, passwords)
+            .ConvertAll(fault => $"correct {fault.Path}: it {fault.Message}");
         faults.ForEach(context.WriteError);
         // JSON gets no comments, so that other programs can read it.
         var isJson = Path.GetExtension(output ?? "").Equals(".json", StringComparison.OrdinalIgnoreCase);
@@ -154,15 +157,27 @@ internal static class ConvertCommand
 
         NewFile.Write(output, text);
         job.Folder.Write();
+        if (passwords.Count > 0) SecretsFile.Write(output, passwords);
         context.Out.WriteLine($"{output}: written; check it with: hyperscale validate {output}");
         return ExitCode.Ok;
     }
 
-    private static List<JobFault> FaultsOf(JsonObject job)
+    private static string DescribePasswords(
+        IEnumerable<(string Name, string Value)> passwords, string? output)
+    {
+        var names = string.Join(" and ", passwords.Select(password => password.Name));
+        if (output is null) return $"left the passwords out of the job; set {names} in the environment";
+
+        var file = Path.GetFileName(SecretsFile.PathOf(output));
+        return $"the passwords are in {file}, which git ignores; elsewhere, set {names} in the environment";
+    }
+
+    private static List<JobFault> FaultsOf(JsonObject job, IEnumerable<(string Name, string Value)> passwords)
     {
         var faults = new List<JobFault>();
-        JobSpecReader.Read(
-            Encoding.UTF8.GetBytes(job.ToJsonString(Readable)), "http://target.invalid", faults);
+        var values = new ClientValues([], passwords.ToDictionary().GetValueOrDefault);
+        var filled = values.Fill(Encoding.UTF8.GetBytes(job.ToJsonString(Readable)), faults);
+        JobSpecReader.Read(filled, "http://target.invalid", faults);
         return faults;
     }
 

@@ -75,13 +75,13 @@ internal sealed class JobCluster
             {
                 use.Context.Out.WriteLine(
                     $"cluster: started for this command{(_isTargetOurs ? ", with a test target" : "")}; "
-                    + $"live page at {GateClient.Name(cluster.Gates[0])}");
+                    + $"live page at {cluster.Page}");
                 return cluster;
             }
 
             use.Context.Out.WriteLine(
                 $"cluster: {shape}, ready in {Figures.Rate(cluster.ReadyAfter.TotalSeconds)} s, "
-                + $"first gate {GateClient.Name(cluster.Gates[0])}");
+                + $"first gate {cluster.Page}");
             if (use.Target is { } url) use.Context.Out.WriteLine($"target: {url}");
             return cluster;
         }

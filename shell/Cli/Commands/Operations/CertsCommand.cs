@@ -121,6 +121,7 @@ internal static class CertsCommand
         var keyFile = Path.ChangeExtension(file, ".key");
         if (File.Exists(file))
         {
+            GitIgnore.AddFile(keyFile);
             if (File.Exists(keyFile)) return ClusterAuthority.Read(file, keyFile);
             throw new CliException(
                 ExitCode.Usage, $"{keyFile} does not exist; copy the key of the CA {file} there, or "
@@ -137,6 +138,7 @@ internal static class CertsCommand
     private static void Make(CertifiedNode node, ClusterAuthority authority, Wish wish, CliContext context)
     {
         var (settings, files) = (node.Settings, node.Tls);
+        GitIgnore.AddFile(files.Key);
         string[] existing = [.. new[] { files.Certificate, files.Key }.Where(File.Exists).Select(Shown)];
         if (!wish.IsRenewal && existing.Length > 0)
         {

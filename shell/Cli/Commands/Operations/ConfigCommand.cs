@@ -3,6 +3,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Security;
 using Hyperscale.Det.Shell.Node.Hosting;
 using Hyperscale.Det.Shell.Workloads;
 
@@ -62,6 +63,7 @@ internal static class ConfigCommand
         foreach (var same in nodes.GroupBy(node => node.Node.Id).Where(same => same.Count() > 1))
             faults.Add($"{same.Last().File}: $.nodeId: '{same.Key}' is also the id in {same.First().File}; "
                 + "give every node its own id");
+        faults.AddRange(nodes.SelectMany(node => Exposure.ListRefusals(node.Node, node.File)));
         faults.AddRange(LeftOut(nodes, "tokens", [NodeRole.Gate], node => node.AsksForTokens));
         faults.AddRange(LeftOut(
             nodes, "allowedTargets", [NodeRole.Gate, NodeRole.Worker],

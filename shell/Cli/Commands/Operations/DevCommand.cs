@@ -45,8 +45,7 @@ internal static class DevCommand
             foreach (var gate in cluster.Gates)
                 context.WriteNews($"dev: gate at {GateClient.Name(gate)}");
             context.WriteNews($"dev: test target at {target.Url}");
-            context.WriteNews(
-                $"dev: open {GateClient.Name(cluster.Gates[0])} in a browser to see jobs and nodes");
+            context.WriteNews($"dev: open {cluster.Page} in a browser to see jobs and nodes");
             interrupts.AtOnce(cluster.DropData);
             context.WriteNews(
                 $"dev: {shape}, ready in {Figures.Rate(cluster.ReadyAfter.TotalSeconds)} s; "

@@ -66,7 +66,7 @@ internal static class DoctorCommand
         {
             Platform = PlatformDifferences.Name,
             Differences = PlatformDifferences.All(),
-            Unprotected = node is null ? null : Exposure.Of(node),
+            Unprotected = node is null ? null : Exposure.ListFaults(node),
             Checks = await HostChecks.LookAsync(node, gates, trust, cancellation),
         };
         if (isJson)

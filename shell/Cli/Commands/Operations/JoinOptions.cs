@@ -35,7 +35,8 @@ internal sealed class JoinOptions
     private readonly Option<string?> _http = new("--http")
     {
         HelpName = "ADDRESS",
-        Description = "Where a joined worker serves /metrics and /readyz, such as 0.0.0.0:8401",
+        Description = "Where a joined worker serves probes, such as 0.0.0.0:8401. Others get its /metrics "
+            + "only with HYPERSCALE_SECURITY=open",
     };
 
     // The manual is made from the help, so that must not name the cores of one machine.

@@ -48,7 +48,7 @@ internal static class NodeCommand
                 parsed.GetValue(journal), parsed.GetValue(journalMax), interrupts,
                 logs.CreateLogger("hyperscale"), context);
             if (wish is not null) return await JoinAsync(wish, run);
-            using var addresses = new AddressWatch(file!, Read(file!, role, run.Logger), run.Logger);
+            using var addresses = new AddressWatch(file!, Read(file!, role), run.Logger);
             return await DataWait.PassAsync(addresses.Settings, file!, run.Logger, interrupts.Asked)
                 ? await ServeAsync(addresses.Settings, null, run)
                 : (int)ExitCode.Ok;
@@ -69,10 +69,10 @@ internal static class NodeCommand
         Examples:
           hyperscale {{name}} --config {{name}}-1.json
         """ + (role == NodeRole.Worker
-            ? "\n  hyperscale worker --join https://gate-1.example:8400 --token hsj_..."
+            ? "\n  HYPERSCALE_JOIN_TOKEN=hsj_... hyperscale worker --join https://gate-1.example:8400"
             : "");
 
-    private static NodeSettings Read(string file, NodeRole role, ILogger logger)
+    private static NodeSettings Read(string file, NodeRole role)
     {
         var settings = NodeSettingsReader.Read(file);
         var (found, wanted) = (Figures.Word(settings.Role), Figures.Word(role));
@@ -80,7 +80,7 @@ internal static class NodeCommand
             throw new CliException(
                 ExitCode.Usage,
                 $"{file}: $.role: is '{found}', not '{wanted}'; use 'hyperscale {found}' for this file");
-        Exposure.Check(settings, file, logger);
+        Exposure.Check(settings, file);
         return settings;
     }
 
@@ -91,7 +91,6 @@ internal static class NodeCommand
         try
         {
             worker = await JoinedWorker.JoinAsync(wish, run.Context.Time, run.Logger, run.Interrupts.Asked);
-            Exposure.Check(worker.Settings, "--http", run.Logger);
             return await ServeAsync(worker.Settings, RenewAsync, run);
 
             Task RenewAsync(ServedNode node) =>

@@ -42,7 +42,7 @@ internal static class UpCommand
         using var interrupts = Interrupts.Listen();
         using var logs = NodeLogging.Create(isVerbose, LogLevel.Information);
         var logger = logs.CreateLogger("hyperscale");
-        foreach (var (settings, file) in all.Zip(files)) Exposure.Check(settings, file, logger);
+        foreach (var (settings, file) in all.Zip(files)) Exposure.Check(settings, file);
         foreach (var settings in all.Where(node => isNew && node.Role != NodeRole.Worker))
             NodeDisk.Init(settings, ExistingDisk.KeepIfUnused);
         var nodes = new List<ServedNode>();

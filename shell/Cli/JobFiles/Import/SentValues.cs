@@ -39,7 +39,7 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
 
         // The body comes first, because its hidden fields are the surest sources.
         values.ReplaceBody(step, $"{type}".ToLowerInvariant());
-        step["url"] = values.InUrl($"{step["url"]}");
+        if (step["url"] is { } url) step["url"] = values.InUrl($"{url}");
         foreach (var (name, value) in headers.Select(one => (one.Key, $"{one.Value}")).ToList())
         {
             if (RecordedRequest.Is(name, "Referer")) headers[name] = values.InUrl(value, isPlain: true);
@@ -49,11 +49,14 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         }
     }
 
-    // A text with the escape of a placeholder differs from what was sent.
-    private string Text(SentValue sent, string written) =>
-        !written.Contains("${", StringComparison.Ordinal) && formulaOf(sent) is { } formula
-            ? $"${{{formula}}}"
-            : written;
+    // In a text that is written for a job, $${ stands for ${, and any other ${ begins a placeholder.
+    private string Text(SentValue sent, string written)
+    {
+        if (Placeholder().IsMatch(written)) return written;
+
+        var value = sent.Value.Replace("$${", "${", StringComparison.Ordinal);
+        return formulaOf(sent with { Value = value }) is { } formula ? $"${{{formula}}}" : written;
+    }
 
     private void ReplaceBody(JsonObject step, string type)
     {
@@ -75,10 +78,11 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         step["body"] = pattern.Replace($"{body}", found =>
         {
             var (name, value) = (found.Groups["name"].Value, found.Value);
-            return Text(
-                isForm ? new(WebUtility.UrlDecode(name), WebUtility.UrlDecode(value), IsField: true)
-                    : new(name, value, IsField: pattern == Part()),
-                value);
+            if (isForm)
+                return Text(new(WebUtility.UrlDecode(name), WebUtility.UrlDecode(value), true), value);
+            if (found.Groups["json"].Success) return Text(new(name, Regex.Unescape(value)), value);
+            if (pattern == Part()) return Text(new(name, value, IsField: true), value);
+            return Text(new(name, WebUtility.HtmlDecode(value)), value);
         });
     }
 
@@ -129,9 +133,13 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     [GeneratedRegex("""(?<=; name="(?<name>[^"]{1,128})"\r\n\r\n)[^\r\n]*(?=\r\n--)""")]
     private static partial Regex Part();
 
-    // A string of JSON without escapes, or the text of an element.
+    [GeneratedRegex(@"(?<!\$)\$\{")]
+    private static partial Regex Placeholder();
+
+    // A string of JSON, or the text of an element.
     [GeneratedRegex(
-        """(?<="(?<name>[\w-]{1,128})": ?")[^"\\]+(?=")|(?<=<(?<name>[\w:-]{1,128})>)[^<&]+(?=</)""")]
+        """(?<="(?<name>[\w-]{1,128})" ?: ?")(?<json>([^"\\]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})+)(?=")"""
+            + "|(?<=<(?<name>[\\w:-]{1,128})( [^<>]{0,400})?>)[^<]+(?=</)")]
     private static partial Regex Member();
 
     [GeneratedRegex(@"(?<=\A|\A\w{1,16} )\S+\z")]

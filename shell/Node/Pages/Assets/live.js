@@ -282,5 +282,12 @@ function route() {
   else showCluster(main, leaving.signal);
 }
 
+// A link that the command line has printed can bring a token. It leaves the address at once.
+const [linked, linkedToken] = location.hash.split('?token=');
+if (linkedToken) {
+  sessionStorage.setItem('token', linkedToken);
+  history.replaceState(null, '', linked);
+}
+
 addEventListener('hashchange', route);
 route();

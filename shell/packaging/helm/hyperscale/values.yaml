@@ -25,6 +25,7 @@ api:
   annotations: {}
 
 # A PodMonitor for each role, and the alert rules. They need the Prometheus Operator.
+# Workers then show their metrics to everybody who reaches them.
 monitoring:
   enabled: false
   # A Secret of yours, with 'ca.crt', 'workers.crt', and a 'token' with the role read.
@@ -70,6 +71,7 @@ workers:
   # Another repository for the workers, such as that of the image with k6. The tag is the same.
   repository: ""
   # A privileged worker lets the kernel limit each workload, and runs commands as another user.
+  # Other workers run commands only if the cluster file has 'commands'.
   privileged: false
   resources:
     requests: { memory: 4Gi }

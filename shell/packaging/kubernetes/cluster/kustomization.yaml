@@ -9,7 +9,7 @@ resources:
   - workers.yaml
 images:
   - name: hyperscale
-    newTag: 0.11.1
+    newTag: 0.12.0
 # One map for each role, so that a change restarts only that role.
 configMapGenerator:
   - name: gates

@@ -12,6 +12,20 @@ public sealed class WorkerToolTests
 {
     private readonly WorkerBench _bench = new();
 
+    [Fact]
+    public void A_command_that_is_not_allowed_fails_without_a_process()
+    {
+        var command = Workflow() with { Exec = new ExecSpec(["sh"]), IsFromSharedGate = true };
+
+        _bench.Start(Attempt(), command);
+
+        var outcome = _bench.Sent.OfType<Message.AttemptFinished>().First().Outcome;
+        Assert.Equal((AttemptState.Failed, true), (outcome.State, outcome.IsUntouched));
+        Assert.StartsWith("this worker runs no commands", outcome.Reason, StringComparison.Ordinal);
+        Assert.Empty(_bench.Workloads);
+        Assert.Equal(0, _bench.Node.CoresUsed);
+    }
+
     [Theory]
     [InlineData(99, "exit code 99: a threshold of the script was crossed", true)]
     [InlineData(107, "exit code 107; its load is not repeated", true)]

@@ -55,8 +55,9 @@ internal sealed class SetupFolder : IDisposable
         RunAsync(["setup", Path.Combine(_path, "cluster.yaml"), "--replace-authority", .. more]);
 
     /// <summary>The file of a cluster on this machine, with the datacenter east.</summary>
-    public string Local(int gates, int managers, int workers) => $$"""
+    public string Local(int gates, int managers, int workers, string commands = "mayReadKeys: true") => $$"""
         clusterId: test
+        commands: { {{commands}} }
         ledgerGroups: 8
         cores: 4
         gates: { {{Each(gates, Gate)}} }

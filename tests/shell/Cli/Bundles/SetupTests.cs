@@ -34,7 +34,7 @@ public sealed class SetupTests : IDisposable
         Assert.Equal(12, files.Count);
         foreach (var node in files.Select(NodeSettingsReader.Read))
         {
-            Assert.Empty(Exposure.Of(node));
+            Assert.Empty(Exposure.ListFaults(node));
             Assert.NotNull(NodeCertificates.Of(node, TimeProvider.System, NullLogger.Instance));
         }
     }
@@ -182,6 +182,29 @@ public sealed class SetupTests : IDisposable
         Assert.Equal(2, ended.Code);
         Assert.Contains(fault, Assert.Single(ended.Error.Trim().Split('\n')), StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder.PathOf("")));
+    }
+
+    [Theory]
+    [InlineData("{}", false)]
+    [InlineData("{ allowed: [k6] }", false)]
+    [InlineData("{ allowed: [k6], mayReadKeys: false }", false)]
+    [InlineData("{ allowed: [k6], mayReadKeys: true }", true)]
+    [InlineData("{ allowed: [k6], user: loadtest }", true)]
+    [InlineData("{ allowed: [] }", true)]
+    public async Task Commands_run_beside_the_keys_of_a_manager_only_if_the_file_says_so(
+        string commands, bool isAccepted)
+    {
+        var ended = await _folder.TrySetUpAsync($"{Cluster}commands: {commands}");
+
+        Assert.Equal(isAccepted ? 0 : 2, ended.Code);
+        // Only the worker a shares its host.
+        if (!isAccepted)
+            Assert.Contains(
+                "workers.a: commands of jobs would run as the user who has the keys of east/manager-1",
+                Assert.Single(ended.Error.Trim().Split('\n')), StringComparison.Ordinal);
+        else
+            Assert.DoesNotContain(
+                _folder.Files(), file => file.Value.Contains("mayReadKeys", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -22,6 +22,16 @@ public sealed class GateClientTests
     private readonly SkippingTime _time = new();
 
     [Fact]
+    public void A_token_does_not_cross_the_network_without_TLS()
+    {
+        Uri[] gates = [new("https://gate-1.example:8400"), new("http://gate-2.example:8400")];
+
+        var refusal = Assert.Throws<CliException>(() => new GateClient(gates, _time, token: "ci"));
+
+        Assert.StartsWith("http://gate-2.example:8400: would", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_gate_that_is_full_is_asked_again_after_the_time_that_it_names()
     {
         await using var api = await Api.StartAsync();

@@ -21,15 +21,6 @@ public sealed class DatagramTests
         await one.ReceivesAsync(TestPeer.GateTwo, TestPeer.Slot(5));
     }
 
-    [Fact]
-    public async Task A_node_that_nobody_finds_sends_datagrams_too()
-    {
-        await using var one = TestPeer.Listening(TestPeer.GateOne, NodeRole.Gate);
-        await using var worker = TestPeer.Dialing(TestPeer.Worker, NodeRole.Worker, TestPeer.Addresses(one));
-        worker.Transport.SendDatagram(TestPeer.GateOne, TestPeer.Slot(5));
-        await one.ReceivesAsync(TestPeer.Worker, TestPeer.Slot(5));
-    }
-
     [Theory]
     [InlineData("short", "it has 3 bytes")]
     [InlineData("corrupt", "its checksum does not match")]

@@ -6,8 +6,10 @@ using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Access;
 using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Http;
@@ -271,6 +273,24 @@ public sealed class JobEventsTests
         var last = await events.NextEventAsync();
         Assert.Equal("problem", last?.Name);
         Assert.EndsWith(type, last!.Read(ApiJson.Compact.ProblemJson).Type, StringComparison.Ordinal);
+        Assert.Null(await events.NextEventAsync());
+    }
+
+    [Fact]
+    public async Task A_revoked_token_gets_no_further_event()
+    {
+        using var samples = new TokenSamples();
+        await using var api = await Api.StartAsync(Quick with { Tokens = samples.OfEachRole() });
+        api.Client.DefaultRequestHeaders.Authorization = new("Bearer", "read");
+        var job = Follow(api, JobState.Running, 1);
+        await using var events = await EventReader.OpenAsync(api, EventsPath);
+        await NextAsync(events);
+
+        samples.Write(TokenSamples.Named("other", AccessRole.Read));
+        samples.Time.Advance(TimeSpan.FromSeconds(2));
+        job.Become(JobSamples.Status(JobState.Running, 2));
+
+        Assert.Equal("problem", (await events.NextEventAsync())?.Name);
         Assert.Null(await events.NextEventAsync());
     }
 

@@ -45,6 +45,10 @@ spec:
             # Commands of jobs could read a file, but the worker hides its variables from them.
             - { name: HYPERSCALE_JOIN_TOKEN, valueFrom: { secretKeyRef: { name: workers, key: token } } }
             {{- end }}
+            {{- if and .token ($.Values.monitoring).enabled }}
+            # Their metrics need no token, because whoever can join could steal it from Prometheus.
+            - { name: HYPERSCALE_SECURITY, value: open }
+            {{- end }}
             {{- if $own.privileged }}
             - { name: HYPERSCALE_COMMANDS_USER, value: app }
             {{- end }}
