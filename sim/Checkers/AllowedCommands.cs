@@ -3,7 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -40,11 +39,6 @@ public sealed class AllowedCommands() : Checker("allowed-commands", CheckerViews
     }
 
     /// <summary>Null if no gate has told the job's name.</summary>
-    private bool? IsForbidden(JobId job)
-    {
-        if (World.Plan.Options.Worker.Commands.IsAllowed) return false;
-        if (!_names.TryGetValue(job, out var name)) return null;
-        return World.Plan.Operations.OfType<PlannedOperation.Submit>()
-            .Any(submit => submit.Job.Name == name && submit.Job.Owner is not null);
-    }
+    private bool? IsForbidden(JobId job) =>
+        _names.TryGetValue(job, out var name) ? HasForbiddenCommand(name) : null;
 }

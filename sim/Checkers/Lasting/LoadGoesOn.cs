@@ -52,7 +52,7 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
             .Where(one => one.slot.Outcome is null).ToList();
         var due = slots.SelectMany(one => DueLoad.In(one.job, one.slot, World)).ToList();
         var booked = slots.SelectMany(one => DueLoad.ListBooked(one.job, one.slot, World)).ToList();
-        foreach (var load in due)
+        foreach (var load in due.Where(load => !HasForbiddenCommand(load.Job.Spec.Name)))
             if (PlaceFor(load, due, booked, working) is { } place)
                 Demand(load.Job, load.Slot, load.Workflow, $"{load} does not run, and could in {place}");
         foreach (var (job, slot) in slots.Where(one => IsDone(one.job, one.slot, working)))

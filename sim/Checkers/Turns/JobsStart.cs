@@ -91,7 +91,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         if (ready.Count + waiting.Count == 0) return;
         Judged++;
         var cores = World.Plan.Topology.Datacenters.ToDictionary(one => one.Name, one => CoresOf(one.Name));
-        foreach (var job in waiting)
+        foreach (var job in waiting.Where(job => !HasForbiddenCommand(job.Spec.Name)))
         {
             var waiter = new Waiter(job, job.Needs);
             if (RoomFor(waiter, name => cores[name].Now) is null || !IsDue((job.Id, "", 0))) continue;
