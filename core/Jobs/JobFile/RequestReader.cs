@@ -8,7 +8,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile;
 
-/// <summary>Reads a request: a plain one, a step, or what all steps share.</summary>
+/// <summary>Reads a request: a step, the only one of a workflow, or what all steps share.</summary>
 internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 {
     public const string ForNull = "to send a null of JSON, write \"null\" in quotes";
@@ -28,13 +28,6 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     // The client sets these from the body.
     private static readonly ImmutableArray<string> ClientsHeaders = ["Content-Length", "Transfer-Encoding"];
 
-    /// <summary>A URL in which only the target is filled in.</summary>
-    public static string PlainUrl(JsonValue at, TargetPlaceholder target)
-    {
-        var texts = new TemplateReader(new JobValues([], [], null), target, isTemplated: false);
-        return Plain(new RequestReader(texts, Duration.Zero).Url(at));
-    }
-
     public static List<int> Statuses(JsonValue list)
     {
         var statuses = new List<int>();
@@ -46,25 +39,6 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         }
 
         return statuses;
-    }
-
-    /// <param name="shared">What the request has unless it says otherwise; null without it.</param>
-    public RequestSpec Read(JsonFields fields, RequestSpec? shared) => Read(fields, shared, "POST");
-
-    /// <summary>Reads a request that needs nothing of a scenario, and returns it as it is stored.</summary>
-    /// <remarks>Its body does not change its method, because existing job files rely on that.</remarks>
-    public HttpSpec ReadPlain(JsonFields fields)
-    {
-        if (fields.Find("method") is null)
-            fields.Find("body")?.Note("is sent with GET; add method: POST, or method: GET if you mean that");
-        var request = Read(fields, null, JobDefaults.Method);
-        return new HttpSpec(
-            request.Method,
-            Plain(request.Url),
-            [.. request.Headers.Select(header => new HttpHeader(header.Name, Plain(header.Value)))],
-            request.Body is RequestBody.Text body ? Plain(body.Value) : null,
-            request.Expect,
-            request.Timeout);
     }
 
     /// <summary>Reads the handshake of a WebSocket; its URL is empty if the WebSocket is open.</summary>
@@ -106,7 +80,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         return shared;
     }
 
-    private RequestSpec Read(JsonFields fields, RequestSpec? shared, string methodOfBody)
+    /// <param name="shared">What the request has unless it says otherwise; null without it.</param>
+    public RequestSpec Read(JsonFields fields, RequestSpec? shared)
     {
         var method = fields.Find("method") is { } named ? Method(named) : null;
         var empty = fields.Find("url") is null ? fields.FindNull("click") : null;
@@ -116,7 +91,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         var headers = fields.Find("headers") is { } own ? Headers(own) : [];
         var body = Body(fields);
         var request = new RequestSpec(
-            clicks ? "" : method ?? (body is null ? JobDefaults.Method : methodOfBody),
+            clicks ? "" : method ?? (body is null ? JobDefaults.Method : "POST"),
             url ?? TextTemplate.Literal(""),
             Typed(Merged(shared, headers, fields), headers, body, fields),
             body,
@@ -130,8 +105,6 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         NoteType(request, fields);
         return fields.Plain(request);
     }
-
-    private static string Plain(TextTemplate text) => text.Fill(name => name);
 
     private static string Method(JsonValue at)
     {
@@ -202,10 +175,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         if (!isOpen && !faults.Contains(null) && faults[0] is { } fault)
         {
             var hint = isWebSocket && UrlSyntax.AsHttp(text) != text ? "" : UrlSyntax.HintFor(text);
-            var shown = texts.IsTemplated ? url.Written : Plain(url);
-            if (!texts.IsTemplated && shown.Contains("${", StringComparison.Ordinal))
-                hint = $"; the only placeholder is {TargetPlaceholder.Written}";
-            at.Fault($"{fault}: {FoundText.Quoted(shown)}{hint}");
+            at.Fault($"{fault}: {FoundText.Quoted(url.Written)}{hint}");
         }
         else if (KnownStart(url) is { } start && faultOf(start) is null)
         {

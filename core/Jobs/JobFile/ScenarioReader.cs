@@ -9,23 +9,29 @@ namespace Hyperscale.Det.Jobs.JobFile;
 /// only one.</summary>
 internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
 {
-    // All that an HttpSpec can hold.
-    private static readonly ImmutableArray<string> OfPlain =
+    private static readonly ImmutableArray<string> OfHttpSpec =
         ["method", "url", "headers", "body", "expect", "timeout"];
 
-    /// <summary>Whether an <c>http</c> block needs more than a fixed request.</summary>
-    public bool IsNeededFor(JsonValue http)
+    /// <summary>The request of a workflow without steps in its short stored form; null if that cannot hold
+    /// it.</summary>
+    /// <remarks>The fingerprint of a job hashes its stored form, so the same file must always get the same
+    /// one.</remarks>
+    public HttpSpec? Shorten(JsonValue http, RequestSpec request)
     {
-        if (!values.IsEmpty) return true;
-        return http.IsObject && http.AnyFields("")!.InOrder.Any(field =>
-            (ScenarioSpec.Declared.Has(field.Name) && !OfPlain.Contains(field.Name))
-            || (field.Name == "body" && (field.Value.IsObject || field.Value.IsList)));
-    }
+        var hasOtherFields = http.AnyFields("")!.InOrder
+            .Any(field => ScenarioSpec.Declared.Has(field.Name) && !OfHttpSpec.Contains(field.Name));
+        var body = request.Body as RequestBody.Text;
+        var hasPlaceholders = request.Headers.Select(header => header.Value)
+            .Append(request.Url)
+            .Append(body?.Value)
+            .Any(text => text?.Written.Contains("${", StringComparison.Ordinal) == true);
+        if (!values.IsEmpty || hasOtherFields || hasPlaceholders || body is { IsObject: true }) return null;
 
-    /// <summary>Reads an <c>http</c> block for which no scenario is needed.</summary>
-    public HttpSpec? ReadPlain(JsonValue http, Duration timeout) => http.Fields() is { } block
-        ? new RequestReader(new TemplateReader(values, target, isTemplated: false), timeout).ReadPlain(block)
-        : null;
+        var headers = request.Headers.Select(header => new HttpHeader(header.Name, header.Value.Written));
+        return new HttpSpec(
+            request.Method, request.Url.Written, [.. headers], body?.Value.Written, request.Expect,
+            request.Timeout);
+    }
 
     /// <param name="timeout">Of a request that has none.</param>
     /// <param name="workflow">Null where there can be no setup.</param>
@@ -34,8 +40,7 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
     {
         var block = http?.Fields();
         if (http is not null && block is null) return null;
-        var isTemplated = (steps ?? block?.Find("bodyTemplate")) is not null || !values.IsEmpty;
-        var texts = new TemplateReader(values, target, isTemplated);
+        var texts = new TemplateReader(values, target);
         var requests = new RequestReader(texts, timeout);
         List<StepSpec> read;
         RequestSpec? shared = null;
@@ -125,7 +130,7 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
     /// named.</summary>
     public HttpSpec FirstRequest(ScenarioSpec scenario)
     {
-        var texts = new TemplateReader(values, target, isTemplated: true);
+        var texts = new TemplateReader(values, target);
         var first = scenario.Steps.First(step => !step.IsSetup).Request;
         var url = UrlSyntax.AsHttp(texts.Sample(first.Url, "*"));
         return new HttpSpec(first.Method, url, [], null, first.Expect, LongestTimeout(scenario));

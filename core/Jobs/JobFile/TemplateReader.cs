@@ -8,9 +8,7 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Jobs.JobFile;
 
 /// <summary>Reads texts with placeholders, and refuses those that name an unknown value.</summary>
-/// <param name="isTemplated">Whether texts have placeholders at all: in jobs without <c>variables</c>,
-/// <c>data</c> and <c>steps</c> they stay as written.</param>
-internal sealed class TemplateReader(JobValues values, TargetPlaceholder target, bool isTemplated)
+internal sealed class TemplateReader(JobValues values, TargetPlaceholder target)
 {
     private readonly SortedKeys<string> _known = new(
         [.. JobValues.BuiltIn, .. values.Variables.Select(variable => variable.Name)]);
@@ -23,8 +21,6 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     // Shared texts can name what a step extracts later.
     private readonly List<(JsonValue At, TextTemplate Text)> _postponed = [];
     private long _constantsLength;
-
-    public bool IsTemplated => isTemplated;
 
     /// <summary>The variables that any text used, and all secrets: the target can repeat what another
     /// workflow has sent, and a load masks only what it knows.</summary>
@@ -92,8 +88,8 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
 
     /// <summary>A regular expression with the job's constants in it. To build one takes too long for the
     /// values of each run.</summary>
-    public string Pattern(JsonValue at, string written) => !isTemplated ? written
-        : Regex.Replace(written, @"(?<!\\)\$\{([^{}]+)\}", found =>
+    public string Pattern(JsonValue at, string written) =>
+        Regex.Replace(written, @"(?<!\\)\$\{([^{}]+)\}", found =>
         {
             at.UseText("", TextUse.Filled);
             var changes = _scope.Behind([found.Groups[1].Value.Trim()]).Exists(_changing.Contains);
@@ -110,9 +106,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>A text that was found at a place.</summary>
     public TextTemplate? Of(JsonValue at, string text, int? lengthMax = null, bool isJson = false)
     {
-        var use = isTemplated ? TextUse.Filled : TextUse.PlainRequest;
-        if (target.Fill(at, text, lengthMax ?? at.Max, use) is not { } filled) return null;
-        if (!isTemplated) return TextTemplate.Literal(filled);
+        if (target.Fill(at, text, lengthMax ?? at.Max) is not { } filled) return null;
         if (TextTemplate.TryParse(filled, out var fault, isJson) is { } template)
         {
             if (!at.IsStored && !HasRoomFor(at, template)) return null;

@@ -21,7 +21,7 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
         return fields.Plain(new ToolSpec(
             tool,
             Script(fields),
-            url is { } at ? RequestReader.PlainUrl(at, target) : null,
+            url is { } at ? ReadUrl(at) : null,
             fields.Find("arguments") is { } list ? Arguments(list) : []));
     }
 
@@ -49,6 +49,22 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
             Duration = duration ?? Longest,
             Ramp = Ramp(fields, vus is not null, duration ?? Longest),
         };
+    }
+
+    private string ReadUrl(JsonValue at)
+    {
+        if (at.Trimmed() is not { } written || target.Fill(at, written, at.Max) is not { } url) return "";
+        if (UrlSyntax.FaultOf(url) is not { } fault)
+        {
+            at.UseUrl(url);
+            return url;
+        }
+
+        var hint = url.Contains("${", StringComparison.Ordinal)
+            ? $"; the only placeholder is {TargetPlaceholder.Written}"
+            : UrlSyntax.HintFor(written);
+        at.Fault($"{fault}: {FoundText.Quoted(url)}{hint}");
+        return url;
     }
 
     private string? Script(JsonFields fields)

@@ -113,10 +113,10 @@ internal sealed class WorkflowReader(
         if (http is null && steps is null) return default;
         var scenarios = new ScenarioReader(values, target);
         var ofRequest = JobDefaults.Timeouts(timeout, null).Request;
-        if (steps is null && !scenarios.IsNeededFor(http!.Value))
-            return (null, scenarios.ReadPlain(http.Value, ofRequest));
         var scenario = scenarios.Read(http, steps, ofRequest, steps is null ? null : fields);
         if (scenario is null || scenario.Steps.All(step => step.IsSetup)) return default;
+        if (steps is null && scenarios.Shorten(http!.Value, scenario.Steps[0].Request) is { } request)
+            return (null, request);
         return (scenario, scenarios.FirstRequest(scenario));
     }
 

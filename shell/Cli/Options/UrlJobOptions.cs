@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Terminal;
@@ -91,7 +92,8 @@ internal sealed partial class UrlJobOptions
             if (line.Split(':', 2, StringSplitOptions.TrimEntries) is not [not "" and var name, var value])
                 throw new CliException(
                     ExitCode.Usage, "--header: has no name before a ':'; use -H 'Accept: text/html'");
-            if (!headers.TryAdd(name, value))
+            // The value is sent as it was typed.
+            if (!headers.TryAdd(name, TextTemplate.Literal(value).Written))
                 throw new CliException(ExitCode.Usage, $"--header: {name} comes twice; join its values");
         }
 

@@ -39,8 +39,7 @@ internal sealed class ExpectedRequest
         _host = _ownHost = url[..url.IndexOfAny(['/', '$'])];
         _target = url[_host.Length..];
         _hasBody = BodyFields.Any(field => _request[field] is not null);
-        _method = ((string?)_request["method"])?.ToUpperInvariant()
-            ?? (_hasBody && !workflow.IsPlain ? "POST" : "GET");
+        _method = ((string?)_request["method"])?.ToUpperInvariant() ?? (_hasBody ? "POST" : "GET");
         foreach (var level in new[] { workflow.Shared, _request })
         {
             foreach (var (name, value) in level["headers"]?.AsObject() ?? []) _headers[name] = (string)value!;

@@ -7,8 +7,6 @@ namespace Hyperscale.Det.Sim.Load.Interpreter;
 /// <summary>One workflow of a job file, with the defaults that the manual gives.</summary>
 internal sealed class WorkflowScript
 {
-    private static readonly string[] PlainFields = ["method", "url", "headers", "expect", "timeout", "body"];
-
     public WorkflowScript(JobScript job, JsonNode json)
     {
         (Job, Json, Name) = (job, json, (string)json["name"]!);
@@ -21,8 +19,6 @@ internal sealed class WorkflowScript
         NamesUsers = http["headers"]?[JobHeaders.User] is not null;
         HasProxy = http["proxy"] is not null;
         IsHttp2 = (string?)http["version"] == "2";
-        IsPlain = !HasSteps && job.Json["variables"] is null && job.Json["data"] is null
-            && http.All(field => PlainFields.Contains(field.Key)) && http["body"] is null or JsonValue;
         KeepsAlive = Setup.Count > 0 || json["pace"] is not null
             || Flat(Steps).Any(step => step["think"] is not null);
         var lasting = $"{json["setup"]}{Shared["auth"]}{Shared["headers"]?["Authorization"]}";
@@ -59,8 +55,6 @@ internal sealed class WorkflowScript
     public bool HasProxy { get; }
 
     public bool IsHttp2 { get; }
-
-    public bool IsPlain { get; }
 
     /// <summary>Whether its requests have <c>Connection: keep-alive</c>.</summary>
     public bool KeepsAlive { get; }

@@ -35,7 +35,7 @@ internal sealed class TargetPlaceholder
     }
 
     /// <summary>Fills the target in. Null, with a fault, if the text or the job becomes too long.</summary>
-    public string? Fill(JsonValue at, string text, int lengthMax, TextUse use = TextUse.PlainRequest)
+    public string? Fill(JsonValue at, string text, int lengthMax, TextUse use = TextUse.Filled)
     {
         at.UseText(text, use);
         var parts = use == TextUse.Filled ? SplitUnescaped(text) : text.Split(Written);

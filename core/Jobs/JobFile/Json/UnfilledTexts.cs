@@ -26,7 +26,7 @@ public sealed class UnfilledTexts
         if (use != TextUse.Filled && text.Contains("${", StringComparison.Ordinal))
             _texts[path] = (text, use);
         else _texts.Remove(path);
-        if (use is TextUse.Filled or TextUse.PlainRequest && text.Contains("{{", StringComparison.Ordinal)
+        if (use == TextUse.Filled && text.Contains("{{", StringComparison.Ordinal)
             && Regex.Match(text, @"\{\{ ?([\w.$-]{1,64}) ?\}\}") is { Success: true } found)
             _foreign[path] = found.Groups[1].Value;
     }
@@ -48,8 +48,6 @@ public sealed class UnfilledTexts
             if (use == TextUse.Command)
                 Tell(path, names.Where(values.Has), "", "only requests of kind http get the job's values; "
                     + "scripts of k6, Locust and JMeter find them in their environment");
-            else if (use == TextUse.PlainRequest)
-                Tell(path, names, "", "placeholders need steps, variables or data in the job");
             else Tell(path, names, "", "this field has no placeholders");
         }
 
@@ -70,9 +68,6 @@ internal enum TextUse : byte
     Fixed,
     Filled,
 
-    /// <summary>A request in a job without steps, variables and data: only the target is replaced.</summary>
-    PlainRequest,
-
-    /// <summary>The same in a command, where a shell can have placeholders of its own.</summary>
+    /// <summary>Only the target is replaced, because a shell can have placeholders of its own.</summary>
     Command,
 }

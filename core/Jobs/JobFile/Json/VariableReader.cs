@@ -60,7 +60,7 @@ internal static class VariableReader
     private static VariableSource? Constant(JsonValue at, TargetPlaceholder target)
     {
         if (at.ScalarOrList() is not { } written) return null;
-        if (target.Fill(at, written, at.Max, TextUse.Filled) is not { } text) return null;
+        if (target.Fill(at, written, at.Max) is not { } text) return null;
         if (!text.Contains("${", StringComparison.Ordinal))
             return new VariableSource.Constant(text) { Kind = at.IsNumber ? ValueKind.Json : default };
         if (at.IsList) at.Fault($"has a placeholder; a list can only have {TargetPlaceholder.Written}");

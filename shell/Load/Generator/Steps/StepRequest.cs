@@ -32,8 +32,7 @@ internal sealed class StepRequest
 
     /// <param name="fileOf">The bytes of a file that came with the job.</param>
     /// <param name="hasPauses">Whether its users leave their connections idle.</param>
-    /// <param name="isPlain">Whether its users never have cookies, so its own stay where they are.</param>
-    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf, bool hasPauses, bool isPlain)
+    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf, bool hasPauses)
     {
         var texts = step.Request;
         (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
@@ -54,7 +53,7 @@ internal sealed class StepRequest
         _isTypedByValue =
             body is { IsTypedByValue: true } && !headers.Exists(h => Is(h.Name, "Content-Type"));
         // A request has one line of cookies, so the visitor's follow the step's own.
-        if (!isPlain && headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
+        if (headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
         {
             _cookie = new PlacedText(cookie.Value, TextPlace.Cookie);
             headers.Remove(cookie);

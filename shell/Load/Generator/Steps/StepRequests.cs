@@ -15,7 +15,7 @@ internal static class StepRequests
         var last = config.Program.SetupCount == 0 && scenario.Proxy is null ? steps[^1] : null;
         return
         [
-            .. steps.Select(step => new StepRequest(step, fileOf, hasPauses, config.IsPlain)
+            .. steps.Select(step => new StepRequest(step, fileOf, hasPauses)
             {
                 NeedsOnlyStatus = step == last && step.Step is
                 {
