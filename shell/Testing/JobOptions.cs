@@ -7,7 +7,7 @@ public abstract class JobOptions
 {
     private protected JobOptions() { }
 
-    /// <summary>The URL that <c>${TARGET}</c> stands for. A job that does not use it is refused.</summary>
+    /// <summary>The URL that <c>${TARGET}</c> stands for. A job whose load ignores it is refused.</summary>
     public string? Target { get; init; }
 
     /// <summary>New values for the job's variables, as with <c>--var</c>.</summary>

@@ -1,5 +1,6 @@
 # Guests of a chat. 'hyperscale run chat.yaml' starts a target that returns each message.
 name: chat
+target: builtin
 thresholds: [p95Ms < 200, errorRate < 0.01]
 
 workflows:

@@ -1,4 +1,5 @@
 name: ramp
+target: builtin
 datacenters: { count: 2 }
 thresholds: [p95Ms < 200, errorRate < 0.01]
 workflows:

@@ -1,6 +1,7 @@
 # Eight customers log in once each and then shop. 'hyperscale run sessions.yaml' starts a
 # target that has this shop.
 name: sessions
+target: builtin
 datacenters: { count: 2 }
 thresholds: [errorRate < 0.01]
 

@@ -1,5 +1,6 @@
 # The customers of shop.yaml as a k6 script. The workers must have k6.
 name: shop-k6
+target: builtin
 datacenters: { count: 2 }
 files: [accounts.csv] # the script reads it
 retryBudgetPerWorkflow: 0 # a second attempt would use the accounts again

@@ -1,5 +1,6 @@
 # Customers of a shop. 'hyperscale run shop.yaml' starts a target that has this shop.
 name: shop
+target: builtin
 datacenters: { count: 2 }
 thresholds: [p95Ms < 500, errorRate < 0.01]
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
@@ -45,6 +46,14 @@ public static class JobSpecReader
             Words = words ?? ClientWords.CommandLine,
         });
 
+    /// <summary>Whether the job uses <c>${TARGET}</c>, and has no URL for it.</summary>
+    public static bool NeedsTarget(ReadOnlyMemory<byte> utf8Json)
+    {
+        var findings = new JobFileFindings([], []);
+        Read(utf8Json, target: null, findings);
+        return findings.LacksTarget;
+    }
+
     internal static JobSpec? Read(ReadOnlyMemory<byte> utf8Json, string? target, JobFileFindings findings)
     {
         using var document = JsonText.Parse(utf8Json, findings);
@@ -58,6 +67,8 @@ public static class JobSpecReader
         if (findings.IsStored) return spec;
         // Steps that could not be read would seem to be unknown.
         if (!findings.HasFaults) thresholds.CheckNames(spec);
+        if (!findings.HasFaults && (target ?? own) is not null && !HasTargetEffect(document.RootElement))
+            RefuseTarget(spec, isOwn: own is not null, findings);
         if (findings.HasFaults) return null;
         spec = ScriptValueReader.Give(spec, values, findings);
         findings.Unfilled.Report(findings, values);
@@ -68,6 +79,25 @@ public static class JobSpecReader
             && JobDeadline.Warning(spec.Workflows, deadline) is { } warning)
             findings.Note("$.bestEffort.deadline", warning);
         return spec;
+    }
+
+    // A host that the file names itself can look like the target, so this reads it with one that cannot.
+    private static bool HasTargetEffect(JsonElement validJob)
+    {
+        var findings = new JobFileFindings([], []) { IsStored = true };
+        var fields = new JsonValue(validJob, "$", findings, Shape).Fields()!;
+        var standIn = new TargetPlaceholder(JobTarget.StandIn, findings);
+        var job = Job(fields, standIn, new ThresholdReader(), out var values);
+        return TargetEffect.IsIn(ScriptValueReader.Give(job, values, findings));
+    }
+
+    private static void RefuseTarget(JobSpec job, bool isOwn, JobFileFindings findings)
+    {
+        var host = JobHosts.List(job).OfType<string>().FirstOrDefault() ?? "what the job itself names";
+        var fault = $"has no effect, because the load goes to {host}; begin the URLs of the load with "
+            + $"{TargetPlaceholder.Written}, or remove the target";
+        if (isOwn) findings.Fault("$.target", fault);
+        else findings.Fault("$", $"{findings.Words.Target} {fault}");
     }
 
     private static JobSpec Job(

@@ -10,6 +10,9 @@ internal static class FirstJob
 
         name: first-job
 
+        # What ${TARGET} stands for: the built-in shop, or a URL. --target overrides it.
+        target: builtin
+
         # How many datacenters run the job. Numbers of users are for each of them.
         datacenters: { count: 1 }
 
@@ -66,6 +69,9 @@ internal static class FirstJob
         // To test your own site, change the steps and add --target URL.
         {
           "name": "first-job",
+
+          // What ${TARGET} stands for: the built-in shop, or a URL. --target overrides it.
+          "target": "builtin",
 
           // How many datacenters run the job. Numbers of users are for each of them.
           "datacenters": { "count": 1 },

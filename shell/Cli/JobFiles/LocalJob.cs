@@ -13,9 +13,6 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 /// <summary>A job file on the disk.</summary>
 internal sealed class LocalJob
 {
-    /// <summary>Takes the place of a target that is not given.</summary>
-    public const string StandIn = "http://target.invalid";
-
     private readonly List<JobUrlUse> _urls = [];
     private readonly string _file;
     private readonly string _folder;
@@ -59,23 +56,23 @@ internal sealed class LocalJob
     /// <summary>The URLs that the job sends load to, once it was read. One whose host is not known yet is
     /// missing.</summary>
     public IEnumerable<JobUrlUse> Urls =>
-        _urls.Where(use => !use.Url.StartsWith(StandIn, StringComparison.Ordinal));
+        _urls.Where(use => !use.Url.StartsWith(JobTarget.StandIn, StringComparison.Ordinal));
 
-    /// <summary>Whether the job uses <c>${TARGET}</c>, and has no <c>target</c> of its own.</summary>
-    public bool NeedsTarget => UsesTarget && !HasOwnTarget;
+    /// <inheritdoc cref="JobSpecReader.NeedsTarget"/>
+    public bool NeedsTarget => JobSpecReader.NeedsTarget(_filled);
 
     // A job that a program has built has only one.
     private bool HasLines => _text.Json.Span.Contains((byte)'\n');
 
-    private bool UsesTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
-
-    private bool HasOwnTarget
+    private string? OwnTarget
     {
         get
         {
             using var job = JsonText.Parse(Bytes, out _);
             return job?.RootElement is { ValueKind: JsonValueKind.Object } root
-                && root.TryGetProperty("target", out var target) && target.ValueKind != JsonValueKind.Null;
+                && root.TryGetProperty("target", out var target) && target.ValueKind == JsonValueKind.String
+                ? target.GetString()!.Trim()
+                : null;
         }
     }
 
@@ -132,6 +129,10 @@ internal sealed class LocalJob
         }
     }
 
+    /// <summary>Whether the user has named the built-in test server.</summary>
+    /// <param name="target">Of the command. It overrides that of the job.</param>
+    public bool AsksForBuiltIn(string? target) => (target ?? OwnTarget) == JobTarget.BuiltIn;
+
     /// <summary>Reads the job with <c>${TARGET}</c> replaced.</summary>
     /// <exception cref="CliException">Names every fault of the job.</exception>
     public JobSpec Read(string? target, CliContext context)
@@ -154,13 +155,6 @@ internal sealed class LocalJob
             ExitCode.Usage, [.. faults.Select(fault => Told(fault.Path, fault.Message))]);
     }
 
-    /// <summary>Warns of a <c>--target</c> that has no effect; null if there is none.</summary>
-    public string? NoteOn(string? target) => target is null || UsesTarget
-        ? null
-        : _words.Target + " has no effect, because the job has no ${TARGET}: the load goes to "
-            + (Urls.Select(use => Uri.TryCreate(use.Url, UriKind.Absolute, out var to) ? to.Authority : null)
-                .OfType<string>().FirstOrDefault() ?? "what the job itself names");
-
     /// <summary>Adds a threshold to the job that is sent, once it was read.</summary>
     public void AddThreshold(string condition)
     {
@@ -178,8 +172,11 @@ internal sealed class LocalJob
             + (HasLines && JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
 
     /// <summary>Reads the job and collects all errors and notes. A missing target is not an error.</summary>
-    public JobSpec? Check(string? target, List<JobFault> faults, List<JobNote> notes) =>
-        Parse(target ?? (NeedsTarget ? StandIn : null), faults, notes);
+    public JobSpec? Check(string? target, List<JobFault> faults, List<JobNote> notes)
+    {
+        var lacksUrl = target is null ? NeedsTarget : target == JobTarget.BuiltIn;
+        return Parse(lacksUrl ? JobTarget.StandIn : target, faults, notes);
+    }
 
     private byte[]? Beside(string name) =>
         new FileInfo(Path.Combine(_folder, name))
@@ -207,7 +204,6 @@ internal sealed class LocalJob
         if (faults.Count == 0 && spec is not null) TlsFileCheck.Read(spec, _local.Found, faults, notes);
         if (faults.Count > 0 || spec is null) return null;
         notes.AddRange(_local.NotesFor([.. spec.Workflows.SelectMany(one => one.Exec?.Command ?? [])]));
-        if (NoteOn(target) is { } unused) notes.Add(new JobNote("$", unused));
         if (_local.Found.Count > 0) Bytes = _local.DescribeIn(Bytes, described);
         return spec;
     }

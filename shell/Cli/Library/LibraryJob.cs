@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -23,8 +24,6 @@ internal static class LibraryJob
         {
             var file = Open(source, variables);
             var spec = file.Read(target, context);
-            // A terminal shows this as a warning, but nobody reads the output of a test that passes.
-            if (file.NoteOn(target) is { } unused) throw new CliException(ExitCode.Usage, unused);
             if (options is RunOptions { FailOnWarnings: true } && file.Warnings.Count > 0)
                 throw new InvalidJobException(file.Warnings);
             return new Submission(file, spec, target, key, IsJson: false);
@@ -45,7 +44,7 @@ internal static class LibraryJob
     }
 
     private static string? TargetOf(string? text) =>
-        text is null
+        text is null or JobTarget.BuiltIn
         || OptionParsers.UrlOf("Target", text, "http://127.0.0.1:8080", out var fault) is not null
             ? text?.Trim().TrimEnd('/')
             : throw new ArgumentException(fault);

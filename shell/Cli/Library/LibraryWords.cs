@@ -11,6 +11,9 @@ internal sealed class LibraryWords : ClientWords
 
     public override string GiveTarget => "set the option Target";
 
+    public override string ReplaceBuiltIn =>
+        "only the command hyperscale has the built-in test server, so set the option Target to a URL";
+
     public override string Variables => "the option Variables";
 
     public override string Authority => "CaFile";

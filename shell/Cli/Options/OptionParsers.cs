@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Net;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Io.Ports;
 
@@ -67,7 +68,7 @@ internal static class OptionParsers
                 [.. result.Tokens.Select(token => Url(result, name, token.Value, example))],
         };
 
-    public static Option<string?> Url(string name, string description) =>
+    public static Option<string?> Target(string name, string description) =>
         new(name)
         {
             HelpName = "URL",
@@ -75,7 +76,7 @@ internal static class OptionParsers
             CustomParser = result =>
             {
                 var text = result.Tokens[0].Value.Trim();
-                Url(result, name, text, example: "http://127.0.0.1:8080");
+                if (text != JobTarget.BuiltIn) Url(result, name, text, example: "http://127.0.0.1:8080");
                 return text.TrimEnd('/');
             },
         };

@@ -37,7 +37,8 @@ internal static class SharedOptions
         + "[default: start a new cluster]");
 
     public static Option<string?> Target() =>
-        OptionParsers.Url("--target", "URL to put load on; replaces ${TARGET} in the job file");
+        OptionParsers.Target(
+            "--target", "URL to put load on, or builtin for a test server; replaces ${TARGET} in the job");
 
     /// <summary>For every command that reads a job file.</summary>
     public static Option<(string Name, string Value)[]> Variables() => new("--var")

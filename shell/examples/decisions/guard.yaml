@@ -1,5 +1,6 @@
 # Users without a pause want more CPU than this budget allows.
 name: guard
+target: builtin
 workflows:
   - name: browse
     kind: http

@@ -1,5 +1,6 @@
 # Three seconds of light load.
 name: plain
+target: builtin
 variables: { datacenters: 1 }
 datacenters: { count: "${datacenters}" }
 workflows:

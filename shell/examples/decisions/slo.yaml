@@ -1,5 +1,6 @@
 # A datacenter needs 100 requests before gates compare its latencies.
 name: slo
+target: builtin
 variables: { datacenters: 1 }
 datacenters: { count: "${datacenters}" }
 slo: { p50Ms: 50 }

@@ -1,5 +1,6 @@
 # It takes all four cores of a datacenter of 'hyperscale dev'.
 name: spillover
+target: builtin
 variables: { duration: 3s }
 datacenters: { preferred: [dc-a] }
 workflows:

@@ -1,7 +1,6 @@
-# Copy this service into your own file, and add --target http://SERVICE:PORT to its command.
-# Without that, 'run' starts a target of its own.
+# Copy this service into your own file, and replace builtin with http://SERVICE:PORT.
 services:
   load:
     image: hyperscale:0.12.0
-    command: [run, /jobs/ramp.yaml]
+    command: [run, /jobs/ramp.yaml, --target, builtin]
     volumes: ["../../examples:/jobs:ro"]

@@ -1,7 +1,7 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
 
@@ -22,8 +22,8 @@ internal static class ExampleFields
         {
             if (block.ContainsKey(field.Name) || !dice.Uses($"example of {field.Name}", 12)) continue;
             block[field.Name] = dice.Json(field.Example!);
-            var text = Encoding.UTF8.GetBytes(block.Root.ToJsonString());
-            if (JobSpecReader.Read(text, JobWriter.Target, []) is null) block.Remove(field.Name);
+            var job = new LoadJob(block.Root.ToJsonString(), new Dictionary<string, string>());
+            if (!JobReading.IsValid(job)) block.Remove(field.Name);
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
@@ -27,7 +26,7 @@ internal static class JobShrinker
         var halves = Enumerable.Range(0, count).Select(index => Changed(root, index, Halve));
         return
             from text in removals.Concat(halves).OfType<string>()
-            where JobSpecReader.Read(JobWriter.AsSent(text, job.Files), JobWriter.Target, []) is not null
+            where JobReading.IsValid(job with { Text = text })
             let files = job.Files.Where(file => text.Contains(file.Key, StringComparison.Ordinal))
             select new LoadJob(text, files.ToDictionary());
     }

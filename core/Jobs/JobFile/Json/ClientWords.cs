@@ -7,7 +7,13 @@ public class ClientWords
 
     public virtual string Target => "--target";
 
-    public virtual string GiveTarget => "add one (--target URL)";
+    public virtual string GiveTarget =>
+        "add one (--target URL). To run it against the built-in test server, add --target builtin, or write "
+        + "'target: builtin' in the job";
+
+    public virtual string ReplaceBuiltIn =>
+        "a running cluster has no built-in test server, so add --target URL. 'hyperscale target' starts such "
+        + "a server";
 
     public virtual string Variables => "--var";
 

@@ -23,6 +23,9 @@ internal sealed class JobFileFindings(
     /// <summary>The job's values, once they are read.</summary>
     public JobValues? Values { get; set; }
 
+    /// <summary>Whether a text has used <c>${TARGET}</c>, and there is no URL for it.</summary>
+    public bool LacksTarget { get; set; }
+
     public UnfilledTexts Unfilled { get; } = new();
 
     public bool HasFaults => faults.Count > _before;

@@ -8,27 +8,35 @@ internal sealed class TargetPlaceholder
 {
     public const string Written = "${TARGET}";
 
-    private const string StandIn = "http://target.invalid";
-
     // The target's path with its host, its trailing slashes, and its query.
     private readonly string _path;
     private readonly string _slashes;
     private readonly string? _query;
-    private readonly ClientWords _words;
-    private bool _isMissing;
+    private readonly JobFileFindings _findings;
+
+    // Why the placeholder has no value; null if it has one.
+    private readonly string? _lack;
     private long _room = JobLimits.SpecBytesMax;
 
     public TargetPlaceholder(string? target, JobFileFindings findings)
     {
-        _words = findings.Words;
-        _isMissing = target is null;
-        if (target is not null && UrlSyntax.FaultOf(target) is { } fault)
+        _findings = findings;
+        if (target is null)
+        {
+            _lack = $"no target is given; {findings.Words.GiveTarget}";
+        }
+        else if (target == JobTarget.BuiltIn)
+        {
+            _lack = $"the target is {JobTarget.BuiltIn}; {findings.Words.ReplaceBuiltIn}";
+            target = null;
+        }
+        else if (UrlSyntax.FaultOf(target) is { } fault)
         {
             findings.Fault("$", $"has the target {FoundText.Quoted(target)}, which {fault}");
             target = null;
         }
 
-        var parts = (target ?? StandIn).Split('?', 2);
+        var parts = (target ?? JobTarget.StandIn).Split('?', 2);
         _path = parts[0].TrimEnd('/');
         _slashes = parts[0][_path.Length..];
         _query = parts.Length == 2 && parts[1].Length > 0 ? parts[1] : null;
@@ -40,8 +48,8 @@ internal sealed class TargetPlaceholder
         at.UseText(text, use);
         var parts = use == TextUse.Filled ? SplitUnescaped(text) : text.Split(Written);
         if (parts.Length == 1) return text;
-        if (_isMissing) at.Fault($"uses {Written}, but no target is given; {_words.GiveTarget}");
-        _isMissing = false;
+        if (_lack is not null && !_findings.LacksTarget) at.Fault($"uses {Written}, but {_lack}");
+        _findings.LacksTarget = _lack is not null;
         var growth = parts.Skip(1).Sum(rest => (long)LengthBefore(rest) - Written.Length);
         var length = text.Length + growth;
         _room -= Math.Max(0, growth);

@@ -176,8 +176,8 @@ internal static class ConvertCommand
     {
         var faults = new List<JobFault>();
         var values = new ClientValues([], passwords.ToDictionary().GetValueOrDefault);
-        var filled = values.Fill(Encoding.UTF8.GetBytes(job.ToJsonString(Readable)), faults);
-        JobSpecReader.Read(filled, "http://target.invalid", faults);
+        var file = values.Fill(Encoding.UTF8.GetBytes(job.ToJsonString(Readable)), faults);
+        JobSpecReader.Read(file, JobSpecReader.NeedsTarget(file) ? JobTarget.StandIn : null, faults);
         return faults;
     }
 

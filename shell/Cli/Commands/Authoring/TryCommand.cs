@@ -34,8 +34,8 @@ internal static class TryCommand
             steps last.
 
             The output has passwords and cookies as they were sent; only secret variables are shown as ***.
-            The exit code is 6 if a step failed. If the job uses ${TARGET} and there is no --target, the
-            command starts a small HTTP server.
+            The exit code is 6 if a step failed. With --target builtin, or 'target: builtin' in the job, the
+            command starts a small HTTP server as the target.
 
             Examples:
               hyperscale try job.yaml
@@ -56,9 +56,9 @@ internal static class TryCommand
     private static async Task<int> RunAsync(Order order, LocalJob file, CliContext context)
     {
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
-        var isTargetOurs = order.Target is null && file.NeedsTarget;
+        var isTargetOurs = file.AsksForBuiltIn(order.Target);
         await using var target = isTargetOurs ? await TargetCommand.StartAsync(TargetOptions.Default) : null;
-        var spec = file.Read(order.Target ?? target?.Url, context);
+        var spec = file.Read(target?.Url ?? order.Target, context);
         var chosen = Chosen(spec, order.Workflow);
         if (target is not null) context.Out.WriteLine($"target: {target.Url}, started for this try");
         var failed = await TryJobAsync(spec, chosen, order, context, interrupts.Asked);

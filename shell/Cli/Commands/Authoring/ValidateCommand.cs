@@ -72,8 +72,8 @@ internal static class ValidateCommand
         {
             foreach (var fault in faults) context.WriteError(job.Told(fault.Path, fault.Message));
             foreach (var note in notes) context.WriteError(job.Told(note.Path, note.Message));
-            if (spec is not null)
-                context.Out.WriteLine($"{file}: ok: {Describe(spec, job.NeedsTarget && target is null)}");
+            var needsTarget = target is null && !job.AsksForBuiltIn(target) && job.NeedsTarget;
+            if (spec is not null) context.Out.WriteLine($"{file}: ok: {Describe(spec, needsTarget)}");
             if (spec is not null && TargetLoad.Of(spec) is { } load)
                 context.Out.WriteLine($"load: {load.Text}");
             foreach (var line in spec is null ? [] : BeforeAfterLines.Of(spec)) context.Out.WriteLine(line);

@@ -35,11 +35,11 @@ internal sealed class JobCluster
     public Uri[]? GatesOf(ParseResult parsed) =>
         parsed.GetValue(_gates) is { Length: > 0 } named ? named : null;
 
-    /// <summary>Starts the test server if the job needs a target, and the user named neither one nor a
-    /// cluster.</summary>
+    /// <summary>Starts the test server if the user asks for it. The workers of a running cluster could not
+    /// reach it, so then the job is refused when it is read.</summary>
     public async Task<TargetServer?> StartTargetAsync(ParseResult parsed, LocalJob file, string? target)
     {
-        _isTargetOurs = GatesOf(parsed) is null && target is null && file.NeedsTarget;
+        _isTargetOurs = GatesOf(parsed) is null && file.AsksForBuiltIn(target);
         return _isTargetOurs ? await TargetCommand.StartAsync(TargetOptions.Default) : null;
     }
 

@@ -80,7 +80,7 @@ internal sealed class LimitCommand
                 ExitCode.Usage, $"--idempotency-key: is too long; use at most {KeyLengthMax} characters");
         var file = LocalJob.Open(parsed.GetRequiredValue(_file), parsed.GetValue(_variables));
         await using var ours = await _cluster.StartTargetAsync(parsed, file, parsed.GetValue(_target));
-        var target = parsed.GetValue(_target) ?? ours?.Url;
+        var target = ours?.Url ?? parsed.GetValue(_target);
         var plan = LimitPlan.Of(file, target, _search.Read(parsed), context);
         var paths = parsed.GetValue(_reports) is { Length: > 0 } named ? named : [DefaultReport];
         var reports = paths.Select(path => (Path: path, Format: FormatOf(path))).ToList();
@@ -97,8 +97,8 @@ internal sealed class LimitCommand
             {
                 IsKeyShared = parsed.GetValue(_key) is not null && _cluster.GatesOf(parsed) is not null,
             }.SearchAsync();
-            string?[] notes = [ours is null ? file.NoteOn(target) : ConclusionText.TestTarget];
-            result = result with { Notes = [.. result.Notes, .. notes.OfType<string>()] };
+            if (ours is not null)
+                result = result with { Notes = [.. result.Notes, ConclusionText.TestTarget] };
             if (isJson) context.Out.Write(AsJson(result));
             foreach (var (path, format) in reports) ReportFile.Write(path, format(result));
             bookmark.Remove();

@@ -53,15 +53,14 @@ internal static class RouteCommand
         GateClient client, LocalJob job, JobSpec spec, string? target, CliContext context,
         CancellationToken cancellation)
     {
-        if (job.NoteOn(target) is { } note) context.WriteError(note);
-        if (job.NeedsTarget && target is null)
+        if (target is null && job.NeedsTarget)
         {
             context.WriteError("without --target, the answer ignores where the target is slow");
-            target = LocalJob.StandIn;
+            target = JobTarget.StandIn;
         }
         try
         {
-            if (target != LocalJob.StandIn
+            if (target != JobTarget.StandIn
                 || (await client.ClusterAsync(cancellation)).AllowedTargets is null)
                 return await client.RouteAsync(job.Bytes, target, cancellation);
         }

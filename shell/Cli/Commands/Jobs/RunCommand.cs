@@ -12,8 +12,8 @@ internal static class RunCommand
     private const string More = """
         Without --gate it starts a cluster in this process for this job only. The options from --gates to
         --http describe that cluster. If the job needs more datacenters, workers or cores than the
-        defaults, it gets up to 8 of each. If the job uses ${TARGET} and there is no --target, the command
-        also starts a small HTTP server as the target.
+        defaults, it gets up to 8 of each. With --target builtin, or 'target: builtin' in the job, the
+        command also starts a small HTTP server as the target.
 
         Ctrl-C cancels the job; a second Ctrl-C exits at once. The exit code says how the job ended.
 
@@ -74,7 +74,7 @@ internal static class RunCommand
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         // The job is checked with its target's URL, so the target starts first.
         await using var target = await cluster.StartTargetAsync(parsed, order.File, order.Target);
-        var url = order.Target ?? target?.Url;
+        var url = target?.Url ?? order.Target;
         var spec = order.File.Read(url, context);
         var job = new Submission(order.File, spec, url, order.Key, order.IsJson)
         {

@@ -74,7 +74,6 @@ internal sealed record Submission(
                 Decisions = repeat is null
                     ? report.Decisions
                     : [repeat, .. report.Decisions?.Where(note => note.Ad != repeat.Ad) ?? []],
-                Notes = File.NoteOn(Target) is { } unused ? [unused, .. report.Notes] : report.Notes,
                 IsTestTarget = IsTestTarget || report.IsTestTarget,
                 IsRepeat = repeat is not null,
             },
