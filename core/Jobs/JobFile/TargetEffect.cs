@@ -38,11 +38,13 @@ internal static class TargetEffect
 
     private static bool GoesToTarget(ScenarioSpec scenario, StepSpec step)
     {
-        if (FindOrigin(scenario, step) is { } origin) return HasTarget(origin);
+        var url = WorkflowUrls.Fill(scenario, step);
+        if (url.StartsWith(JobTarget.StandIn, StringComparison.Ordinal)) return true;
+        if (WorkflowUrls.FindOrigin(url) is { } origin) return HasTarget(origin);
 
-        var written = ListPartsOfHost(step.Request.Url).Select(part => part.Text);
-        var ofValues = ListValuesOfHost(scenario, step).SelectMany(name => ListTexts(scenario, step, name));
-        return written.Concat(ofValues).Any(HasTarget);
+        return ListValuesOfHost(scenario, step)
+            .SelectMany(name => ListTexts(scenario, step, name))
+            .Any(HasTarget);
     }
 
     private static bool TakesHostFromResponse(WorkflowSpec workflow)
@@ -56,10 +58,7 @@ internal static class TargetEffect
             .Any(step => ListValuesOfHost(scenario, step).Exists(extracted.Contains));
     }
 
-    private static string? FindOrigin(ScenarioSpec scenario, StepSpec step) =>
-        WorkflowUrls.FindOrigin(WorkflowUrls.Fill(scenario, step));
-
-    private static IEnumerable<TemplatePart> ListPartsOfHost(TextTemplate url)
+    private static IEnumerable<string> ListPlaceholdersOfHost(TextTemplate url)
     {
         var start = "";
         foreach (var part in url.Parts)
@@ -67,7 +66,7 @@ internal static class TargetEffect
             // A value that follows a whole host is the path.
             if (part.IsName && WorkflowUrls.FindOrigin(start) is not null) yield break;
             start += part.IsName ? WorkflowUrls.Unknown : part.Text;
-            yield return part;
+            if (part.IsName) yield return part.Text;
 
             var hasPath = UrlPath.StartIn(start) >= 0 || (!part.IsName && part.Text.StartsWith('/'));
             if (hasPath) yield break;
@@ -76,7 +75,7 @@ internal static class TargetEffect
 
     private static List<string> ListValuesOfHost(ScenarioSpec scenario, StepSpec step)
     {
-        var names = ListPartsOfHost(step.Request.Url).Where(part => part.IsName).Select(part => part.Text);
+        var names = ListPlaceholdersOfHost(step.Request.Url);
         return new ValueScope(scenario)
             .Behind(names, name => ListLists(step, name).SelectMany(list => list.Names));
     }

@@ -42,6 +42,9 @@ public readonly ref struct ResponseView(
     /// <summary>Where the response came from.</summary>
     public CookieSite Site { get; init; }
 
+    /// <summary>Whether a redirect or a click has led away from the host that the step names.</summary>
+    public bool IsFromOtherHost { get; init; }
+
     /// <summary>Whether a browser would show it as a page.</summary>
     internal bool IsPage => !IsOfStream && !Redirect.IsStatus(Status) && HeaderLines.SayHtml(_headers);
 

@@ -18,6 +18,7 @@ public sealed class ScenarioProgram
     {
         (Scenario, _lanes, Seed) = (scenario, lanes ?? [], (ulong)scenario.Seed ^ salt);
         Scope = new ValueScope(scenario);
+        Hosts = new NamedHosts(scenario, Scope);
         // What a step extracts replaces the variable of that name.
         var extracted = scenario.Steps.SelectMany(step => step.Extracts)
             .Select(extract => extract.Variable).ToList();
@@ -60,6 +61,8 @@ public sealed class ScenarioProgram
 
     /// <summary>How many values a run has.</summary>
     public int ValueCount => _slots.Count;
+
+    public NamedHosts Hosts { get; }
 
     internal ValueScope Scope { get; }
 
@@ -164,10 +167,10 @@ public sealed class ScenarioProgram
         return _slots.Count - 1;
     }
 
-    private bool IsFromSecret(string name)
+    /// <summary>The placeholders and all values that they are made of, each once.</summary>
+    internal List<string> ListSources(IEnumerable<string> placeholders)
     {
-        var names = Scope.Behind([name], SourcesOf);
-        return names.Skip(1).Any(one => Scope.SourceOf(one) is VariableSource.Secret);
+        return Scope.Behind(placeholders, SourcesOf);
 
         // A body is made of its texts, and an item comes from its list.
         IEnumerable<string> SourcesOf(string value) => Scenario.Steps
@@ -176,6 +179,9 @@ public sealed class ScenarioProgram
                 : step.Loops.Where(loop => loop.Item == value).Select(loop => loop.ForEach))
             .SelectMany(text => text?.Names ?? []);
     }
+
+    private bool IsFromSecret(string name) =>
+        ListSources([name]).Skip(1).Any(one => Scope.SourceOf(one) is VariableSource.Secret);
 
     private int? Find(string name) => _slots.TryGetValue(name, out var slot) ? slot : null;
 

@@ -1,3 +1,6 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
+
 namespace Hyperscale.Det.Load.Meters;
 
 /// <summary>Names for what can go wrong with a request: few, and free of addresses and times, so that equal
@@ -39,6 +42,9 @@ public static class RequestErrors
     public const string ProxyNotAllowed = $"{NotSent}proxy not allowed";
 
     public static string Unsent(string step, string fault) => $"{NotSent}{step}: {fault}";
+
+    public static string RedirectForbidden(string method, PageUrl to) =>
+        $"redirect of a {method}: {NamedHosts.Refuse(to)}";
 
     /// <summary>An error on the way to the proxy, or of the proxy itself.</summary>
     public static string OfProxy(string error) => $"proxy: {error}";

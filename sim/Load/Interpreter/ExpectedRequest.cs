@@ -60,10 +60,15 @@ internal sealed class ExpectedRequest
 
     public static Uri UrlOf(SiteRequest request) => new($"http://{request.Host}{request.Target}");
 
+    /// <summary>A request that can change something goes only to hosts that its workflow names.</summary>
+    public bool MayFollow(int status, Uri location) =>
+        BecomesGet(status) || (_method is "GET" or "HEAD" or "OPTIONS" && !_hasBody)
+        || location.Host == _ownHost || _workflow.Hosts.Contains(location.Host);
+
     public void Follow(int status, Uri location)
     {
         (_host, _target, _isRedirected) = (location.Host, location.PathAndQuery, true);
-        if (_method == "HEAD" || !(status == 303 || (status is 301 or 302 && _method == "POST"))) return;
+        if (!BecomesGet(status)) return;
         (_method, _hasBody) = ("GET", false);
         _headers.Remove("Content-Type");
     }
@@ -103,15 +108,21 @@ internal sealed class ExpectedRequest
         }
     }
 
+    private bool BecomesGet(int status) =>
+        _method != "HEAD" && (status == 303 || (status is 301 or 302 && _method == "POST"));
+
     private void CompareHeaders(ILookup<string, string> headers)
     {
-        foreach (var (name, template) in _headers.Where(header => header.Key != "Authorization"))
+        var due = _headers
+            .Where(header => _host == _ownHost || !Secrecy.IsSecret(header.Key, header.Value, _workflow.Job))
+            .ToDictionary(StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, template) in due.Where(header => header.Key != "Authorization"))
             Demand(
                 headers[name].ToList() is [var value] && _meaning.IsSameHeader(template, value),
                 $"the header {name}", template, string.Join(", ", headers[name]));
         foreach (var header in headers)
             Demand(
-                _headers.ContainsKey(header.Key) || Free.Contains(header.Key)
+                due.ContainsKey(header.Key) || Free.Contains(header.Key)
                     || header.Key.ToUpperInvariant() is "COOKIE" or "AUTHORIZATION" or "CONTENT-TYPE"
                         or "TRACEPARENT",
                 $"the header {header.Key}", null, header.First());

@@ -16,6 +16,8 @@ internal sealed class WorkflowScript
         Steps = HasSteps ? Listed(json["steps"]) : [http];
         Setup = Listed(json["setup"]);
         SetupNames = [.. Flat(Setup).Select(NameOf)];
+        var urls = Flat([.. Setup, .. Steps]).Select(step => (string?)(step["webSocket"] ?? step)["url"]);
+        Hosts = [.. urls.OfType<string>().Select(url => url.Split('/', '$')[2])];
         NamesUsers = http["headers"]?[JobHeaders.User] is not null;
         HasProxy = http["proxy"] is not null;
         IsHttp2 = (string?)http["version"] == "2";
@@ -49,6 +51,9 @@ internal sealed class WorkflowScript
     public List<JsonObject> Setup { get; }
 
     public HashSet<string> SetupNames { get; }
+
+    /// <summary>Those in the URLs of its steps.</summary>
+    public HashSet<string> Hosts { get; }
 
     public bool NamesUsers { get; }
 

@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(SingleRun), "run")]
 [JsonDerivedType(typeof(BrowserRun), "browser")]
+[JsonDerivedType(typeof(StrayTrial), "stray")]
 [JsonDerivedType(typeof(WorseTarget), "worseTarget")]
 [JsonDerivedType(typeof(GapTrial), "gap")]
 [JsonDerivedType(typeof(TwinTrial), "twin")]
@@ -34,6 +35,7 @@ internal interface ILoadCase
         6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),
         9 or 29 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
         15 or 26 or 32 or 34 => BrowserRun.Draw(seed),
+        20 => StrayTrial.Draw(seed),
         _ => SingleRun.Draw(seed),
     };
 

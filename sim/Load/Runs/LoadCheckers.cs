@@ -15,7 +15,7 @@ internal static class LoadCheckers
     public const string Twins = "twins";
 
     public static IEnumerable<string> Names =>
-        [.. Create().Select(one => one.Name), BrowserChecker.Rule, Judgements, Twins];
+        [.. Create().Select(one => one.Name), BrowserChecker.Rule, HostsChecker.Rule, Judgements, Twins];
 
     /// <summary>Those that judge one run. A wrong request explains wrong counts, so causes come first.
     /// </summary>

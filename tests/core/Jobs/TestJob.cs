@@ -29,8 +29,12 @@ internal static class TestJob
               "exec": { "command": ["sh", "-c", "exit 0"] } } ] }
         """;
 
+    /// <summary>The target if the job has a use for it, because the reader refuses it otherwise.</summary>
+    public static string? TargetFor(string json, string? target = Target) =>
+        json.Contains("${TARGET}", StringComparison.Ordinal) ? target : null;
+
     public static JobSpec? Read(string json, List<JobFault> faults, string? target = Target) =>
-        JobSpecReader.Read(Encoding.UTF8.GetBytes(json), target, faults);
+        JobSpecReader.Read(Encoding.UTF8.GetBytes(json), TargetFor(json, target), faults);
 
     public static JobSpec ReadValid(string json, string? target = Target)
     {
@@ -50,7 +54,7 @@ internal static class TestJob
     public static List<JobNote> NotesOf(string json)
     {
         var (faults, notes) = (new List<JobFault>(), new List<JobNote>());
-        Assert.NotNull(JobSpecReader.Read(Encoding.UTF8.GetBytes(json), Target, faults, notes));
+        Assert.NotNull(JobSpecReader.Read(Encoding.UTF8.GetBytes(json), TargetFor(json), faults, notes));
         return notes;
     }
 

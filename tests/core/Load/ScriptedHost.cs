@@ -7,6 +7,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Load;
 
@@ -62,7 +63,8 @@ internal sealed class ScriptedHost
             { "name": "j", {{data}}{{job}} "workflows": [{ "name": "w", "kind": "http", {{workflow}} }] }
             """;
         var faults = new List<JobFault>();
-        var spec = JobSpecReader.Read(Encoding.UTF8.GetBytes(text), "http://t.test", faults, [], []);
+        var target = TestJob.TargetFor(text, "http://t.test");
+        var spec = JobSpecReader.Read(Encoding.UTF8.GetBytes(text), target, faults, [], []);
         Assert.True(spec is not null, string.Join('\n', faults));
         return spec;
     }

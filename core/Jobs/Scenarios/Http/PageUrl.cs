@@ -11,12 +11,21 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     public string Server => $"{Scheme}://{Host}";
 
     /// <summary>The host with its port, also if that is the default one.</summary>
-    internal string HostAndPort =>
+    private string HostAndPort =>
         Host.LastIndexOf(':') > Host.LastIndexOf(']') ? Host : $"{Host}{DefaultPort(IsTls)}";
+
+    private string Name => HostAndPort[..HostAndPort.LastIndexOf(':')];
 
     private string Scheme => IsTls ? "https" : "http";
 
     public bool HasServerOf(PageUrl other) => IsTls == other.IsTls && Host == other.Host;
+
+    /// <summary>Whether it is the other URL's host name with TLS in place of none. The port changes with
+    /// that.</summary>
+    public bool IsUpgradeOf(PageUrl other) => IsTls && !other.IsTls && Name == other.Name;
+
+    /// <param name="hosts">One without a port stands for the default ports.</param>
+    internal bool IsOnAny(IReadOnlyList<string> hosts) => hosts.Contains(Host) || hosts.Contains(HostAndPort);
 
     public override string ToString() => $"{Scheme}://{Host}{Target}";
 

@@ -104,6 +104,11 @@ public sealed partial class Iteration
     /// <summary>The innermost timed group around the current step; null without one.</summary>
     internal GroupPass? Group { get; private set; }
 
+    /// <summary>Whether the step that it has found clicks to a host that the job does not name.</summary>
+    internal bool HasForbiddenClick => _nextClick is { IsForbidden: true };
+
+    private LastPage OpenPage => _page ??= new LastPage(_parts, _program.Hosts);
+
     /// <summary>Begins an iteration.</summary>
     /// <returns>False if a file has no row left for it: then there is no iteration.</returns>
     public bool Begin(IterationNumber number, RowSource rows) => Enter(number, rows, isSetup: false);
@@ -145,7 +150,7 @@ public sealed partial class Iteration
 
     private bool Enter(IterationNumber number, RowSource rows, bool isSetup)
     {
-        (_hasNext, Group) = (null, null);
+        (_hasNext, Group, _nextClick) = (null, null, null);
         _page?.Close();
         if (isSetup) _cursor.Begin(0, _program.SetupCount);
         else _cursor.Begin(_program.SetupCount, _program.Steps.Length);
@@ -168,8 +173,9 @@ public sealed partial class Iteration
         (_nextFault, _nextClick) = (_known.Compute(step.Sent.AtOnce), null);
         if (_nextFault is not null || step.Request.Click is not { } selector) return true;
 
-        _nextClick = (_page ??= new LastPage(_parts)).Click(step, selector, _values, out var fault);
+        _nextClick = OpenPage.Click(step, selector, _values, out var fault);
         if (_nextClick is null) _nextFault = $"click: {fault}";
+        else if (_nextClick.IsForbidden) _nextFault = $"click: {NamedHosts.Refuse(_nextClick.Url)}";
         return true;
     }
 
@@ -253,7 +259,7 @@ public sealed partial class Iteration
         }
 
         if (ReadPause() is { } unread) error ??= unread;
-        if (step.KeepsPage) (_page ??= new LastPage(_parts)).Take(response);
+        if (step.KeepsPage) OpenPage.Take(response);
         if (error is null && isSound && _program.LooksAhead) error = LookAhead();
         _page?.IsParsed = false;
         if (error is not null || !isSound) SkipToCleanUp();

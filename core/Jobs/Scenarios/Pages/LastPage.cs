@@ -13,15 +13,19 @@ public sealed record ClickedRequest(
 
     /// <summary>A field that the job fills although the form lacks it; null without one.</summary>
     internal string? UnknownField { get; init; }
+
+    /// <summary>Whether it leads to a host that the job does not name, and so must not be sent.</summary>
+    internal bool IsForbidden { get; init; }
 }
 
 /// <summary>The page that a user has open: the last HTML response of its iteration.</summary>
-internal sealed class LastPage(ResponseParts parts)
+internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
 {
     private const string NoPage = "no earlier response was an HTML page";
 
     private byte[] _body = [];
     private string? _type;
+    private bool _isOwn;
     private string _whyNone = NoPage;
 
     /// <summary>Null without a page.</summary>
@@ -41,6 +45,7 @@ internal sealed class LastPage(ResponseParts parts)
         if (!response.IsPage) return;
         (Url, _body, _type) =
             (response.Site.ToUrl(), response.Body.ToArray(), response.Header("Content-Type"));
+        _isOwn = !response.IsFromOtherHost;
         IsParsed = true;
     }
 
@@ -69,6 +74,7 @@ internal sealed class LastPage(ResponseParts parts)
         return new ClickedRequest(page, url, control.Encoding, Filled(control.Entries, typed))
         {
             UnknownField = typed.Find(entry => !control.Names.Contains(entry.Name))?.Name,
+            IsForbidden = !hosts.AllowsClick(page, _isOwn, url),
         };
     }
 

@@ -41,7 +41,7 @@ internal sealed class PageAssets(
     /// <summary>Null if no request is needed.</summary>
     public WantedAsset? Want(PageUrl url, int redirects, Instant now)
     {
-        if (url.Host != page.Host && !IsListed(url))
+        if (url.Host != page.Host && !url.IsOnAny(otherHosts))
         {
             SkippedHost ??= url.Host;
             return null;
@@ -55,7 +55,4 @@ internal sealed class PageAssets(
         if (known?.IsFresh(now, cookies) != true) return new WantedAsset(url, key, known, redirects);
         return known.Location is { } next && redirects < RedirectsMax ? Want(next, redirects + 1, now) : null;
     }
-
-    private bool IsListed(PageUrl url) =>
-        otherHosts.Contains(url.Host) || otherHosts.Contains(url.HostAndPort);
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Shell.Load.Generator.Http;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 
@@ -9,6 +10,11 @@ namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 /// <param name="KeepsMethod">Whether it has the method and the body of the step.</param>
 internal readonly record struct Hop(Destination To, bool IsOwnServer, bool KeepsMethod)
 {
+    /// <summary>Whether it goes to the step's own server, or from http to https on that host.</summary>
+    public bool IsOwnHost => IsOwnServer || IsUpgrade;
+
+    private bool IsUpgrade { get; init; }
+
     /// <summary>The same request to the server that a Location names; null if that is not valid.</summary>
     /// <param name="server">Scheme and authority.</param>
     /// <param name="own">Where the step's own request went.</param>
@@ -20,6 +26,13 @@ internal readonly record struct Hop(Destination To, bool IsOwnServer, bool Keeps
         // With a Host header of its own, the step's server has two names.
         var isOwn = to.Origin.IsTls == own.Origin.IsTls && (to.Host.AsSpan().SequenceEqual(own.Host)
             || (to.Origin.Host, to.Origin.Port) == (own.Origin.Host, own.Origin.Port));
-        return new Hop(isOwn ? own : to, isOwn, KeepsMethod);
+        if (isOwn) return new Hop(own, IsOwnServer: true, KeepsMethod);
+        return new Hop(to, IsOwnServer: false, KeepsMethod)
+        {
+            IsUpgrade = AddressOf(to.Origin).IsUpgradeOf(AddressOf(own.Origin)),
+        };
     }
+
+    // The name in a Host header of the step can belong to another machine, so it does not count here.
+    private static PageUrl AddressOf(Origin origin) => new(origin.IsTls, $"{origin.Host}:{origin.Port}", "/");
 }

@@ -176,6 +176,7 @@ internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar c
         {
             Cookies = _cookies,
             Site = _step.NeedsOnlyStatus ? default : Site,
+            IsFromOtherHost = !_hop.IsOwnHost,
             Events = events,
         };
     }
@@ -265,8 +266,12 @@ internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar c
             return RequestErrors.RedirectNotHttp;
         if ((redirect.Server is null ? _hop : _hop.Toward(redirect.Server, _own)) is not { } hop)
             return RequestErrors.RedirectInvalid;
-        var keepsMethod =
-            _hop.KeepsMethod && Redirect.KeepsMethod(status, _fromPage?.Method ?? _step.Spec.Method);
+        var method = _fromPage?.Method ?? _step.Spec.Method;
+        var keepsMethod = _hop.KeepsMethod && Redirect.KeepsMethod(status, method);
+        var hasBody = _fromPage is null ? _step.Spec.Body is not null : _fromPage.Body is not null;
+        if (keepsMethod && !hop.IsOwnHost && !_step.Hosts.AllowsRedirect(method, hasBody, hop.To.ToUrl()))
+            return RequestErrors.RedirectForbidden(method, hop.To.ToUrl());
+
         _next = (hop with { KeepsMethod = keepsMethod }, redirect.Target);
         return null;
     }

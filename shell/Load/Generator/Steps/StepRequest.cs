@@ -103,6 +103,12 @@ internal sealed class StepRequest
     /// <summary>Whether nothing reads the headers of its last response, not even for cookies.</summary>
     public bool NeedsOnlyStatus { get; init; }
 
+    /// <summary>Those of its scenario.</summary>
+    public required NamedHosts Hosts { get; init; }
+
+    /// <summary>The headers that stay on its host.</summary>
+    public required IReadOnlyList<string> SecretNames { get; init; }
+
     /// <summary>The request of every user that has no cookies; null if it has values.</summary>
     public FixedRequest? Fixed { get; }
 
@@ -208,10 +214,11 @@ internal sealed class StepRequest
         return new FixedRequest(to, target.Written, bytes);
     }
 
-    private static bool GoesAlong(string header, Hop hop)
+    private bool GoesAlong(string header, Hop hop)
     {
         if (Is(header, "Host: ") || Is(header, "Authorization: ") || Is(header, "Proxy-Authorization: "))
             return hop.IsOwnServer;
+        if (!hop.IsOwnHost && SecretNames.Contains(header[..^": ".Length])) return false;
         return hop.KeepsMethod || !header.StartsWith("Content-", StringComparison.OrdinalIgnoreCase);
     }
 

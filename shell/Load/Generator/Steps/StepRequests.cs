@@ -17,6 +17,8 @@ internal static class StepRequests
         [
             .. steps.Select(step => new StepRequest(step, fileOf, hasPauses)
             {
+                Hosts = config.Program.Hosts,
+                SecretNames = SecretHeaders.List(step.Step.Request, config.Program),
                 NeedsOnlyStatus = step == last && step.Step is
                 {
                     Repeat: 1, Loops: [], Checks.Count: 0, Extracts.Count: 0, Stream: null, WebSocket: null,

@@ -91,4 +91,7 @@ internal sealed class StepUrl
 }
 
 /// <summary>A server, and what the Host header says.</summary>
-internal readonly record struct Destination(Origin Origin, byte[] Host);
+internal readonly record struct Destination(Origin Origin, byte[] Host)
+{
+    public PageUrl ToUrl() => new(Origin.IsTls, Encoding.ASCII.GetString(Host), Target: "/");
+}

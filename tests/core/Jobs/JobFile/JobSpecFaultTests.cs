@@ -145,8 +145,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[0].http.url", "'http://h/\\r\\nX: y'",
         "has the character \"\\u000d\", which must be percent-encoded: \"http://h/\\u000d\\u000aX: y\"")]
     [InlineData("$.workflows[0].http.url", "'${target}/'",
-        "is not a URL that begins with http:// or https://: \"${target}/\"; the only placeholder is "
-        + "${TARGET}")]
+        "uses ${target}, which has no value here; use one of run, vu and TARGET; did you mean TARGET?")]
     [InlineData("$.workflows[0].http.url", "'/items'",
         "is not a URL that begins with http:// or https://: \"/items\"; begin it with ${TARGET}")]
     [InlineData("$.workflows[0].http.url", "'http://h/{{id}}'",
@@ -257,7 +256,8 @@ public sealed class JobSpecFaultTests
         Assert.Equal(
             [new JobFault(
                 "$.workflows[0].http.url",
-                "uses ${TARGET}, but no target is given; add one (--target URL)")],
+                "uses ${TARGET}, but no target is given; add one (--target URL). To run it against the "
+                + "built-in test server, add --target builtin, or write 'target: builtin' in the job")],
             TestJob.FaultsOf(TestJob.Valid, target: null));
 
     [Fact]

@@ -208,22 +208,10 @@ public sealed class ScenarioReaderTests
         Assert.Equal("$.workflows[0].kind", Assert.Single(faults).Path);
     }
 
-    [Fact]
-    public void A_plain_job_keeps_a_dollar_sign_as_it_is()
-    {
-        var job = Read("""
-            { "name": "a", "workflows": [{ "name": "a", "kind": "http", "duration": 1, "vus": 1,
-              "http": { "url": "${TARGET}/", "method": "POST", "body": "${x}" } }] }
-            """);
-
-        Assert.Null(job.Workflows[0].Scenario);
-        Assert.Equal("${x}", job.Workflows[0].Http!.Body);
-    }
-
     private static JobSpec Read(string json)
     {
         var faults = new List<JobFault>();
-        var job = JobSpecReader.Read(Encoding.UTF8.GetBytes(json), "http://shop.test", faults);
+        var job = TestJob.Read(json, faults, "http://shop.test");
         Assert.Empty(faults);
         return job!;
     }

@@ -16,8 +16,6 @@ public sealed class ScenarioRulesTests
     private const string UsesId = """ "steps": [{ "url": "http://h/${id}" }] """;
 
     [Theory]
-    [InlineData(""" "http": { "url": "http://h/", "headers": { "A": "${API}" } } """, "A: keeps ${API}")]
-    [InlineData(""" "http": { "url": "http://h/", "body": { "a": "${vu}" } } """, "body: keeps ${vu}")]
     [InlineData(""" "steps": [{ "url": "http://h/", "form": { "${vu}": "a" } }] """, "${vu} in its name")]
     [InlineData(""" "steps": [{ "url": "http://h/", "name": "a ${vu}" }] """, "name: keeps ${vu}")]
     [InlineData(""" "steps": [{ "url": "http://h/", "check": { "a": { "status": 200, "soft": true } } }] """,
@@ -37,7 +35,7 @@ public sealed class ScenarioRulesTests
     }
 
     [Theory]
-    [InlineData(""" "http": { "method": "PUT", "url": "${TARGET}/", "body": "${TARGET} ${" } """)]
+    [InlineData(""" "http": { "method": "PUT", "url": "${TARGET}/", "body": "${TARGET} $${" } """)]
     [InlineData(""" "steps": [{ "url": "${TARGET}/${vu}", "body": "$${a}", "if": "${vu} != 'a b'" }] """)]
     public void Placeholders_that_are_replaced_get_no_note(string requests)
     {
@@ -165,7 +163,9 @@ public sealed class ScenarioRulesTests
             { "name": "job", {{values}}
               "workflows": [{ "name": "main", "kind": "http", "duration": "1s", "vus": 1, {{requests}} }] }
             """;
-        var spec = JobSpecReader.Read(Encoding.UTF8.GetBytes(job), "http://h", faults, found);
+        var file = Encoding.UTF8.GetBytes(job);
+        var target = JobSpecReader.NeedsTarget(file) ? "http://h" : null;
+        var spec = JobSpecReader.Read(file, target, faults, found);
         Assert.Empty(faults);
         notes = [.. found.Select(note => $"{note.Path}: {note.Message}")];
         return spec!;

@@ -76,6 +76,6 @@ public sealed class ToolSpecReaderTests
     {
         faults = [];
         var job = $"{{ \"name\": \"j\", \"workflows\": [{{ \"name\": \"w\", {fields} }}] }}";
-        return JobSpecReader.Read(Encoding.UTF8.GetBytes(job), "http://t:1", faults)?.Workflows[0];
+        return TestJob.Read(job, faults, "http://t:1")?.Workflows[0];
     }
 }

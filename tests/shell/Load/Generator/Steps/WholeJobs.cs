@@ -58,7 +58,8 @@ internal static class WholeJobs
     private static IEnumerable<HttpLoadConfig> OrdersOf(object job, string target)
     {
         var faults = new List<JobFault>();
-        var spec = JobSpecReader.Read(JsonSerializer.SerializeToUtf8Bytes(job), target, faults);
+        var file = JsonSerializer.SerializeToUtf8Bytes(job);
+        var spec = JobSpecReader.Read(file, JobSpecReader.NeedsTarget(file) ? target : null, faults);
         Assert.True(spec is not null, string.Join('\n', faults));
         return
             from datacenter in Enumerable.Range(0, spec.Datacenters.Count)
