@@ -319,7 +319,7 @@ public sealed class Step : JobPart
         set => Set("webSocket", value);
     }
 
-    /// <summary>The HTTP method. Default: GET; with a body POST, except in plain requests.</summary>
+    /// <summary>The HTTP method. Default: GET; with a body POST.</summary>
     public string? Method { get => Get<string?>("method"); set => Set("method", value); }
 
     /// <summary>Begins with http or https. Default: required without click.</summary>
@@ -366,8 +366,8 @@ public sealed class Step : JobPart
     /// <summary>Follows the link, or submits the form, for this CSS selector.</summary>
     public string? Click { get => Get<string?>("click"); set => Set("click", value); }
 
-    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts. Default:
-    /// false.</summary>
+    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts, also for clicks.
+    /// Default: false.</summary>
     public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
 
     /// <summary>Reads the response as events.</summary>
@@ -760,7 +760,7 @@ public sealed class Stage : JobPart
 /// <summary>What the manual's job-file.md has under 'http'.</summary>
 public sealed class HttpSettings : JobPart
 {
-    /// <summary>The HTTP method. Default: GET; with a body POST, except in plain requests.</summary>
+    /// <summary>The HTTP method. Default: GET; with a body POST.</summary>
     public string? Method { get => Get<string?>("method"); set => Set("method", value); }
 
     /// <summary>Begins with http or https. Default: required without click.</summary>
@@ -807,8 +807,8 @@ public sealed class HttpSettings : JobPart
     /// <summary>Follows the link, or submits the form, for this CSS selector.</summary>
     public string? Click { get => Get<string?>("click"); set => Set("click", value); }
 
-    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts. Default:
-    /// false.</summary>
+    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts, also for clicks.
+    /// Default: false.</summary>
     public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
 
     /// <summary>The HTTP version. Default: 1.1.</summary>

@@ -53,17 +53,37 @@ public sealed class FirstMinutesTests : IDisposable
         Assert.Contains(told, result.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_target_without_effect_is_told_before_the_load_and_in_the_result()
+    [Theory]
+    [InlineData("run")]
+    [InlineData("submit")]
+    [InlineData("try")]
+    [InlineData("limit --max 10")]
+    [InlineData("route")]
+    [InlineData("preview")]
+    [InlineData("validate")]
+    public async Task A_target_without_effect_is_refused_before_any_load(string command)
     {
-        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         var result = await CliCall.RunAsync(
-            ["run", Job(target.Url), "--target", "http://127.0.0.1:1", .. CliCall.Small]);
+            [.. command.Split(' '), Job(target.Url), "--target", "http://127.0.0.1:1"]);
 
-        Assert.All(
-            [result.Error, result.Out],
-            text => Assert.Contains("--target has no effect", text, StringComparison.Ordinal));
+        Assert.Equal((2, 0), (result.Code, target.Requests.Count));
+        Assert.Contains("--target has no effect", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("run", "add --target builtin")]
+    [InlineData("try", "add --target builtin")]
+    [InlineData("limit --max 10", "add --target builtin")]
+    [InlineData("submit --target builtin", "a running cluster has no built-in test server")]
+    [InlineData("run --target builtin --gate http://127.0.0.1:1", "a running cluster has no built-in")]
+    public async Task The_test_server_starts_only_by_name_and_without_a_gate(string command, string told)
+    {
+        var result = await CliCall.RunAsync([.. command.Split(' '), Job("${TARGET}")]);
+
+        Assert.Equal(2, result.Code);
+        Assert.Contains(told, result.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,8 +94,8 @@ public sealed class FirstMinutesTests : IDisposable
 
         var result = await CliCall.RunAsync(
         [
-            "run", Job("${TARGET}"), .. files.SelectMany(file => new[] { "--report", file }),
-            .. CliCall.Small,
+            "run", Job("${TARGET}"), "--target", "builtin",
+            .. files.SelectMany(file => new[] { "--report", file }), .. CliCall.Small,
         ]);
 
         Assert.Matches("(?m)^conclusion: .*built-in test target", result.Out);

@@ -80,7 +80,8 @@ public sealed partial class RunTests : IDisposable
                 "steps": [
                   { "name": "home", "url": "${TARGET}/" }, { "name": "cart", "url": "${TARGET}/c" }] }] }
             """);
-        var result = await CliCall.RunAsync(["run", file, "--out", _out, .. CliCall.Small]);
+        var result = await CliCall.RunAsync(
+            ["run", file, "--target", "builtin", "--out", _out, .. CliCall.Small]);
 
         Assert.Equal((6, ""), (result.Code, result.Error));
         Assert.Matches(

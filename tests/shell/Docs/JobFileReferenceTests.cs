@@ -94,8 +94,9 @@ public sealed class JobFileReferenceTests
         {
             var job = JsonNode.Parse(path == "$.datacenters" ? SharedJob : EveryField.Job)!;
             Nodes(job).OfType<JsonObject>().Single(node => node.GetPath() == path)[field.Name] = value;
-            if (JobSpecReader.Read(Encoding.UTF8.GetBytes($"{job}"), "http://t", []) is not { } spec)
-                return null;
+            var file = Encoding.UTF8.GetBytes($"{job}");
+            var target = path == "$.datacenters" ? null : "http://t";
+            if (JobSpecReader.Read(file, target, []) is not { } spec) return null;
             var writer = new FieldWriter();
             JobFields.Write(writer, spec);
             var reader = new FieldReader(writer.Written);

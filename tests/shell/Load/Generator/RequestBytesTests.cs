@@ -35,10 +35,10 @@ public sealed class RequestBytesTests
     }
 
     [Fact]
-    public void Headers_keep_their_order_and_letter_case()
+    public void Headers_keep_their_order_and_letter_case_and_cookies_come_last()
     {
         Assert.Equal(
-            "GET / HTTP/1.1\r\nx-B: 1\r\nCookie: a=b;c\r\nhOST: other:1\r\nX-a:  two \r\n\r\n",
+            "GET / HTTP/1.1\r\nx-B: 1\r\nhOST: other:1\r\nX-a:  two \r\nCookie: a=b;c\r\n\r\n",
             Request(
                 "http://h/", "GET", null, "x-B", "1", "Cookie", "a=b;c", "hOST", "other:1", "X-a", " two "));
     }

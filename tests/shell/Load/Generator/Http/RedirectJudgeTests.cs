@@ -50,7 +50,9 @@ public sealed partial class RedirectJudgeTests : IDisposable
                 "-H", "X-Trace: 7", .. how, url]) == 0);
         File.Delete(file);
 
+        // Unlike curl, we take a body only to a host that the job names.
         await AssertSameAsync(urls, passed, $$"""
+            "assets": ["127.0.0.1:{{_targets.Second.Port}}"],
             "method": "{{method}}", {{(method is "POST" or "PUT" ? "\"body\": \"a=1\"," : "")}}
             "headers": { "Cookie": "own=1", "X-Trace": "7" }, "auth": { "bearer": "t" }
             """);
