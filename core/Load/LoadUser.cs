@@ -263,11 +263,7 @@ public sealed partial class LoadUser : IRequester
 
     internal void CountUnsent(string fault, Instant now)
     {
-        // After parallel steps or a WebSocket, no response has failed for it, but thresholds must see it.
-        var isError = _iteration.HasForbiddenClick;
-        var error = isError ? fault : RequestErrors.Unsent(_iteration.Current.Step.Name, fault);
-        if (isError) _meter.Fail(Step, error, null, 0, now);
-        else _meter.Refuse(Step, error, now);
+        var error = _meter.CountUnsent(Step, fault, isError: _iteration.HasForbiddenClick, now);
         if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
     }
 

@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results;
@@ -36,22 +36,7 @@ internal sealed class Secrets
         | [?&]code=(?<always>[^&\s"'<>]+)
         """;
 
-    private static readonly ImmutableArray<string> Parts =
-    [
-        "authoriz", "authoris", "cookie", "token", "secret", "passw", "passphrase", "sess", "credential",
-        "signature", "apikey", "csrf", "xsrf", "jwt", "bearer", "saml",
-    ];
-
-    // Within longer words these are harmless: author, keyword, passenger, shipping.
-    private static readonly ImmutableArray<string> Words =
-        ["auth", "key", "pass", "pwd", "pw", "pin", "otp", "sid", "sig", "ticket"];
-
     private readonly SortedKeys<string> _values = [];
-
-    public static bool IsSecret(string name) =>
-        Parts.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase))
-        || Regex.Split(name, "[^A-Za-z]+|(?<=[a-z])(?=[A-Z])")
-            .Any(word => Words.Contains(word, StringComparer.OrdinalIgnoreCase));
 
     public void Learn(string value)
     {
@@ -77,7 +62,7 @@ internal sealed class Secrets
     public string Header(string line)
     {
         var colon = line.IndexOf(':', StringComparison.Ordinal);
-        if (colon < 0 || !IsSecret(line[..colon])) return line;
+        if (colon < 0 || !SecretNames.IsSecret(line[..colon])) return line;
         var (name, value) = (line[..colon], line[(colon + 1)..].Trim());
         if (name.Equals("Cookie", StringComparison.OrdinalIgnoreCase))
             return $"{name}: {string.Join("; ", value.Split(';').Select(Cookie))}";
@@ -131,7 +116,7 @@ internal sealed class Secrets
 
     private static IEnumerable<Group> NamedIn(string text) =>
         from match in Regex.Matches(text, Pair, RegexOptions.IgnorePatternWhitespace)
-        where match.Groups["always"].Success || IsSecret(match.Groups["name"].Value)
+        where match.Groups["always"].Success || SecretNames.IsSecret(match.Groups["name"].Value)
         select match.Groups[match.Groups["always"].Success ? "always" : "value"];
 
     private string Cookie(string pair)

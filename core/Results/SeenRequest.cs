@@ -1,6 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results;
@@ -75,7 +76,7 @@ public sealed record SeenRequest(int Step, string? Error)
     {
         var secrets = new Secrets();
         foreach (var (name, value) in Values)
-            if (Secrets.IsSecret(name)) secrets.Learn(value);
+            if (SecretNames.IsSecret(name)) secrets.Learn(value);
         foreach (var (source, value) in Extracted)
             if (IsSecret(source)) secrets.Learn(value);
         var body = RequestBody.Span[..Math.Min(RequestBody.Length, SearchedBytesMax)];
@@ -108,5 +109,5 @@ public sealed record SeenRequest(int Step, string? Error)
     }
 
     private static bool IsSecret(ResponseSource? source) =>
-        source is ResponseSource.Cookie || (source is not null && Secrets.IsSecret(source.Written));
+        source is ResponseSource.Cookie || (source is not null && SecretNames.IsSecret(source.Written));
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
@@ -18,7 +19,9 @@ public sealed class ScenarioProgram
     {
         (Scenario, _lanes, Seed) = (scenario, lanes ?? [], (ulong)scenario.Seed ^ salt);
         Scope = new ValueScope(scenario);
-        Hosts = new NamedHosts(scenario, Scope);
+        Hosts = new NamedHosts(
+            scenario.Steps.Select(step => FillServer(step.Request.Url)),
+            scenario.Steps.SelectMany(step => step.Request.AssetHosts ?? []));
         // What a step extracts replaces the variable of that name.
         var extracted = scenario.Steps.SelectMany(step => step.Extracts)
             .Select(extract => extract.Variable).ToList();
@@ -178,6 +181,21 @@ public sealed class ScenarioProgram
                 ? step.Request.Body?.Texts ?? []
                 : step.Loops.Where(loop => loop.Item == value).Select(loop => loop.ForEach))
             .SelectMany(text => text?.Names ?? []);
+    }
+
+    // The start of the URL, up to its path or to a value that only a run has.
+    private string FillServer(TextTemplate url)
+    {
+        var start = "";
+        foreach (var part in url.Parts)
+        {
+            if (UrlPath.StartIn(start) >= 0) break;
+            var text = part.IsName ? Scope.ConstantOf(part.Text, withSecrets: true)?.Text : part.Text;
+            if (text is null) break;
+            start += text;
+        }
+
+        return start;
     }
 
     private bool IsFromSecret(string name) =>

@@ -91,6 +91,17 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         if (_steps[step].IsLoad) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
     }
 
+    /// <summary>The values of a step, or its page, make no request.</summary>
+    /// <param name="isError">Whether it counts as a failed request, and not as missing load.</param>
+    /// <returns>The kind that it counts as.</returns>
+    public string CountUnsent(int step, string fault, bool isError, Instant at)
+    {
+        var kind = isError ? fault : RequestErrors.Unsent(steps[step].Name, fault);
+        if (isError) Fail(step, kind, latency: null, bytes: 0, at);
+        else Refuse(step, kind, at);
+        return kind;
+    }
+
     /// <summary>A request that left and has no whole response, which is no error of the target: the load cut
     /// it off, or wanted none.</summary>
     public void Unanswered(int step, long bytes, Instant at)

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Load.Meters;

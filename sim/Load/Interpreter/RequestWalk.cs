@@ -44,7 +44,8 @@ internal sealed class RequestWalk(UserLog user, UserValues values, Verdicts verd
             var location = redirects > 0 && response.Status is 301 or 302 or 303 or 307 or 308
                 ? Texts.Headers(response, "Location").Select(text => new Uri(url, text)).FirstOrDefault()
                 : null;
-            if (location is { Scheme: "http" } && hop < redirects && expected.MayFollow(response.Status, location))
+            if (location is { Scheme: "http" } && hop < redirects
+                && expected.MayFollow(response.Status, location))
             {
                 verdicts.CountHop(step, begin, ending.At);
                 expected.Follow(response.Status, location);

@@ -105,6 +105,8 @@ public sealed partial class Iteration
     internal GroupPass? Group { get; private set; }
 
     /// <summary>Whether the step that it has found clicks to a host that the job does not name.</summary>
+    /// <remarks>That is always an error. After parallel steps or a WebSocket, no response can fail for it, so
+    /// it counts as a failed request of its own.</remarks>
     internal bool HasForbiddenClick => _nextClick is { IsForbidden: true };
 
     private LastPage OpenPage => _page ??= new LastPage(_parts, _program.Hosts);

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Load;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Steps;

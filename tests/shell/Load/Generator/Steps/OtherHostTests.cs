@@ -62,8 +62,8 @@ public sealed class OtherHostTests
     public void A_click_stays_on_a_host_that_a_value_gives_its_step()
     {
         var target = Serve("<a id=c href=/order></a>");
-        new YamlJob("{ url: '${site}/page' }, " + Click, "variables: { site: { oneOf: [http://other.test] } }")
-            .RunOn(target);
+        const string Site = "variables: { site: { oneOf: [http://other.test] } }";
+        new YamlJob("{ url: '${site}/page' }, " + Click, Site).RunOn(target);
 
         Assert.Equal(["GET other.test/page", "GET other.test/order"], ListRequests(target));
     }

@@ -1,7 +1,6 @@
-using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Jobs.Scenarios;
+namespace Hyperscale.Det.Jobs.Scenarios.Http;
 
 /// <summary>The hosts that a scenario names: in the URLs of its steps, and in its lists of <c>assets</c>.
 /// </summary>
@@ -13,13 +12,9 @@ public sealed class NamedHosts
 
     private readonly List<string> _hosts;
 
-    internal NamedHosts(ScenarioSpec scenario, ValueScope scope)
-    {
-        var requests = scenario.Steps.Select(step => step.Request).ToList();
-        var ofUrls = requests.Select(request => FindHost(request.Url, scope)).OfType<string>();
-        var listed = requests.SelectMany(request => request.AssetHosts ?? []);
-        _hosts = [.. ofUrls.Concat(listed).Distinct(StringComparer.Ordinal)];
-    }
+    /// <param name="urls">Of the steps, as far as they are known before the load.</param>
+    internal NamedHosts(IEnumerable<string> urls, IEnumerable<string> listed) =>
+        _hosts = [.. urls.Select(FindHost).OfType<string>().Concat(listed).Distinct(StringComparer.Ordinal)];
 
     /// <summary>The end of the error of a click or a redirect that is not allowed.</summary>
     public static string Refuse(PageUrl url) =>
@@ -33,19 +28,10 @@ public sealed class NamedHosts
     internal bool AllowsClick(PageUrl page, bool isOwnPage, PageUrl to) =>
         (isOwnPage && to.HasServerOf(page)) || to.IsOnAny(_hosts);
 
-    // Null if only a run knows it.
-    private static string? FindHost(TextTemplate url, ValueScope scope)
+    private static string? FindHost(string url)
     {
-        var start = "";
-        foreach (var part in url.Parts)
-        {
-            var text = part.IsName ? scope.ConstantOf(part.Text, withSecrets: true)?.Text : part.Text;
-            if (text is null || UrlPath.StartIn(start) >= 0) break;
-            start += text;
-        }
-
-        if (!start.Contains("://", StringComparison.Ordinal)) return null;
-        if (start.StartsWith("ws", StringComparison.OrdinalIgnoreCase)) start = $"http{start[2..]}";
-        return new PageUrl(IsTls: false, Host: "", Target: "/").Resolve(start)?.Host;
+        if (!url.Contains("://", StringComparison.Ordinal)) return null;
+        if (url.StartsWith("ws", StringComparison.OrdinalIgnoreCase)) url = $"http{url[2..]}";
+        return new PageUrl(IsTls: false, Host: "", Target: "/").Resolve(url)?.Host;
     }
 }

@@ -1,8 +1,7 @@
 using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Load;
-using Hyperscale.Det.Tests.Core.Jobs;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 
-namespace Hyperscale.Det.Tests.Core.Load;
+namespace Hyperscale.Det.Tests.Core.Jobs.Scenarios;
 
 public sealed class SecretHeadersTests
 {

@@ -1,7 +1,6 @@
-using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Results;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
-namespace Hyperscale.Det.Load;
+namespace Hyperscale.Det.Jobs.Scenarios.Pages;
 
 /// <summary>Decides which headers of a step stay on its host when a redirect, an asset or a click leads to
 /// another one.</summary>
@@ -15,7 +14,7 @@ public static class SecretHeaders
     ];
 
     private static bool IsSecret(TemplateField header, ScenarioProgram program) =>
-        Secrets.IsSecret(header.Name)
+        SecretNames.IsSecret(header.Name)
         || program.ListSources(header.Value.Names).Exists(name => IsSecretValue(name, program));
 
     private static bool IsSecretValue(string name, ScenarioProgram program)
@@ -25,6 +24,6 @@ public static class SecretHeaders
         if (source is VariableSource.Secret || program.IsExtracted(name)) return true;
 
         var isFormula = source is null && program.Scope.FormulaOf(name) is not null;
-        return !isFormula && Secrets.IsSecret(name);
+        return !isFormula && SecretNames.IsSecret(name);
     }
 }
