@@ -75,6 +75,7 @@ public sealed class LoadTestTests : IDisposable
 
     [Theory]
     [InlineData("${TARGET}/", null, "the option Target")]
+    [InlineData("${TARGET}/", "builtin", "set the option Target to a URL")]
     [InlineData("http://127.0.0.1:9/", "http://127.0.0.1:8", "the option Target has no effect")]
     [InlineData("${TARGET}/${nobody}", "http://127.0.0.1:8", "$.workflows[0].steps[0].url")]
     public async Task A_job_that_would_not_reach_its_target_is_refused(string url, string? target, string why)

@@ -48,6 +48,7 @@ public sealed class JobEndpointsTests
     [Theory]
     [InlineData("?target=")]
     [InlineData("?target=nonsense")]
+    [InlineData("?target=builtin")]
     [InlineData("?target=ftp%3A%2F%2Fa")]
     public async Task A_target_that_is_no_address_is_a_fault_of_the_job(string query)
     {
@@ -56,6 +57,20 @@ public sealed class JobEndpointsTests
         var problem = await Api.ProblemAsync(response, HttpStatusCode.UnprocessableEntity);
 
         Assert.Contains("target", Assert.Single(problem.Faults!).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_target_without_effect_is_a_fault_of_the_job()
+    {
+        const string body = """
+            { "name": "a", "workflows": [ { "name": "w", "kind": "http", "duration": "1s", "vus": 1,
+              "http": { "url": "http://prod.test/", "headers": { "Origin": "${TARGET}" } } } ] }
+            """;
+        await using var api = await Api.StartAsync();
+        using var response = await api.SubmitAsync(body, "?target=http%3A%2F%2Fstaging.test");
+        var problem = await Api.ProblemAsync(response, HttpStatusCode.UnprocessableEntity);
+
+        Assert.Contains("has no effect", Assert.Single(problem.Faults!).Message, StringComparison.Ordinal);
     }
 
     [Fact]
