@@ -26,7 +26,7 @@ public sealed class InheritedSignalTests : IDisposable
         await using var run = CliProcess.StartBy(
             ["env", "--ignore-signal=CHLD", "--ignore-signal=HUP", "--block-signal=USR1"],
             "run", job, "--out", _out.FullName, "--gates", "1", "--datacenters", "1", "--managers", "1",
-            "--workers", "1");
+            "--workers", "1", "--target", "builtin");
 
         var result = await run.EndAsync();
 

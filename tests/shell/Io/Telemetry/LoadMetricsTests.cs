@@ -102,7 +102,7 @@ public sealed class LoadMetricsTests
         var job = Path.Combine(folder.FullName, "job.yaml");
         await File.WriteAllTextAsync(
             job,
-            "{ name: short, workflows: "
+            "{ name: short, target: builtin, workflows: "
             + "[{ name: w, kind: http, vus: 1, iterations: 3, http: { url: '${TARGET}' } }] }",
             TestContext.Current.CancellationToken);
 
