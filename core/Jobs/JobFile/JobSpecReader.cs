@@ -3,6 +3,7 @@ using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Declarations;
 

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Http;
+using Hyperscale.Det.Jobs.Targets;
 
 namespace Hyperscale.Det.Jobs.JobFile;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Net;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Io.Ports;
 

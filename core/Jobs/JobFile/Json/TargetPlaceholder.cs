@@ -1,3 +1,5 @@
+using Hyperscale.Det.Jobs.Targets;
+
 namespace Hyperscale.Det.Jobs.JobFile.Json;
 
 /// <summary>Replaces <c>${TARGET}</c> with the job's target.</summary>

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.JobFiles.Import;
 using Hyperscale.Det.Shell.Cli.Options;

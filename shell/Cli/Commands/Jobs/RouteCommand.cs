@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;

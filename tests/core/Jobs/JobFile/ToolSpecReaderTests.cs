@@ -1,6 +1,4 @@
-using System.Text;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Jobs.JobFile;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.JobFile;
 

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Jobs;
+namespace Hyperscale.Det.Jobs.Targets;
 
 /// <summary>The targets that are not the address of a server.</summary>
 public static class JobTarget
