@@ -61,7 +61,7 @@ public sealed class Job : JobPart
         set => Set("thresholds", value);
     }
 
-    /// <summary>What ${TARGET} stands for, unless --target is given.</summary>
+    /// <summary>What ${TARGET} stands for, unless --target is given: a URL, or builtin.</summary>
     public string? Target { get => Get<string?>("target"); set => Set("target", value); }
 
     /// <summary>Sends only this share of the load. Default: 100%.</summary>
