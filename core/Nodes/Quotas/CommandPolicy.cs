@@ -50,22 +50,25 @@ public sealed record CommandPolicy
         {
             if (listed.Any(pattern => Matches(pattern, program))) return null;
             var known = listed.Count == 0 ? "it runs no commands" : $"it allows {string.Join(", ", listed)}";
-            return $"this worker does not allow the command {program}; {known}; {Advise(program, listed)}";
+            return $"this worker does not allow the command {program}; {known}; {Advise(program)}";
         }
 
         if (IsAllowed || HasOtherUser || !MayBeFromOthers(workflow)) return null;
-        return $"this worker runs no commands, because others can submit jobs; {Advise(program, [])}";
+        return $"this worker runs no commands, because others can submit jobs; {Advise(program)}";
     }
 
     private bool MayBeFromOthers(WorkflowSpec workflow) => IsShared || workflow.IsFromSharedGate;
 
-    private string Advise(string program, IReadOnlyList<string> listed)
+    private string Advise(string program)
     {
         if (IsEmbedded) return $"to allow it, start the cluster with --allow-command {program}";
 
-        var names = string.Join(", ", listed.Append(program).Select(name => $"\"{name}\""));
-        return $"to allow it, the operator writes \"commands\": {{ \"allowed\": [{names}] }} into the "
-            + "cluster file or the worker's node file";
+        // A whole line would replace the other members of commands, such as its user.
+        var change = Programs is null
+            ? $"writes \"commands\": {{ \"allowed\": [\"{program}\"] }} into"
+            : $"adds \"{program}\" to commands.allowed in";
+        return $"to allow it, the operator {change} the cluster file or the worker's node file, and starts "
+            + "the worker with the new file";
     }
 
     // A star stands for no slash, so that it does not allow other directories.

@@ -25,14 +25,16 @@ internal static class CommandsBesideKeys
             return $"{draft.Place}: commands.{Consent} is {consent.ToJsonString()}; use true or false";
 
         var runsNone = commands["allowed"] is JsonArray { Count: 0 };
-        if (runsNone || commands["user"] is not null || consent?.GetValue<bool>() == true) return null;
+        var hasOtherUser = commands["user"]?.ToString() is not (null or "root" or "0");
+        if (runsNone || hasOtherUser || consent?.GetValue<bool>() == true) return null;
 
         var keyOwner = drafts.FirstOrDefault(node => node.Role != NodeRole.Worker && ShareHost(draft, node));
         return keyOwner is null
             ? null
             : $"{draft.Place}: commands of jobs would run as the user who has the keys of {keyOwner.Id}, so "
-                + "every submitter could read them; add 'user: NAME' to commands, or give the worker its own "
-                + $"host. If you trust all submitters, add '{Consent}: true' to commands";
+                + "every submitter could read them; add 'user: NAME' to commands, which must not be root, or "
+                + $"give the worker its own host. If you trust all submitters, add '{Consent}: true' to "
+                + "commands";
     }
 
     private static bool ShareHost(NodeDraft one, NodeDraft other) =>

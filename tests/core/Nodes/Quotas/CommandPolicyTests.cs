@@ -40,7 +40,7 @@ public sealed class CommandPolicyTests
     {
         const string refusal = "this worker runs no commands, because others can submit jobs; to allow it, "
             + """the operator writes "commands": { "allowed": ["sh"] } into the cluster file or the """
-            + "worker's node file";
+            + "worker's node file, and starts the worker with the new file";
 
         Assert.Equal(refusal, Shared.FindRefusal(Command("sh")));
         Assert.Equal(
@@ -53,8 +53,8 @@ public sealed class CommandPolicyTests
         (Shared with { IsEmbedded = true }).FindRefusal(Command("sh")), StringComparison.Ordinal);
 
     [Fact]
-    public void The_line_keeps_the_programs_that_are_allowed_already() => Assert.Contains(
-        """it allows k6; to allow it, the operator writes "commands": { "allowed": ["k6", "sh"] }""",
+    public void The_advice_for_a_list_replaces_nothing_that_the_file_has() => Assert.Contains(
+        """it allows k6; to allow it, the operator adds "sh" to commands.allowed in the""",
         Allowing("k6").FindRefusal(Command("sh")), StringComparison.Ordinal);
 
     [Theory]

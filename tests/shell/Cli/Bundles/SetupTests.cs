@@ -188,6 +188,7 @@ public sealed class SetupTests : IDisposable
     [InlineData("{}", false)]
     [InlineData("{ allowed: [k6] }", false)]
     [InlineData("{ allowed: [k6], mayReadKeys: false }", false)]
+    [InlineData("{ allowed: [k6], user: root }", false)]
     [InlineData("{ allowed: [k6], mayReadKeys: true }", true)]
     [InlineData("{ allowed: [k6], user: loadtest }", true)]
     [InlineData("{ allowed: [] }", true)]
