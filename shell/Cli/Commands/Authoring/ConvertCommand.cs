@@ -135,7 +135,7 @@ internal static class ConvertCommand
     private static ExitCode Finish(ConvertedJob job, string name, string? output, CliContext context)
     {
         var json = job.ToJson(name == StandardInput ? "converted" : Path.GetFileNameWithoutExtension(name));
-        var passwords = TypedPasswords.TakeFrom(json);
+        var passwords = TypedPasswords.TakeFrom(json, output);
         if (passwords.Count > 0) job.Note(DescribePasswords(passwords, output));
         foreach (var note in job.Notes) context.WriteError(note);
         if (job.StepCount == 0) throw new CliException(ExitCode.Usage, $"{name}: has no request to convert");

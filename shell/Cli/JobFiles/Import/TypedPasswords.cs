@@ -22,17 +22,20 @@ internal sealed partial class TypedPasswords
     private readonly string _jobText;
     private readonly string _prefix;
 
-    private TypedPasswords(JsonObject job)
+    private TypedPasswords(JsonObject job, string? file)
     {
         _jobText = job.ToJsonString();
-        var word = NotInName().Replace($"{job["name"]}", "_").Trim('_').ToUpperInvariant();
+        // Jobs must not share a variable, or one job's password would go to the other's server.
+        var name = Path.GetFileNameWithoutExtension(file) ?? $"{job["name"]}";
+        var word = NotInName().Replace(name, "_").Trim('_').ToUpperInvariant();
         _prefix = word is [>= 'A', ..] ? word[..Math.Min(word.Length, PrefixLengthMax)] : "JOB";
     }
 
+    /// <param name="file">Where the job is saved; null if it is printed.</param>
     /// <returns>The environment variables that the job then needs, with their values.</returns>
-    public static IReadOnlyList<(string Name, string Value)> TakeFrom(JsonObject job)
+    public static IReadOnlyList<(string Name, string Value)> TakeFrom(JsonObject job, string? file = null)
     {
-        var passwords = new TypedPasswords(job);
+        var passwords = new TypedPasswords(job, file);
         var workflow = job["workflows"]![0]!;
         if (workflow["http"] is JsonObject shared) passwords.TakeFromShared(shared);
         passwords.TakeFromSteps(workflow["steps"]!.AsArray());
