@@ -6,7 +6,7 @@ publish_native() {
 
 publish_old() {
     if [ -e "$scratch/old/hyperscale" ]; then return; fi
-    mkdir -p "$scratch/packaged" && git archive "$(.ci/releases packaged)" | tar -x -C "$scratch/packaged" &&
+    mkdir -p "$scratch/packaged" && git archive "$(.ci/releases)" | tar -x -C "$scratch/packaged" &&
         dotnet publish "$scratch/packaged/shell" -v quiet -r linux-x64 "${as_released[@]}" -o "$scratch/old"
 }
 

@@ -51,7 +51,7 @@ is_refused() {
 
 # The others take too long, or need git under Wine.
 has_equal_hashes() {
-    local arguments=(hashes --seeds 200 --without large performance upgrade rollback)
+    local arguments=(hashes --seeds 200 --without large performance upgrade)
     hyperscale-sim "${arguments[@]}" >"$scratch/linux.hashes" || { grep breaks "$scratch/linux.hashes"; return 1; }
     windows hyperscale-sim "${arguments[@]}" | diff "$scratch/linux.hashes" -
 }

@@ -3,8 +3,8 @@ using Hyperscale.Det.Jobs.Scenarios;
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>The job as it is compared with an earlier one of the same idempotency key.</summary>
-/// <remarks>A client may repeat a submission at a gate of another release. So this leaves out what releases
-/// before protocol 4.14 do not read from the same job file, and what only a command adds.</remarks>
+/// <remarks>It leaves out what only a command or a gate adds. A gate of 0.11.1 may get the repeat, so it also
+/// leaves out what that release does not hash: the types of values.</remarks>
 public static class ComparedJob
 {
     public static JobSpec Of(JobSpec job)
@@ -15,7 +15,7 @@ public static class ComparedJob
             Submitter = null,
             Baseline = [],
             Datacenters = job.Datacenters with { RoundsUsers = false },
-            Workflows = [.. job.Workflows.Select(Of)],
+            Workflows = [.. job.Workflows.Select(workflow => Of(workflow) with { IsFromSharedGate = false })],
             Before = job.Before is null ? null : Of(job.Before),
             After = job.After is null ? null : Of(job.After),
         };

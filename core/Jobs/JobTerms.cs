@@ -30,35 +30,24 @@ public sealed partial record JobTerms(
     [Field(7, Max = JobLimits.NanosecondsMax)]
     public Duration? StopWithoutGate { get; init; }
 
-    /// <summary>Which share of a workflow's load may be missing, in millionths. Null if an older release
-    /// stored the job, or ran in the cluster then: its conclusion does not depend on its load.</summary>
+    /// <summary>Which share of a workflow's load may be missing, in millionths. Null for no limit,
+    /// which jobs have before data format 9.</summary>
     [Field(8, Max = JobLimits.MillionthsMax)]
     public int? MaxMissingLoad { get; init; }
 
-    /// <summary>How its missing load is judged.</summary>
-    public VerdictRules Rules
-    {
-        get => !NeedsProof ? VerdictRules.Causes
-            : !JudgesByCounts ? VerdictRules.Proof
-            : !KeepsScopes ? VerdictRules.Counts
-            : VerdictRules.Scopes;
-        init
-        {
-            NeedsProof = value >= VerdictRules.Proof;
-            JudgesByCounts = value >= VerdictRules.Counts;
-            KeepsScopes = value >= VerdictRules.Scopes;
-        }
-    }
-
-    // Older releases read the rules as these flags.
-    [Field(9)]
-    private bool NeedsProof { get; init; }
-
+    /// <summary>Whether best effort collects the last numbers of the datacenters that it leaves out. False
+    /// before data format 16; such a log must replay to the same end.</summary>
     [Field(10)]
-    private bool JudgesByCounts { get; init; }
+    public bool CollectsNumbers { get; init; }
 
+    /// <summary>Whether best effort fails if a load tool has judged its load as failed. False before data
+    /// format 18.</summary>
     [Field(11)]
-    private bool KeepsScopes { get; init; }
+    public bool FailsOnRejection { get; init; }
+
+    /// <summary>Gates of 0.11.1 read the two flags above only beside this one.</summary>
+    [Field(9)]
+    public bool NeedsProof { get; init; }
 
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {

@@ -98,7 +98,9 @@ public sealed record GateConfig(
     {
         MaxWait = spec.MaxWait ?? Capacity.JobMaxWait,
         MaxMissingLoad = spec.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
-        Rules = VerdictRules.Scopes,
+        CollectsNumbers = true,
+        FailsOnRejection = true,
+        NeedsProof = true,
         StopWithoutGate = spec.StopWithoutGate > Capacity.JobStopWithoutGate
             ? Capacity.JobStopWithoutGate
             : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,

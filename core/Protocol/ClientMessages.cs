@@ -223,7 +223,7 @@ public abstract partial record ClientResponse
         [Field(3, CountMax = ProtocolLimits.GroupsMax, Max = ProtocolLimits.GroupsMax - 1)]
         public IReadOnlyList<int> Led { get; init; } = [];
 
-        /// <summary>Whether the gate applied a filter. An older release ignores it.</summary>
+        /// <summary>Whether the gate applied a filter. Only gates of 0.11.1 ask for that.</summary>
         [Field(4)]
         public bool IsFiltered { get; init; }
 

@@ -34,6 +34,9 @@ public sealed class Handshake(Hello own, IReadOnlyList<ClusterMember> members)
         var name = $"{peer.Role.Word()} '{peer.Node}'";
         if (!own.Version.SpeaksWith(peer.Version))
             return $"{name} speaks protocol {peer.Version}; this node speaks {own.Version.Major}.x";
+        if (peer.Version.Minor < ProtocolVersion.Previous.Minor)
+            return $"{name} runs a release before 0.11.1 (protocol {peer.Version}), which cannot work with "
+                + "this one; stop all nodes, and start the new release on their data";
         if (peer.ClusterId != own.ClusterId)
             return $"{name} is in cluster '{peer.ClusterId}', not in '{own.ClusterId}'";
         if (peer.Node == own.Node)

@@ -40,7 +40,7 @@ public abstract partial record Message
         [Field(4, CountMax = ProtocolLimits.InventoryMax, IsClipped = true)]
         public IReadOnlyList<SlotTerm> Terms { get; init; } = [];
 
-        /// <summary>Whether all managers of the datacenter know handovers.</summary>
+        /// <summary>Always true. Workers of 0.11.1 hand no load over without it.</summary>
         [Field(5)]
         public bool TakesHandovers { get; init; }
 

@@ -91,7 +91,7 @@ public abstract partial record Message
         [Field(2)] long Version,
         [Field(3)] NetworkCoordinate Coordinate) : Message
     {
-        /// <summary>Whether the gate reads <see cref="HeartbeatCapacity.Steps"/>; never before protocol 4.20.
+        /// <summary>Always true. Managers of 0.11.1 send <see cref="HeartbeatCapacity.Steps"/> only with it.
         /// </summary>
         [Field(4)]
         public bool ReadsSteps { get; init; }

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Shell.Load.Generator;
-using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Workloads;
 
@@ -12,7 +11,6 @@ public static class WorkloadCommands
     {
         if (arguments is not [(WorkloadProgram.LoadHttp or WorkloadProgram.Supervise) and var mode])
             return null;
-        if (OperatingSystem.IsLinux()) ReplacedProgram.FollowParent(mode);
         return mode == WorkloadProgram.LoadHttp ? await HttpLoadCommand.RunAsync() : CommandSupervisor.Run();
     }
 }

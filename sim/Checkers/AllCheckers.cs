@@ -21,7 +21,6 @@ public static class AllCheckers
         .. OfOrder(),
         new PartsApart(),
         new FilesFirst(),
-        new UnderstoodWork(),
         new LeasedWork(),
         .. OfResources(),
         new FencesRise(),

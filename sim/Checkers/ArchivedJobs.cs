@@ -6,7 +6,6 @@ using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
-using Hyperscale.Det.Sim.Cluster.Versions;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -60,7 +59,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
                 _contents.TryAdd(write.File, write.Piece);
         if (host.Node is not GateNode gate)
         {
-            if (host.IsOtherBuild && CoreBuild.Named(World.Plan.Build!).HasArchive) _unseenUntil = Latest;
+            if (host.IsOtherBuild) _unseenUntil = Latest;
             return;
         }
 
@@ -122,7 +121,6 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         var before = _applied.GetValueOrDefault(group);
         if (ledger.AppliedOp(group) <= before) return;
         _applied[group] = ledger.AppliedOp(group);
-        if (ledger.ArchiveOf(group)?.ChangedOp > before) IsUnderstood(group);
         // The jobs for before and after steps end with their parents.
         foreach (var job in ledger.In(group))
             if (!job.Spec.Workflows[0].IsOnce) _jobs[job.Id] = job;
@@ -131,15 +129,6 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             if (ledger.TryGet(job.Id, out _)) continue;
             if (ledger.FileOf(job.Id) is not { } file) OnExpired(job);
             else if (_archived.TryAdd(job.Id, file)) OnArchived(job, file);
-        }
-    }
-
-    private void IsUnderstood(int group)
-    {
-        foreach (var gate in World.Topology.ReplicasOfGroup(group).Select(id => World.HostOf(id.Name)))
-        {
-            Require(!gate.IsOtherBuild || CoreBuild.Named(World.Plan.Build!).HasArchive,
-                $"group {group} has an archive, which the older build of {gate.Id} cannot read");
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -19,9 +18,6 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
 
     // Without faults no restart hides a difference, so only this much is compared in a simulated second.
     private const int BytesPerSecond = 32 * 1024;
-
-    private static readonly byte[] StandIn =
-        Encoding.UTF8.GetBytes($"\"file\":\"{UnderstoodWork.MadeUpFile}");
 
     private readonly SortedMap<(string Home, int Group), SortedMap<long, Seen>> _states = [];
     private readonly SortedMap<(int Place, int Life, int Group), long> _sampled = [];
@@ -64,8 +60,6 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         if (!_states.TryGetValue(key, out var states)) _states.Add(key, states = []);
         var hash = default(Fingerprint);
         var state = node.StateOf(replica.Group);
-        // An older manager keeps only the stand-in of a job that is too new for it. See UnderstoodWork.
-        if (World.Plan.Build is not null && node is not GateNode && state.Span.IndexOf(StandIn) >= 0) return;
         var isMixed = node is GateNode && World.Plan.Build is not null;
         var ledger = isMixed ? Restore(replica.Group, state.Span) : null;
         if (ledger is not null) ledger.AddTo(ref hash);

@@ -62,8 +62,7 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
             .First(datacenter => datacenter.Name == host.Place.Datacenter).WorkerCores.Sum();
         Require(told.CoresFree >= 0 && told.CoresFree <= told.CoresTotal && told.CoresTotal <= cores,
             $"{host.Id} tells of {told.CoresFree} free cores of {told.CoresTotal}; there are {cores}");
-        var most = told.Capacity?.Steps.Max(step => (int?)(step.Idle ?? step.Free).Total)
-            ?? told.Capacity?.PooledSteps.Sum(step => step.Cores);
+        var most = told.Capacity?.Steps.Max(step => (int?)(step.Idle ?? step.Free).Total);
         Require(!(most > told.CoresTotal),
             $"{host.Id} has {told.CoresTotal} cores, and tells that {most} become free");
     }

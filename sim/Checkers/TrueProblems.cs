@@ -84,7 +84,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
         var isCalm = !IsHit(Harm.Failures | Harm.Clocks, askedAt, Scope.Cluster) && !HasOlderBuild(askedAt);
         var doubts = cluster.Unknown!.Concat(findings).ToList();
         Require(!isCalm || doubts is [], $"nothing is wrong, and {cluster.Gate} says: {doubts[0]}");
-        foreach (var node in cluster.Nodes!)
+        foreach (var node in cluster.Nodes)
         {
             var scope = Scope.WayTo(World.HostOf(node.Id)).WithOuterPaths();
             var hasExcuse =
@@ -98,7 +98,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
     /// <c>error-contained</c> judges crashes.</summary>
     private static List<NodeJson> BlamedIn(ClusterJson cluster) =>
     [
-        .. cluster.Nodes!.Where(node => node.IsProblem && node.State != node.Certificate?.Problem)
+        .. cluster.Nodes.Where(node => node.IsProblem && node.State != node.Certificate?.Problem)
             .Where(node => node.State is not ("pressed" or "failing" or "overBudget" or NodeJson.Crashed)),
     ];
 
@@ -114,7 +114,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
                 sides.Item1.Select(World.HostOf).Any(MayLeadJobs)
                 && World.Topology.Datacenters.Any(
                     one => one.Managers.All(id => sides.Item2.Contains(id.Name))));
-            Require(!isWhole || cluster.Problems!.Count > 0,
+            Require(!isWhole || cluster.Problems.Count > 0,
                 $"{cluster.Gate} names no problem: {PlanFile.Line(cut)}");
         }
     }
@@ -124,7 +124,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
 
     private void JudgeCertificates(ClusterJson cluster, Instant askedAt)
     {
-        foreach (var node in cluster.Nodes!)
+        foreach (var node in cluster.Nodes)
         {
             if (node.State is NodeJson.Silent or NodeJson.Unknown or "stopped") continue;
             if (!_certificates.TryGetValue(node.Id, out var real) || askedAt - real.Since < NamedWithin)
@@ -132,7 +132,7 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps
             var told = node.Certificate?.Problem;
             Require(told == real.Problem,
                 $"{cluster.Gate} says '{told}' of the certificate of {node.Id}, not '{real.Problem}'");
-            var isNamed = cluster.Problems!.Any(one => one.Contains("certificate", StringComparison.Ordinal));
+            var isNamed = cluster.Problems.Any(one => one.Contains("certificate", StringComparison.Ordinal));
             Require(told is null || (isNamed && node.State != "up"),
                 $"{cluster.Gate} does not count the certificate of {node.Id} as a problem");
         }

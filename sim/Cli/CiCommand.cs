@@ -18,7 +18,7 @@ internal static class CiCommand
     private const string Loads = "loads";
     private const string SmallWorlds = "small-worlds";
     private const string Coyote = "coyote";
-    private const string Rollback = "rollback";
+    private const string Upgrade = "upgrade";
 
     public static Command Create()
     {
@@ -26,9 +26,9 @@ internal static class CiCommand
         RunCommand.AtLeast(jobs, 1);
         string[] all = [SmallWorlds, Clusters, Loads, Coyote];
         var only = SimCommands.Option(
-            "--only", all, $"Runs only these parts. {Rollback} needs git's history.");
+            "--only", all, $"Runs only these parts. {Upgrade} needs git's history.");
         only.AllowMultipleArgumentsPerToken = true;
-        only.AcceptOnlyFromAmong([.. all, Rollback]);
+        only.AcceptOnlyFromAmong([.. all, Upgrade]);
         var command = new Command("ci", "Runs the seeds and Coyote's schedules that every change must pass.")
         {
             jobs, only,
@@ -59,7 +59,7 @@ internal static class CiCommand
         if (parts.Contains(Clusters))
             passes &= RunWithCensus(Clusters, sets[Clusters], TypeCensus.Machines.Where(IsInClusters), run);
         if (parts.Contains(Loads)) passes &= Run(sets[Loads], run);
-        if (parts.Contains(Rollback)) passes &= Passes(Run((Rollback, [1, 2, 3, 4, 5, 6, 7, 8]), run));
+        if (parts.Contains(Upgrade)) passes &= Passes(Run((Upgrade, [1, 2, 3, 4, 5, 6, 7, 8]), run));
         if (parts.Contains(Coyote)) passes &= Explore(coyote, jobs);
         Console.WriteLine(passes ? "every rule held" : "some checks failed; see above");
         if (!run.Failures.TellFirst()) coyote.TellFirst();

@@ -261,7 +261,7 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>Whether the plan gives the job a token's command, and lets no worker run those.</summary>
     protected bool HasForbiddenCommand(string job) => !World.Plan.Options.Worker.Commands.IsAllowed
         && World.Plan.Operations.OfType<PlannedOperation.Submit>().Any(submit => submit.Job.Name == job
-            && submit.Job.Owner is not null
+            && (submit.Job.Owner is not null || submit.Job.IsAnonymous)
             && submit.Job.Workflows.Any(workflow => workflow.Kind != WorkflowKind.Http));
 
     protected bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;

@@ -33,10 +33,3 @@ public sealed partial record FreeingStep(
     public bool Covers(FreeingStep other) => (!HasWaiter || other.HasWaiter) && Free.Covers(other.Free)
         && (other.Idle is null || GetRoomFor(other.NeededIn).Covers(other.Idle));
 }
-
-/// <summary>Cores that become free at one time, on whichever workers. Gates before protocol 4.20 read only
-/// these.</summary>
-[Encoded]
-public readonly partial record struct PooledStep(
-    [Field(1, Max = CapacityLimits.WaitMsMax, InMilliseconds = true)] Duration Offset,
-    [Field(2, Min = 1, Max = CapacityLimits.CoresMax)] int Cores);

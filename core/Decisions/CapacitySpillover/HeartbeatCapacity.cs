@@ -23,12 +23,8 @@ public sealed partial record HeartbeatCapacity(
 {
     public static readonly HeartbeatCapacity None = new(0, 0, 0, 0, Duration.Zero, 0);
 
-    /// <summary>Only for an older gate.</summary>
-    [Field(7, CountMax = CapacityLimits.StepsMax)]
-    public IReadOnlyList<PooledStep> PooledSteps { get; init; } = [];
-
     /// <summary>On which workers a new job finds cores, from <see cref="EstimatedCoresFreeAt"/> on. There are
-    /// none if the queue is too long to play, and none before protocol 4.20.</summary>
+    /// none if the queue is too long to play.</summary>
     [Field(8, CountMax = CapacityLimits.StepsMax)]
     public IReadOnlyList<FreeingStep> Steps { get; init; } = [];
 
@@ -44,26 +40,6 @@ public sealed partial record HeartbeatCapacity(
         var last = Divide(PendingDurationSeconds, PendingWorkflowCount);
         var all = Duration.Shorter(running + Divide(PendingCoreSeconds, cores), CapacityLimits.WaitMax);
         return Duration.Longer(all - last, EstimatedCoresFreeAt);
-    }
-
-    /// <summary>The same for a gate that adds up the cores of all workers.</summary>
-    /// <param name="free">Cores that any new job can have now.</param>
-    public HeartbeatCapacity ForOlderGate(int free, int total)
-    {
-        var end = Duration.Longer(EstimateQueue(total), Duration.FromMilliseconds(1));
-        var sums = Steps.Count == 0
-            ? [(end, total)]
-            : Steps.Select(step => (EstimatedCoresFreeAt + step.Offset, step.Free.Total));
-        var (steps, told) = (new List<PooledStep>(), 0L);
-        foreach (var (offset, sum) in sums.Prepend((Duration.Zero, free)))
-        {
-            var at = Duration.FromMilliseconds(Duration.Shorter(offset, CapacityLimits.WaitMax).Milliseconds);
-            if (sum <= told || (steps.Count > 0 && at <= steps[^1].Offset)) continue;
-            steps.Add(new PooledStep(at, (int)(sum - told)));
-            told = sum;
-        }
-
-        return this with { PooledSteps = steps, Steps = [] };
     }
 
     private static Duration Divide(long seconds, long by) =>

@@ -24,9 +24,6 @@ public sealed partial record AdaptiveRoutingConfig(
     /// <summary>All settings start with this.</summary>
     public const string Prefix = "ADAPTIVE_ROUTING_";
 
-    /// <summary>Their older names start with this.</summary>
-    public const string OlderPrefix = "ROUTE_LEARNING_";
-
     public static readonly AdaptiveRoutingConfig Default = new(
         IsEnabled: true,
         EwmaAlpha: 0.2,
@@ -34,18 +31,8 @@ public sealed partial record AdaptiveRoutingConfig(
         MaxStaleness: Duration.FromMinutes(30),
         LatencyCapMs: 60_000);
 
-    /// <summary>Reads the settings that start with <see cref="Prefix"/>, or else with
-    /// <see cref="OlderPrefix"/>. Missing ones get their defaults. Faults are added to
-    /// <paramref name="faults"/>, older names to <paramref name="warnings"/>.</summary>
-    public static AdaptiveRoutingConfig Read(
-        IEnumerable<GivenSetting> given, ICollection<string> faults, ICollection<string> warnings)
-    {
-        var reader = new SettingsReader(Prefix, given, faults, OlderPrefix);
-        foreach (var name in (string[])["ENABLED", "EWMA_ALPHA", "MIN_SAMPLES", "MAX_STALENESS_SECONDS"])
-            reader.Formerly(OlderPrefix + name, Prefix + name);
-        var isBlended = reader.OlderFlag("ROUTE_LEARNING_USE_BLENDED_LATENCY", "ADAPTIVE_ROUTING_ENABLED");
-        var config = reader.Read(Default, Declared);
-        foreach (var warning in reader.Warnings) warnings.Add(warning);
-        return config with { IsEnabled = config.IsEnabled && isBlended };
-    }
+    /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults.
+    /// </summary>
+    public static AdaptiveRoutingConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
+        new SettingsReader(Prefix, given, faults).Read(Default, Declared);
 }

@@ -47,10 +47,6 @@ public sealed partial record SloConfig(
     /// <summary>All settings start with this.</summary>
     public const string Prefix = "SLO_";
 
-    /// <summary>Released settings that have no effect.</summary>
-    public static readonly IReadOnlyList<string> Unused =
-        ["SLO_FACTOR_MAX", "SLO_FACTOR_MIN", "SLO_GOSSIP_MAX_JOBS_PER_HEARTBEAT", "SLO_SCORE_WEIGHT"];
-
     public static readonly SloConfig Default = new(
         IsEnabled: true,
         TDigest.DeltaStandard,
@@ -200,21 +196,15 @@ public sealed partial record SloConfig(
     public bool IsFresh(Duration age) => age <= SummaryTtl;
 
     /// <summary>Reads the settings that start with <see cref="Prefix"/>. Missing ones get their defaults.
-    /// Faults are added to <paramref name="faults"/>, settings without an effect to
-    /// <paramref name="warnings"/>.</summary>
+    /// Faults are added to <paramref name="faults"/>.</summary>
     /// <param name="heartbeatInterval">Between two reports of a datacenter. A report must be valid for two of
     /// them, in case one is lost.</param>
     public static SloConfig Read(
-        IEnumerable<GivenSetting> given,
-        ICollection<string> faults,
-        ICollection<string> warnings,
-        Duration heartbeatInterval)
+        IEnumerable<GivenSetting> given, ICollection<string> faults, Duration heartbeatInterval)
     {
         var reader = new SettingsReader(Prefix, given, faults);
-        foreach (var name in Unused) reader.Unused(name);
         var least = Duration.Longer(Duration.FromSeconds(1), heartbeatInterval * 2);
         var config = reader.Read(Default with { SummaryTtlMin = least }, Declared);
-        foreach (var warning in reader.Warnings) warnings.Add(warning);
         if (Math.Abs(config.P50Weight + config.P95Weight + config.P99Weight - 1) > 1e-9)
             faults.Add("SLO_P50_WEIGHT: with SLO_P95_WEIGHT and SLO_P99_WEIGHT must add up to 1");
         return config with { SummaryTtlMin = Default.SummaryTtlMin };

@@ -20,7 +20,7 @@ public static class IdentityFile
 {
     /// <summary>The format of all stored data. It must rise if an older build would misread new data.
     /// README.md lists the changes.</summary>
-    public const int DataFormat = 20;
+    public const int DataFormat = 21;
 
     // Data format 1 is version 2 of the file.
     private const ushort Version = DataFormat + 1;

@@ -16,9 +16,6 @@ public sealed class CoreGenerator : IIncrementalGenerator
         Register(context, "Kernel.Wire", "Encoded", CodecSource.Write);
         Register(context, "Kernel.Declarations", "JobBlock", JobBlockSource.Write);
         Register(context, "Kernel.Settings", "Settings", SettingsSource.Write);
-        // The simulator also compiles older releases, which have the markers in these folders.
-        Register(context, "Wire", "Encoded", CodecSource.Write);
-        Register(context, "Declarations", "JobBlock", JobBlockSource.Write);
     }
 
     private static void Register(

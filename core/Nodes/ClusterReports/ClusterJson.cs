@@ -25,15 +25,14 @@ public sealed record ClusterJson(
     /// <summary>The nodes that get no new work.</summary>
     public IReadOnlyList<DrainingJson> Draining { get => field ?? []; init; }
 
-    /// <summary>Gates, managers and workers, problems first; null from an older gate.</summary>
-    public IReadOnlyList<NodeJson>? Nodes { get; init; }
+    /// <summary>Gates, managers and workers, problems first.</summary>
+    public IReadOnlyList<NodeJson> Nodes { get => field ?? []; init; }
 
-    /// <summary>What is wrong, in words, the worst first; null from an older gate.</summary>
-    public IReadOnlyList<string>? Problems { get; init; }
+    /// <summary>What is wrong, in words, the worst first.</summary>
+    public IReadOnlyList<string> Problems { get => field ?? []; init; }
 
-    /// <summary>Those of the problems that only say what the gate does not know yet; null from an older
-    /// gate.</summary>
-    public IReadOnlyList<string>? Unknown { get; init; }
+    /// <summary>Those of the problems that only say what the gate does not know yet.</summary>
+    public IReadOnlyList<string> Unknown { get => field ?? []; init; }
 }
 
 /// <summary>A node that gets no new work.</summary>
@@ -55,8 +54,7 @@ public sealed record DatacenterJson(
     /// <summary>Null until its primary manager is heard, and while it is silent.</summary>
     public HealthJson? Health { get; init; }
 
-    /// <summary><c>gone</c>, <c>noLeader</c>, <c>noWorkers</c>, or else the state of its health; null from an
-    /// older gate.</summary>
+    /// <summary><c>gone</c>, <c>noLeader</c>, <c>noWorkers</c>, or else the state of its health.</summary>
     public string? State { get; init; }
 
     /// <summary>Whether an operator should look at it.</summary>

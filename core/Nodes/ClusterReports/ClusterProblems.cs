@@ -18,11 +18,10 @@ public static class ClusterProblems
     private static readonly ImmutableArray<string?> WorstFirst =
         [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
 
-    /// <summary>Also completes the answer of an older gate, as far as it can.</summary>
     /// <param name="findings">The gates' problems with jobs and files.</param>
     public static ClusterJson Add(ClusterJson cluster, IReadOnlyList<string>? findings = null)
     {
-        var nodes = cluster.Nodes is { Count: > 0 } told ? told : GatesOf(cluster);
+        var nodes = cluster.Nodes;
         var managers = nodes.Where(node => node.Role == "manager").ToLookup(node => node.Datacenter);
         nodes = [.. nodes.Select(node => WithoutBlame(node, managers[node.Datacenter]))];
         cluster = cluster with
@@ -38,11 +37,11 @@ public static class ClusterProblems
         };
     }
 
-    /// <summary>An older gate takes what it has not heard for fine, so only its problems count.</summary>
-    public static ClusterVerdict Judge(ClusterJson cluster) =>
-        (cluster.Problems ?? Add(cluster).Problems)?.Count > (cluster.Unknown?.Count ?? 0)
-            ? ClusterVerdict.Problem
-            : cluster.Unknown is [] ? ClusterVerdict.Fine : ClusterVerdict.NotKnown;
+    public static ClusterVerdict Judge(ClusterJson cluster)
+    {
+        if (cluster.Problems.Count > cluster.Unknown.Count) return ClusterVerdict.Problem;
+        return cluster.Unknown.Count == 0 ? ClusterVerdict.Fine : ClusterVerdict.NotKnown;
+    }
 
     /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
     public static IEnumerable<DatacenterJson> InOrder(ClusterJson cluster) => cluster.Datacenters
@@ -52,27 +51,13 @@ public static class ClusterProblems
     /// believes that it leads.</summary>
     public static (int All, int Led) GroupsOf(ClusterJson cluster)
     {
-        // An older gate lists no nodes.
-        var nodes = cluster.Nodes ?? [];
+        var nodes = cluster.Nodes;
         var groups = from gate in cluster.Replicas
                      let isAlone = nodes.Any(n => n.Id == gate.Gate && n.State == NodeJson.NoQuorum)
                      from replica in gate.Groups
                      group replica.Fence is not null && !isAlone by replica.Group;
         return (groups.Count(), groups.Count(leads => leads.Contains(true)));
     }
-
-    private static IReadOnlyList<NodeJson> GatesOf(ClusterJson cluster) =>
-    [
-        .. from gate in cluster.Gates
-           let isMissing = cluster.Missing.Contains(gate)
-           orderby !isMissing
-           select new NodeJson(gate, "gate", isMissing ? NodeJson.Silent : "up")
-           {
-               IsProblem = isMissing,
-               Version = gate == cluster.Gate ? NodeJson.Older : null,
-               LastContact = isMissing ? null : Duration.Zero,
-           },
-    ];
 
     /// <summary>A leader that is cut off from workers cannot tell whether they are well.</summary>
     private static NodeJson WithoutBlame(NodeJson node, IEnumerable<NodeJson> managers) =>
@@ -93,7 +78,6 @@ public static class ClusterProblems
             : !isLed ? NoLeader
             : datacenter.Heard?.Workers == 0 ? NoWorkers
             : datacenter.Health is { } health ? NodeJson.WordOf(health.State)
-            // An older gate tells no health.
             : "up";
         var isWell = state is "healthy" or "busy" or "up";
         // The gate has just started, and what it has not heard yet may explain the rest.
@@ -151,7 +135,7 @@ public static class ClusterProblems
         unheard.AddRange(
             from datacenter in open
             let own = byDatacenter[datacenter.Name]
-            where own.Any(node => node is { Leads: true, Version: not NodeJson.Older })
+            where own.Any(node => node.Leads)
             where datacenter.Heard?.Workers > 0 && own.All(node => node.Role != "worker")
             select $"the workers of {datacenter.Name}");
         if (unheard.Count > 0) yield return $"{cluster.Gate} has no news of {Join(unheard)}";

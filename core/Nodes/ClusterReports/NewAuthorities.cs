@@ -21,14 +21,14 @@ public sealed record NewAuthorities(string OfNodes, string OfWorkers, IReadOnlyL
     private IReadOnlyList<string> Behind(
         ClusterJson cluster, string lack, Func<string, CertificateJson, bool> isReady)
     {
-        var nodes = (cluster.Nodes ?? []).Where(node => node.State != "stopped").ToList();
+        var nodes = cluster.Nodes.Where(node => node.State != "stopped").ToList();
         return
         [
             .. Configured.Except(nodes.Select(node => node.Id)).Select(id => $"{id} does not run"),
             .. from node in nodes
                where node.Certificate is null || !isReady(node.Role, node.Certificate)
                select node.State is NodeJson.Silent or NodeJson.Unknown ? $"{node.Id} does not answer"
-                   : node.Certificate is null ? $"{node.Id} has just started, or runs an older release"
+                   : node.Certificate is null ? $"{node.Id} has just started"
                    : $"{node.Id} {lack}",
             .. from datacenter in cluster.Datacenters
                let listed = nodes.Count(node => node.Role == "worker" && node.Datacenter == datacenter.Name)

@@ -9,9 +9,6 @@ namespace Hyperscale.Det.Nodes.ClusterReports;
 /// <param name="State">A text, so that older commands can show the states of newer gates.</param>
 public sealed record NodeJson(string Id, string Role, string State)
 {
-    /// <summary>The version of a node whose release does not tell it.</summary>
-    public const string Older = "older";
-
     public const string Silent = "silent";
 
     public const string Stopped = "stopped";
@@ -93,8 +90,7 @@ public sealed record NodeJson(string Id, string Role, string State)
         {
             Datacenter = report.Datacenter,
             IsProblem = report.Trouble is not null || Problems.Contains(report.State),
-            Version = report.Release
-                ?? (report.State == NodeState.Silent || report.Age is null ? null : Older),
+            Version = report.Release,
             Leads = report.Leads,
             Crashes = report.Crashes.Count > 0 ? report.Crashes : null,
             Certificate = report.Certificate is { } held ? CertificateJson.Of(held) : null,

@@ -20,7 +20,9 @@ internal sealed class GateLedger(
     JobRequests requests,
     GateArchive archive,
     SubmissionFiles files,
-    JobEnds ends) : IReplicatedState
+    JobEnds ends,
+    ClusterVersion version,
+    GateVerdicts verdicts) : IReplicatedState
 {
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => jobs.Encode(group);
@@ -54,6 +56,7 @@ internal sealed class GateLedger(
             submissions.ApplyToKeys(entry, command, turn);
         else if (command is JobCommand.JobsExpired or JobCommand.JobsArchived)
             archive.Apply(entry, command, turn);
+        else if (command is JobCommand.JobJudged or JobCommand.VersionRaised) Store(entry, command, turn.Now);
         else ApplyToJob(entry, command, turn);
         Invariant.Holds(jobs.AppliedOp(entry.Group) >= entry.Op);
         return null;
@@ -62,6 +65,8 @@ internal sealed class GateLedger(
     /// <summary>This gate now leads the group. It continues all open jobs in the ledger.</summary>
     public void Lead(int group, Turn turn)
     {
+        version.Raise(group, turn);
+        verdicts.Lead(group, turn.Now);
         submissions.Lead(group, turn);
         slots.Lead(group, turn.Now);
         archive.Moves.Follow(group, turn.Now);
@@ -72,6 +77,8 @@ internal sealed class GateLedger(
     {
         submissions.Leave(group, turn);
         archive.Moves.Forget(group);
+        version.Forget(group);
+        verdicts.Leave(group);
         foreach (var work in slots.Leave(group, turn)) requests.Leave(work, turn);
         requests.Leave(group, turn);
     }
@@ -86,6 +93,23 @@ internal sealed class GateLedger(
     {
         var ended = archive.CountMissing(now);
         return ended with { OfOpenJobs = files.Missing.Count(), CanFetch = ended.CanFetch || files.CanFetch };
+    }
+
+    /// <summary>Applies an entry that changes nothing for slots and clients.</summary>
+    private void Store(LogEntry entry, JobCommand command, Instant now)
+    {
+        jobs.Apply(entry.Group, entry.Op, entry.Stamp, command);
+        if (!replicas.Leads(entry.Group)) return;
+
+        if (command is JobCommand.JobJudged judged)
+        {
+            verdicts.OnCommitted(judged.Job, now);
+            archive.Moves.Follow(entry.Group, now);
+        }
+        else
+        {
+            version.Forget(entry.Group);
+        }
     }
 
     private void ApplyToJob(LogEntry entry, JobCommand command, Turn turn)
@@ -119,7 +143,10 @@ internal sealed class GateLedger(
 
     private void ActOn(AppliedEntry applied, Turn turn)
     {
-        // First the proposer stops waiting, whatever the verdict. Nothing new is proposed while it waits.
+        // Before any entry that ends the job, so that it gets a verdict.
+        version.Raise(applied.Job.Group, turn);
+        if (applied.After is { } job) verdicts.Follow(job, turn.Now);
+        // The proposer stops waiting, whatever the verdict. Nothing new is proposed while it waits.
         if (applied.Command is JobCommand.JobCreated) submissions.Conclude(applied, turn);
         if (applied is { Command: JobCommand.CancelRequested, IsIndirect: false })
             requests.ConcludeCancel(applied.Job, turn);

@@ -32,7 +32,7 @@ internal sealed partial class CorePlacement(
     private bool _areWorkersChanged = true;
     private bool _isDue = true;
 
-    public CorePlan Plan { get; } = new((slot, need) => starts.Steer(context.Ledger[slot], need));
+    public CorePlan Plan { get; } = new((slot, need) => starts.Failures.Steer(context.Ledger[slot], need));
 
     /// <summary>Rises whenever the plan changes.</summary>
     public long Revision { get; private set; }

@@ -21,9 +21,6 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
 
     private readonly SortedMap<NodeId, Duration> _rtts = [];
     private readonly SortedMap<NodeId, Instant> _echoedAt = [];
-
-    // The gates whose last echo has told that they read steps worker by worker.
-    private readonly SortedKeys<NodeId> _upgraded = [];
     private Vivaldi _vivaldi = new(default, seed: 0);
     private BootId _boot;
     private long _version;
@@ -51,11 +48,7 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
         foreach (var gate in gates)
         {
             Duration? rtt = _rtts.TryGetValue(gate, out var known) ? known : null;
-            var capacity = _upgraded.Contains(gate)
-                ? message.Capacity
-                : message.Capacity?.ForOlderGate(message.CoresFree, message.CoresTotal);
-            turn.Send(
-                gate, message with { Rtt = rtt, MissesEcho = !Reaches(gate, turn.Now), Capacity = capacity });
+            turn.Send(gate, message with { Rtt = rtt, MissesEcho = !Reaches(gate, turn.Now) });
         }
     }
 
@@ -85,9 +78,6 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
     public NodeVerdict OnEchoed(NodeId from, Message.HeartbeatEchoed echoed, Instant now)
     {
         if (!gates.Contains(from)) return NodeVerdict.Unknown;
-        // The next heartbeat replaces one that the gate could read only in part.
-        if (!echoed.ReadsSteps) _upgraded.Remove(from);
-        else if (_upgraded.Add(from)) SendSoon(now);
         if (echoed.Boot == _boot) _echoedAt[from] = now;
         if (echoed.Boot != _boot || echoed.Version != _version) return NodeVerdict.Stale;
         var rtt = now - _sentAt;

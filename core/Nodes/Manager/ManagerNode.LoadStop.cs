@@ -45,9 +45,6 @@ public sealed partial class ManagerNode
         _askedLeader = (asked.RequestId, _turn.Now);
         if (Leader == Id) return;
         _turn.Send(Leader, new Message.ClientCall(_turn.Now.Nanoseconds, Hops: 1, asked.Request));
-        // A leader of release 0.9.0 or older understands only this, and confirms nothing.
-        foreach (var slot in ListLoads().Where(slot => slot.CancelReason is null))
-            _turn.Send(Leader, new Message.CancelSlot(slot.Key, 0, LoadStop.ReasonOn(Id)));
     }
 
     private void StopWaitingForLeader(string rest)
@@ -76,9 +73,6 @@ public sealed partial class ManagerNode
         StopWaitingForLeader(LoadStop.RestIn(answer.Response));
         return NodeVerdict.Accepted;
     }
-
-    private NodeVerdict OnPeerStop(Message.CancelSlot cancel) =>
-        _primary?.Stop(cancel.Slot, cancel.Reason) ?? NodeVerdict.Misdirected;
 
     private bool IsManager(NodeId node) => _managers.Contains(node);
 }

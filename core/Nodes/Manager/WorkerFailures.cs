@@ -64,7 +64,7 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
         var failedOn = ListWorkers(workflow, AttemptState.Failed);
         return need with
         {
-            Except = need.Except.Count == 0 && WaitsForOther(slot, need.Workflow) ? failedOn : need.Except,
+            Except = WaitsForOther(slot, need.Workflow) ? failedOn : need.Except,
             Avoids =
             [
                 .. failedOn,

@@ -160,7 +160,6 @@ internal sealed partial class RunningAttempts(
     /// <summary>Hands over each load that another worker can resume, unless it ends in time here.</summary>
     public void HandOverAll(Instant stopsAt, Turn turn)
     {
-        if (!lease.MayHandOver) return;
         foreach (var workload in _workloads.Values)
         {
             var endsAt = (workload.StartedAt ?? turn.Now) + workload.Spec.Duration + EndMargin;

@@ -26,9 +26,6 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
     /// <summary>The manager that last answered a heartbeat. It gets the reports.</summary>
     public NodeId Manager { get; private set; } = firstManager;
 
-    /// <summary>Older managers would start a load that is handed over again, and charge a retry.</summary>
-    public bool MayHandOver { get; private set; }
-
     /// <summary>The highest fence seen. An earlier primary can no longer give commands.</summary>
     public long Fence { get; set; }
 
@@ -86,7 +83,6 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
         while (_heartbeats.Count > 0 && _heartbeats.First().Key <= answered.Sequence)
             _heartbeats.Remove(_heartbeats.First().Key);
         Manager = from;
-        MayHandOver = answered.TakesHandovers;
         if (sentAt + answered.LeaseTerm <= Until) return NodeVerdict.Duplicate;
         Until = sentAt + answered.LeaseTerm;
         // The lease expired before the answer came. It ends at the end of this step.

@@ -210,7 +210,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     /// manager wait for a whole lease, and cost a retry.</summary>
     private bool TryHandBack(Message.StartAttempt start, Turn turn)
     {
-        if (!_lease.MayHandOver || !_drain.IsDraining || start.Boot != _lease.Boot) return false;
+        if (!_drain.IsDraining || start.Boot != _lease.Boot) return false;
         if (_running.Count + _finished.Count >= KnownMax) return false;
         var outcome = new AttemptOutcome(
             AttemptState.Lost, Workload.HandoverReason, null, AttemptStats.None, default)

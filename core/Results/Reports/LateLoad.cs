@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Results.Reports;
 /// <summary>Finds the load that the target lacked at its planned time, because a part lags behind after a
 /// retry, a move or a wait for cores. Two halves of a spike that come one after the other are no spike.
 /// </summary>
-internal static partial class LateLoad
+internal static class LateLoad
 {
     // The plan is compared in so many pieces, and each stage in some at least.
     private const int Pieces = 1000;

@@ -75,7 +75,7 @@ public static class LostThreshold
         {
             var progress = slot.Workflows.FirstOrDefault(known => known.Workflow == i)
                 ?? new WorkflowProgress(i, WorkflowPhase.Waiting, "", AttemptStats.None);
-            return (SlotWorkflow.Of(slot, workflow, progress, counts: true), RestOf(workflow, progress));
+            return (SlotWorkflow.Of(slot, workflow, progress), RestOf(workflow, progress));
         });
     }
 

@@ -114,7 +114,7 @@ public sealed record SlotWorkflow(
     }
 
     internal static SlotWorkflow Of(
-        SlotStatus slot, WorkflowSpec workflow, WorkflowProgress progress, bool counts) => new(
+        SlotStatus slot, WorkflowSpec workflow, WorkflowProgress progress) => new(
         progress.Workflow,
         workflow.Name,
         slot.Datacenter,
@@ -122,7 +122,7 @@ public sealed record SlotWorkflow(
         State: null,
         Attempts: 0,
         progress.Stats,
-        counts)
+        Counts: true)
         {
             Part = workflow.Part,
             Order = workflow.LoadPart is null ? null : workflow,

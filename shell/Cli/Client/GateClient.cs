@@ -112,7 +112,6 @@ internal sealed partial class GateClient : IDisposable
     public Task<JobListJson> ListAsync(int limit, CancellationToken cancellation) =>
         ListAsync(limit, filter: null, cancellation);
 
-    /// <summary>A gate of an older release refuses a filter, as it does any unknown parameter.</summary>
     public Task<JobListJson> ListAsync(int limit, JobFilter? filter, CancellationToken cancellation) =>
         AskAsync(
             () => new HttpRequestMessage(

@@ -3,7 +3,7 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Shell.Cli.Client;
 
-/// <summary>Asks for a route without a job file. Gates of older releases know only this way.</summary>
+/// <summary>Asks for a route without a job file.</summary>
 internal static class RouteQuery
 {
     public static string Of(ClientRequest.PreviewRoute job) =>

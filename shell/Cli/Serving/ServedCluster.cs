@@ -63,7 +63,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             SourceOf = troubles is null ? null : troubles.SourceOf,
             Settings = GivenSettings.OfEnvironment(GivenSettings.OfProcess()),
         };
-        options.Settings.LogWarnings(logger);
+        ReadSettings.LogWarnings(logger);
         var cluster = await EmbeddedCluster.StartAsync(options, logger, cancellation);
         var served = new ServedCluster(cluster, isTemporary: shape.DataDirectory is null);
         try

@@ -13,24 +13,19 @@ internal static class ClusterView
     /// <param name="hasLedger">Whether to show every replica of the gates' ledger groups.</param>
     public static void Draw(ClusterJson cluster, bool hasAll, bool hasLedger, CliContext context)
     {
-        var isOlder = cluster.Problems is null;
-        if (isOlder) cluster = ClusterProblems.Add(cluster) with { Unknown = null };
         context.Out.WriteLine(Figures.Clean($"cluster {cluster.ClusterId}: {Headline(cluster)}"));
         context.Out.WriteLine(Figures.Clean(Summary(cluster)));
         context.Out.WriteLine();
         Screen.Draw(NodeSheets.OfDatacenters(cluster), context);
         foreach (var line in hasAll ? cluster.Datacenters.SelectMany(SignalsOf) : [])
             context.Out.WriteLine(Figures.Clean(line));
-        foreach (var line in cluster.Datacenters.SelectMany(FindingsOf))
+        foreach (var line in cluster.Datacenters.SelectMany(
+            datacenter => datacenter.Latencies?.Findings ?? []))
             context.Out.WriteLine(Figures.Clean(line));
         context.Out.WriteLine();
-        var shown = hasAll ? cluster.Nodes! : NodeSheets.Fitting(cluster.Nodes!);
+        var shown = hasAll ? cluster.Nodes : NodeSheets.Fitting(cluster.Nodes);
         Screen.Draw(NodeSheets.OfNodes(shown, cluster), context);
-        var notes = isOlder
-            ? cluster.Draining.Select(Of)
-                .Append($"{cluster.Gate} runs an older release, which lists no managers and workers")
-            : NodeSheets.LeftOut(cluster, shown);
-        foreach (var note in notes) context.Out.WriteLine(Figures.Clean(note));
+        foreach (var note in NodeSheets.LeftOut(cluster, shown)) context.Out.WriteLine(Figures.Clean(note));
         if (hasLedger)
         {
             context.Out.WriteLine();
@@ -40,11 +35,6 @@ internal static class ClusterView
         if (cluster.Missing.Count == 0) return;
         context.WriteError($"no answer from {string.Join(", ", cluster.Missing)}");
     }
-
-    // An older gate names only the targets.
-    private static IEnumerable<string> FindingsOf(DatacenterJson datacenter) => datacenter.Latencies?.Findings
-        ?? (datacenter.Latencies?.SlowTargets ?? [])
-            .Select(target => $"{target} responds slower in {datacenter.Name} than elsewhere");
 
     /// <summary>Whether a draining node may stop, or why not.</summary>
     public static string Of(DrainingJson node) => $"{node.Node} drains: " + node switch
@@ -56,13 +46,10 @@ internal static class ClusterView
 
     private static string Headline(ClusterJson cluster)
     {
-        var problems = cluster.Problems!;
+        var problems = cluster.Problems;
         var verdict = ClusterProblems.Judge(cluster);
         if (verdict == ClusterVerdict.Fine) return "no problems";
-        if (verdict == ClusterVerdict.NotKnown)
-            return problems.Count == 0
-                ? $"{cluster.Gate} knows of no problem, but its older release can miss some"
-                : $"not known yet: {string.Join("; ", problems)}";
+        if (verdict == ClusterVerdict.NotKnown) return $"not known yet: {string.Join("; ", problems)}";
         var more = problems.Count - HeadlineProblemsMax;
         return string.Join("; ", problems.Take(HeadlineProblemsMax))
             + (more > 0 ? $"; and {Figures.Counted(more, "more problem")}" : "");

@@ -19,7 +19,7 @@ internal static class NodeSheets
 
     public static Sheet OfDatacenters(ClusterJson cluster) => new(
         [new("datacenter"), new("state"), new("version"), new("workers", IsNumber: true), .. Use],
-        ClusterProblems.InOrder(cluster).Select(datacenter => RowOf(datacenter, cluster.Nodes!)));
+        ClusterProblems.InOrder(cluster).Select(datacenter => RowOf(datacenter, cluster.Nodes)));
 
     public static Sheet OfNodes(IEnumerable<NodeJson> nodes, ClusterJson cluster) => new(
         [new("node"), new("role"), new("datacenter"), new("state"), new("version"), .. Use],
@@ -44,16 +44,9 @@ internal static class NodeSheets
     /// <summary>Says which workers the table lacks.</summary>
     public static IEnumerable<string> LeftOut(ClusterJson cluster, IReadOnlyList<NodeJson> shown)
     {
-        var states = cluster.Nodes!.Except(shown).CountBy(node => node.State)
+        var states = cluster.Nodes.Except(shown).CountBy(node => node.State)
             .Select(same => $"{Figures.Count(same.Value)} {Words(same.Key)}").ToList();
         if (states.Count > 0) yield return $"more workers: {string.Join(", ", states)}; --all shows them";
-        var older = cluster.Nodes!.Where(node => node is { Leads: true, Version: NodeJson.Older })
-            .Select(node => node.Datacenter)
-            .Intersect(cluster.Datacenters.Where(one => one.Heard?.Workers > 0).Select(one => one.Name))
-            .ToList();
-        if (older.Count == 0) yield break;
-        yield return $"the workers of {string.Join(", ", older)} are not listed: "
-            + "the manager that leads there runs an older release";
     }
 
     private static IReadOnlyList<string> RowOf(DatacenterJson datacenter, IReadOnlyList<NodeJson> nodes)

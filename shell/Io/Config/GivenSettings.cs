@@ -21,7 +21,7 @@ internal sealed class GivenSettings
     [
         IdempotencyConfig.Prefix, RetryBudgetConfig.Prefix, BestEffortConfig.Prefix,
         CapacityConfig.SpilloverPrefix, CapacityConfig.CapacityPrefix, CapacityConfig.JobPrefix,
-        AdaptiveRoutingConfig.Prefix, AdaptiveRoutingConfig.OlderPrefix, ResourceConfig.Prefix,
+        AdaptiveRoutingConfig.Prefix, ResourceConfig.Prefix,
         SloConfig.Prefix, FileConfig.Prefix, DrainConfig.Prefix, ArchiveConfig.Prefix,
         CapacityConfig.JobStopPrefix,
     ];
@@ -82,23 +82,19 @@ internal sealed class GivenSettings
     /// <summary>Every setting, by what it is about; each fault names where it was given.</summary>
     public ReadSettings Read(List<string> faults)
     {
-        var warnings = new List<string>();
         var capacity = Read(CapacityConfig.Read, faults);
         return new ReadSettings(
             Read(IdempotencyConfig.Read, faults),
             Read(RetryBudgetConfig.Read, faults),
             Read(BestEffortConfig.Read, faults),
             capacity,
-            Read((given, found) => AdaptiveRoutingConfig.Read(given, found, warnings), faults),
+            Read(AdaptiveRoutingConfig.Read, faults),
             Read(ResourceConfig.Read, faults),
-            Read(
-                (given, found) => SloConfig.Read(given, found, warnings, capacity.HeartbeatInterval),
-                faults))
+            Read((given, found) => SloConfig.Read(given, found, capacity.HeartbeatInterval), faults))
         {
             Files = Read(FileConfig.Read, faults),
             Drain = Read(DrainConfig.Read, faults),
             Archive = Read(ArchiveConfig.Read, faults),
-            Warnings = warnings,
         };
     }
 

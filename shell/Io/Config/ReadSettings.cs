@@ -32,13 +32,9 @@ public sealed record ReadSettings(
 
     public DrainConfig Drain { get; init; } = DrainConfig.Default;
 
-    /// <summary>Older names of settings that were given, each with the one to use.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
-
     /// <summary>Tells the operators what they should change.</summary>
-    public void LogWarnings(ILogger logger)
+    public static void LogWarnings(ILogger logger)
     {
-        foreach (var warning in Warnings.Concat(new OtlpSettings().Warnings))
-            ShellLog.SettingWarned(logger, warning);
+        foreach (var warning in new OtlpSettings().Warnings) ShellLog.SettingWarned(logger, warning);
     }
 }

@@ -49,10 +49,7 @@ public sealed class MetricsRegistry : IDisposable
             foreach (var family in _families.Values) family.BeginScrape();
             _listener.RecordObservableInstruments();
             foreach (var (name, family) in _families.OrderBy(f => f.Key, StringComparer.Ordinal))
-            {
                 family.WriteTo(text, name);
-                if (PrometheusText.NeedsPrefix(name)) family.WriteTo(text, $"hyperscale_{name}");
-            }
         }
 
         Loads.WriteTo(text);

@@ -21,9 +21,6 @@ internal static class OtlpExport
         .AddMeter(MetricsRegistry.MeterName)
         // Other meters of this process have the same name, and their own exporters.
         .AddView(one => one.Meter == meter ? new MetricStreamConfiguration() : MetricStreamConfiguration.Drop)
-        .AddView(one => one.Meter == meter && PrometheusText.NeedsPrefix(PrometheusText.Name(one.Name))
-            ? new MetricStreamConfiguration { Name = $"hyperscale.{one.Name.Replace('_', '.')}" }
-            : null)
         .AddOtlpExporter(options =>
         {
             (options.Endpoint, options.Headers) = (settings.Endpoint!, null);

@@ -6,8 +6,6 @@ namespace Hyperscale.Det.Shell.Io.Telemetry;
 /// <summary>The lexical rules of the Prometheus text format 0.0.4.</summary>
 public static class PrometheusText
 {
-    private static readonly string[] Prefixes = ["hyperscale_", "process_", "dotnet_"];
-
     /// <summary>A metric or label name: what is not allowed in one becomes an underscore.</summary>
     public static string Name(string name)
     {
@@ -38,12 +36,6 @@ public static class PrometheusText
         WriteLine(text, $"{name}_sum", labels, sum);
         WriteLine(text, $"{name}_count", labels, upTo[^1]);
     }
-
-    /// <summary>Whether a released metric is also shown with <c>hyperscale_</c> before its name. One in
-    /// milliseconds has a second instrument instead, because an exporter cannot change values.</summary>
-    public static bool NeedsPrefix(string name) =>
-        !Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
-        && !name.EndsWith("_ms", StringComparison.Ordinal);
 
     /// <summary>A label set in braces, sorted by name; empty without labels.</summary>
     public static string Labels(ReadOnlySpan<KeyValuePair<string, object?>> tags)

@@ -11,21 +11,23 @@ namespace Hyperscale.Det.Shell.Io.Telemetry;
 internal sealed class ReliabilityTelemetry(Meter meter, ILogger logger)
 {
     private readonly Counter<long> _consumed = meter.CreateCounter<long>(
-        "retry_budget_consumed", null, "Retries granted from jobs' retry budgets");
+        "hyperscale.retry.budget.consumed", null, "Retries granted from jobs' retry budgets");
 
     private readonly Counter<long> _exhausted = meter.CreateCounter<long>(
-        "retry_budget_exhausted", null, "Workflows that failed because no retry was left, by reason");
+        "hyperscale.retry.budget.exhausted", null,
+        "Workflows that failed because no retry was left, by reason");
 
     private readonly Counter<long> _completions = meter.CreateCounter<long>(
-        "best_effort_completions", null, "Best-effort jobs completed, by reason");
+        "hyperscale.best.effort.completions", null, "Best-effort jobs completed, by reason");
 
     private readonly Histogram<double> _ratio = meter.CreateHistogram<double>(
-        "best_effort_completion_ratio", null, "Share of a best-effort job's datacenters that completed",
+        "hyperscale.best.effort.completion.ratio", null,
+        "Share of a best-effort job's datacenters that completed",
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0, 0.25, 0.5, 0.75, 0.9, 1] });
 
     private readonly Counter<long> _late = meter.CreateCounter<long>(
-        "best_effort_late_results", null, "Results that arrived after their job's end, by policy");
+        "hyperscale.best.effort.late.results", null, "Results that arrived after their job's end, by policy");
 
     public void Begin(KeyValuePair<string, object?> manager) => _consumed.Add(0, manager);
 

@@ -11,19 +11,22 @@ namespace Hyperscale.Det.Shell.Io.Telemetry;
 internal sealed class ResourceTelemetry(Meter meter, ILogger logger)
 {
     private readonly Counter<long> _levels = meter.CreateCounter<long>(
-        "resource_guard_level_changes", null, "Changes of a guard's level, by resource and new level");
+        "hyperscale.resource.guard.level.changes", null,
+        "Changes of a guard's level, by resource and new level");
 
     private readonly Counter<long> _throttles = meter.CreateCounter<long>(
-        "resource_guard_throttles", null, "Times that a guard throttled a workload");
+        "hyperscale.resource.guard.throttles", null, "Times that a guard throttled a workload");
 
     private readonly Counter<long> _rampsHeld = meter.CreateCounter<long>(
-        "resource_guard_ramps_held", null, "Times that a guard stopped a load generator from adding users");
+        "hyperscale.resource.guard.ramps.held", null,
+        "Times that a guard stopped a load generator from adding users");
 
     private readonly Counter<long> _kills = meter.CreateCounter<long>(
-        "resource_guard_kills", null, "Workloads killed by their guard, by the resource they overused");
+        "hyperscale.resource.guard.kills", null,
+        "Workloads killed by their guard, by the resource they overused");
 
     private readonly Counter<long> _processes = meter.CreateCounter<long>(
-        "resource_guard_processes_killed", null, "Processes killed by guards");
+        "hyperscale.resource.guard.processes.killed", null, "Processes killed by guards");
 
     private readonly Gauge<double> _cpu = meter.CreateGauge<double>(
         "worker_cpu_percent", null, "CPU use of a worker and its workloads; 100 is one core");

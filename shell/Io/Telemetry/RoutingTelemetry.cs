@@ -18,18 +18,18 @@ internal sealed class RoutingTelemetry(Meter meter, ILogger logger)
 
     private readonly SubjectGauge _observed = new(
         meter, "hyperscale.route.learning.observed.latency", "s", "Mean time that a datacenter adds to a job",
-        "dc", ("route_learning_observed_latency_ms", 1000));
+        "dc");
 
     private readonly SubjectGauge _blended = new(
         meter, "hyperscale.route.learning.blended.latency", "s",
-        "Observed latency blended with the predicted one", "dc", ("route_learning_blended_latency_ms", 1000));
+        "Observed latency blended with the predicted one", "dc");
 
     private readonly SubjectGauge _confidence = new(
-        meter, "route_learning_confidence", null, "Weight of the observed latency, 0 to 1", "dc");
+        meter, "hyperscale.route.learning.confidence", null, "Weight of the observed latency, 0 to 1", "dc");
 
     private readonly SubjectGauge _samples = new(
         meter, "hyperscale.route.learning.samples", null, "Number of results behind the observed latency",
-        "dc", ("route_learning_sample_count", 1));
+        "dc");
 
     private readonly Counter<long> _sloHealthChanges = meter.CreateCounter<long>(
         "hyperscale.slo.health.changes", null, "Targets that became slow for a datacenter, or normal again");

@@ -12,17 +12,12 @@ internal sealed class SubjectGauge
     private readonly ConcurrentDictionary<(NodeId Node, string Subject), double> _newest = new();
 
     /// <param name="label">The label that holds the subject's name.</param>
-    /// <param name="former">The name in earlier releases, and the factor to its unit.</param>
-    public SubjectGauge(
-        Meter meter, string name, string? unit, string help, string label,
-        (string Name, double Factor)? former = null)
+    public SubjectGauge(Meter meter, string name, string? unit, string help, string label)
     {
-        meter.CreateObservableGauge(name, () => Times(1), unit, help);
-        if (former is { } kept) meter.CreateObservableGauge(kept.Name, () => Times(kept.Factor), null, help);
+        meter.CreateObservableGauge(name, Observe, unit, help);
 
-        IEnumerable<Measurement<double>> Times(double factor) =>
-            _newest.Select(known => new Measurement<double>(
-                known.Value * factor, new("node", known.Key.Node.Name), new(label, known.Key.Subject)));
+        IEnumerable<Measurement<double>> Observe() => _newest.Select(known => new Measurement<double>(
+            known.Value, new("node", known.Key.Node.Name), new(label, known.Key.Subject)));
     }
 
     public void Record(NodeId node, string subject, double value) => _newest[(node, subject)] = value;

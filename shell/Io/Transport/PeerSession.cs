@@ -53,7 +53,7 @@ internal sealed class PeerSession(
                 if (_isDeaf) continue;
                 if (!MessageCodec.TryDecode(payload.Span, out var message, out var fault))
                     return $"the peer sent a message that cannot be read: {fault}";
-                var input = new NodeInput.Received(peer.Node, peer.Complete(message));
+                var input = new NodeInput.Received(peer.Node, message);
                 _isDeaf = !await context.Mailbox.PostAsync(input, cancellation);
                 Count();
             }

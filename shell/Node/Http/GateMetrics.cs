@@ -98,19 +98,19 @@ internal sealed class GateMetrics(IGateApi gate)
         void AddLatency(string name, string help, Func<SloSummary, double> milliseconds)
         {
             double? Measured(SloView slo) => slo.Summary.Samples > 0 ? milliseconds(slo.Summary) : null;
-            Add($"slo_{name}_ms", help, Measured);
             Add($"hyperscale.slo.{name}", help, slo => Measured(slo) / 1000, "s");
         }
 
         AddLatency("p50", "Median latency of the datacenter's recent requests", recent => recent.P50Ms);
         AddLatency("p95", "95th percentile of the datacenter's recent latencies", recent => recent.P95Ms);
         AddLatency("p99", "99th percentile of the datacenter's recent latencies", recent => recent.P99Ms);
-        foreach (var name in (string[])["slo_sample_count", "hyperscale.slo.samples"])
-            Add(name, "Number of recent latencies that were measured", slo => slo.Summary.Samples);
-        Add("slo_score", "Recent latencies compared with their goals; 1 meets them, lower is better",
+        Add("hyperscale.slo.samples", "Number of recent latencies that were measured",
+            slo => slo.Summary.Samples);
+        Add("hyperscale.slo.score",
+            "Recent latencies compared with their goals; 1 meets them, lower is better",
             slo => slo.Summary.Score);
-        Add("slo_routing_factor", "Always 1: latencies do not change the routing score", _ => 1);
-        Add("slo_health", "2 if a target is slower or fails more often from here than elsewhere, else 0",
+        Add("hyperscale.slo.health",
+            "2 if a target is slower or fails more often from here than elsewhere, else 0",
             slo => slo.SlowTargets.Count > 0 ? 2 : 0);
     }
 

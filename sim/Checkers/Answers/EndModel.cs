@@ -36,8 +36,7 @@ internal sealed class EndModel
         _completed = parts.Count(outcome => outcome?.State == SlotState.Completed);
         _open = parts.Count(outcome => outcome is null);
         // A tool that was killed has said nothing about the target.
-        _isRejected = _job.Rules >= VerdictRules.Scopes
-            && parts.Any(outcome => outcome?.State == SlotState.Failed
+        _isRejected = parts.Any(outcome => outcome?.State == SlotState.Failed
             && outcome.Workflows.Any(one => one.Outcome is { IsJudged: true, ExitCode: <= 128 or > 192 }));
     }
 

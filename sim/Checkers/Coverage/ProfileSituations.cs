@@ -16,8 +16,8 @@ public sealed class ProfileSituations() : SituationCounter("profile-situations",
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
-        if (_ranOtherBuild.TryGetValue(host.Place.Index, out var before) && before != host.IsOtherBuild)
-            World.Coverage.Sometimes(before ? Probe.NodeUpgraded : Probe.NodeRolledBack);
+        if (_ranOtherBuild.TryGetValue(host.Place.Index, out var before) && before && !host.IsOtherBuild)
+            World.Coverage.Sometimes(Probe.NodeUpgraded);
         _ranOtherBuild[host.Place.Index] = host.IsOtherBuild;
         if (host.Errors.Crashes.Count > 0) World.Coverage.Sometimes(Probe.NodeStartedAfterPlantedError);
     }

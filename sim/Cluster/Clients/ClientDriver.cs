@@ -171,7 +171,11 @@ public sealed class ClientDriver
         var spec = given is null || operation % 2 == 0
             ? job.ToSpec()
             : job.ToSpec() with { Submitter = $"command-{operation}", Baseline = job.Only };
-        var request = new ClientRequest.SubmitJob(spec, given) { Owner = job.Owner };
+        var request = new ClientRequest.SubmitJob(spec, given)
+        {
+            Owner = job.Owner,
+            IsAnonymous = job.IsAnonymous,
+        };
         var isAsked = Ask(host, request, Purpose.Submit, operation);
         if (!isAsked || given is null || _settled.Contains(operation)) return;
         if (_world.Plan.Operations[operation].PartOf != FaultFamily.Abandon) _unsettled.Add(operation);

@@ -174,7 +174,6 @@ public enum Probe : byte
     LoadMachineRan,
     EndedJobsArchived,
     NodeUpgraded,
-    NodeRolledBack,
     WorkloadStartedInMixedCluster,
     LedgerStoppedForGood,
     ClusterRestored,

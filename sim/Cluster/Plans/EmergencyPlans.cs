@@ -137,7 +137,9 @@ internal static class EmergencyPlans
         foreach (var submit in submissions)
         {
             var build = submissions.Take(numbered.Count).Count(other => other.Job.Owner == submit.Job.Owner);
-            numbered.Add(submit with { Key = $"build-{build}" });
+            // A key without a token would count for every team.
+            var key = submit.Job.IsAnonymous ? $"anonymous-{build}" : $"build-{build}";
+            numbered.Add(submit with { Key = key });
         }
 
         return numbered;
@@ -155,6 +157,7 @@ internal static class EmergencyPlans
             Before = rng.Chance(1, 6) ? Second : null,
             After = rng.Chance(1, 6) ? Second : null,
         };
+        if (index % 5 == 4) job = job with { Owner = null, IsAnonymous = true };
         return new((Second * 6) + (Second * index / 4), Client: 0, job, Watches: true);
     }
 }

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
@@ -9,11 +7,6 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 public static class PlanFile
 {
     private static readonly JsonSerializerOptions OneLine = new(PlanJson.Options) { WriteIndented = false };
-
-    private static readonly JsonSerializerOptions Reading = new(PlanJson.Options)
-    {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { SkipWorkersSlo } },
-    };
 
     public static string Write(Plan plan) => JsonSerializer.Serialize(plan, PlanJson.Options) + "\n";
 
@@ -29,7 +22,7 @@ public static class PlanFile
         fault = "";
         try
         {
-            var plan = JsonSerializer.Deserialize<Plan>(text, Reading);
+            var plan = JsonSerializer.Deserialize<Plan>(text, PlanJson.Options);
             if (plan is null) fault = "the plan is null; an object is expected";
             else if (plan.Format != Plan.FormatVersion)
                 fault = $"format is {plan.Format}; this build reads {Plan.FormatVersion}";
@@ -46,14 +39,5 @@ public static class PlanFile
             fault = $"each fault and operation needs its kind as the first field: {e.Message}";
             return null;
         }
-    }
-
-    // Plans of earlier releases give workers settings for latencies.
-    private static void SkipWorkersSlo(JsonTypeInfo type)
-    {
-        if (type.Type != typeof(WorkerConfig)) return;
-        var slo = type.CreateJsonPropertyInfo(typeof(JsonElement), "slo");
-        slo.Set = (_, _) => { };
-        type.Properties.Add(slo);
     }
 }

@@ -28,15 +28,12 @@ public static class PlanGenerator
         // Small ledgers then need many steps for a snapshot, as large ones do, and crash between them.
         if (options.Has(FaultFamily.StepCrash))
             options = options with { Gate = options.Gate with { SnapshotStepBytes = 200 } };
-        // Workers of earlier releases do not know their memory.
-        if (profile.Build is null) options = OptionsGenerator.WithSmallWorkers(seed, options);
+        options = OptionsGenerator.WithSmallWorkers(seed, options);
         var faults = FaultGenerator.Generate(seed, profile, topology, families);
         var clientBuild = Rng.Stream(seed, "build of clients").Chance(1, 2) ? profile.Build : null;
-        if (profile.Build is { } build)
-            faults = [.. faults, .. UpgradeGenerator.Generate(seed, build, topology, profile.FaultsEnd)];
+        if (profile.Build is not null)
+            faults = [.. faults, .. UpgradeGenerator.Generate(seed, topology, profile.FaultsEnd)];
         var operations = OperationGenerator.Generate(seed, profile, topology);
-        // A client of an older build cannot submit a job that it does not know.
-        if (clientBuild != profile.Build) operations = UpgradeGenerator.WithNewFields(seed, operations);
         var plan = new Plan(
             Plan.FormatVersion,
             seed,

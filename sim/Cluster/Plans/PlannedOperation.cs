@@ -121,6 +121,9 @@ public sealed record PlannedJob(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Owner { get; init; }
 
+    /// <summary>Whether it comes through an open gate, without a token.</summary>
+    public bool IsAnonymous { get; init; }
+
     /// <summary>Host name of its target.</summary>
     public string Target { get; init; } = PlannedTarget.StandardHost;
 

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Versions;
@@ -163,23 +162,9 @@ public sealed partial record Profile
     public static readonly Profile Upgrade = Smoke with
     {
         Name = "upgrade",
-        About = "small clusters of an earlier release that are upgraded node by node",
+        About = "small clusters of the previous release that are upgraded node by node",
         Subject = [Probe.NodeUpgraded, Probe.WorkloadStartedInMixedCluster],
-        Variants =
-        [
-            .. Release.All.Where(one => one.CanBeUpgraded && one.DataFormat < IdentityFile.DataFormat)
-                .Select(one => Smoke with { Build = one.Commit }),
-        ],
-        HasArchive = true,
-    };
-
-    public static readonly Profile Rollback = Smoke with
-    {
-        Name = "rollback",
-        About = "upgrades from a release with the same data format; some nodes go back to it",
-        Subject = [Probe.NodeRolledBack, Probe.WorkloadStartedInMixedCluster],
-        // The newest release may be this build itself.
-        Build = Release.All.First(one => one.DataFormat == Release.All[^1].DataFormat).Commit,
+        Build = Release.Previous,
         HasArchive = true,
     };
 
@@ -321,7 +306,7 @@ public sealed partial record Profile
 
     public static IReadOnlyList<Profile> All =>
     [
-        Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
+        Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Harsh, Beyond, Metastable,
         Large, Archive, Ledgers, OneFault, Guards, Once, Jobs, TotalPlans.Profile, LastingPlans.Profile,
         HalfBrokenPlans.Profile, OperatorPlans.Profile, EmergencyPlans.Profile, ReplacementPlans.Profile,
         HostPlans.Profile,

@@ -107,9 +107,9 @@ internal static class TypedSettings
             RetryBudget = RetryBudgetConfig.Read(given, faults),
             BestEffort = BestEffortConfig.Read(given, faults),
             Capacity = capacity,
-            Routing = AdaptiveRoutingConfig.Read(given, faults, warnings: []),
+            Routing = AdaptiveRoutingConfig.Read(given, faults),
             Archive = ArchiveConfig.Read(given, faults),
-            Slo = SloConfig.Read(given, faults, warnings: [], capacity.HeartbeatInterval),
+            Slo = SloConfig.Read(given, faults, capacity.HeartbeatInterval),
             Files = FileConfig.Read(given, faults),
         };
         var (resources, drain) = (ResourceConfig.Read(given, faults), DrainConfig.Read(given, faults));

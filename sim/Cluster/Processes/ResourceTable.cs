@@ -5,7 +5,6 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Cluster.Versions;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Cluster.Processes;
@@ -64,11 +63,7 @@ public sealed class ResourceTable
     internal ResourceLimits LimitsOf(WorkflowSpec workflow, SimHost worker)
     {
         var memory = MemoryOf(_world.Plan);
-        // Releases before 0.11.0 have the same default budget for all that a plan has.
-        var files = workflow.Budget?.FileDescriptors ?? ResourceLimits.Default.FileDescriptors;
-        var budget = worker.Build is { } build && !CoreBuild.Named(build).ScalesBudgets
-            ? WorkflowLimits.Of(workflow) with { FileDescriptors = files }
-            : WorkflowLimits.Of(workflow, memory / worker.Place.Cores);
+        var budget = WorkflowLimits.Of(workflow, memory / worker.Place.Cores);
         return ResourceConfig.Fit(budget, memory);
     }
 

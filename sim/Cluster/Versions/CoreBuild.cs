@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
-using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Nodes;
 
 namespace Hyperscale.Det.Sim.Cluster.Versions;
@@ -17,25 +16,14 @@ public sealed class CoreBuild
 
     private CoreBuild(string commit)
     {
+        var files = GitSources.At(commit)
+            .ToLookup(file => file.Key.Contains("/Generators/", StringComparison.Ordinal));
+        var generator = CoreCompiler.LoadGenerator(files[true]);
         using var image = new MemoryStream(
-            CoreCompiler.Emit(CoreCompiler.Prepare(GitSources.At(commit)), out var fault)
+            CoreCompiler.Emit(CoreCompiler.Prepare(files[false]), out var fault, generator)
             ?? throw new InvalidDataException($"core of commit {commit} does not compile: {fault}"));
         _core = new AssemblyLoadContext($"core {commit}").LoadFromStream(image);
     }
-
-    /// <summary>Whether this build and the running one open each other's data.</summary>
-    public bool SharesData => DataFormat == IdentityFile.DataFormat;
-
-    /// <summary>Whether its gates move ended jobs to files, which data format 6 brought.</summary>
-    public bool HasArchive => DataFormat >= 6;
-
-    /// <summary>Whether a default budget grows with the worker and the load, as it does since format 20.
-    /// </summary>
-    public bool ScalesBudgets => DataFormat >= 20;
-
-    private long DataFormat => Convert.ToInt64(
-        _core.Like(typeof(IdentityFile)).GetField(nameof(IdentityFile.DataFormat))!.GetRawConstantValue(),
-        null);
 
     /// <summary>Compiles core as it was at a commit, once for the process.</summary>
     /// <exception cref="MissingBuildException">The checkout does not have the commit.</exception>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Reflection;
 using Hyperscale.Det.Kernel.Generators;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -35,11 +36,26 @@ internal static class CoreCompiler
                 nullableContextOptions: NullableContextOptions.Annotations,
                 deterministic: true));
 
-    /// <summary>The sources with what core's generator writes for them. Sources of a build from before the
-    /// generator get nothing.</summary>
-    public static Compilation WithGenerated(CSharpCompilation sources, out ImmutableArray<Diagnostic> faults)
+    /// <summary>Compiles the generator of another build, whose declarations today's may not know.</summary>
+    public static IIncrementalGenerator LoadGenerator(IEnumerable<KeyValuePair<string, string>> sources)
     {
-        CSharpGeneratorDriver.Create([new CoreGenerator().AsSourceGenerator()], parseOptions: Parsing)
+        var roslyn = new[] { typeof(Compilation), typeof(CSharpCompilation) }
+            .Select(type => MetadataReference.CreateFromFile(type.Assembly.Location));
+        var compilation = Prepare(sources).WithAssemblyName("OtherGenerators").AddReferences(roslyn);
+        var image = ImageOf(compilation, out var fault)
+            ?? throw new InvalidDataException($"the generator does not compile: {fault}");
+        var generator = Assembly.Load(image).GetType(typeof(CoreGenerator).FullName!, throwOnError: true)!;
+        return (IIncrementalGenerator)Activator.CreateInstance(generator)!;
+    }
+
+    /// <summary>The sources with what core's generator writes for them.</summary>
+    /// <param name="generator">Null for today's.</param>
+    public static Compilation WithGenerated(
+        CSharpCompilation sources, out ImmutableArray<Diagnostic> faults,
+        IIncrementalGenerator? generator = null)
+    {
+        generator ??= new CoreGenerator();
+        CSharpGeneratorDriver.Create([generator.AsSourceGenerator()], parseOptions: Parsing)
             .RunGeneratorsAndUpdateCompilation(sources, out var whole, out faults);
         return whole;
     }
@@ -47,9 +63,10 @@ internal static class CoreCompiler
     /// <summary>The assembly; null, with the errors, if the sources do not compile.</summary>
     /// <remarks>The generator runs each time, because a mutant may change a declaration that it
     /// reads.</remarks>
-    public static byte[]? Emit(CSharpCompilation sources, out string fault)
+    public static byte[]? Emit(
+        CSharpCompilation sources, out string fault, IIncrementalGenerator? generator = null)
     {
-        var compilation = WithGenerated(sources, out var refused);
+        var compilation = WithGenerated(sources, out var refused, generator);
         fault = string.Join('\n', refused);
         return refused.IsEmpty ? ImageOf(compilation, out fault) : null;
     }

@@ -18,7 +18,6 @@ internal static class GitSources
         while (archive.GetNextEntry() is { } entry)
         {
             if (entry.DataStream is null || !entry.Name.EndsWith(".cs", StringComparison.Ordinal)) continue;
-            if (entry.Name.Contains("/Generators/", StringComparison.Ordinal)) continue;
             using var text = new StreamReader(entry.DataStream, leaveOpen: true);
             // With core.autocrlf, git converts line ends in archives too.
             sources.Add(entry.Name, text.ReadToEnd().ReplaceLineEndings("\n"));

@@ -1,7 +1,5 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Cluster.Versions;
 
@@ -9,18 +7,6 @@ namespace Hyperscale.Det.Sim.Cluster.Versions;
 internal static class LikeNamed
 {
     private static readonly ConditionalWeakTable<Assembly, ILookup<string, Type>> TypesByName = [];
-
-    /// <summary>Today's names of the types that inputs and effects of earlier releases have.</summary>
-    private static readonly Dictionary<string, string> Renamed = new()
-    {
-        ["AnswerSource"] = nameof(ResponseSource),
-        ["AnswerTest"] = nameof(ResponseTest),
-        ["ApartStats"] = nameof(NonLoadStats),
-        ["OnceState"] = nameof(BeforeAfterState),
-        ["OnceStatus"] = nameof(BeforeAfterStatus),
-        ["RunBound"] = nameof(IterationBound),
-        ["RunStats"] = nameof(AttemptStats),
-    };
 
     /// <summary>The type with the same name. It may lie in another namespace, because files move between
     /// releases.</summary>
@@ -44,7 +30,5 @@ internal static class LikeNamed
     }
 
     private static string NameOf(Type type) =>
-        type.DeclaringType is { } outer
-            ? $"{NameOf(outer)}+{type.Name}"
-            : Renamed.GetValueOrDefault(type.Name, type.Name);
+        type.DeclaringType is { } outer ? $"{NameOf(outer)}+{type.Name}" : type.Name;
 }

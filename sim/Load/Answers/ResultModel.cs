@@ -37,7 +37,8 @@ internal sealed class ResultModel(JobStatus truth, Differences? found = null)
             if (share is < 0 or >= 1) continue;
             var spec = truth.Spec with { MaxMissingLoad = (int)(share * 1e6) };
             new ResultModel(truth with { Spec = spec }, _found).CompareConclusion(
-                ReportJson.Of(status with { Spec = spec, MaxMissingLoad = spec.MaxMissingLoad }));
+                ReportJson.Of(
+                    status with { Spec = spec, MaxMissingLoad = spec.MaxMissingLoad, Verdict = null }));
         }
 
         return _found;

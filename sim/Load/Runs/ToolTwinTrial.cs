@@ -103,7 +103,6 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             [new(0, "dc", SlotPhase.Reported, "", result, [])])
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-            Rules = VerdictRules.Scopes,
         };
         var report = JobReport.Of(status);
         var wrong = new ResultModel(status).Compare(status, ReportJson.Of(status, report)).First;

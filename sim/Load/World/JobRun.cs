@@ -70,7 +70,6 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
         {
             Since = ended,
             MaxMissingLoad = submitted.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
-            Rules = VerdictRules.Scopes,
             Before = submitted.Before is null ? null : StatusOf(_before),
             After = submitted.After is null ? null : StatusOf(_after),
         };

@@ -222,7 +222,9 @@ internal static partial class JobGens
             MaxWait = wait,
             StopWithoutGate = silence,
             MaxMissingLoad = total % 2 == 0 ? null : total,
-            Rules = (VerdictRules)(total % 4),
+            CollectsNumbers = total % 4 > 0,
+            FailsOnRejection = total % 4 > 1,
+            NeedsProof = total % 4 > 2,
         };
 
     public static readonly Gen<RetryShare> RetryShare =
@@ -284,7 +286,11 @@ internal static partial class JobGens
             IsRestored = isRestored,
             IsHeld = isHeld,
             MaxMissingLoad = spec.MaxMissingLoad,
-            Rules = isHeld ? VerdictRules.Proof : isRestored ? VerdictRules.Causes : VerdictRules.Scopes,
+            IsFromBeforeUpgrade = isHeld,
+            Verdict = !isRestored ? null : new Verdict(
+                new JobEnding(JobConclusion.Inconclusive, 9, 1),
+                [new JudgedThreshold(isHeld, -7, 1, 2)],
+                [new JudgedLoad("w", 500_000, 1, "text", isHeld, "cure", "others", 1, 2, 3)]),
             CancelledBy = isHeld ? owner : null,
             SharedWith = isRestored ? [new(new(1, 2), "other")] : [],
         };

@@ -26,7 +26,7 @@ public sealed class LatencyFlowTests
             { "name": "ask", "webSocket": { "send": "hello", "await": true } }] }] }
         """;
 
-    private readonly ManagerBench _manager = new() { WorkersMinor = ProtocolVersion.Current.Minor };
+    private readonly ManagerBench _manager = new();
 
     [Fact]
     public void A_manager_tells_the_gates_how_long_its_jobs_requests_take()

@@ -40,7 +40,7 @@ public sealed class NodeDrainTests
 
         _worker.Receive(NodeMoves.Drain(Worker1, isDraining: false));
         Assert.Null(Told);
-        Assert.Equal(NodeVerdict.Accepted, _worker.Start(attempt));
+        Assert.Equal(NodeVerdict.Accepted, _worker.Start(Attempt(2)));
     }
 
     [Fact]

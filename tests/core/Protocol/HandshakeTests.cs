@@ -67,9 +67,17 @@ public sealed class HandshakeTests
         $"gate 'gate-2' speaks protocol {Later}.7; this node speaks {Current}.x",
         Refusal(Gate, OtherGate with { Version = new ProtocolVersion(Later, 7) }));
 
+    [Theory]
+    [InlineData(22)]
+    [InlineData(99)]
+    public void A_peer_of_the_previous_release_or_a_later_one_is_welcome(int minor) =>
+        Assert.Null(Refusal(Gate, OtherGate with { Version = new ProtocolVersion(Current, minor) }));
+
     [Fact]
-    public void A_peer_of_another_minor_version_is_welcome() =>
-        Assert.Null(Refusal(Gate, OtherGate with { Version = new ProtocolVersion(Current, 9) }));
+    public void A_peer_from_before_the_previous_release_is_refused_with_what_to_do() => Assert.Equal(
+        "gate 'gate-2' runs a release before 0.11.1 (protocol 4.21), which cannot work with this one; stop "
+        + "all nodes, and start the new release on their data",
+        Refusal(Gate, OtherGate with { Version = new ProtocolVersion(Current, 21) }));
 
     [Fact]
     public void A_peer_of_another_cluster_is_refused() => Assert.Equal(

@@ -102,17 +102,11 @@ public sealed partial class MetricsReferenceTests
             var (name, help, type) = (metric[1].Value, metric[2].Value, metric[3].Value);
             var known = labels[name].Concat(labels[$"{name}_count"]).SelectMany(all => all)
                 .Select(label => $"`{label.Groups[1]}`").Distinct();
-            // Beside it is the same metric with today's name.
-            if (FormerName().IsMatch(name)) continue;
             rows[name] = $"| `{name}` | {type} | {string.Join(", ", known)} | {help} |".Replace("  ", " ");
         }
 
         return rows;
     }
-
-    /// <summary>Matches a text that begins with a name of earlier releases.</summary>
-    [GeneratedRegex(@"^(?!hyperscale_|process_|dotnet_)\w+_|^\w+_sample_count\b")]
-    internal static partial Regex FormerName();
 
     [GeneratedRegex(@"^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)$", RegexOptions.Multiline)]
     private static partial Regex Head();

@@ -24,10 +24,6 @@ public sealed class ReleasesTests
     public void The_first_row_is_this_program_and_versions_rise() => Page.HasNo(Faults(Own, Listed));
 
     [Fact]
-    public void Every_data_format_has_a_row() =>
-        Page.Names("Data formats", Enumerable.Range(1, Own.Format).Select(format => $"{format}"));
-
-    [Fact]
     public void A_new_format_or_protocol_passes_only_with_a_higher_version()
     {
         Release[] changes = [Own with { Format = Own.Format + 1 }, Own with { Protocol = new(99, 0) }];

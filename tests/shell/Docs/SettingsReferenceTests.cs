@@ -7,10 +7,6 @@ namespace Hyperscale.Det.Tests.Shell.Docs;
 /// <summary>Writes the manual's rows of settings from their declarations.</summary>
 public sealed class SettingsReferenceTests
 {
-    private const string Older = "Old settings";
-
-    private static readonly ReferencePage Upgrades = new("docs/upgrades.md");
-
     /// <summary>A row keeps its place. A new one follows that of the setting that is declared before it.
     /// </summary>
     [Fact]
@@ -52,26 +48,15 @@ public sealed class SettingsReferenceTests
             foreach (var end in setting.Values) new GivenSettings([new(setting.Name, end)]).Read(faults);
             Assert.DoesNotContain(faults, fault => fault.Contains("; use ", StringComparison.Ordinal));
             if (setting.Default == "none") return;
-            Assert.Equal(Read([]), Read([new GivenSetting(setting.Name, setting.Default)]));
+            Assert.Equal(
+                GivenSettings.OfEnvironment([]),
+                GivenSettings.OfEnvironment([new GivenSetting(setting.Name, setting.Default)]));
         });
 
     [Fact]
-    public void Every_other_name_is_an_old_setting_of_the_manual() => Upgrades.HasNo(
+    public void Nodes_know_no_other_name() => Assert.Empty(
         Prefixes().SelectMany(KnownWith)
-            .Except(AllSettings.Describe().SelectMany(all => all).Select(setting => setting.Name))
-            .Except(Upgrades.RowsBelow(Older).Select(row => row.Name)).Select(name => $"{name} needs a row"));
-
-    [Fact]
-    public void An_old_setting_warns_of_what_its_table_says() => Upgrades.HasNo(
-        from row in Upgrades.RowsBelow(Older)
-        let instead = row.Cells[0].StartsWith('`') ? $"use {row.Cells[0].Trim('`')}" : "has no effect"
-        let settings = new GivenSettings([new GivenSetting(row.Name, "1")]).Read(faults: [])
-        where !settings.Warnings.Any(warning => warning.Contains(instead, StringComparison.Ordinal))
-        select $"{row.Name} does not warn that it {instead}");
-
-    /// <summary>Without warnings, so that equal settings are equal.</summary>
-    private static ReadSettings Read(IReadOnlyList<GivenSetting> given) =>
-        GivenSettings.OfEnvironment(given) with { Warnings = ReadSettings.Default.Warnings };
+            .Except(AllSettings.Describe().SelectMany(all => all).Select(setting => setting.Name)));
 
     private static string FaultOf(string name) => Assert.Throws<ConfigException>(
         () => GivenSettings.OfEnvironment([new GivenSetting(name, "?")])).Message;

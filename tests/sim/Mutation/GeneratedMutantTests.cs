@@ -37,11 +37,10 @@ public sealed class GeneratedMutantTests
     [Theory]
     [InlineData("Decisions", "core/Decisions/SloHealth/TDigest.cs", true)]
     [InlineData("SloHealth", "core/Decisions/SloHealth/TDigest.cs", true)]
-    [InlineData("Slo", "core/Decisions/SloHealth/TDigest.cs", true)]
     [InlineData("Generator", "shell/Load/Generator/Loop/Link.cs", true)]
     [InlineData("Load", "shell/Load/Generator/Loop/Link.cs", false)]
     [InlineData("Gate", "core/Nodes/Ledgers/Gate/JobLedger.cs", false)]
-    public void A_user_names_a_room_a_folder_or_its_earlier_name(string name, string file, bool isIn)
+    public void A_user_names_a_room_or_a_folder(string name, string file, bool isIn)
     {
         Assert.Contains(name, SourceFolders.Names);
         Assert.Equal(isIn, SourceFolders.Have([name], file));

@@ -73,8 +73,9 @@ internal sealed partial class ClusterGather(
         foreach (var gate in cluster.Gates)
         {
             _gates[gate.Gate] = gate;
-            if (_nodes.FindIndex(node => node.Node == gate.Gate) is var place and >= 0)
-                _nodes[place] = ReportOf(gate.Gate, cluster);
+            var place = _nodes.FindIndex(node => node.Node == gate.Gate);
+            var report = cluster.Nodes.FirstOrDefault(node => node.Node == gate.Gate);
+            if (place >= 0 && report is not null) _nodes[place] = report;
         }
 
         _findings.AddRange(cluster.Findings);
@@ -82,18 +83,6 @@ internal sealed partial class ClusterGather(
         _draining.AddRange(cluster.Draining.Where(node => _gates.ContainsKey(node.Node)
             && _draining.All(known => known.Node != node.Node)));
         return true;
-    }
-
-    private static NodeReport ReportOf(NodeId gate, ClientResponse.Cluster answer)
-    {
-        if (answer.Nodes.FirstOrDefault(node => node.Node == gate) is { } report) return report;
-        // An older release tells only whether it drains.
-        var rest = answer.Draining.FirstOrDefault(draining => draining.Node == gate)?.Rest;
-        return new NodeReport(gate, NodeRole.Gate, rest is null ? NodeState.Up : NodeState.Draining)
-        {
-            Note = rest,
-            Age = Duration.Zero,
-        };
     }
 }
 
@@ -182,19 +171,13 @@ internal sealed partial class ListGather(
     protected override bool TryAdd(ClientResponse response)
     {
         if (response is not ClientResponse.Jobs jobs) return false;
-        // An older release also lists ended jobs, and these may have pushed open ones out.
-        var lacksOpenJobs = part.Filter is { IsOpen: true } filter && jobs.List.Count == part.Limit
-            && !jobs.List.All(filter.Matches);
-        if (!lacksOpenJobs) _led.UnionWith(jobs.Led);
+        _led.UnionWith(jobs.Led);
         _doubts.AddRange(jobs.Doubts);
         foreach (var job in jobs.List)
             if (!_jobs.TryGetValue(job.Id, out var known) || !known.IsTerminal) _jobs[job.Id] = job;
         if (_unsearchedUntil is null || jobs.UnsearchedUntil > _unsearchedUntil)
             _unsearchedUntil = jobs.UnsearchedUntil;
-        if (part.Filter is null || jobs.IsFiltered) return true;
-        // An older release sends its newest jobs, whether they match or not, and may not know their owners.
-        return jobs.List.Count < part.Limit
-            && (part.Filter.Owner is null || jobs.List.All(job => job.Owner is not null));
+        return true;
     }
 
     private static SortedMap<JobId, JobSummary> ById(IEnumerable<JobSummary> jobs)

@@ -4,10 +4,10 @@ using Hyperscale.Det.Nodes.Ledgers.Gate;
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>Chooses under which key a submission is looked up and stored: its owner's, as a rule.</summary>
-/// <remarks>Gates before protocol 4.23 store the bare key for every owner, and look for no other. One key
+/// <remarks>Gates of 0.11.1 store the bare key for every owner, and look for no other. One key
 /// must make one job also if they answer the first submission or a repeat.</remarks>
 internal sealed class KeyScopes(
-    Topology topology, JobLedger jobs, NodeReplicas replicas, PeerReleases releases)
+    Topology topology, JobLedger jobs, NodeReplicas replicas, ClusterVersion version)
 {
     /// <summary>Null while an entry for the bare key is not committed, because it says who owns the key.
     /// </summary>
@@ -24,7 +24,7 @@ internal sealed class KeyScopes(
         if (stored.Standing != KeyStanding.Free) return IsAnothers(stored, owner) ? owned : bare;
         if (keys.IsPending(bare)) return null;
 
-        var mayTakeBare = !releases.KnowOwnedKeys(topology.Gates) && !keys.Knows(bare);
+        var mayTakeBare = !version.IsUpgradeOver(group) && !keys.Knows(bare);
         return mayTakeBare ? bare : owned;
     }
 

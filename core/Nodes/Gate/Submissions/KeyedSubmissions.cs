@@ -25,7 +25,8 @@ internal sealed partial class KeyedSubmissions(
     JobPlacement placement,
     LiveStatuses statuses,
     SubmissionFiles files,
-    KeyScopes scopes)
+    KeyScopes scopes,
+    ClusterVersion version)
 {
     private readonly Outbox<KeyEffect> _effects = new();
 
@@ -39,7 +40,7 @@ internal sealed partial class KeyedSubmissions(
         // A cached answer does not say who made the job.
         if (submit.Spec.Submitter is not null && !replicas.Leads(topology.GroupOfKey(key)))
             return forwarding.Pass(asked, topology.GroupOfKey(key), turn);
-        var payload = Keys.NeedsPayload(key) ? PayloadOf(submit.Spec) : default;
+        var payload = Keys.NeedsPayload(key) ? FindPayload(key, submit.Spec) : default;
         var verdict = Step(new KeyInput.Submitted(asked.Caller, key, payload, load.HasRoom), turn);
         return verdict switch
         {
@@ -57,11 +58,13 @@ internal sealed partial class KeyedSubmissions(
     public void Learn(ClientRequest request, ClientResponse response, Turn turn)
     {
         if (request is not ClientRequest.SubmitJob { Key: { } bare } submit) return;
+        // An older leader may have stored another hash, which this gate has not applied yet.
+        if (!version.IsUpgradeOver(topology.GroupOfKey(bare))) return;
         var key = topology.ScopeKey(bare, submit.Owner);
         if (response is ClientResponse.Accepted accepted)
-            Step(new KeyInput.AnswerSeen(key, PayloadOf(submit.Spec), accepted.Job, ""), turn);
+            Step(new KeyInput.AnswerSeen(key, FindPayload(key, submit.Spec), accepted.Job, ""), turn);
         else if (response is ClientResponse.Rejected rejected)
-            Step(new KeyInput.AnswerSeen(key, PayloadOf(submit.Spec), null, rejected.Reason), turn);
+            Step(new KeyInput.AnswerSeen(key, FindPayload(key, submit.Spec), null, rejected.Reason), turn);
     }
 
     /// <summary>Applies a committed entry that is only about keys.</summary>
@@ -139,6 +142,18 @@ internal sealed partial class KeyedSubmissions(
         }
 
         return verdict;
+    }
+
+    /// <summary>The hash of a submission. An earlier release may have encoded the same job in another way,
+    /// so the stored hash counts if the stored job is this one.</summary>
+    private PayloadFingerprint FindPayload(IdempotencyKey key, JobSpec submitted)
+    {
+        var payload = PayloadOf(submitted);
+        var entry = jobs.Look(topology.GroupOfKey(key), key).Entry;
+        if (entry?.Job is not { } id || entry.Fingerprint == payload) return payload;
+
+        var isSameJob = jobs.TryGet(id, out var stored) && PayloadOf(stored.Spec) == payload;
+        return isSameJob ? entry.Fingerprint : payload;
     }
 
     /// <summary>The hash of a job without the values of its secrets. It outlives the job, and a refusal shows

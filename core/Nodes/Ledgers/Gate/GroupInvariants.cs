@@ -69,6 +69,7 @@ internal static class GroupInvariants
     private static void CheckJob(LedgerJob job, LedgerGroup group)
     {
         Invariant.Holds(job.IsEnded == job.Ended is not null);
+        Invariant.Holds(job.IsEnded || job is { Verdict: null, AwaitsVerdict: false });
         Invariant.Holds(job.ChangedOp >= job.Id.Op && job.ChangedOp <= group.AppliedOp);
         Invariant.Holds(job.State is not (JobState.Cancelling or JobState.Cancelled)
             || job.CancelledAt is not null || job.Once?.Verdict is not null);

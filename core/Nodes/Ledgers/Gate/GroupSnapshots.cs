@@ -16,6 +16,7 @@ internal sealed class GroupSnapshots(LedgerJobCodec codec, FieldWriter writer)
         var (op, late, ended) = (state.AppliedOp, state.LateOutcomes, state.Ended.ToArray());
         var (jobs, keys) = (CopyOf(state.Jobs), state.Keys.Freeze());
         var archive = state.Archive?.Freeze();
+        var version = state.Version;
         return () =>
         {
             // The log before a snapshot is deleted, so one that TryRead refuses would lose the group.
@@ -29,6 +30,7 @@ internal sealed class GroupSnapshots(LedgerJobCodec codec, FieldWriter writer)
             foreach (var job in jobs) writer.Nested(5, job, LedgerJobCodec.Write);
             writer.Nested(6, keys, static (inner, write) => write(inner));
             if (archive is not null) writer.Nested(7, archive, static (inner, write) => write(inner));
+            if (version > 0) writer.Number(8, version);
             return writer.ToArray();
         };
     }
@@ -52,6 +54,7 @@ internal sealed class GroupSnapshots(LedgerJobCodec codec, FieldWriter writer)
                     break;
                 case 6: state.Keys = reader.Nested("keys", KeyIndex.Read) ?? state.Keys; break;
                 case 7: state.Archive = reader.Nested("archive", ArchiveIndex.Read); break;
+                case 8: state.Version = reader.Integer("version", 1, int.MaxValue); break;
                 default: break;
             }
         }

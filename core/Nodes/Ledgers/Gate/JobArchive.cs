@@ -105,7 +105,7 @@ public sealed class JobArchive
             var job = state.Jobs[id];
             var mayStay = !_limits.AreExceededBy(left, bytesLeft);
             (left, bytesLeft) = (left - 1, bytesLeft - job.Bytes);
-            if (job.Bytes > JobBytesMax || (mayStay && IsInUse(job, state))) continue;
+            if (job.Bytes > JobBytesMax || job.AwaitsVerdict || (mayStay && IsInUse(job, state))) continue;
             chosen.Add(id.Op, job);
             bytes += job.Bytes;
             if (chosen.Count < config.JobsPerFile && bytes < ArchiveConfig.BytesPerFile) continue;

@@ -189,6 +189,15 @@ public abstract partial record JobCommand
         public IReadOnlyList<string> Waiting { get; init; } = [];
     }
 
+    /// <summary>The leader has judged an ended job.</summary>
+    /// <param name="ChangedOp">Of the job that was judged. A late result makes the entry stale.</param>
+    /// <param name="Verdict">Null if its numbers cannot be judged.</param>
+    public sealed record JobJudged(
+        [Field(1)] JobId Job, [Field(2, Min = 1)] long ChangedOp, [Field(3)] Verdict? Verdict) : JobCommand;
+
+    /// <summary>Every gate of the group has told this minor version of the protocol.</summary>
+    public sealed record VersionRaised([Field(1, Min = 1, Max = 1_000_000)] int Minor) : JobCommand;
+
     /// <summary>No datacenter can run the job. Nothing of it has started.</summary>
     public sealed record JobUnplaceable(
         [Field(1)] JobId Job,

@@ -29,7 +29,7 @@ public static partial class JobCommandCodec
         while (reader.Next(out var number))
         {
             var kind = (JobCommandKind)number;
-            if (kind > JobCommandKind.SlotLost) continue;
+            if (kind > JobCommandKind.VersionRaised) continue;
             var inner = reader.Enter("command");
             command = kind == JobCommandKind.JobCreated
                 ? ReadCreated(ref inner, specs)
@@ -113,4 +113,6 @@ internal enum JobCommandKind
     OnceStarted = 20,
     SlotSaved = 21,
     SlotLost = 22,
+    JobJudged = 23,
+    VersionRaised = 24,
 }

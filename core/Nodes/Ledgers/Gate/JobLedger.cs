@@ -102,6 +102,9 @@ public sealed partial class JobLedger : IBudgetLedger
     /// <summary>The newest applied op of the group; 0 before the first.</summary>
     public long AppliedOp(int group) => _groups.GetValueOrDefault(group)?.AppliedOp ?? 0;
 
+    /// <inheritdoc cref="LedgerGroup.Version"/>
+    public int VersionOf(int group) => _groups.GetValueOrDefault(group)?.Version ?? 0;
+
     /// <summary>The keys of a group, read-only.</summary>
     public KeyIndex? KeysOf(int group) => _groups.GetValueOrDefault(group)?.Keys;
 
@@ -201,6 +204,8 @@ public sealed partial class JobLedger : IBudgetLedger
             JobCommand.KeysExpired expired => JobAdmission.OnKeysExpired(expired, entry),
             JobCommand.JobsExpired limits => Archive.OnJobsExpired(limits, entry),
             JobCommand.JobsArchived archived => JobArchive.OnJobsArchived(archived, entry),
+            JobCommand.JobJudged judged => state.StoreVerdict(judged),
+            JobCommand.VersionRaised raised => state.RaiseVersion(raised.Minor),
             _ => throw new UnreachableException($"unhandled {command}"),
         };
     }

@@ -7,6 +7,7 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 
@@ -29,8 +30,8 @@ public sealed record LedgerJob(
     IdempotencyKey? Key,
     JobTerms Terms)
 {
-    // Lists are asked for again and again, and thresholds are dear to judge. A copy that has changed has
-    // another ChangedOp.
+    // For a job without a verdict: lists are asked for again and again, and thresholds are dear to judge. A
+    // copy that has changed has another ChangedOp.
     [NotInFingerprint("follows from the rest")]
     private KnownEnding? _ending;
 
@@ -74,6 +75,12 @@ public sealed record LedgerJob(
     /// <inheritdoc cref="JobStatus.SharedWith"/>
     public IReadOnlyList<OtherJob> SharedWith { get; init; } = [];
 
+    /// <inheritdoc cref="JobStatus.Verdict"/>
+    public Verdict? Verdict { get; init; }
+
+    /// <summary>Whether it has ended or got a late result, and its leader has to judge it.</summary>
+    public bool AwaitsVerdict { get; init; }
+
     /// <summary>Whether it has failed with an internal error.</summary>
     public bool IsBroken { get; init; }
 
@@ -109,7 +116,7 @@ public sealed record LedgerJob(
         Spec.BestEffort is { Enabled: true },
         Terms.MinDcs,
         // The leader brings the deadline forward while the job collects.
-        Spec.BestEffort is { WaitForAll: true } || Terms.Rules >= VerdictRules.Counts,
+        Spec.BestEffort is { WaitForAll: true } || Terms.CollectsNumbers,
         [
             .. Parts.Select(slot => slot.Outcome?.State switch
             {
@@ -119,8 +126,7 @@ public sealed record LedgerJob(
             }),
         ])
     {
-        IsRejected =
-            Terms.Rules >= VerdictRules.Scopes && Parts.Any(slot => slot.Outcome is { IsRejected: true }),
+        IsRejected = Terms.FailsOnRejection && Parts.Any(slot => slot.Outcome is { IsRejected: true }),
     };
 
     /// <summary>Whether enough datacenters have completed, and the job does not want to wait for all.
@@ -130,7 +136,7 @@ public sealed record LedgerJob(
 
     /// <summary>The last numbers of a slot that a completed job has left out.</summary>
     public IReadOnlyList<WorkflowProgress> GetKeptNumbers(LedgerSlot slot) =>
-        this is { State: JobState.Completed, Terms.Rules: >= VerdictRules.Counts }
+        this is { State: JobState.Completed, Terms.CollectsNumbers: true }
         && slot.Saved?.Numbers is { } last
             ? [.. last.Workflows.Select(result => result.ToProgress())]
             : [];
@@ -176,15 +182,18 @@ public sealed record LedgerJob(
 
     public JobSummary ToSummary()
     {
-        if (IsEnded && _ending?.Op != ChangedOp)
-            _ending = new KnownEnding(ChangedOp, LedgerJobEnding.Of(this));
+        if (IsEnded && Verdict is null && _ending?.Op != ChangedOp)
+            _ending = new KnownEnding(ChangedOp, Judge()?.Ending);
         return new JobSummary(Id, Spec.Name, ShownState, Reason, Submitted)
         {
-            Ending = _ending?.Ending,
+            Ending = Verdict?.Ending ?? _ending?.Ending,
             Owner = Owner,
             IsHeld = IsHeld,
         };
     }
+
+    /// <inheritdoc cref="JobJudgement.MakeVerdict"/>
+    internal Verdict? Judge() => JobJudgement.MakeVerdict(JobStatuses.Create(this, live: null));
 
     /// <summary>When the job ended. It must have ended.</summary>
     internal WallTime GetEndTime()

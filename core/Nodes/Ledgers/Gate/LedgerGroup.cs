@@ -30,6 +30,10 @@ internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTot
 
     public long LateOutcomes { get; set; }
 
+    /// <summary>The minor version of the protocol that all gates of the group know; 0 before the first
+    /// <see cref="JobCommand.VersionRaised"/>.</summary>
+    public int Version { get; set; }
+
     /// <summary>All jobs of the group, in the order of their ids.</summary>
     public SortedMap<JobId, LedgerJob> Jobs { get; } = [];
 
@@ -75,6 +79,9 @@ internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTot
     public void Put(LedgerJob job)
     {
         if (Jobs.TryGetValue(job.Id, out var before)) GroupInvariants.CheckChange(before, job);
+        var hasNewResult = before is not { IsEnded: true } || !ReferenceEquals(before.Slots, job.Slots);
+        // Gates of 0.11.1 would stop at a verdict, so jobs get one only after the upgrade.
+        if (job.IsEnded && hasNewResult) job = job with { Verdict = null, AwaitsVerdict = Version > 0 };
         totals.Replace(before, job);
         Jobs[job.Id] = job;
         if (before is not { IsEnded: true }) return;
@@ -93,6 +100,24 @@ internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTot
         Ended.Enqueue(job.Id);
         EndedBytes += job.Bytes;
         Trim();
+    }
+
+    public JobVerdict StoreVerdict(JobCommand.JobJudged judged)
+    {
+        if (!TryGet(judged.Job, out var job)) return JobVerdict.UnknownJob;
+        if (!job.AwaitsVerdict) return JobVerdict.Duplicate;
+        if (job.ChangedOp != judged.ChangedOp) return JobVerdict.Stale;
+
+        // Readers have judged it alike so far, so its revision stays.
+        Put(job with { Verdict = judged.Verdict, AwaitsVerdict = false });
+        return JobVerdict.Applied;
+    }
+
+    public JobVerdict RaiseVersion(int minor)
+    {
+        if (minor <= Version) return JobVerdict.Duplicate;
+        Version = minor;
+        return JobVerdict.Applied;
     }
 
     /// <summary>Removes a job that is not in <see cref="Ended"/>.</summary>

@@ -18,7 +18,7 @@ internal sealed class LedgerJobCodec(
         job.Id, job.Stored.Bytes, job.Submitted, job.State, job.Reason, job.CancelledAt, job.Ended,
         job.ChangedOp, ImagesOf(job), job.Key, job.Terms, job.Completion, job.Since, job.Retries.Newest,
         job.Crossed, job.Owner, job.IsRestored, job.IsHeld, job.ResumedAt, job.Once, job.Parent, job.Notes,
-        job.CancelledBy, job.SharedWith, job.IsBroken));
+        job.CancelledBy, job.SharedWith, job.IsBroken, job.Verdict, job.AwaitsVerdict));
 
     public LedgerJob? Read(ref FieldReader reader)
     {
@@ -47,6 +47,8 @@ internal sealed class LedgerJobCodec(
             CancelledBy = job.CancelledBy,
             SharedWith = job.SharedWith.Count == 0 ? [] : job.SharedWith.ToArray(),
             IsBroken = job.IsBroken,
+            Verdict = job.Verdict,
+            AwaitsVerdict = job.AwaitsVerdict,
             Notes = job.Notes.Count == 0 ? [] : job.Notes.ToArray(),
         };
     }
@@ -116,7 +118,9 @@ internal sealed partial record JobImage(
     [Field(22, CountMax = DecisionNote.StoredMax)] IReadOnlyList<DecisionNote> Notes,
     [Field(23, Max = JobLimits.ReasonLengthMax)] string? CancelledBy,
     [Field(24, CountMax = OtherJob.CountMax)] IReadOnlyList<OtherJob> SharedWith,
-    [Field(25, Presence.Optional)] bool IsBroken)
+    [Field(25, Presence.Optional)] bool IsBroken,
+    [Field(26)] Verdict? Verdict,
+    [Field(27, Presence.Optional)] bool AwaitsVerdict)
 {
     private void AfterRead(ref FieldReader reader)
     {

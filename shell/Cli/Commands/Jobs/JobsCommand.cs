@@ -12,8 +12,6 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 internal static class JobsCommand
 {
     private const int LimitMax = 1000;
-    private const string OlderGateFault = "this path takes limit";
-
     public static Command Create(CliContext context)
     {
         var gates = SharedOptions.Gates();
@@ -43,45 +41,24 @@ internal static class JobsCommand
             if (faults.Count > 0)
                 throw new CliException(ExitCode.Usage, faults.ConvertAll(f => $"--{f.Path}: {f.Message}"));
             using var client = parsed.Client(gates, context);
-            var list = await ListAsync(client, parsed.GetValue(limit), filter, cancellation);
+            var list = await client.ListAsync(parsed.GetValue(limit), filter, cancellation);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(JsonSerializer.Serialize(list, ApiJson.Indented.JobListJson));
-            else Show(list, context, isFiltered: filter is not null);
+            else Show(list, context);
             return (int)ExitCode.Ok;
         });
         return command;
     }
 
-    public static void Show(JobListJson list, CliContext context, bool isFiltered = false)
+    public static void Show(JobListJson list, CliContext context)
     {
         Screen.Draw(JobsSheet.Of(list), context);
-        if (list.Jobs.Any(job => job is { State: JobState.Completed, Conclusion: null }))
-            context.WriteError(
-                "a gate of an older release does not list conclusions; 'hyperscale status ID' shows them");
         if (list.UnsearchedUntil is { } until)
             context.WriteError(
                 $"jobs that ended by {Figures.Time(until)} may be missing: they are too old to search; "
                 + "'hyperscale status ID' still finds them");
         if (list.Missing.Count == 0) return;
-        var gates = string.Join(", ", list.Missing);
-        context.WriteError(isFiltered
-            ? $"the list may be incomplete: {gates} did not answer, or must be upgraded to filter jobs"
-            : $"the list is incomplete: no answer from {gates}");
-    }
-
-    private static async Task<JobListJson> ListAsync(
-        GateClient client, int limit, JobFilter? filter, CancellationToken cancellation)
-    {
-        try
-        {
-            return await client.ListAsync(limit, filter, cancellation);
-        }
-        catch (CliException e) when (e.Message.EndsWith(OlderGateFault, StringComparison.Ordinal))
-        {
-            throw new CliException(
-                e.Code, "this gate runs an older release that cannot filter jobs; upgrade it, choose another "
-                + "with --gate, or leave out --name, --state and --owner");
-        }
+        context.WriteError($"the list is incomplete: no answer from {string.Join(", ", list.Missing)}");
     }
 
     private static Option<string?> Text(string name, string description) =>

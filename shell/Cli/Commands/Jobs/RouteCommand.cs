@@ -59,16 +59,9 @@ internal static class RouteCommand
             context.WriteError("without --target, the answer ignores where the target is slow");
             target = JobTarget.StandIn;
         }
-        try
-        {
-            if (target != JobTarget.StandIn
-                || (await client.ClusterAsync(cancellation)).AllowedTargets is null)
-                return await client.RouteAsync(job.Bytes, target, cancellation);
-        }
-        catch (CliException e) when (e.Problem?.Status == StatusCodes.Status405MethodNotAllowed)
-        {
-            context.WriteError("the gate runs an older release, so its answer ignores the job's target");
-        }
+
+        if (target != JobTarget.StandIn || (await client.ClusterAsync(cancellation)).AllowedTargets is null)
+            return await client.RouteAsync(job.Bytes, target, cancellation);
         return await client.RouteAsync(RoutingJson.RequestOf(spec), cancellation);
     }
 }

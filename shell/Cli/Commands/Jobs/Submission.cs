@@ -70,10 +70,7 @@ internal sealed record Submission(
         {
             Report = report with
             {
-                // An older gate adds a note of its own.
-                Decisions = repeat is null
-                    ? report.Decisions
-                    : [repeat, .. report.Decisions?.Where(note => note.Ad != repeat.Ad) ?? []],
+                Decisions = repeat is null ? report.Decisions : [repeat, .. report.Decisions ?? []],
                 IsTestTarget = IsTestTarget || report.IsTestTarget,
                 IsRepeat = repeat is not null,
             },

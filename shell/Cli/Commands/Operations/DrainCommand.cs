@@ -121,7 +121,7 @@ internal static class DrainCommand
         cluster.Nodes is { Count: < ManagerReport.WorkersMax } nodes
         && nodes.All(one => one.Id != node.Name)
         && cluster.Datacenters.All(datacenter => nodes.Any(one => one.Datacenter == datacenter.Name
-            && one is { Leads: true, IsProblem: false, Version: not NodeJson.Older }));
+            && one is { Leads: true, IsProblem: false }));
 
     private static bool IsStopped(ClusterJson cluster, NodeId node) =>
         Find(cluster, node) is null && (cluster.Nodes ?? [])

@@ -54,8 +54,7 @@ internal static class StopLoadCommand
         if (nodes.Count == 0)
             throw new CliException(
                 ExitCode.Unreachable,
-                (pid is null ? "no manager or worker runs here" : $"process {pid} is no manager or worker")
-                + ", or it has an older release; to stop the load of such a worker, end its process");
+                pid is null ? "no manager or worker runs here" : $"process {pid} is no manager or worker");
         var ends = await Task.WhenAll(nodes.Select(node => StopAsync(node, cancellation)));
         foreach (var (node, stopped, rest) in ends.OrderBy(end => end.Node, StringComparer.Ordinal))
         {

@@ -187,7 +187,6 @@ function datacenterPanel(datacenter, wait, nodes) {
   if (state === 'gone') return panel(el('p', {}, `No manager answers: ${managers.join(', ')}`));
   if (state === 'noLeader' || !heard) return panel(el('p', {}, 'No manager leads it. It needs most of its managers.'));
   const busy = heard.coresTotal - heard.coresFree;
-  const isOlder = heard.workers > 0 && nodes.some(node => node.datacenter === name && node.leads && node.version === 'older');
   return panel(
     el('p', {}, `${busy} of ${heard.coresTotal} cores busy, ${counted(heard.workers, 'worker')}`),
     el('meter', { min: 0, max: Math.max(1, heard.coresTotal), value: busy, 'aria-label': `busy cores of ${name}` }),
@@ -197,7 +196,6 @@ function datacenterPanel(datacenter, wait, nodes) {
       wait ? wait === '0s' ? 'a new job starts at once' : `a new job would wait ${secondsText(wait)}` : null].filter(Boolean).join('; ')),
     (health?.signals ?? []).filter(signal => signal.state !== 'healthy').map(signal =>
       el('p', { class: 'warn' }, `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
-    isOlder ? el('p', { class: 'faint' }, 'Its workers are not listed: its leader runs an older release.') : null,
     (latencies?.findings ?? []).map(finding => el('p', { class: 'warn' }, finding)));
 }
 

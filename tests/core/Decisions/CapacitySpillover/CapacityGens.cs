@@ -15,11 +15,7 @@ internal static class CapacityGens
         select jobs.Aggregate(new PlanBench(sizes), (bench, job) => bench.Submit(PlanBench.Chain(job)))
             .Report();
 
-    /// <summary>For gates of any release.</summary>
-    public static readonly Gen<HeartbeatCapacity> Heartbeat =
-        from report in Report
-        from isOlder in Gen.Bool
-        select isOlder ? report.Details!.ForOlderGate(report.FreeCores, report.TotalCores) : report.Details!;
+    public static readonly Gen<HeartbeatCapacity> Heartbeat = Report.Select(report => report.Details!);
 
     /// <summary>Whatever a gate may tell of what it dispatched.</summary>
     public static readonly Gen<DebitReport> Debits =

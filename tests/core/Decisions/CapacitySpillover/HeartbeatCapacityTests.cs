@@ -46,28 +46,6 @@ public sealed class HeartbeatCapacityTests
     }
 
     [Fact]
-    public void An_older_gate_is_told_how_many_cores_each_step_adds()
-    {
-        var told = CapacityGens.Freeing((3, 10), (8, 40)).ForOlderGate(free: 1, total: 8);
-
-        Assert.Equal(
-            [new(default, 1), new(Duration.FromSeconds(10), 2), new(Duration.FromSeconds(40), 5)],
-            told.PooledSteps);
-        Assert.Empty(told.Steps);
-    }
-
-    // An older gate refuses any other.
-    [Fact]
-    public void Steps_for_an_older_gate_are_few_and_ever_later() => CapacityGens.Report.Sample(report =>
-    {
-        var steps = report.Details!.ForOlderGate(report.FreeCores, report.TotalCores).PooledSteps;
-
-        Assert.InRange(steps.Count, 1, CapacityLimits.StepsMax);
-        Assert.Equal(steps.Select(step => step.Offset).Distinct().Order(), steps.Select(step => step.Offset));
-        Assert.Equal(report.TotalCores, steps.Sum(step => step.Cores));
-    });
-
-    [Fact]
     public void Every_report_comes_back() => CapacityGens.Heartbeat.Sample(capacity =>
     {
         Assert.Null(Read(Bytes(capacity), out var content));

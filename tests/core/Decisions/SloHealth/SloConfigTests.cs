@@ -7,7 +7,6 @@ namespace Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 public sealed class SloConfigTests
 {
     private readonly List<string> _faults = [];
-    private readonly List<string> _warnings = [];
 
     [Fact]
     public void What_is_not_given_has_its_default()
@@ -37,7 +36,6 @@ public sealed class SloConfigTests
             ("SLO_MEETING_BELOW", "0.6"), ("SLO_WARNING_BELOW", "0.7"), ("SLO_VIOLATING_BELOW", "0.9"));
 
         Assert.Empty(_faults);
-        Assert.Empty(_warnings);
         Assert.Equal(
             new SloConfig(
                 false, 200, 512, S(30), 4, S(90), new LatencySlo(10, 20, 30), 0.5, 0.25, 0.25, 7,
@@ -86,16 +84,6 @@ public sealed class SloConfigTests
         Assert.Contains("SLO_P99_TARGET_MS", Assert.Single(_faults), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_released_setting_that_does_nothing_any_more_is_accepted_and_says_so()
-    {
-        Assert.Equal(SloConfig.Default, Read([.. SloConfig.Unused.Select(name => (name, "7"))]));
-
-        Assert.Empty(_faults);
-        Assert.Equal(
-            SloConfig.Unused.Select(name => $"{name}: has no effect; remove it"), _warnings);
-    }
-
     [Theory]
     [InlineData(5, "30", 30, true)]
     [InlineData(20, null, 40, true)]
@@ -106,7 +94,7 @@ public sealed class SloConfigTests
     {
         GivenSetting[] settings = given is null ? [] : [new("SLO_GOSSIP_SUMMARY_TTL_SECONDS", given)];
 
-        var config = SloConfig.Read(settings, _faults, _warnings, S(heartbeatSeconds));
+        var config = SloConfig.Read(settings, _faults, S(heartbeatSeconds));
 
         Assert.Equal(S(ttlSeconds), config.SummaryTtl);
         Assert.Equal(isSound ? 0 : 1, _faults.Count);
@@ -115,5 +103,5 @@ public sealed class SloConfigTests
     private static Duration S(long seconds) => Duration.FromSeconds(seconds);
 
     private SloConfig Read(params (string Name, string Value)[] given) =>
-        SloConfig.Read(given.Select(g => new GivenSetting(g.Name, g.Value)), _faults, _warnings, S(5));
+        SloConfig.Read(given.Select(g => new GivenSetting(g.Name, g.Value)), _faults, S(5));
 }

@@ -122,31 +122,6 @@ public sealed class ScenarioRulesTests
         Assert.Equal([new("id", 2, 1, 3)], SharedValues.WorkflowOf(spec, 1).Lanes);
     }
 
-    [Theory]
-    [InlineData(""" "if": "${vu} == 1 or ${vu} == 2" """)]
-    [InlineData(""" "body": "$${TARGET}" """)]
-    public void An_older_node_gets_no_scenario_that_it_would_misread(string field)
-    {
-        var workflow = Read($$""" "steps": [{ "url": "http://h/", {{field}} }] """, out _).Workflows[0];
-
-        var older = Decoded(RawFields.Without(Encoded(workflow), 23)).Scenario!;
-
-        Assert.Equal(["this job needs a newer release on every node.csv"], older.Files);
-        Assert.Equal(
-            ScenarioText.Of(workflow.Scenario!), ScenarioText.Of(Decoded(Encoded(workflow)).Scenario!));
-    }
-
-    [Fact]
-    public void An_older_worker_fails_a_plain_request_whose_iterations_it_would_ignore()
-    {
-        var workflow = Read(""" "iterations": 5, "http": { "url": "http://h/" } """, out _).Workflows[0];
-
-        var older = Decoded(RawFields.Without(Encoded(workflow), 29)).Scenario!;
-
-        Assert.Equal(["this job needs a newer release on every node.csv"], older.Files);
-        Assert.Null(Decoded(Encoded(workflow)).Scenario);
-    }
-
     [Fact]
     public void A_stored_scenario_opens_although_today_it_would_be_refused() =>
         Assert.NotNull(ScenarioText.Read(

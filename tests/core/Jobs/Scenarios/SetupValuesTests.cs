@@ -62,19 +62,6 @@ public sealed class SetupValuesTests
         static TypedValue[] Row(int table, IterationNumber number) => [$"{number.OfAll}", "y"];
     }
 
-    [Fact]
-    public void Only_a_shared_header_that_shortens_the_life_of_a_value_needs_newer_nodes()
-    {
-        var text = ScenarioText.Of(Sharing("{ 'headers': { 'A': '${id}' } }", ""));
-        using var older = JsonText.Parse(text, out _);
-
-        Assert.Equal(
-            "this job needs a newer release on every node.csv",
-            older!.RootElement.GetProperty("data").GetProperty("a").GetString());
-        Assert.Empty(Sharing("{ 'headers': { 'A': '${vu}' } }", "").SharedHeaders);
-        Assert.Empty(Sharing("{ 'headers': { 'A': '${id}' } }", ", 'body': '${id}'").SharedHeaders);
-    }
-
     // As a worker gets it.
     private static ScenarioSpec Sharing(string shared, string login)
     {

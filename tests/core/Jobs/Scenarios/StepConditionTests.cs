@@ -29,7 +29,7 @@ public sealed class StepConditionTests
     {
         var condition = StepCondition.TryParse(written, out _)!;
 
-        Assert.Equal((holds, true), (condition.Holds(_ => value), condition.IsPlain));
+        Assert.Equal(holds, condition.Holds(_ => value));
     }
 
     [Theory]
@@ -95,9 +95,7 @@ public sealed class StepConditionTests
             {
                 var condition = StepCondition.TryParse(written, out var fault);
                 Assert.Equal(condition is null, fault != "");
-                var holds = condition?.Holds(_ => "1");
-                if (condition?.IsPlain == true)
-                    Assert.Equal(holds, StepCondition.TryParsePlain(written)!.Holds(_ => "1"));
+                condition?.Holds(_ => "1");
             },
             iter: 20_000);
 }

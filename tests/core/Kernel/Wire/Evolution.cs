@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Kernel.Wire;
 
@@ -42,6 +43,8 @@ internal static class Evolution
         var missing = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var number in RawFields.Split(fields).Select(field => field.Number).Distinct())
         {
+            // Only gates of 0.11.1 read these.
+            if (type == typeof(JobStatus) && number is 23 or 25 or 28) continue;
             var fault = read(RawFields.Without(fields, number), out var rest);
             if (fault is null) Assert.NotEqual(content, rest);
             else if (!fault.Contains(" is missing", StringComparison.Ordinal)) Assert.Fail(fault);

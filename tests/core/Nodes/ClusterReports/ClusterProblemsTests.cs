@@ -136,18 +136,6 @@ public sealed class ClusterProblemsTests
     }
 
     [Fact]
-    public void An_older_gate_can_tell_a_problem_but_no_all_clear()
-    {
-        var well = ClusterSamples.Of(_small);
-        var ill = ClusterSamples.Of(ClusterSamples.Without("dc-a", _small));
-
-        Assert.Equal(
-            [ClusterVerdict.Fine, ClusterVerdict.NotKnown, ClusterVerdict.Problem, ClusterVerdict.Problem],
-            new[] { well, well with { Unknown = null }, ill, ill with { Unknown = null } }
-                .Select(ClusterProblems.Judge));
-    }
-
-    [Fact]
     public void A_leader_that_is_cut_off_excuses_nothing_but_silence()
     {
         _small[1] = _small[1] with { Trouble = NodeReport.CutOff };

@@ -226,21 +226,6 @@ public sealed class GateArchiveTests
         Assert.Equal(Written.File, later.Gate.Ledger.FileOf(job));
     }
 
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, true)]
-    public void Jobs_are_archived_once_all_gates_know_the_archive(int minor, bool isArchived)
-    {
-        var trio = new GateTrio(GateConfig.Default with { Archive = Each }, areOlder: true)
-        {
-            OlderMinor = minor,
-        };
-
-        var job = EndIn(trio);
-
-        Assert.Equal(isArchived, trio.LedgerOf(trio.PrimaryOf(0)).FileOf(job) is not null);
-    }
-
     [Fact]
     public void A_slow_disk_is_not_blamed_for_the_files_that_other_gates_lack()
     {

@@ -31,21 +31,6 @@ public sealed class GateFilterTests
     }
 
     [Theory]
-    [InlineData(3, false)]
-    [InlineData(2, true)]
-    public void An_older_gate_adds_matching_jobs_and_is_named_if_it_may_have_more(int limit, bool isNamed)
-    {
-        var jobs = List(Shop, limit, new([Wanted, Other], []));
-
-        Assert.Equal([Wanted], jobs.List);
-        Assert.Equal(isNamed ? ["gate-b"] : [], jobs.Missing);
-    }
-
-    [Fact]
-    public void An_older_gate_that_tells_no_owners_is_named() =>
-        Assert.Equal(["gate-b"], List(new JobFilter(Owner: "ci"), limit: 9, new([Other], [])).Missing);
-
-    [Theory]
     [InlineData(2, 5, true)]
     [InlineData(1, 5, false)]
     [InlineData(1, 9_000_000, true)]

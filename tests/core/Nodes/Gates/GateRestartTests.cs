@@ -202,8 +202,8 @@ public sealed class GateRestartTests
         Assert.Equal(before, Ledger(bench));
         var fence = bench.Gate.FenceOf(0);
         Assert.Equal(3, bench.Sent.Count(sent => sent.Message is Message.StartSlot s && s.Fence == fence));
-        // Each life began with an entry of its own.
-        Assert.Equal(new JobId(0, 12), bench.Submit(Specs.Job()));
+        // Each life began with an entry of its own. The version and the verdict have one each.
+        Assert.Equal(new JobId(0, 14), bench.Submit(Specs.Job()));
     }
 
     [Fact]
@@ -214,7 +214,7 @@ public sealed class GateRestartTests
         _bench.Restart();
 
         Assert.Equal(
-            [new TelemetryEvent.Recovered(0, 6), new TelemetryEvent.GroupLed(0, 2, IsLed: true)],
+            [new TelemetryEvent.Recovered(0, 7), new TelemetryEvent.GroupLed(0, 2, IsLed: true)],
             _bench.Told);
     }
 

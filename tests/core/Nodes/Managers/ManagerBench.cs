@@ -173,7 +173,7 @@ internal sealed class ManagerBench
         {
             Resources = Reports.GetValueOrDefault(worker),
             Draining = Draining.GetValueOrDefault(worker),
-            Minor = WorkersMinor,
+            Minor = ProtocolVersion.Current.Minor,
         });
     }
 
@@ -195,9 +195,6 @@ internal sealed class ManagerBench
 
     /// <summary>What each draining worker still has to do.</summary>
     public Dictionary<NodeId, string> Draining { get; } = [];
-
-    /// <summary>The minor version of the protocol that workers speak.</summary>
-    public int WorkersMinor { get; init; }
 
     /// <summary>What each worker's heartbeats list.</summary>
     public Dictionary<NodeId, List<AttemptInventory>> Inventories { get; } = [];

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Tests.Core.Nodes.Managers;
 /// <summary>What a manager tells the gates about time: when cores are free, and what it has added.</summary>
 public sealed class ManagerEstimateTests
 {
-    private readonly ManagerBench _bench = new() { WorkersMinor = ProtocolVersion.Current.Minor };
+    private readonly ManagerBench _bench = new();
 
     [Fact]
     public void Cores_are_expected_by_the_progress_of_iterations_and_not_by_their_limit()

@@ -10,7 +10,7 @@ public sealed class ManagerLackTests
 {
     private static readonly LoadPart Half = new(0, [1, 1]) { MayMove = true };
 
-    private readonly ManagerBench _bench = new() { WorkersMinor = ProtocolVersion.Current.Minor };
+    private readonly ManagerBench _bench = new();
 
     public ManagerLackTests()
     {

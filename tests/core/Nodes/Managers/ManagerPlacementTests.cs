@@ -27,19 +27,16 @@ public sealed class ManagerPlacementTests
         Assert.Equal([Attempt(1), Attempt(2)], Started(Worker1));
     }
 
-    [Theory]
-    [InlineData(7, true)]
-    [InlineData(6, false)]
-    public void After_steps_run_beside_the_cores_of_a_full_worker_that_knows_how(int minor, bool runs)
+    [Fact]
+    public void After_steps_run_beside_the_cores_of_a_full_worker()
     {
-        var bench = new ManagerBench { WorkersMinor = minor };
+        var bench = new ManagerBench();
         bench.Join(Worker1);
         bench.Run(Job(), job: 1);
 
         bench.Run(Job(Workflow("after") with { IsOnce = true }), job: 2);
 
-        Assert.Equal(
-            runs, bench.SentTo<Message.StartAttempt>(Worker1).Any(start => start.Attempt == Attempt(2)));
+        Assert.Contains(bench.SentTo<Message.StartAttempt>(Worker1), start => start.Attempt == Attempt(2));
     }
 
     [Fact]

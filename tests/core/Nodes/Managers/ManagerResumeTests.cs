@@ -94,16 +94,6 @@ public sealed class ManagerResumeTests
     }
 
     [Fact]
-    public void A_retry_with_a_counter_waits_for_a_worker_that_knows_where_to_begin()
-    {
-        Run(Rate, Counter);
-
-        Assert.Empty(Lose(isOtherOlder: true));
-        Assert.Contains(
-            "on an upgraded worker", _bench.SentTo<Message.SlotProgressed>(Gate)[^1].Workflows[0].Reason);
-    }
-
-    [Fact]
     public void A_handover_skips_nothing_asks_no_gate_and_survives_a_restart()
     {
         Run(Users, Rows);

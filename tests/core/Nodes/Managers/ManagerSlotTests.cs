@@ -370,8 +370,6 @@ public sealed class ManagerSlotTests
             var heartbeat = Assert.Single(_bench.SentTo<Message.ManagerHeartbeat>(gate));
             var capacity = heartbeat.Capacity!;
             Assert.Equal((1, 3), (capacity.PendingWorkflowCount, capacity.EstimatedCoresFreeing));
-            // No gate has told yet that it reads steps worker by worker.
-            Assert.Equal([3, 3], capacity.PooledSteps.Select(step => step.Cores));
             Assert.Equal(0u, heartbeat.Slo!.Summary.Samples);
             Expect.Messages(
                 [heartbeat with { Capacity = null, Coordinate = null, Slo = null, Report = null }], expected);

@@ -266,7 +266,7 @@ public sealed class ManagerWorkerTests
     [Fact]
     public void Only_after_steps_run_beside_the_cores_of_a_full_worker()
     {
-        var bench = new ManagerBench { WorkersMinor = ProtocolVersion.Current.Minor };
+        var bench = new ManagerBench();
         bench.Join(Worker1);
 
         bench.Run(Job(), job: 1);

@@ -17,14 +17,13 @@ public sealed class WorkerHandoverTests
     private AttemptOutcome Outcome => Assert.Single(_bench.Sent.OfType<Message.AttemptFinished>()).Outcome;
 
     [Theory]
-    [InlineData(true, 100, false, true)]
-    [InlineData(false, 100, false, false)]
-    [InlineData(true, 3, false, false)]
-    [InlineData(true, 100, true, false)]
+    [InlineData(100, false, true)]
+    [InlineData(3, false, false)]
+    [InlineData(100, true, false)]
     public void Only_a_long_load_that_the_managers_resume_is_handed_over(
-        bool takesHandovers, int seconds, bool restarts, bool isHandedOver)
+        int seconds, bool restarts, bool isHandedOver)
     {
-        Answer(takesHandovers);
+        Answer();
         _bench.Start(Attempt(1), Load with { Duration = Seconds(seconds), RestartsOnRetry = restarts });
 
         _bench.When(new NodeInput.StopAsked(Seconds(5)));
@@ -38,7 +37,7 @@ public sealed class WorkerHandoverTests
     [Fact]
     public void A_start_that_comes_after_the_signal_is_handed_back_and_never_runs()
     {
-        Answer(takesHandovers: true);
+        Answer();
         _bench.When(new NodeInput.StopAsked(Seconds(5)));
 
         _bench.Start(Attempt(1), Load);
@@ -50,7 +49,7 @@ public sealed class WorkerHandoverTests
     [Fact]
     public void A_stop_by_the_host_is_final_and_keeps_new_work_away()
     {
-        Answer(takesHandovers: false);
+        Answer();
         _bench.Start(Attempt(1), Load);
 
         _bench.When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(Worker1)));
@@ -60,6 +59,6 @@ public sealed class WorkerHandoverTests
         Assert.Equal(NodeVerdict.Refused, _bench.Start(Attempt(2), Load));
     }
 
-    private void Answer(bool takesHandovers) => _bench.Receive(
-        new Message.HeartbeatAnswered(_bench.Sequence, Seconds(10), 1) { TakesHandovers = takesHandovers });
+    private void Answer() => _bench.Receive(
+        new Message.HeartbeatAnswered(_bench.Sequence, Seconds(10), 1));
 }

@@ -251,19 +251,6 @@ public sealed class JobReportTests
     }
 
     [Fact]
-    public void Progress_is_no_result_of_an_ended_job()
-    {
-        var report = JobReport.Of(Job(
-            JobState.Completed,
-            Reported(0, "dc-a", Result(0, "a1", Completed, 1)),
-            Running(1, "dc-b", Progress(0, 20))));
-
-        Assert.Equal(1, report.Totals.Requests);
-        Assert.Equal(["dc-b"], report.Coverage.Missing);
-        Assert.Equal([true, false], report.Runs.Select(run => run.Counts));
-    }
-
-    [Fact]
     public void Coverage_counts_how_the_datacenters_ended()
     {
         var job = Job(

@@ -17,8 +17,8 @@ public sealed class LateLoadTests
         + "{ 'duration': '950s', 'rate': 0 }]";
 
     [Theory]
-    [InlineData("'rate': 10, 'duration': '1000s'", 10_000, JobConclusion.Passed)]
-    [InlineData("'rate': 10, 'duration': '100s'", 100_000, JobConclusion.Inconclusive)]
+    [InlineData("'rate': 10, 'duration': '1000s'", 9_500, JobConclusion.Passed)]
+    [InlineData("'rate': 10, 'duration': '100s'", 95_000, JobConclusion.Inconclusive)]
     [InlineData(Spike, 500_000, JobConclusion.Inconclusive)]
     public void Load_that_comes_after_its_time_is_missing(string load, int millionths, JobConclusion expected)
     {
@@ -58,7 +58,7 @@ public sealed class LateLoadTests
             silence: default).Conclusion);
 
     [Theory]
-    [InlineData("'rate': 10, 'duration': '100s'", 20, 100_000)]
+    [InlineData("'rate': 10, 'duration': '100s'", 20, 95_000)]
     [InlineData("'rate': 10, 'duration': '100s', 'iterations': 1000", 20, 400_000)]
     [InlineData(Spike, 40, 500_000)]
     public void Silence_counts_once_with_the_load_that_was_due_in_it(string load, int seconds, int missing) =>
@@ -140,7 +140,6 @@ public sealed class LateLoadTests
         return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, ended, slots)
         {
             MaxMissingLoad = 50_000,
-            Rules = VerdictRules.Proof,
         });
     }
 

@@ -27,12 +27,33 @@ public sealed class LoadBalanceTests
         Assert.Equal(conclusion, JobReport.Of(Job(Polling, threshold, Result(GaveUp()))).Conclusion);
 
     [Fact]
-    public void A_stored_job_keeps_its_conclusion() => Assert.Equal(
-        JobConclusion.Passed,
-        JobReport.Of(Job(Polling, "'errorRate < 0.01'", Result(GaveUp())) with
-        {
-            Rules = VerdictRules.Causes,
-        }).Conclusion);
+    public void A_report_with_its_stored_verdict_is_the_report_without_it()
+    {
+        var job = Job(Polling, "'errorRate < 0.01', 'p95Ms < 9'", Result(GaveUp()));
+
+        var fresh = JobReport.Of(job);
+        var stored = JobReport.Of(job with { Verdict = JobJudgement.MakeVerdict(job) });
+
+        Assert.NotEmpty(fresh.Missing);
+        Assert.Equal(fresh.Missing, stored.Missing);
+        Assert.Equal(fresh.Thresholds, stored.Thresholds);
+        Assert.Equal(fresh.Notes, stored.Notes);
+        Assert.Equal(JobConclusion.Inconclusive, stored.Conclusion);
+    }
+
+    [Fact]
+    public void A_stored_verdict_counts_although_todays_rule_would_judge_otherwise()
+    {
+        var job = Job(Polling, "'errorRate < 0.01'", Result(GaveUp()));
+        var threshold = new JudgedThreshold(IsCrossed: false, MeasuredLow: -1, MeasuredHigh: 0, OpenWaits: 0);
+        var passed = new Verdict(new JobEnding(JobConclusion.Passed, 4120, 40), [threshold], Missing: []);
+
+        var report = JobReport.Of(job with { Verdict = passed });
+
+        Assert.Equal(JobConclusion.Passed, report.Conclusion);
+        Assert.Equal(ulong.MaxValue, Assert.Single(report.Thresholds).MeasuredMillionths);
+        Assert.Empty(report.Missing);
+    }
 
     [Fact]
     public void A_worker_that_counts_no_iterations_lacks_no_load()
@@ -128,30 +149,6 @@ public sealed class LoadBalanceTests
         Assert.StartsWith(text, Assert.Single(report.Missing).Text, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("'p95Ms < 9'", 40_000, 400_000)]
-    [InlineData("'maxMs < 50000'", 40_000, 0)]
-    [InlineData("'p95Ms < 9'", 1, 0)]
-    public void A_job_of_data_format_15_still_lacks_its_seconds_without_an_answer(
-        string threshold, long longestMilliseconds, int millionths)
-    {
-        var seconds = Enumerable.Range(0, 100).Select(second => Timeline.Of(
-            (Noon / 1000) + second,
-            new TimelineInterval(second is < 30 or >= 70 ? 5 : 0, 0, 0, 1000, LatencyHistogram.Empty)));
-        var stats = Sent(300) with
-        {
-            Succeeded = LatencyHistogram.From([(1000, 299), (longestMilliseconds * 1000, 1)]),
-            Unsent = new UnsentLoad(UserTime: 100_000),
-            Timeline = seconds.Aggregate((a, b) => a.Merge(b)),
-        };
-
-        var job = Job(Plain.Replace("rate", "vus"), threshold, Result(stats));
-
-        var report = JobReport.Of(job with { Rules = VerdictRules.Proof });
-
-        Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths), tolerance: 2000.0);
-    }
-
     [Fact]
     public void A_request_that_a_user_could_not_send_costs_its_whole_iteration()
     {
@@ -184,18 +181,6 @@ public sealed class LoadBalanceTests
         var stats = GaveUp() with { Checks = [new("a", "x", 4020, 40)] };
 
         Assert.Equal(conclusion, JobReport.Of(Job(load, $"'checkRate > {rate}'", Result(stats))).Conclusion);
-    }
-
-    [Fact]
-    public void A_stored_job_lacks_the_requests_that_its_errors_have_skipped()
-    {
-        var stats = GaveUp() with { Requests = 160 };
-        stats = stats with { Steps = [stats.Steps[0] with { Requests = 100, Held = null }, stats.Steps[1]] };
-        var job = Job(TwoSteps, "'p95Ms < 9'", Result(stats));
-
-        var report = JobReport.Of(job with { Rules = VerdictRules.Causes });
-
-        Assert.StartsWith("20% ", Assert.Single(report.Missing).Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -243,10 +228,8 @@ public sealed class LoadBalanceTests
         Assert.Equal((10, 6), (shown.Sent[5], shown.Proven![5]));
     }
 
-    [Theory]
-    [InlineData(true, 400_000)]
-    [InlineData(false, 0)]
-    public void Failed_requests_of_a_tool_are_missing_only_in_newer_jobs(bool isNew, int millionths)
+    [Fact]
+    public void Failed_requests_of_a_tool_are_missing()
     {
         var spec = TestJob.ReadValid("""
             { "name": "j", "workflows": [
@@ -254,10 +237,9 @@ public sealed class LoadBalanceTests
             """);
         var job = Job(Plain, "", Result(Sent(100) with { Errors = 40 }));
 
-        var rules = isNew ? VerdictRules.Scopes : VerdictRules.Proof;
-        var report = JobReport.Of(job with { Spec = spec, Rules = rules });
+        var report = JobReport.Of(job with { Spec = spec });
 
-        Assert.Equal(millionths, report.Missing.Sum(one => one.Millionths));
+        Assert.Equal(400_000, report.Missing.Sum(one => one.Millionths));
     }
 
     private static string TwoSteps => Polling.Replace(", 'until': '${vu} == 7'", "");
@@ -283,7 +265,6 @@ public sealed class LoadBalanceTests
         return new JobStatus(default, spec, JobState.Completed, "", 1, default, null, [slot])
         {
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-            Rules = VerdictRules.Scopes,
         };
     }
 

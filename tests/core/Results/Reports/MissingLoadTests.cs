@@ -58,7 +58,7 @@ public sealed class MissingLoadTests
             Iterations = new IterationStats(100 - first - second, first + second),
             Unsent = new UnsentLoad { UserTime = 10_000 },
         };
-        var status = Status(Latency, TwoSteps, Slot(Result(stats))) with { Rules = VerdictRules.Scopes };
+        var status = Status(Latency, TwoSteps, Slot(Result(stats)));
 
         Assert.EndsWith(text, JobReport.Of(status).Missing[0].Text);
     }
@@ -80,14 +80,12 @@ public sealed class MissingLoadTests
     }
 
     [Theory]
-    [InlineData("{ 'condition': 'errorRate < 0.1', 'step': 'page' }", VerdictRules.Scopes, false)]
-    [InlineData("'checkRate > 0.9'", VerdictRules.Scopes, false)]
-    [InlineData("'iterationErrorRate < 0.1'", VerdictRules.Scopes, false)]
-    [InlineData("{ 'condition': 'errorRate < 0.5', 'step': 'pay' }", VerdictRules.Scopes, true)]
-    [InlineData("'errorRate < 0.3'", VerdictRules.Scopes, true)]
-    [InlineData("'checkRate > 0.9'", VerdictRules.Counts, true)]
-    public void A_threshold_allows_only_those_errors_of_a_script_that_it_counts(
-        string threshold, VerdictRules rules, bool passes)
+    [InlineData("{ 'condition': 'errorRate < 0.1', 'step': 'page' }", false)]
+    [InlineData("'checkRate > 0.9'", false)]
+    [InlineData("'iterationErrorRate < 0.1'", false)]
+    [InlineData("{ 'condition': 'errorRate < 0.5', 'step': 'pay' }", true)]
+    [InlineData("'errorRate < 0.3'", true)]
+    public void A_threshold_allows_only_those_errors_of_a_script_that_it_counts(string threshold, bool passes)
     {
         var stats = Steps(("page", 100, 1), ("pay", 100, 40)) with
         {
@@ -102,7 +100,7 @@ public sealed class MissingLoadTests
 
         Assert.Equal(
             passes ? JobConclusion.Passed : JobConclusion.Inconclusive,
-            JobReport.Of(status with { Spec = spec, Rules = rules }).Conclusion);
+            JobReport.Of(status with { Spec = spec }).Conclusion);
     }
 
     [Fact]

@@ -55,13 +55,12 @@ public sealed class ScriptThresholdTests
     [Theory]
     [InlineData(OnPay)]
     [InlineData("{ 'condition': 'sum > 1', 'metric': 'own', 'abort': true }")]
-    public void A_threshold_on_a_name_of_a_script_is_kept_and_needs_new_nodes(string threshold)
+    public void A_threshold_on_a_name_of_a_script_is_kept(string threshold)
     {
         var spec = TestJob.ReadValid(Job(threshold));
         var again = TestJob.ReadValid(System.Text.Encoding.UTF8.GetString(BlockWriter.ToJson(spec)));
 
         Assert.Equal(spec.Thresholds, again.Thresholds);
-        Assert.Equal(9, spec.ProtocolNeeded().Minor);
     }
 
     [Theory]

@@ -29,16 +29,14 @@ public sealed class VerdictTests
         16 / 30.0, Run(Users, "'p95Ms < 2000', 'run.p95Ms < 30000', 'maxMs < 60000'", Hang(5, 25)));
 
     [Theory]
-    [InlineData("'p90Ms < 1000'", VerdictRules.Scopes, JobConclusion.Inconclusive)]
-    [InlineData("'p90Ms < 1000', 'p99Ms < 8000'", VerdictRules.Scopes, JobConclusion.Passed)]
-    [InlineData("'p90Ms < 1000', 'p99Ms < 8000'", VerdictRules.Counts, JobConclusion.Inconclusive)]
-    public void A_looser_threshold_allows_a_slow_tail(
-        string thresholds, VerdictRules rules, JobConclusion end)
+    [InlineData("'p90Ms < 1000'", JobConclusion.Inconclusive)]
+    [InlineData("'p90Ms < 1000', 'p99Ms < 8000'", JobConclusion.Passed)]
+    public void A_looser_threshold_allows_a_slow_tail(string thresholds, JobConclusion end)
     {
         var requests = 0;
 
         Assert.Equal(end, Conclude(
-            $"'vus': 20, 'duration': '40s', 'steps': [{A}]", thresholds, rules,
+            $"'vus': 20, 'duration': '40s', 'steps': [{A}]", thresholds,
             (_, _) => (200, ++requests % 25 == 0 ? 5000 : 500)));
     }
 
@@ -137,11 +135,6 @@ public sealed class VerdictTests
         Assert.Equal(JobConclusion.Passed, ReportJson.Of(job).Conclusion);
         Assert.Contains("no request succeeded", Assert.Single(ReportJson.Of(job).Notes));
     }
-
-    [Fact]
-    public void A_stored_job_keeps_its_conclusion_despite_a_silence() => Assert.Equal(
-        JobConclusion.Passed,
-        Conclude(Users, "'p50Ms < 500', 'errorRate < 0.2'", VerdictRules.Counts, TimeOutAfter(10)));
 
     [Fact]
     public void Without_a_threshold_on_a_time_a_silence_is_a_note()
@@ -456,10 +449,10 @@ public sealed class VerdictTests
         (_, now) => now < second * 1000 ? (200, 100) : (504, 1900);
 
     private static JobConclusion? Conclude(
-        string workflow, string thresholds, VerdictRules rules, Func<int, long, (int, int)> target)
+        string workflow, string thresholds, Func<int, long, (int, int)> target)
     {
         var job = End(workflow, $"'thresholds': [{thresholds}],", Result(workflow, target));
-        return ReportJson.Of(job with { Rules = rules }).Conclusion;
+        return ReportJson.Of(job).Conclusion;
     }
 
     private static ReportJson Run(
@@ -488,6 +481,5 @@ public sealed class VerdictTests
         [new(0, "a", SlotPhase.Reported, "", new(SlotState.Completed, "", results), [])])
     {
         MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-        Rules = VerdictRules.Scopes,
     };
 }

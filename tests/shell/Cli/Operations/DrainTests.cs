@@ -60,7 +60,6 @@ public sealed class DrainTests
     [InlineData("dc-a/worker-9", true, "1.0", true)]
     [InlineData("dc-a/worker-1", true, "1.0", false)]
     [InlineData("dc-a/worker-9", false, "1.0", false)]
-    [InlineData("dc-a/worker-9", true, NodeJson.Older, false)]
     public void An_id_is_unknown_only_if_every_datacenter_lists_its_workers(
         string id, bool leads, string version, bool isUnknown)
     {

@@ -61,17 +61,6 @@ public sealed class ClusterViewTests
         Assert.Matches("7 +gate-1 +primary +3 +20 +21", Draw(cluster, hasLedger: true));
     }
 
-    [Fact]
-    public void The_answer_of_an_older_gate_still_shows_a_datacenter_that_is_gone()
-    {
-        var datacenter = new DatacenterJson("dc-a", ["dc-a/manager-1"], Heard: null, Latencies: null);
-        var text = Draw(new("test", "gate-1", ["gate-1", "gate-2"], [datacenter], [], ["gate-2"]));
-
-        Assert.StartsWith(
-            "cluster test: datacenter dc-a is gone; gate-2 is silent\n", text, StringComparison.Ordinal);
-        Assert.Contains("gate-1 runs an older release", text, StringComparison.Ordinal);
-    }
-
     private static string Draw(ClusterJson cluster, bool hasAll = false, bool hasLedger = false)
     {
         using var output = new StringWriter();

@@ -112,7 +112,7 @@ public sealed class LoadMetricsTests
         folder.Delete(recursive: true);
 
         Assert.Equal((0, told), (ended.Code, ended.Error.Replace("hyperscale: ", "").Split(':')[0]));
-        string[] names = ["load.requests", "retry_budget_consumed", "hyperscale.retry.budget.consumed"];
+        string[] names = ["load.requests", "hyperscale.retry.budget.consumed"];
         foreach (var name in names)
             Assert.Contains(got, message => message.Contains(name, StringComparison.Ordinal));
     }

@@ -7,6 +7,8 @@ namespace Hyperscale.Det.Tests.Shell.Io.Telemetry;
 
 public class MemberTelemetryTests
 {
+    private const string Learned = "hyperscale_route_learning_";
+
     private static readonly NodeId Self = NodeId.Of("gate-1");
 
     private static readonly NodeId Other = NodeId.Of("gate-2");
@@ -53,16 +55,17 @@ public class MemberTelemetryTests
         telemetry.On(Self, new TelemetryEvent.LatencyObserved("dc-a", 12.5, 20, 0.75, 30));
         var labels = "{dc=\"dc-a\",node=\"gate-1\"}";
         Assert.Equal(
-            [$"route_learning_blended_latency_ms{labels} 20", $"route_learning_confidence{labels} 0.75",
-                $"route_learning_observed_latency_ms{labels} 12.5",
-                $"route_learning_sample_count{labels} 30"],
+            [
+                $"{Learned}blended_latency_seconds{labels} 0.02", $"{Learned}confidence{labels} 0.75",
+                $"{Learned}observed_latency_seconds{labels} 0.0125", $"{Learned}samples{labels} 30",
+            ],
             LearnedIn(registry.Write()));
 
         telemetry.On(Self, new TelemetryEvent.ObservationsDecayed("dc-a"));
 
-        Assert.Equal([$"route_learning_confidence{labels} 0"], LearnedIn(registry.Write()));
+        Assert.Equal([$"{Learned}confidence{labels} 0"], LearnedIn(registry.Write()));
     }
 
     private static IEnumerable<string> LearnedIn(string text) =>
-        text.Split('\n').Where(line => line.StartsWith("route_learning_", StringComparison.Ordinal));
+        text.Split('\n').Where(line => line.StartsWith(Learned, StringComparison.Ordinal));
 }

@@ -90,21 +90,6 @@ public class MetricsRegistryTests
     }
 
     [Fact]
-    public void A_released_metric_has_a_name_by_the_conventions_beside_its_own()
-    {
-        using var registry = new MetricsRegistry();
-        registry.Meter.CreateObservableGauge("slo_p95_ms", () => 250);
-        registry.Meter.CreateCounter<long>("retry_budget_consumed").Add(3);
-
-        Assert.Equal(
-            [
-                "retry_budget_consumed_total 3", "hyperscale_retry_budget_consumed_total 3",
-                "slo_p95_ms 250",
-            ],
-            registry.Write().Split('\n').Where(line => line.Length > 0 && line[0] != '#'));
-    }
-
-    [Fact]
     public void Two_registries_do_not_hear_each_other()
     {
         using var one = new MetricsRegistry();

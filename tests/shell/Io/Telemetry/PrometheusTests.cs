@@ -141,9 +141,8 @@ public sealed class PrometheusTests : IDisposable
         Assert.Equal("0", await PromtoolAsync("", "check", "rules", Path.Combine(Packaging, "alerts.yml")));
         foreach (var url in cluster.Urls)
         {
-            var lines = (await _http.GetStringAsync($"{url}/metrics", Cancellation)).Split('\n').Where(line =>
-                !MetricsReferenceTests.FormerName().IsMatch(line is ['#', ..] ? line.Split(' ')[2] : line));
-            Assert.Equal("0", await PromtoolAsync(string.Join('\n', lines), "check", "metrics"));
+            var metrics = await _http.GetStringAsync($"{url}/metrics", Cancellation);
+            Assert.Equal("0", await PromtoolAsync(metrics, "check", "metrics"));
         }
 
         // The job has no slo, so there are no samples.

@@ -15,17 +15,17 @@ public class ReliabilityTelemetryTests
     private static readonly SlotKey Slot = new(Job, 0, 1);
 
     [Theory]
-    [InlineData("retry_budget_consumed_total{node=\"n\"} 2")]
-    [InlineData("retry_budget_exhausted_total{node=\"n\",reason=\"job_budget_exhausted\"} 1")]
-    [InlineData("best_effort_completions_total{node=\"n\",reason=\"min_dcs_reached\"} 1")]
-    [InlineData("best_effort_completions_total{node=\"n\",reason=\"deadline_expired\"} 1")]
-    [InlineData("# TYPE best_effort_completion_ratio histogram")]
-    [InlineData("best_effort_completion_ratio_bucket{node=\"n\",le=\"0\"} 1")]
-    [InlineData("best_effort_completion_ratio_bucket{node=\"n\",le=\"0.5\"} 1")]
-    [InlineData("best_effort_completion_ratio_bucket{node=\"n\",le=\"0.75\"} 2")]
-    [InlineData("best_effort_completion_ratio_count{node=\"n\"} 2")]
-    [InlineData("best_effort_late_results_total{node=\"n\",policy=\"log_only\"} 1")]
-    [InlineData("best_effort_late_results_total{node=\"n\",policy=\"update_result\"} 1")]
+    [InlineData("hyperscale_retry_budget_consumed_total{node=\"n\"} 2")]
+    [InlineData("hyperscale_retry_budget_exhausted_total{node=\"n\",reason=\"job_budget_exhausted\"} 1")]
+    [InlineData("hyperscale_best_effort_completions_total{node=\"n\",reason=\"min_dcs_reached\"} 1")]
+    [InlineData("hyperscale_best_effort_completions_total{node=\"n\",reason=\"deadline_expired\"} 1")]
+    [InlineData("# TYPE hyperscale_best_effort_completion_ratio histogram")]
+    [InlineData("hyperscale_best_effort_completion_ratio_bucket{node=\"n\",le=\"0\"} 1")]
+    [InlineData("hyperscale_best_effort_completion_ratio_bucket{node=\"n\",le=\"0.5\"} 1")]
+    [InlineData("hyperscale_best_effort_completion_ratio_bucket{node=\"n\",le=\"0.75\"} 2")]
+    [InlineData("hyperscale_best_effort_completion_ratio_count{node=\"n\"} 2")]
+    [InlineData("hyperscale_best_effort_late_results_total{node=\"n\",policy=\"log_only\"} 1")]
+    [InlineData("hyperscale_best_effort_late_results_total{node=\"n\",policy=\"update_result\"} 1")]
     public void Retries_completions_and_late_results_are_counted_under_their_names(string line)
     {
         using var registry = new MetricsRegistry();

@@ -21,13 +21,17 @@ public sealed class ResourceTelemetryTests
         Cores: 2, new ResourceUsage(150, 1, 3e9, 1), MemoryTotalBytes: 4_000_000_000, OverBudget: null);
 
     [Theory]
-    [InlineData("resource_guard_level_changes_total{dimension=\"memory\",level=\"warn\",node=\"n\"} 2")]
-    [InlineData("resource_guard_level_changes_total{dimension=\"memory\",level=\"throttle\",node=\"n\"} 1")]
-    [InlineData("resource_guard_level_changes_total{dimension=\"cpu\",level=\"none\",node=\"n\"} 1")]
-    [InlineData("resource_guard_throttles_total{node=\"n\"} 2")]
-    [InlineData("resource_guard_kills_total{node=\"n\",violation=\"memory\"} 1")]
-    [InlineData("resource_guard_kills_total{node=\"n\",violation=\"file_descriptors\"} 1")]
-    [InlineData("resource_guard_processes_killed_total{node=\"n\"} 5")]
+    [InlineData(
+        "hyperscale_resource_guard_level_changes_total{dimension=\"memory\",level=\"warn\",node=\"n\"} 2")]
+    [InlineData(
+        "hyperscale_resource_guard_level_changes_total"
+        + "{dimension=\"memory\",level=\"throttle\",node=\"n\"} 1")]
+    [InlineData(
+        "hyperscale_resource_guard_level_changes_total{dimension=\"cpu\",level=\"none\",node=\"n\"} 1")]
+    [InlineData("hyperscale_resource_guard_throttles_total{node=\"n\"} 2")]
+    [InlineData("hyperscale_resource_guard_kills_total{node=\"n\",violation=\"memory\"} 1")]
+    [InlineData("hyperscale_resource_guard_kills_total{node=\"n\",violation=\"file_descriptors\"} 1")]
+    [InlineData("hyperscale_resource_guard_processes_killed_total{node=\"n\"} 5")]
     [InlineData("worker_cpu_percent{node=\"n\"} 150")]
     [InlineData("worker_memory_bytes{node=\"n\"} 3000000000")]
     [InlineData("worker_cpu_pressure{node=\"n\"} 0.75")]

@@ -98,7 +98,6 @@ public sealed class ScriptValueTests : IDisposable
         Assert.Equal(["tenant", "word", "login"], ScriptValue.In(job.Workflows[0]).Select(one => one.Name));
         Assert.Contains(notes, note => note.Path == "$.variables.LD_PRELOAD");
         Assert.DoesNotContain(Secret, Encoding.Latin1.GetString(writer.ToArray()), StringComparison.Ordinal);
-        Assert.Equal(14, job.ProtocolNeeded().Minor);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class PlanTests
     public static TheoryData<string> Profiles =>
     [
         .. Profile.All.Select(profile =>
-            new TheoryDataRow<string>(profile.Name) { Explicit = profile.Name is "upgrade" or "rollback" }),
+            new TheoryDataRow<string>(profile.Name) { Explicit = profile.Name is "upgrade" }),
     ];
 
     [Fact]

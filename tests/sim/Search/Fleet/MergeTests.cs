@@ -42,20 +42,20 @@ public sealed class MergeTests : IDisposable
     [InlineData(25, 0, true)]
     [InlineData(25, 1, false)]
     [InlineData(24, 0, false)]
-    public void Fifty_seeds_that_never_meet_their_subject_fail(ulong each, long rolledBack, bool fails)
+    public void Fifty_seeds_that_never_meet_their_subject_fail(ulong each, long upgraded, bool fails)
     {
-        var merged = Merge([OfRollback(new(1, each), 0), OfRollback(new(each + 1, 2 * each), rolledBack)]);
+        var merged = Merge([OfUpgrade(new(1, each), 0), OfUpgrade(new(each + 1, 2 * each), upgraded)]);
 
         Assert.Equal(fails, merged.HasFailed);
         Assert.Equal(
-            fails ? ["rollback: no seed met NodeRolledBack, which this profile must test"] : [],
+            fails ? ["upgrade: no seed met NodeUpgraded, which this profile must test"] : [],
             merged.MissedSubjects);
 
-        static ResultFile OfRollback(SeedRange seeds, long count) => ResultFile.OfThisBuild(
+        static ResultFile OfUpgrade(SeedRange seeds, long count) => ResultFile.OfThisBuild(
             [
                 new BatchResult(
-                    "rollback", seeds, seeds, 1, [], new Dictionary<string, long>(),
-                    new Dictionary<string, long> { ["NodeRolledBack"] = count, ["TornTailCut"] = 0 }),
+                    "upgrade", seeds, seeds, 1, [], new Dictionary<string, long>(),
+                    new Dictionary<string, long> { ["NodeUpgraded"] = count, ["TornTailCut"] = 0 }),
             ],
             mutant: null);
     }

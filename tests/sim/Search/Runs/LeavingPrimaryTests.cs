@@ -51,9 +51,7 @@ public sealed class LeavingPrimaryTests
               "windowDuration": "1s346ms405us222ns", "evaluationWindow": "6s732ms26us110ns", "target": {
               "p50Ms": 1, "p95Ms": 1, "p99Ms": 2, "isNone": false } }, "deadAfter": "4s800ms",
               "gatherTerm": "800ms", "deadAfterTakeover": "7s200ms" },
-            "worker": { "resources": { "sampleInterval": "200ms", "gracePeriod": "2s" }, "slo": {
-              "windowDuration": "1s346ms405us222ns", "evaluationWindow": "6s732ms26us110ns", "target": {
-              "p50Ms": 1, "p95Ms": 1, "p99Ms": 2, "isNone": false } } } },
+            "worker": { "resources": { "sampleInterval": "200ms", "gracePeriod": "2s" } } },
           "faultsEnd": "30s",
           "settleWithin": "15m",
           "faults": [

@@ -44,9 +44,7 @@ public sealed class NeedlessResendTests
               "cleanupInterval": "1s", "pendingWaitTimeout": "3s" }, "slo": {
               "windowDuration": "4s524ms785us158ns", "evaluationWindow": "22s623ms925us790ns",
               "minSampleCount": 1, "summaryTtl": "10s" } },
-            "worker": { "resources": { "sampleInterval": "500ms", "gracePeriod": "2s" }, "slo": {
-              "windowDuration": "4s524ms785us158ns", "evaluationWindow": "22s623ms925us790ns",
-              "minSampleCount": 1, "summaryTtl": "10s" } } },
+            "worker": { "resources": { "sampleInterval": "500ms", "gracePeriod": "2s" } } },
           "faultsEnd": "1m25s144ms735us353ns",
           "settleWithin": "7m",
           "faults": [],

@@ -1,14 +1,9 @@
-using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Sim.Cluster.Versions;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 public sealed class UpgradeTests
 {
-    [Fact]
-    public void The_last_release_has_todays_data_format() =>
-        Assert.Equal(IdentityFile.DataFormat, Release.All[^1].DataFormat);
-
     [Fact]
     public void An_unknown_commit_is_named_with_what_to_do()
     {

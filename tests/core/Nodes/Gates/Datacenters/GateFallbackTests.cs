@@ -12,7 +12,6 @@ public sealed class GateFallbackTests
 {
     private readonly GateBench _bench = new(GateBench.OneManagerEach);
     private long _beat;
-    private int _minor = ProtocolVersion.Current.Minor;
 
     [Theory]
     [InlineData(true)]
@@ -29,21 +28,6 @@ public sealed class GateFallbackTests
         Assert.Equal(
             "fallback: east could not run the job, so it goes to west",
             Assert.Single(_bench.Status(job).Decisions).Text);
-    }
-
-    [Theory]
-    [InlineData(12, 0)]
-    [InlineData(13, 1)]
-    public void A_note_is_stored_only_if_all_nodes_know_notes(int minor, int notes)
-    {
-        _minor = minor;
-        Heartbeat(GateBench.East, "east");
-        Heartbeat(GateBench.West, "west");
-        var job = _bench.Submit(Specs.Job());
-
-        PassUntilInWest(job);
-
-        Assert.Equal(("west", notes), (_bench.Job(job).Slots[0].Datacenter, _bench.Job(job).Notes.Count));
     }
 
     [Fact]
@@ -104,6 +88,5 @@ public sealed class GateFallbackTests
                 LargestWorkerCores: 4 / workers, QueuedWorkflows: 0)
             {
                 Capacity = HeartbeatCapacity.None,
-                Minor = _minor,
             });
 }

@@ -24,6 +24,8 @@ public sealed class JobCommandCodecTests
             JobLedgerBench.Created(spec) with { Datacenters = datacenters }),
         Gen.Select(JobGens.JobSpec, Name, (spec, name) => JobLedgerBench.Created(spec) with { Owner = name }),
         JobGens.JobId.Select(job => new JobCommand.JobHeld(job)),
+        JobGens.JobStatus.Select(job => new JobCommand.JobJudged(job.Id, job.Id.Op, job.Verdict)),
+        Gen.Int[1, 1000].Select(minor => new JobCommand.VersionRaised(minor)),
         JobGens.JobId.Select(job => new JobCommand.JobResumed(job)),
         JobGens.JobId.Select(job => new JobCommand.OnceStarted(job)),
         JobGens.AttemptKey.Select(attempt => new JobCommand.RetryCounted(attempt)),

@@ -128,10 +128,11 @@ public sealed class JobLedgerHistoryTests
             iter: 500);
 
         // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerBeforeAfterTests the one for
-        // children, and LostSlotsTests those that move a part.
+        // children, LostSlotsTests those that move a part, and GateVerdictTests those for verdicts.
         var cases = Content.CasesOf(typeof(JobCommand))
             .Except([typeof(JobCommand.JobsExpired), typeof(JobCommand.JobsArchived)])
             .Except([typeof(JobCommand.SlotSaved), typeof(JobCommand.SlotLost)])
+            .Except([typeof(JobCommand.JobJudged), typeof(JobCommand.VersionRaised)])
             .Except([typeof(JobCommand.OnceStarted)]).ToList();
         Assert.Equal(
             cases.OrderBy(type => type.Name),

@@ -119,11 +119,4 @@ public sealed class EmptyValueTests
     [Fact]
     public void An_empty_list_of_statuses_is_refused() =>
         Assert.Null(OneStep.Read("check: { a: { status: [] } }", []));
-
-    [Theory]
-    [InlineData("check: { a: { json: $.a, is: null } }", true)]
-    [InlineData("stream: { until: { json: $.a, is: null } }", true)]
-    [InlineData("check: { a: { json: $.a, is: 'null' } }, extract: { b: { json: $.b, default: ~ } }", false)]
-    public void Only_a_comparison_with_null_needs_newer_nodes(string rules, bool isNew) =>
-        Assert.Equal(isNew, OneStep.Read(rules, [])!.ProtocolNeeded().Has(6));
 }

@@ -104,17 +104,5 @@ public sealed class BranchTests
     public void A_near_miss_is_told_the_right_form(string steps, string told) =>
         Assert.Contains(told, new YamlJob(steps).Fault(), StringComparison.Ordinal);
 
-    [Theory]
-    [InlineData("{ url: '@/${upper(status())}' }")]
-    [InlineData("{ url: '@/${hex(md5(vu))}' }")]
-    [InlineData("{ url: '@/${id}' }")]
-    [InlineData("{ url: @/a, think: '${vu}' }")]
-    [InlineData("{ url: @/a, think: [0, 1] }")]
-    [InlineData("{ url: @/a, extract: { s: { status: true } } }")]
-    [InlineData("{ repeat: 1, steps: [{ url: @/a }] }")]
-    [InlineData("{ if: '${vu}', steps: [{ url: @/a }] }")]
-    public void Older_nodes_do_not_get_it(string steps) =>
-        Assert.Equal(14, new YamlJob(steps, Id).Read([])!.ProtocolNeeded().Minor);
-
     private static string PathOf(ScriptedRequest request) => request.Line.Split(' ')[1][1..];
 }

@@ -168,21 +168,5 @@ public sealed class FlowTests
             _target.Requests.Select(one => one.Text.Contains("Bearer", StringComparison.Ordinal)));
     }
 
-    [Theory]
-    [InlineData("{ url: '@/${vu + 1}' }")]
-    [InlineData("{ url: @/, if: '${vu + 1} > 2' }")]
-    [InlineData("{ url: @/, forEach: [1] }")]
-    [InlineData("{ url: @/, form: { a: [1, 2] } }")]
-    [InlineData("{ url: @/, extract: { a: { header: A, regex: b } } }")]
-    public void Older_nodes_get_no_step_that_they_would_misread(string steps)
-    {
-        var (job, writer) = (new YamlJob(steps).Read([])!, new FieldWriter());
-        WorkflowSpecFields.Write(writer, job.Workflows[0]);
-
-        Assert.Equal(8, job.ProtocolNeeded().Minor);
-        for (var reader = new FieldReader(writer.Written); reader.Next(out var field);)
-            Assert.False(field is 23 or 29);
-    }
-
     private static string PathOf(ScriptedRequest request) => request.Line.Split(' ')[1][1..];
 }
