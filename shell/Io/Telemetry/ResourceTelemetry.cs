@@ -29,25 +29,26 @@ internal sealed class ResourceTelemetry(Meter meter, ILogger logger)
         "hyperscale.resource.guard.processes.killed", null, "Processes killed by guards");
 
     private readonly Gauge<double> _cpu = meter.CreateGauge<double>(
-        "worker_cpu_percent", null, "CPU use of a worker and its workloads; 100 is one core");
+        "hyperscale.worker.cpu.percent", null, "CPU use of a worker and its workloads; 100 is one core");
 
     private readonly Gauge<double> _memory = meter.CreateGauge<double>(
-        "worker_memory_bytes", null, "Memory in use on the worker's machine");
+        "hyperscale.worker.memory.bytes", null, "Memory in use on the worker's machine");
 
     private readonly Gauge<double> _cpuPressure = meter.CreateGauge<double>(
-        "worker_cpu_pressure", null, "Share of the worker's cores that is in use, 0 to 1");
+        "hyperscale.worker.cpu.pressure", null, "Share of the worker's cores that is in use, 0 to 1");
 
     private readonly Gauge<double> _memoryPressure = meter.CreateGauge<double>(
-        "worker_memory_pressure", null, "Share of the machine's memory that is in use, 0 to 1");
+        "hyperscale.worker.memory.pressure", null, "Share of the machine's memory that is in use, 0 to 1");
 
     private readonly Gauge<long> _workloadProcesses = meter.CreateGauge<long>(
-        "worker_processes", null, "Processes of a worker's workloads");
+        "hyperscale.worker.processes", null, "Processes of a worker's workloads");
 
     private readonly Gauge<int> _overBudget = meter.CreateGauge<int>(
-        "worker_over_budget", null, "1 if the worker takes no new work because it is overloaded, else 0");
+        "hyperscale.worker.over.budget", null,
+        "1 if the worker takes no new work because it is overloaded, else 0");
 
     private readonly Gauge<int> _enforcer = meter.CreateGauge<int>(
-        "worker_enforcer", null, "Always 1; the label says how the worker limits workloads");
+        "hyperscale.worker.enforcer", null, "Always 1; the label says how the worker limits workloads");
 
     public void Begin(KeyValuePair<string, object?> worker)
     {

@@ -54,7 +54,7 @@ internal sealed class GateMetrics(IGateApi gate)
     }
 
     private void AddPressure(Meter meter) => meter.CreateObservableGauge(
-        "datacenter_pressure",
+        "hyperscale.datacenter.pressure",
         () => from dc in gate.Cluster.Datacenters
               where dc.Heartbeat?.Resources is not null && !dc.IsSilent
               from used in (IEnumerable<(string Resource, double Share)>)

@@ -35,7 +35,7 @@ public sealed class ServiceTests : IDisposable
 
     [Theory]
     [InlineData("no-such-user", true)]
-    [InlineData("root", false)]
+    [InlineData("nobody", false)]
     public async Task The_check_warns_of_a_user_that_this_host_lacks(string user, bool isMissing)
     {
         await _folder.SetUpAsync(_folder.Local(1, 1, 1, commands: $"user: {user}"));

@@ -340,6 +340,19 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(160, assets.Steps.Sum(page => page.Requests));
     }
 
+    [Fact]
+    public async Task Data_of_format_21_opens_with_a_stored_verdict()
+    {
+        await using var cluster = await OpenAsync("data-format-21.tgz", TestCluster.Small with { Gates = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var job = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        Assert.Equal(JobConclusion.ThresholdCrossed, job.Verdict!.Ending.Conclusion);
+        Assert.Equal(3_000_000, Assert.Single(JobReport.Of(job).Thresholds).MeasuredMillionths);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

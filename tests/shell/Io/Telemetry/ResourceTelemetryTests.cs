@@ -32,13 +32,13 @@ public sealed class ResourceTelemetryTests
     [InlineData("hyperscale_resource_guard_kills_total{node=\"n\",violation=\"memory\"} 1")]
     [InlineData("hyperscale_resource_guard_kills_total{node=\"n\",violation=\"file_descriptors\"} 1")]
     [InlineData("hyperscale_resource_guard_processes_killed_total{node=\"n\"} 5")]
-    [InlineData("worker_cpu_percent{node=\"n\"} 150")]
-    [InlineData("worker_memory_bytes{node=\"n\"} 3000000000")]
-    [InlineData("worker_cpu_pressure{node=\"n\"} 0.75")]
-    [InlineData("worker_memory_pressure{node=\"n\"} 0.75")]
-    [InlineData("worker_processes{node=\"n\"} 7")]
-    [InlineData("worker_over_budget{node=\"n\"} 0")]
-    [InlineData("worker_enforcer{enforcer=\"cgroup-v1\",node=\"n\"} 1")]
+    [InlineData("hyperscale_worker_cpu_percent{node=\"n\"} 150")]
+    [InlineData("hyperscale_worker_memory_bytes{node=\"n\"} 3000000000")]
+    [InlineData("hyperscale_worker_cpu_pressure{node=\"n\"} 0.75")]
+    [InlineData("hyperscale_worker_memory_pressure{node=\"n\"} 0.75")]
+    [InlineData("hyperscale_worker_processes{node=\"n\"} 7")]
+    [InlineData("hyperscale_worker_over_budget{node=\"n\"} 0")]
+    [InlineData("hyperscale_worker_enforcer{enforcer=\"cgroup-v1\",node=\"n\"} 1")]
     public void Levels_orders_kills_and_reports_are_told_under_their_names(string line)
     {
         using var registry = new MetricsRegistry();
