@@ -282,6 +282,9 @@ public sealed class DataFile : JobPart
     /// <summary>Which row an iteration gets. Default: inOrder.</summary>
     public DataFilePick? Pick { get => Get<DataFilePick?>("pick"); set => Set("pick", value); }
 
+    /// <summary>The encoding of a file without a byte-order mark. Default: utf-8.</summary>
+    public string? Encoding { get => Get<string?>("encoding"); set => Set("encoding", value); }
+
     /// <summary>The short form.</summary>
     public static implicit operator DataFile(string value) => new() { ShortForm = value };
 }

@@ -21,8 +21,7 @@ public sealed partial class TDigest
     private void SortBuffer()
     {
         if (_isSorted) return;
-        if (_sorted.Length < _buffered) _sorted = new double[_buffer.Length];
-        SampleSorter.Sort(_buffer.AsSpan(0, _buffered), _sorted);
+        _buffer.AsSpan(0, _buffered).Sort();
         _isSorted = true;
     }
 

@@ -28,7 +28,6 @@ public sealed partial class TDigest
 
     // Samples that are not merged yet.
     private double[] _buffer = [];
-    private double[] _sorted = [];
     private int _buffered;
     private bool _isSorted = true;
 

@@ -15,7 +15,8 @@ internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
     /// <exception cref="IOException"/>
     public DataTable? Find(ProgramTable used)
     {
-        var key = (used.Data.File, string.Join('\n', used.Columns.Select(column => column.Column)));
+        var columns = used.Columns.Select(column => column.Column);
+        var key = (used.Data.File, string.Join('\n', columns.Prepend(used.Data.Encoding)));
         if (_tables.TryGetValue(key, out var table)) return table;
         return files.FirstOrDefault(file => file.Description.Name == key.File) is { } found
             ? _tables[key] = DataTable.Read(used, File.ReadAllBytes(found.Path))

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Microsoft.Net.Http.Headers;
 
 namespace Hyperscale.Det.Shell.Node.Http;
@@ -26,19 +27,8 @@ internal static class BodyCharset
     /// <summary>The body as the job file's reader takes it.</summary>
     public static ReadOnlyMemory<byte> Decode(HttpRequest request, ReadOnlyMemory<byte> body)
     {
-        var bytes = body.Span;
-        var hasMark = bytes.StartsWith("\uFEFF"u8)
-            || bytes.StartsWith([(byte)0xFF, (byte)0xFE]) || bytes.StartsWith([(byte)0xFE, (byte)0xFF]);
-        if (hasMark || Of(MediaTypeHeaderValue.Parse(request.ContentType)) is not { } encoding) return body;
-        if (encoding is UTF8Encoding) return body;
-        // "utf-16" leaves the order of the bytes open. JSON begins with an ASCII character, which tells it:
-        // one of its two bytes is zero, and without such a byte the text is not UTF-16 at all.
-        if (encoding is UnicodeEncoding)
-        {
-            if (bytes.Length < 2 || bytes[..2].IndexOf((byte)0) < 0) return body;
-            encoding = bytes[0] == 0 ? Encoding.BigEndianUnicode : Encoding.Unicode;
-        }
-
-        return Encoding.UTF8.GetBytes(encoding.GetString(bytes));
+        var named = Of(MediaTypeHeaderValue.Parse(request.ContentType));
+        // The reader tells what is wrong with a body that cannot be decoded.
+        return SavedText.ToUtf8(body, out _, named) ?? body;
     }
 }

@@ -95,7 +95,9 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
                 Documents.Text(new JsonObject { ["id"] = row.Id, ["note"] = row.Note }) + end))
             : $"id{comma}note{end}"
                 + string.Concat(rows.Select(row => $"{row.Id}{comma}{Quoted(row.Note)}{end}"));
-        _data[name] = pick is null ? file : new JsonObject { ["file"] = file, ["pick"] = pick };
+        _data[name] = pick is null
+            ? file
+            : new JsonObject { ["file"] = file, ["pick"] = pick, ["encoding"] = "utf-8" };
         Values.Add(new NamedValue($"{name}.id", ValueShape.Number) { IsUnique = pick == "unique" });
         Values.Add(new NamedValue($"{name}.note", ValueShape.Text) { IsUnique = pick == "unique" });
     }

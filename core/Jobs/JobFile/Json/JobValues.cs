@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile.Json;
@@ -103,9 +104,16 @@ internal sealed record JobValues(
     }
 
     // After a fault its name is known all the same.
-    private static DataSpec Rows(JsonValue at) => at.IsObject
-        ? at.Fields()!.Plain(new DataSpec("", "", default))
-        : new DataSpec("", FileName(at) ?? "", RowPick.InOrder);
+    private static DataSpec Rows(JsonValue at)
+    {
+        if (!at.IsObject) return new DataSpec("", FileName(at) ?? "", RowPick.InOrder);
+
+        var fields = at.Fields()!;
+        var data = fields.Plain(new DataSpec("", "", default));
+        if (data.Encoding is { } name && Charsets.Find(name) is null)
+            fields.Find("encoding")?.Fault("is an unknown encoding; use a name such as windows-1252");
+        return data;
+    }
 
     /// <summary>The name of a file that the job brings, relative to the job file.</summary>
     public static string? FileName(JsonValue at)

@@ -1,58 +1,45 @@
-using System.Buffers;
+using System.Collections.Immutable;
 using System.Text;
 
 namespace Hyperscale.Det.Jobs.JobFile.Json;
 
-/// <summary>Converts a text file to UTF-8. The byte-order mark tells its encoding.</summary>
+/// <summary>Converts a text file to UTF-8. Its encoding is that of its byte-order mark, or else the one that
+/// its user names, or else UTF-8. Nothing is guessed.</summary>
 public static class SavedText
 {
+    // The mark of UTF-32 begins with that of UTF-16.
+    private static readonly ImmutableArray<Encoding> WithMarks =
+        [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
+
     /// <summary>The text in UTF-8 without a mark. Null, with a fault that says how to save it, if it is
     /// invalid.</summary>
-    public static ReadOnlyMemory<byte>? ToUtf8(ReadOnlyMemory<byte> saved, out string fault)
+    public static ReadOnlyMemory<byte>? ToUtf8(
+        ReadOnlyMemory<byte> saved, out string fault, Encoding? named = null)
     {
-        var bytes = saved.Span;
-        if (bytes.StartsWith("\uFEFF"u8)) saved = saved[3..];
-        else if (bytes.StartsWith([(byte)0xFF, (byte)0xFE])) return FromUtf16(bytes[2..], false, out fault);
-        else if (bytes.StartsWith([(byte)0xFE, (byte)0xFF])) return FromUtf16(bytes[2..], true, out fault);
-        fault = FaultOf(saved.Span);
-        if (fault != "") return null;
-        return saved;
-    }
-
-    private static ReadOnlyMemory<byte>? FromUtf16(
-        ReadOnlySpan<byte> bytes, bool isBigEndian, out string fault)
-    {
-        fault = "";
-        var utf16 = new UnicodeEncoding(isBigEndian, byteOrderMark: false, throwOnInvalidBytes: true);
-        try
+        var marked = WithMarks.FirstOrDefault(encoding => saved.Span.StartsWith(encoding.Preamble));
+        if (marked is not null) saved = saved[marked.Preamble.Length..];
+        var encoding = marked ?? named ?? Encoding.UTF8;
+        // Such a file would be valid UTF-8, with a zero between its letters.
+        if (encoding is UTF8Encoding && saved.Span is [0, not 0, ..] or [not 0, 0, ..])
         {
-            return Encoding.UTF8.GetBytes(utf16.GetString(bytes));
-        }
-        catch (DecoderFallbackException)
-        {
-            fault = "is damaged UTF-16 text; save it as UTF-8";
+            fault = "is UTF-16 without a byte-order mark; save it as UTF-8";
             return null;
         }
-    }
 
-    private static string FaultOf(ReadOnlySpan<byte> bytes)
-    {
-        // JSON starts with an ASCII character, which has one zero byte in UTF-16.
-        if (bytes.Length > 1 && bytes[0] == 0 != (bytes[1] == 0))
-            return "is UTF-16 without a byte-order mark; save it as UTF-8";
-        var rest = bytes;
-        while (!rest.IsEmpty)
+        var strict = (Encoding)encoding.Clone();
+        strict.DecoderFallback = DecoderFallback.ExceptionFallback;
+        try
         {
-            if (Rune.DecodeFromUtf8(rest, out _, out var length) != OperationStatus.Done)
-            {
-                var place = TextPlace.Of(Encoding.UTF8.GetString(bytes[..^rest.Length]));
-                return $"is not UTF-8 at {place}: the byte is 0x{rest[0]:x2}; "
-                    + "save it as UTF-8 (it may be Latin-1 or Windows-1252)";
-            }
-
-            rest = rest[length..];
+            fault = "";
+            if (encoding is not UTF8Encoding) return Encoding.UTF8.GetBytes(strict.GetString(saved.Span));
+            strict.GetCharCount(saved.Span);
+            return saved;
         }
-
-        return "";
+        catch (DecoderFallbackException invalid)
+        {
+            var place = TextPlace.Of(encoding.GetString(saved.Span[..Math.Max(0, invalid.Index)]));
+            fault = $"is not {encoding.WebName.ToUpperInvariant()} at {place}; save it as UTF-8";
+            return null;
+        }
     }
 }

@@ -1,5 +1,8 @@
+using System.Text;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Tables;
 
@@ -11,22 +14,37 @@ namespace Hyperscale.Det.Shell.Load.Generator.Tables;
 /// </param>
 public sealed record DataTable(TypedValue[][] Rows, IReadOnlyList<string> Warnings)
 {
-    /// <inheritdoc cref="Read(string, byte[], IReadOnlyList{string})"/>
+    /// <inheritdoc cref="Read(string, byte[], IReadOnlyList{string}, string)"/>
     public static DataTable Read(ProgramTable used, byte[] saved) =>
-        Read(used.Data.File, saved, [.. used.Columns.Select(column => column.Column)]);
+        Read(used.Data.File, saved, [.. used.Columns.Select(column => column.Column)], used.Data.Encoding);
 
     /// <exception cref="InvalidDataException">The bytes are no such file, or lack a column. The message says
     /// what is wrong where.</exception>
-    public static DataTable Read(string file, byte[] saved, IReadOnlyList<string> columns)
+    public static DataTable Read(
+        string file, byte[] saved, IReadOnlyList<string> columns, string? encoding = null)
     {
         if (IsPacked(saved))
             throw new InvalidDataException($"{file} is a workbook or an archive; save it as CSV");
-        var text = new DataText(saved);
-        var table = new TableBuilder(file, text, columns);
-        if (text.Bytes.AsSpan().TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..])
-            JsonRows.Read(text, table);
+        var named = encoding is null ? null : Charsets.Find(encoding);
+        if (SavedText.ToUtf8(saved, out var fault, named) is not { } utf8)
+            throw new InvalidDataException(
+                $"{file} {fault} (in Excel: CSV UTF-8), or name its encoding in the job's data, as in "
+                + $"{{ file: {file}, encoding: windows-1252 }}");
+
+        var text = RemoveMarks(utf8);
+        var table = new TableBuilder(file, columns);
+        if (text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..]) JsonRows.Read(text, table);
         else CsvRows.Read(text, table);
         return table.Build();
+    }
+
+    // Files that were joined keep the mark of each, and Windows adds Ctrl+Z at the end.
+    private static ReadOnlyMemory<byte> RemoveMarks(ReadOnlyMemory<byte> utf8)
+    {
+        if (utf8.Span is [.., 0x1A]) utf8 = utf8[..^1];
+        if (utf8.Span.IndexOf("\n\uFEFF"u8) < 0) return utf8;
+        var text = Encoding.UTF8.GetString(utf8.Span);
+        return Encoding.UTF8.GetBytes(text.Replace("\n\uFEFF", "\n", StringComparison.Ordinal));
     }
 
     // Zip, gzip, and the workbooks of old Excel.

@@ -12,13 +12,13 @@ internal static class JsonRows
 {
     private delegate void RowReader(ref Utf8JsonReader reader, int line);
 
-    public static void Read(DataText text, TableBuilder table)
+    public static void Read(ReadOnlyMemory<byte> text, TableBuilder table)
     {
         var names = new List<string>();
         var placeOfName = new Dictionary<string, int>();
         ReadEach(text, table, (ref reader, _) =>
         {
-            for (; ReadName(ref reader, text) is { } name; reader.Skip())
+            for (; ReadName(ref reader) is { } name; reader.Skip())
                 if (placeOfName.TryAdd(name, names.Count)) names.Add(name);
         });
         if (names.Count == 0) return;
@@ -28,19 +28,19 @@ internal static class JsonRows
         {
             var row = new TypedValue[used.Length];
             Array.Fill(row, "");
-            for (; ReadName(ref reader, text) is { } name; reader.Skip())
+            for (; ReadName(ref reader) is { } name; reader.Skip())
             {
                 for (var column = 0; column < used.Length; column++)
-                    if (used[column] == name) row[column] = ReadValue(reader, text, table, column, line);
+                    if (used[column] == name) row[column] = ReadValue(reader, text);
             }
 
             table.AddRow(row, line);
         });
     }
 
-    private static void ReadEach(DataText text, TableBuilder table, RowReader readRow)
+    private static void ReadEach(ReadOnlyMemory<byte> text, TableBuilder table, RowReader readRow)
     {
-        var bytes = text.Bytes.AsSpan();
+        var bytes = text.Span;
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { AllowMultipleValues = true });
         var isList = bytes.TrimStart(" \t\r\n"u8)[0] == '[';
         var (line, counted, read) = (1, 0, 0);
@@ -81,24 +81,23 @@ internal static class JsonRows
     }
 
     /// <summary>Moves on to the value of the row's next member. Null at the end of the row.</summary>
-    private static string? ReadName(ref Utf8JsonReader reader, DataText text)
+    private static string? ReadName(ref Utf8JsonReader reader)
     {
         reader.Read();
         if (reader.TokenType == JsonTokenType.EndObject) return null;
-        var name = Unescape(text.Decode(text.RawEncoding.GetString(reader.ValueSpan), out _));
+        var name = Unescape(Encoding.UTF8.GetString(reader.ValueSpan));
         reader.Read();
         return name;
     }
 
-    private static TypedValue ReadValue(
-        Utf8JsonReader reader, DataText text, TableBuilder table, int column, int line)
+    private static TypedValue ReadValue(Utf8JsonReader reader, ReadOnlyMemory<byte> text)
     {
         if (reader.TokenType == JsonTokenType.Null) return "";
         var isString = reader.TokenType == JsonTokenType.String;
         var start = (int)reader.TokenStartIndex;
         reader.Skip();
-        var bytes = isString ? reader.ValueSpan : text.Bytes.AsSpan(start..(int)reader.BytesConsumed);
-        var value = table.Decode(text.RawEncoding.GetString(bytes), column, line);
+        var bytes = isString ? reader.ValueSpan : text.Span[start..(int)reader.BytesConsumed];
+        var value = Encoding.UTF8.GetString(bytes);
         return isString ? new(Unescape(value), ValueKind.Quoted) : new(value, ValueKind.Json);
     }
 

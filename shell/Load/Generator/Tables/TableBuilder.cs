@@ -1,35 +1,27 @@
 using System.Globalization;
-using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Tables;
 
 /// <summary>Why a value may not be what the user meant.</summary>
-internal enum Doubt : byte { Empty, NotUtf8, Damaged, OuterSpace, ColumnName }
+internal enum Doubt : byte { Empty, Damaged, OuterSpace, ColumnName }
 
 /// <summary>Collects the rows of a data file, and the doubts about their values.</summary>
 /// <param name="columns">Those that the job uses. A column's number is its place here.</param>
-internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<string> columns)
+internal sealed class TableBuilder(string file, IReadOnlyList<string> columns)
 {
-    private const int SampleLengthMax = 4;
-
     private readonly List<TypedValue[]> _rows = [];
     private readonly List<string> _warnings = [];
     private readonly SortedDictionary<(int Column, Doubt Doubt), Finding> _findings = [];
 
     public string File => file;
 
+    public IReadOnlyList<string> Columns => columns;
+
     /// <summary>Finds the place of each used column among those of the file. Letter case counts only if
     /// there are two with the same letters.</summary>
     /// <exception cref="InvalidDataException">The file lacks one.</exception>
     public int[] FindColumns(List<string> names) => [.. columns.Select(column => FindColumn(names, column))];
-
-    public string Decode(string raw, int column, int line)
-    {
-        var value = text.Decode(raw, out var isGuessed);
-        if (isGuessed) Add(Doubt.NotUtf8, column, line, FindLongestGuess(value));
-        return value;
-    }
 
     public void AddRow(TypedValue[] row, int line)
     {
@@ -42,11 +34,9 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
         _rows.Add(row);
     }
 
-    /// <param name="sample">The longest one is shown, because garbled text is longer than an accent.</param>
-    public void Add(Doubt doubt, int column, int line, string sample = "")
+    public void Add(Doubt doubt, int column, int line)
     {
-        var found = _findings.GetValueOrDefault((column, doubt), new Finding(0, line, sample));
-        if (sample.Length > found.Sample.Length) found = found with { Line = line, Sample = sample };
+        var found = _findings.GetValueOrDefault((column, doubt), new Finding(0, line));
         _findings[(column, doubt)] = found with { Rows = found.Rows + 1 };
     }
 
@@ -73,19 +63,6 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
         return index;
     }
 
-    // Only a few characters are shown, because the value can be a password.
-    private static string FindLongestGuess(string value)
-    {
-        var longest = ReadOnlySpan<char>.Empty;
-        for (var (start, end) = (0, 0); end < value.Length; end++)
-        {
-            if (Ascii.IsValid(value[end])) start = end + 1;
-            else if (end - start >= longest.Length) longest = value.AsSpan(start..(end + 1));
-        }
-
-        return longest[..Math.Min(longest.Length, SampleLengthMax)].ToString();
-    }
-
     private string Describe(Doubt doubt, string column, Finding found)
     {
         var rows = found.Rows == 1
@@ -95,8 +72,6 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
         {
             Doubt.Empty => $"{file} has no value for {column} in {rows}; such an iteration uses an empty "
                 + "string",
-            Doubt.NotUtf8 => $"{file} is not UTF-8: {column} is read as windows-1252 in {rows}, which gives "
-                + $"'{found.Sample}'; save the file as UTF-8 (in Excel: CSV UTF-8)",
             Doubt.Damaged => $"{file} has a damaged character or a zero byte in {column} in {rows}; "
                 + "correct the value, or export the file again as UTF-8",
             Doubt.OuterSpace => $"{file} has a space before or after {column} in {rows}, and it is sent; "
@@ -106,5 +81,5 @@ internal sealed class TableBuilder(string file, DataText text, IReadOnlyList<str
         };
     }
 
-    private readonly record struct Finding(int Rows, int Line, string Sample);
+    private readonly record struct Finding(int Rows, int Line);
 }

@@ -14,9 +14,7 @@ public sealed class BodyCharsetTests
     [Theory]
     [InlineData("; charset=\"UTF-8\"", "utf-8", false)]
     [InlineData("; charset=utf-16", "utf-16", false)]
-    [InlineData("; charset=utf-16", "utf-16BE", false)]
     [InlineData("; charset=utf-16le", "utf-16", false)]
-    [InlineData("; charset=utf-16", "utf-8", false)]
     [InlineData("; charset=iso-8859-1", "iso-8859-1", false)]
     [InlineData("; charset=Windows-1252", "iso-8859-1", false)]
     [InlineData("; charset=iso-8859-1", "utf-8", true)]
@@ -54,7 +52,7 @@ public sealed class BodyCharsetTests
         var problem = await Api.ProblemAsync(response, HttpStatusCode.BadRequest);
 
         Assert.StartsWith(
-            "is not UTF-8 at line 1, column 14: the byte is 0xfc", Assert.Single(problem.Faults!).Message);
+            "is not UTF-8 at line 1, column 14; save it as UTF-8", Assert.Single(problem.Faults!).Message);
     }
 
     private static Task<HttpResponseMessage> SubmitAsync(

@@ -74,8 +74,7 @@ public sealed class JsonSyntaxTests
     public void Text_in_a_national_encoding_is_told_with_its_place_and_what_to_do() =>
         AssertFault(
             Encoding.Latin1.GetBytes("{\n  \"name\": \"Prüfung\" }"),
-            "is not UTF-8 at line 2, column 14: the byte is 0xfc; save it as UTF-8 (it may be Latin-1 or "
-            + "Windows-1252)");
+            "is not UTF-8 at line 2, column 14; save it as UTF-8");
 
     [Fact]
     public void Utf16_without_a_mark_is_told()
@@ -90,7 +89,7 @@ public sealed class JsonSyntaxTests
     public void Utf16_with_half_a_character_is_told() =>
         AssertFault(
             [0xFF, 0xFE, (byte)'{', 0, 0, 0xD8, (byte)'}', 0],
-            "is damaged UTF-16 text; save it as UTF-8");
+            "is not UTF-16 at line 1, column 3; save it as UTF-8");
 
     private static void AssertFault(string json, string message) =>
         AssertFault(Encoding.UTF8.GetBytes(json), message);

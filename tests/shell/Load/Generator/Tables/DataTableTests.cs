@@ -24,6 +24,8 @@ public sealed class DataTableTests
     [InlineData("id,name\n1,Ann\n2,Bob\n")]
     [InlineData("id;name\r\n1;Ann\r\n2;Bob")]
     [InlineData("id,name\n1,Ann\n\uFEFF\"2\",Bob\r\n\u001A")]
+    [InlineData("Test accounts,\n,\nid,name\n1,Ann\n2,Bob")]
+    [InlineData("\"Accounts, 3\" wide, for tests\nas of May\n\nID;Name\n1;Ann\n2;Bob")]
     [InlineData("id;name\r1;Ann\r2;Bob\r")]
     [InlineData("\n \n;\nid;name\n1;Ann\n2;Bob")]
     [InlineData("sep=;\r\nid;name\r\n1;Ann\r\n2;Bob\r\n;\r\n")]
@@ -39,7 +41,7 @@ public sealed class DataTableTests
     {
         Encoding[] encodings = [Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode];
         var marked = encodings.Append(Encoding.UTF32).Select(one => one.GetBytes($"\uFEFF{text}"));
-        foreach (var saved in marked.Concat(encodings.Select(one => one.GetBytes(text))))
+        foreach (var saved in marked.Append(Encoding.UTF8.GetBytes(text)))
         {
             var table = DataTable.Read("f", saved, ["name", "id"]);
 
@@ -49,29 +51,25 @@ public sealed class DataTableTests
     }
 
     [Theory]
-    [InlineData("name\nJosé\n\u0080\nCAFÉ®", "José|€|CAFÉ®", "in 3 rows, such as line 4, which gives 'É®'")]
-    [InlineData("name\nCAFÉ®\nJosé", "CAFÉ®|José", "in 2 rows, such as line 2")]
-    [InlineData("name\nJÃ¼rgen\nRené\nZoÃ«", "Jürgen|René|Zoë", "in line 3, which gives 'é'")]
-    [InlineData("ï»¿name\nJÃ¼rgen\né\né", "Jürgen|é|é", "in 2 rows, such as line 3")]
-    [InlineData("name\nÈâàí", "Èâàí", "in line 2, which gives 'Èâàí'; save the file as UTF-8")]
-    [InlineData("{\"name\":\"Ã¼\"}\n{\"name\":\"é\\u65e5\"}", "ü|é日", "in line 2, which gives 'é'")]
-    public void A_value_that_is_not_Utf8_is_read_as_Windows_writes_it_with_a_warning(
-        string bytes, string values, string place)
+    [InlineData("name\nJosé\n\u0080", "windows-1252", "José|€")]
+    [InlineData("name\nÈâàí", "Windows-1251", "Иван")]
+    [InlineData("{\"name\":\"é\\u65e5\"}", "latin1", "é日")]
+    [InlineData("ï»¿name\nJÃ¼rgen", "windows-1252", "Jürgen")]
+    public void A_file_has_the_encoding_of_its_mark_or_else_the_one_that_the_job_names(
+        string bytes, string encoding, string values)
     {
-        var table = DataTable.Read("f", Encoding.Latin1.GetBytes(bytes), ["name"]);
+        var table = DataTable.Read("f", Encoding.Latin1.GetBytes(bytes), ["name"], encoding);
 
         Assert.Equal(values.Split('|'), ListValues(table));
-        Assert.StartsWith(
-            $"f is not UTF-8: name is read as windows-1252 {place}", Assert.Single(table.Warnings),
-            StringComparison.Ordinal);
+        Assert.Empty(table.Warnings);
     }
 
     [Theory]
-    [InlineData("name,town,town\nJÃ¼rgen, Köln\n")]
-    [InlineData("{\"name\":\"JÃ¼rgen\",\"town\":\"Köln \\ud83d\",\"\\ud83d\":null}\n")]
-    public void A_column_that_the_job_does_not_use_causes_no_warning(string bytes)
+    [InlineData("name,town,town\nJürgen, Köln\n")]
+    [InlineData("{\"name\":\"Jürgen\",\"town\":\"Köln \\ud83d\",\"\\ud83d\":null}\n")]
+    public void A_column_that_the_job_does_not_use_causes_no_warning(string text)
     {
-        var table = DataTable.Read("f", Encoding.Latin1.GetBytes(bytes), ["name"]);
+        var table = Read(text, "name");
 
         Assert.Equal(["Jürgen"], ListValues(table));
         Assert.Empty(table.Warnings);
@@ -109,6 +107,9 @@ public sealed class DataTableTests
     [Theory]
     [InlineData("id,name\n1,Ann,3\n", "f, line 2: 3 values for 2 columns")]
     [InlineData("sep=,\nid,name\n\n1,Ann,3\n", "f, line 4: 3 values for 2 columns")]
+    [InlineData("Title\n\nid,name\n1,Ann,3\n", "f, line 4: 3 values for 2 columns")]
+    [InlineData("id\n1\nRené", "f is not UTF-8 at line 3, column 4; save it as UTF-8 (in Excel: CSV")]
+    [InlineData("i\0d\0", "f is UTF-16 without a byte-order mark; save it as UTF-8")]
     [InlineData("id,name\n", "f has no rows")]
     [InlineData("[]", "f has no rows")]
     [InlineData("\u001F\u008B", "f is a workbook or an archive")]
