@@ -43,6 +43,7 @@ internal sealed class GateLedger(
             return $"the state of ledger group {group} cannot be read: {fault}";
         submissions.OnRestored(group);
         archive.OnRestored(group);
+        version.Learn(group);
         return null;
     }
 
@@ -99,17 +100,15 @@ internal sealed class GateLedger(
     private void Store(LogEntry entry, JobCommand command, Instant now)
     {
         jobs.Apply(entry.Group, entry.Op, entry.Stamp, command);
-        if (!replicas.Leads(entry.Group)) return;
-
-        if (command is JobCommand.JobJudged judged)
+        if (command is JobCommand.VersionRaised)
         {
-            verdicts.OnCommitted(judged.Job, now);
-            archive.Moves.Follow(entry.Group, now);
-        }
-        else
-        {
+            version.Learn(entry.Group);
             version.Forget(entry.Group);
         }
+
+        if (command is not JobCommand.JobJudged judged || !replicas.Leads(entry.Group)) return;
+        verdicts.OnCommitted(judged.Job, now);
+        archive.Moves.Follow(entry.Group, now);
     }
 
     private void ApplyToJob(LogEntry entry, JobCommand command, Turn turn)

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;

@@ -17,13 +17,19 @@ internal sealed partial class ClusterVersion(
     public int Proposed => _proposed.Count;
 
     /// <summary>A gate that was never heard counts as older.</summary>
-    public bool IsUpgradeOver(int group) =>
-        IsCommitted(group) || topology.ReplicasOfGroup(group).All(_upgraded.Contains);
+    public bool IsUpgradeOver(int group) => topology.ReplicasOfGroup(group).All(_upgraded.Contains);
 
     public void OnHeartbeat(NodeId gate, int minor, Turn turn)
     {
         if (minor >= ProtocolVersion.Current.Minor) _upgraded.Add(gate);
         foreach (var group in replicas.Led) Raise(group, turn);
+    }
+
+    /// <summary>The group has a new state. Its entry also speaks for these gates in their other groups.
+    /// </summary>
+    public void Learn(int group)
+    {
+        if (IsCommitted(group)) _upgraded.UnionWith(topology.ReplicasOfGroup(group));
     }
 
     /// <summary>Proposes the entry if it is due. A group without entries has nothing to protect.</summary>

@@ -5,7 +5,6 @@ using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Kernel.Declarations;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
-using Hyperscale.Det.Tests.Core.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.JobFile;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Jobs.JobFile;
-using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;

@@ -41,25 +41,27 @@ public sealed class GateVerdictTests
     }
 
     [Fact]
-    public void The_upgrade_stays_over_if_the_gates_restart_while_one_is_down()
+    public void The_upgrade_stays_over_in_all_groups_if_the_gates_restart_while_one_is_down()
     {
-        var trio = new GateTrio();
+        var trio = new GateTrio(groups: 4);
         RunJob(trio, "first");
 
         foreach (var gate in GateTrio.Gates) trio.Crash(gate);
         foreach (var gate in GateTrio.Gates.Take(2)) trio.Start(gate);
         trio.Pass(Second * 10);
 
-        Assert.NotNull(Find(trio, trio.PrimaryOf(0), RunJob(trio, "second")).Verdict);
+        var jobs = Enumerable.Range(0, 6).Select(number => RunJob(trio, $"later-{number}")).ToList();
+        Assert.True(jobs.DistinctBy(job => job.Group).Count() > 1);
+        Assert.All(jobs, job => Assert.NotNull(Find(trio, GateTrio.Gates[0], job).Verdict));
     }
 
     private static JobId RunJob(GateTrio trio, string key)
     {
-        var request = trio.Submit(trio.PrimaryOf(0), KeyGens.Opaque(key));
+        var request = trio.Submit(GateTrio.Gates[0], KeyGens.Opaque(key));
         trio.Pass(Second);
         var job = Assert.IsType<ClientResponse.Accepted>(trio.ReplyTo(request)).Job;
         var outcome = new SlotOutcome(SlotState.Completed, "", []);
-        trio.Tell(trio.PrimaryOf(0), new Message.SlotFinished(new SlotKey(job, 0, 1), outcome));
+        trio.Tell(trio.PrimaryOf(job.Group), new Message.SlotFinished(new SlotKey(job, 0, 1), outcome));
         trio.Pass(Second);
         return job;
     }

@@ -6,7 +6,6 @@ using Hyperscale.Det.Shell.Io.Security;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Tests.Shell.Cli;
 using Hyperscale.Det.Tests.Shell.Cli.Bundles;
-using Hyperscale.Det.Tests.Shell.Docs;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Io.Telemetry;
