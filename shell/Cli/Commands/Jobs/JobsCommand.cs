@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;

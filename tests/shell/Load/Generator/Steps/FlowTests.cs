@@ -1,5 +1,4 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
