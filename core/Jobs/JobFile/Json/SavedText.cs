@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 
 namespace Hyperscale.Det.Jobs.JobFile.Json;
@@ -8,7 +7,7 @@ namespace Hyperscale.Det.Jobs.JobFile.Json;
 public static class SavedText
 {
     // The mark of UTF-32 begins with that of UTF-16.
-    private static readonly ImmutableArray<Encoding> WithMarks =
+    private static Encoding[] WithMarks =>
         [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
 
     /// <summary>The text in UTF-8 without a mark. Null, with a fault that says how to save it, if it is
