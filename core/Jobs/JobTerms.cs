@@ -22,7 +22,7 @@ public sealed partial record JobTerms(
     [Field(4)] Duration? Deadline,
     [Field(5)] LateResultPolicy LateResults)
 {
-    /// <summary>How long the job may wait for cores; null in older entries.</summary>
+    /// <summary>How long the job may wait for cores; null for no limit of its own.</summary>
     [Field(6, Max = JobLimits.NanosecondsMax)]
     public Duration? MaxWait { get; init; }
 
@@ -30,24 +30,10 @@ public sealed partial record JobTerms(
     [Field(7, Max = JobLimits.NanosecondsMax)]
     public Duration? StopWithoutGate { get; init; }
 
-    /// <summary>Which share of a workflow's load may be missing, in millionths. Null for no limit,
-    /// which jobs have before data format 9.</summary>
+    /// <summary>Which share of a workflow's load may be missing, in millionths; null for no limit.
+    /// </summary>
     [Field(8, Max = JobLimits.MillionthsMax)]
     public int? MaxMissingLoad { get; init; }
-
-    /// <summary>Whether best effort collects the last numbers of the datacenters that it leaves out. False
-    /// before data format 16; such a log must replay to the same end.</summary>
-    [Field(10)]
-    public bool CollectsNumbers { get; init; }
-
-    /// <summary>Whether best effort fails if a load tool has judged its load as failed. False before data
-    /// format 18.</summary>
-    [Field(11)]
-    public bool FailsOnRejection { get; init; }
-
-    /// <summary>Gates of 0.11.1 read the two flags above only beside this one.</summary>
-    [Field(9)]
-    public bool NeedsProof { get; init; }
 
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {

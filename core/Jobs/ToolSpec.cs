@@ -25,8 +25,8 @@ public sealed partial record ToolSpec(
     [Field(5, CountMax = JobLimits.VariablesMax)]
     public IReadOnlyList<ScriptValue> Values { get; init; } = [];
 
-    /// <summary>Whether only the script can use one of its <see cref="Values"/>. Otherwise the job may be
-    /// written for a release that gives it none, and such nodes still run it.</summary>
+    /// <summary>Whether only the script can use one of its <see cref="Values"/>. Otherwise the job's
+    /// steps have them too, so its hash leaves them out.</summary>
     [Field(6)]
     public bool NeedsValues { get; init; }
 

@@ -98,9 +98,6 @@ public sealed record GateConfig(
     {
         MaxWait = spec.MaxWait ?? Capacity.JobMaxWait,
         MaxMissingLoad = spec.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
-        CollectsNumbers = true,
-        FailsOnRejection = true,
-        NeedsProof = true,
         StopWithoutGate = spec.StopWithoutGate > Capacity.JobStopWithoutGate
             ? Capacity.JobStopWithoutGate
             : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,

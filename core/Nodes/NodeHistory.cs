@@ -47,12 +47,11 @@ internal sealed partial class NodeHistory(
         var told = message switch
         {
             Message.Replication replication => replication.History,
-            Message.ReplicaHeartbeat beat => beat.History ?? CreateMark(from, ClusterHistory.Inherited),
+            Message.ReplicaHeartbeat beat => beat.History,
             _ => null,
         };
         if (told is null) return !IsForeign(from, turn.Now) && !StandsStill(turn.Now);
-        // An older release tells nothing that could differ.
-        if (!Own.Contradicts(told) || message is Message.ReplicaHeartbeat { History: null })
+        if (!Own.Contradicts(told))
         {
             // A member that has just been made may not tell its mark yet.
             if (told.Members.Count > 0) _foreign.Remove(from);

@@ -14,8 +14,8 @@ internal sealed partial class Substitutes(LedgerReplicas replicas)
     // By group: the end of the log when the drain began, or when this node last led.
     private readonly SortedMap<int, long> _ends = [];
 
-    // The answers since the drain began. An older release tells nothing, and counts as complete.
-    private readonly SortedMap<NodeId, Holdings?> _told = [];
+    // The answers since the drain began.
+    private readonly SortedMap<NodeId, Holdings> _told = [];
 
     public void Begin()
     {
@@ -25,7 +25,8 @@ internal sealed partial class Substitutes(LedgerReplicas replicas)
 
     public void OnLeadLost(int group) => _ends[group] = replicas.NextOp(group) - 1;
 
-    public void OnAnswered(NodeId peer, Holdings? holdings) => _told[peer] = holdings;
+    /// <param name="holdings">Null if the peer does not know yet that this node drains.</param>
+    public void OnAnswered(NodeId peer, Holdings? holdings) => _told[peer] = holdings ?? new Holdings([]);
 
     /// <summary>The answer to a peer's heartbeat; null unless it drains. Two nodes that drain must not rely
     /// on each other.</summary>
@@ -50,7 +51,7 @@ internal sealed partial class Substitutes(LedgerReplicas replicas)
 
             bool Holds(NodeId peer) => replicas.IsUp(peer) && replicas.Answers(peer, now)
                 && _told.TryGetValue(peer, out var told)
-                && (told?.Groups.Any(held => held.Group == group && held.Op >= needed) ?? true);
+                && told.Groups.Any(held => held.Group == group && held.Op >= needed);
         }
 
         return [.. awaited];

@@ -22,6 +22,7 @@ public readonly record struct Turn(Instant Now, Outbox<NodeEffect> Outbox)
         Caller caller, ClientResponse response,
         [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
+        if (caller.IsKeyless) response = DrawnKeys.Hide(response);
         if (caller.IsLocal) Outbox.Emit(new NodeEffect.Reply(caller.Id, response, Barrier.None), file, line);
         else Send(caller.From, new Message.ClientAnswer(caller.Id, response), file, line);
     }

@@ -31,7 +31,7 @@ public abstract partial record ClientRequest
     }
 
     /// <param name="Key">The idempotency key. Submitting again with the same key returns the same job.
-    /// Without a key, every submission makes a job.</param>
+    /// Without a key, the first node that gets the submission draws one.</param>
     public sealed record SubmitJob(
         [Field(1, Codec = typeof(JobFields))] JobSpec Spec,
         [Field(2)] IdempotencyKey? Key = null) : ClientRequest
@@ -149,7 +149,7 @@ public abstract partial record ClientResponse
         return response;
     }
 
-    /// <summary>The job is committed. With a key, a datacenter has also reserved its slot.</summary>
+    /// <summary>The job is committed, and a datacenter has reserved its slot.</summary>
     /// <param name="WasDuplicate">An earlier submission with the same key made the job.</param>
     /// <param name="IsDeduplicated">The submission had a key, so it is safe to repeat.</param>
     public sealed record Accepted(
@@ -213,7 +213,7 @@ public abstract partial record ClientResponse
 
     /// <param name="Missing">Gates that did not answer in time, and ledger groups without a leader. Their
     /// jobs may be missing in the list.</param>
-    public sealed record Jobs(
+    public sealed partial record Jobs(
         [Field(1, CountMax = ProtocolLimits.JobsListMax, IsClipped = true)] IReadOnlyList<JobSummary> List,
         [Field(2, CountMax = ProtocolLimits.GatesMax, Max = NodeId.LengthMax)] IReadOnlyList<string> Missing)
         : ClientResponse
@@ -222,10 +222,6 @@ public abstract partial record ClientResponse
         /// these.</summary>
         [Field(3, CountMax = ProtocolLimits.GroupsMax, Max = ProtocolLimits.GroupsMax - 1)]
         public IReadOnlyList<int> Led { get; init; } = [];
-
-        /// <summary>Whether the gate applied a filter. Only gates of 0.11.1 ask for that.</summary>
-        [Field(4)]
-        public bool IsFiltered { get; init; }
 
         /// <summary>Some jobs that had ended by then are too old to be searched, and may be missing in a
         /// filtered list. Null if the list lacks none.</summary>

@@ -14,7 +14,7 @@ public sealed partial record CoresHeld(
     [Field(1, Min = 1, Max = CapacityLimits.CoresMax)] int Cores,
     [Field(2, Min = long.MinValue)] WallTime Submitted)
 {
-    /// <summary>Free cores of each worker, including the kept ones; null from an older manager.</summary>
+    /// <summary>Free cores of each worker, including the kept ones.</summary>
     [Field(3)]
     public CoresByWorker? Idle { get; init; }
 

@@ -31,7 +31,7 @@ public abstract partial record Message
 
     /// <summary>Renews the worker's lease, counted from when it sent the heartbeat. From now on, the worker
     /// ignores lower fences.</summary>
-    public sealed record HeartbeatAnswered(
+    public sealed partial record HeartbeatAnswered(
         [Field(1)] long Sequence,
         [Field(2, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)] Duration LeaseTerm,
         [Field(3)] long Fence) : Message
@@ -40,18 +40,14 @@ public abstract partial record Message
         [Field(4, CountMax = ProtocolLimits.InventoryMax, IsClipped = true)]
         public IReadOnlyList<SlotTerm> Terms { get; init; } = [];
 
-        /// <summary>Always true. Workers of 0.11.1 hand no load over without it.</summary>
-        [Field(5)]
-        public bool TakesHandovers { get; init; }
-
-        /// <summary>Fences count only within it. Null before protocol 4.19.</summary>
+        /// <summary>Fences count only within it.</summary>
         [Field(6)]
         public ClusterHistory? History { get; init; }
     }
 
     // Worker to manager.
 
-    public sealed record WorkerHeartbeat(
+    public sealed partial record WorkerHeartbeat(
         [Field(1)] BootId Boot,
         [Field(2)] long Sequence,
         [Field(3, Min = 1, Max = JobLimits.CoresMax)] int Cores,
@@ -69,14 +65,10 @@ public abstract partial record Message
         [Field(7, Max = NodeReport.ReleaseLengthMax, IsClipped = true)]
         public string? Release { get; init; }
 
-        /// <summary>The highest fence that the worker has seen, so no earlier primary renews its lease. Null
-        /// from workers before 4.4, which also begin the runs of every attempt at zero.</summary>
-        [Field(8)]
-        public long? Fence { get; init; }
-
-        /// <summary>The minor version of its protocol. Before 4.7, only its hello tells it.</summary>
-        [Field(9, Max = ProtocolVersion.NumberMax)]
-        public int? Minor { get; init; }
+        /// <summary>The highest fence that the worker has seen, so no earlier primary renews its lease.
+        /// </summary>
+        [Field(8, Presence.Written)]
+        public long Fence { get; init; }
 
         [Field(10)]
         public CertificateReport? Certificate { get; init; }

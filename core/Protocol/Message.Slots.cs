@@ -86,16 +86,10 @@ public abstract partial record Message
 
     /// <summary>Answers a heartbeat at once, so that the manager can measure the round trip.</summary>
     /// <param name="Coordinate">The gate's network coordinate.</param>
-    public sealed record HeartbeatEchoed(
+    public sealed partial record HeartbeatEchoed(
         [Field(1)] BootId Boot,
         [Field(2)] long Version,
-        [Field(3)] NetworkCoordinate Coordinate) : Message
-    {
-        /// <summary>Always true. Managers of 0.11.1 send <see cref="HeartbeatCapacity.Steps"/> only with it.
-        /// </summary>
-        [Field(4)]
-        public bool ReadsSteps { get; init; }
-    }
+        [Field(3)] NetworkCoordinate Coordinate) : Message;
 
     // Gate to gate.
 
@@ -205,9 +199,9 @@ public abstract partial record Message
         [Field(3)] long Revision,
         [Field(4, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<WorkflowProgress> Workflows) : Message
     {
-        /// <summary>The view in which the sender leads; null from an older release.</summary>
+        /// <summary>The view in which the sender leads.</summary>
         [Field(5)]
-        public long? View { get; init; }
+        public long View { get; init; }
 
         internal static void Write(FieldWriter writer, SlotProgressed progressed) =>
             ProgressCodec.Write(writer, progressed);
@@ -238,7 +232,7 @@ public abstract partial record Message
     /// <param name="View">View of the datacenter's ledger. If two managers both claim to lead, the higher
     /// view is right.</param>
     /// <param name="QueuedWorkflows">Workflows of started slots that wait for cores.</param>
-    public sealed record ManagerHeartbeat(
+    public sealed partial record ManagerHeartbeat(
         [Field(1, Max = JobLimits.NameLengthMax)] string Datacenter,
         [Field(2)] BootId Boot,
         [Field(3)] long Version,
@@ -250,15 +244,13 @@ public abstract partial record Message
         [Field(8, Max = ProtocolLimits.DatacenterCoresMax)] int LargestWorkerCores,
         [Field(9, Max = ProtocolLimits.DatacenterCoresMax)] int QueuedWorkflows) : Message
     {
-        /// <summary>Most free cores of one worker; null where it is not told.</summary>
-        [Field(17, Max = ProtocolLimits.DatacenterCoresMax)]
-        public int? LargestFree { get; init; }
+        // Field 17 must not be used again.
 
-        /// <summary>All cores of each worker; null where they are not told.</summary>
+        /// <summary>All cores of each worker; null if the manager does not lead.</summary>
         [Field(18)]
         public CoresByWorker? Sizes { get; init; }
 
-        /// <summary>Free cores of each worker, without the held ones; null where they are not told.</summary>
+        /// <summary>Free cores of each worker, without the held ones; null if it does not lead.</summary>
         [Field(19)]
         public CoresByWorker? Free { get; init; }
 
@@ -294,15 +286,11 @@ public abstract partial record Message
         [Field(20, CountMax = DrainingNode.CountMax, IsClipped = true)]
         public IReadOnlyList<DrainingNode> Draining { get; init; } = [];
 
-        /// <summary>The sender's minor version of the protocol; 0 from 4.0, which does not tell it.</summary>
-        [Field(21, Max = ProtocolVersion.NumberMax)]
-        public int Minor { get; init; }
-
-        /// <summary>How the manager and its workers are; null before protocol 4.4.</summary>
+        /// <summary>How the manager and its workers are.</summary>
         [Field(23)]
         public ManagerReport? Report { get; init; }
 
-        /// <summary>Whether the receiving gate's last echo is missing; never before protocol 4.12.</summary>
+        /// <summary>Whether the receiving gate's last echo is missing.</summary>
         [Field(24)]
         public bool MissesEcho { get; init; }
 
@@ -313,8 +301,7 @@ public abstract partial record Message
         [Field(26, CountMax = RunningLoad.CountMax)]
         public IReadOnlyList<RunningLoad> Loads { get; init; } = [];
 
-        /// <summary>The jobs that run, and have no known host for <see cref="Loads"/>; none before protocol
-        /// 4.18.</summary>
+        /// <summary>The jobs that run, and have no known host for <see cref="Loads"/>.</summary>
         [Field(27, CountMax = RunningLoad.CountMax)]
         public IReadOnlyList<OtherJob> JobsWithoutHost { get; init; } = [];
 

@@ -33,7 +33,7 @@ public abstract partial record Message
     public sealed record Replication(
         [Field(1, CountMax = GroupMessage.CountMax)] IReadOnlyList<GroupMessage> Messages) : Message
     {
-        /// <summary>The sender's; null before protocol 4.19.</summary>
+        /// <summary>The sender's.</summary>
         [Field(2)]
         public ClusterHistory? History { get; init; }
 
@@ -51,15 +51,15 @@ public abstract partial record Message
         [Field(3)]
         public bool IsDraining { get; init; }
 
-        /// <summary>The sender's minor version of the protocol; 0 from 4.0, which does not tell it.</summary>
+        /// <summary>The sender's minor version of the protocol.</summary>
         [Field(4, Max = ProtocolVersion.NumberMax)]
         public int Minor { get; init; }
 
-        /// <summary>The term of the lease that the sender asks for; null for the longest.</summary>
-        [Field(5, Max = ProtocolLimits.NanosecondsMax)]
-        public Duration? Lease { get; init; }
+        /// <summary>The term of the lease that the sender asks for.</summary>
+        [Field(5, Presence.Written, Max = ProtocolLimits.NanosecondsMax)]
+        public Duration Lease { get; init; }
 
-        /// <summary>Datacenters whose leader a gate has not heard lately; none before 4.12.</summary>
+        /// <summary>Datacenters whose leader a gate has not heard lately.</summary>
         [Field(6, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax, IsClipped = true)]
         public IReadOnlyList<string> Misses { get; init; } = [];
 
@@ -77,11 +77,11 @@ public abstract partial record Message
         [Field(1)] long Sequence,
         [Field(2, CountMax = ProtocolLimits.GroupsMax)] IReadOnlyList<FollowedView> Following) : Message
     {
-        /// <summary>The sender's own wall clock; null before protocol 4.7.</summary>
+        /// <summary>The sender's own wall clock.</summary>
         [Field(3)]
         public WallTime? Wall { get; init; }
 
-        /// <summary>Only for a node that drains; null before protocol 4.18.</summary>
+        /// <summary>Only for a node that drains.</summary>
         [Field(4)]
         public Holdings? Holdings { get; init; }
     }

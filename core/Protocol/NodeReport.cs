@@ -24,9 +24,6 @@ public sealed partial record NodeReport(
     /// <summary>A gate or manager lacks data that it should have.</summary>
     public const string CatchingUp = "catchingUp";
 
-    /// <summary>A worker has obeyed a newer leader than its managers have ever had.</summary>
-    public const string Refusing = "refusing";
-
     /// <summary>Only an operator can go on: the node meets another history, or its ledger has lost most
     /// copies. Its note names the command.</summary>
     public const string NeedsRepair = "needsRepair";
@@ -42,7 +39,7 @@ public sealed partial record NodeReport(
     [Field(4, Max = JobLimits.NameLengthMax)]
     public string? Datacenter { get; init; }
 
-    /// <summary>Version and commit of its program; null before protocol 4.4.</summary>
+    /// <summary>Version and commit of its program.</summary>
     [Field(5, Max = ReleaseLengthMax, IsClipped = true)]
     public string? Release { get; init; }
 
@@ -73,11 +70,11 @@ public sealed partial record NodeReport(
     public Duration? Age { get; init; }
 
     /// <summary>A state that replaces <see cref="State"/>, such as <see cref="WrongClock"/>. It is a text,
-    /// because older gates cannot read a new <see cref="NodeState"/>.</summary>
+    /// so a new one needs no new version of the protocol.</summary>
     [Field(13, Max = ReleaseLengthMax)]
     public string? Trouble { get; init; }
 
-    /// <summary>Null without TLS, and before protocol 4.10.</summary>
+    /// <summary>Null without TLS.</summary>
     [Field(14)]
     public CertificateReport? Certificate { get; init; }
 

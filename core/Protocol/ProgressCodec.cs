@@ -14,6 +14,6 @@ internal static class ProgressCodec
         writer.Bits(2, progressed.Boot.Value);
         writer.Number(3, progressed.Revision);
         JobFields.Write(writer, 4, progressed.Workflows);
-        if (progressed.View is { } view) writer.Number(5, view);
+        writer.Number(5, progressed.View);
     }
 }

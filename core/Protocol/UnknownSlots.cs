@@ -1,6 +1,6 @@
 namespace Hyperscale.Det.Protocol;
 
-/// <summary>The reasons with which managers of all releases refuse a slot that they have never reserved.
+/// <summary>The reasons with which managers refuse a slot that they have never reserved.
 /// Gates read them, so they must never change.</summary>
 public static class UnknownSlots
 {

@@ -82,7 +82,7 @@ public sealed partial record AttemptStats(
     [Field(20)]
     public bool IsLast { get; init; }
 
-    /// <summary>Null if it was not measured, as by load tools and before data format 8.</summary>
+    /// <summary>Null if it was not measured, as by load tools.</summary>
     [Field(21)]
     public override TrafficStats? Traffic { get; init; }
 
@@ -90,7 +90,7 @@ public sealed partial record AttemptStats(
     [Field(22, CountMax = NonLoadStats.CountMax)]
     public IReadOnlyList<NonLoadStats> Apart { get; init; } = [];
 
-    /// <summary>Null if a script decides the load, and before data format 9.</summary>
+    /// <summary>Null if it is unknown, as when a script decides the load.</summary>
     [Field(23)]
     public UnsentLoad? Unsent { get; init; }
 
@@ -116,7 +116,7 @@ public sealed partial record AttemptStats(
     [Field(28)]
     public bool WorksWithoutRequests { get; init; }
 
-    /// <summary>Null before data format 14, and for a load tool that does not count them.</summary>
+    /// <summary>Null if they were not counted, as by some load tools.</summary>
     [Field(29)]
     public IterationStats? Iterations { get; init; }
 
@@ -124,7 +124,7 @@ public sealed partial record AttemptStats(
     [Field(30, CountMax = GuardTime.CountMax)]
     public IReadOnlyList<GuardTime> Guarded { get; init; } = [];
 
-    /// <summary>Its long and its open waits; empty before data format 16.</summary>
+    /// <summary>Its long and its open waits.</summary>
     [Field(31, CountMax = WaitStats.CountMax)]
     public IReadOnlyList<WaitStats> Waits { get; init; } = [];
 
@@ -133,15 +133,8 @@ public sealed partial record AttemptStats(
     [Field(32, CountMax = JobLimits.StepsMax)]
     public IReadOnlyList<StepStats> Groups { get; init; } = [];
 
-    /// <summary>Latencies from data format 1; empty in newer data.</summary>
-    [Field(7, Name = "latency")]
-    public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
-
-    public override LatencyHistogram Latency =>
-        Digest.Count == 0 ? base.Latency : base.Latency.Merge(LatencyHistogram.Of(Digest));
-
     /// <summary>How many requests have a latency.</summary>
-    public long Timed => Succeeded.Count + Failed.Count + Digest.Count;
+    public long Timed => Succeeded.Count + Failed.Count;
 
     /// <summary>The sum of many parts. Everything is exact, in any order, except for the peak.</summary>
     public static AttemptStats Sum(IEnumerable<AttemptStats> parts) => parts.Aggregate(None, (sum, part) =>
@@ -248,8 +241,6 @@ public sealed partial record AttemptStats(
     private AttemptStats With(AttemptStats other) => WithPartsOf(other) with
     {
         Dropped = Dropped + other.Dropped,
-        // Data format 1 does not say which latencies were timeouts, so all count as successes.
-        Succeeded = Succeeded.Merge(LatencyHistogram.Of(other.Digest)),
         ErrorKinds = MergeKinds(ErrorKinds, other.ErrorKinds),
         Lag = Lag.Merge(other.Lag),
         Ran = Ran + other.Ran,
@@ -298,7 +289,7 @@ public sealed partial record AttemptStats(
     {
         if (Errors > Requests)
             reader.Fail($"errors is {Errors}; at most the {Requests} requests are allowed");
-        if ((Int128)Succeeded.Count + Failed.Count + Digest.Count > Requests)
+        if ((Int128)Succeeded.Count + Failed.Count > Requests)
             reader.Fail($"there are more latencies than the {Requests} requests");
         for (var i = 1; i < ErrorKinds.Count; i++)
         {

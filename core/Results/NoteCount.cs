@@ -17,7 +17,7 @@ public sealed partial record NoteCount(
 
     public const int LengthMax = 512;
 
-    /// <summary>Nodes of all releases know the note by this text. Users read other words.</summary>
+    /// <summary>Nodes and stored results know the note by this text. Users read other words.</summary>
     public const string CutRun = "the load ended in the middle of a run, whose later steps were not sent";
 
     // Sorts after every other text, so that it is always the one that takes the surplus.

@@ -53,8 +53,7 @@ public sealed partial record AttemptOutcome(
     [Field(8)]
     public bool IsJudged { get; init; }
 
-    /// <summary>Where the next attempt of an http workflow begins. The manager adds it; older ones do
-    /// not.</summary>
+    /// <summary>Where the next attempt of an http workflow begins. The manager adds it.</summary>
     [Field(9)]
     public ResumePoint? Next { get; init; }
 
@@ -63,8 +62,7 @@ public sealed partial record AttemptOutcome(
     [Field(10)]
     public bool IsHandedOver { get; init; }
 
-    /// <summary>For how long it may have made load that its numbers lack. The manager adds it; older ones do
-    /// not.</summary>
+    /// <summary>For how long it may have made load that its numbers lack. The manager adds it.</summary>
     [Field(11, Max = JobLimits.NanosecondsMax, IsClipped = true)]
     public Duration Unknown { get; init; }
 
@@ -105,9 +103,6 @@ public sealed partial record AttemptOutcome(
                     $"{Reason}; not tried again, because it would use rows of {workflow.UniqueRows} twice"),
             }
             : this;
-
-    private AttemptOutcome AfterRead(ref FieldReader _) =>
-        CauseTexts.SaysExhausted(this) ? this with { IsExhausted = true } : this;
 
     private EndedAttempt ToEndedAttempt(WorkflowSpec workflow) => new(End)
     {
@@ -165,7 +160,7 @@ public sealed partial record EarlierAttempt(
     [Field(6)]
     public ResourceKill? Kill { get; init; }
 
-    /// <summary>Where the next attempt began; null after a command or tool, and in older results.</summary>
+    /// <summary>Where the next attempt began; null after a command or tool.</summary>
     [Field(7)]
     public ResumePoint? Next { get; init; }
 
@@ -192,8 +187,7 @@ public sealed partial record EarlierAttempt(
     /// for all attempts up to its number.</summary>
     public const int CountMax = JobLimits.RetryBudgetPerWorkflowMax;
 
-    /// <summary>Whether its numbers count in the result. Data format 1 counted only the last
-    /// attempt.</summary>
+    /// <summary>Whether its numbers count in the result: only if it is known to have run.</summary>
     internal bool Counts => Stats.Ran > Duration.Zero || Stats.CpuMilliseconds is not null;
 
     public static EarlierAttempt Of(int attempt, string worker, AttemptOutcome outcome)
@@ -205,7 +199,6 @@ public sealed partial record EarlierAttempt(
             IsHandedOver = outcome.IsHandedOver,
             Unknown = outcome.Unknown,
         };
-        // In the reason, so that gates of older releases show it too.
         var next = outcome.Next?.Place is not { Nanoseconds: > 0 } place ? ""
             : earlier.IsStartedAgain ? $"; started again at {place}"
             : $"; resumed at {place}";
@@ -323,7 +316,7 @@ public sealed partial record SlotOutcome(
                 reader.Fail($"workflows[{i}] is out of order");
         }
 
-        return this with { Cause = CauseTexts.ReadCause(Cause, Reason) };
+        return this with { Cause = OldCauses.ReadCause(Cause, Reason) };
     }
 }
 

@@ -18,16 +18,6 @@ public sealed partial record ResumePoint(
 {
     public static readonly ResumePoint Start = new(null, 0);
 
-    /// <summary>The point after attempts that an older release ended: each may have used all its
-    /// numbers.</summary>
-    public static ResumePoint AfterUnknown(WorkflowSpec workflow, int attempts)
-    {
-        // An older release retries a workflow with unique rows only if it never ran.
-        if (!workflow.HasUniqueValues || workflow.UniqueRows is not null) return Start;
-        var all = (Int128)IterationCeiling.After(workflow, workflow.Duration) * attempts;
-        return new ResumePoint(null, (long)Int128.Min(all, JobLimits.CountMax));
-    }
-
     /// <summary>What the worker of an attempt runs that begins here.</summary>
     public WorkflowSpec RestOf(WorkflowSpec workflow) => Place is null && FirstRun + Done == 0
         ? workflow

@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Results;
 /// <summary>What only our own generator knows of its requests: where their time went, and what went over the
 /// network.</summary>
 /// <param name="Requests">How many requests these numbers are about. In a sum, it tells whether some came
-/// from a load tool or an older release.</param>
+/// from a load tool.</param>
 /// <param name="Connections">New ones.</param>
 /// <param name="Phases">Those that were measured, in their order.</param>
 /// <param name="Statuses">Of all responses whose head came, in rising order.</param>
@@ -30,7 +30,7 @@ public sealed partial record TrafficStats(
     [Field(6, Max = JobLimits.CountMax)]
     public long Resent { get; init; }
 
-    /// <summary>Times over several requests. Older nodes would refuse them among the phases.</summary>
+    /// <summary>Times over several requests.</summary>
     [Field(7, CountMax = PhasesMax)]
     public IReadOnlyList<PhaseStats> Spans { get; init; } = [];
 

@@ -20,13 +20,11 @@ public sealed partial record WorkflowProgress
     [Field(22)]
     public bool IsLost { get; init; }
 
-    /// <summary>Whether its last attempt has completed; null before its end, and from older managers.
-    /// </summary>
+    /// <summary>Whether its last attempt has completed.</summary>
     [Field(23)]
-    public bool? HasCompleted { get; init; }
+    public bool HasCompleted { get; init; }
 
-    /// <summary>Its attempts, the newest last. Empty during a first attempt that is not lost, and from older
-    /// managers.</summary>
+    /// <summary>Its attempts, the newest last. Empty during a first attempt that is not lost.</summary>
     [Field(24, CountMax = EarlierAttempt.CountMax + 1)]
     public IReadOnlyList<AttemptSpan> Spans { get; init; } = [];
 }

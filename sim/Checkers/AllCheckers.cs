@@ -30,6 +30,7 @@ public static class AllCheckers
         new DisksAgree(),
         .. OfSubmissions(),
         new OneCompletion(),
+        new StoredVerdicts(),
         new RightAnswer(),
         .. OfRetries(),
         new StopsWithoutGate(),

@@ -25,7 +25,6 @@ internal sealed class FalseHeartbeats
         CapacityLie.Idle => beat with
         {
             CoresFree = beat.CoresTotal,
-            LargestFree = beat.LargestWorkerCores,
             Free = beat.Sizes,
             Held = null,
             QueuedWorkflows = 0,
@@ -34,7 +33,6 @@ internal sealed class FalseHeartbeats
         CapacityLie.Full => beat with
         {
             CoresFree = 0,
-            LargestFree = 0,
             Free = null,
             QueuedWorkflows = CapacityLimits.CoresMax,
             Capacity = HeartbeatCapacity.None with

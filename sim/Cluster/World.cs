@@ -199,7 +199,7 @@ public sealed class World : INetworkEnds
         Checks.OnEnded(host, extent);
         Network.OnProcessEnded(host.Place.Index, extent);
         Processes.OnWorkerEnded(host);
-        if (host.Place.Role == NodeRole.Client) Clients.OnHostEnded(host);
+        if (host.Place.Role is NodeRole.Client or NodeRole.Gate) Clients.OnHostEnded(host);
     }
 
     private void Settle(Instant limit)

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Sim.Cli;
 
 namespace Hyperscale.Det.Tests.Architecture;
@@ -20,7 +21,7 @@ internal sealed record SourceTree(string Top, string Root, IReadOnlyList<Assembl
         .. from file in Repository.Files(".cs")
            let parts = file.Path.Split('/')
            where parts.Length > 2 && parts[0] == Top && parts[1] is not ("examples" or "packaging")
-           select (string.Join('/', parts[1..^1]), file.Path, file.Text),
+           select (FindFolder(string.Join('/', parts[1..^1]), file.Text), file.Path, file.Text),
     ];
 
     public IReadOnlyList<string> Rooms => [.. Files.Select(file => RoomOf(file.Folder)).Distinct()];
@@ -53,6 +54,14 @@ internal sealed record SourceTree(string Top, string Root, IReadOnlyList<Assembl
                where nameOf(use.FromFolder) != nameOf(use.ToFolder)
                select use with { FromFolder = nameOf(use.FromFolder), ToFolder = nameOf(use.ToFolder) },
         ]);
+    }
+
+    // A file in Past has parts of other folders' types, so it keeps the rules of their folder.
+    private string FindFolder(string directory, string text)
+    {
+        if (directory != "Past") return directory;
+        var declared = Regex.Match(text, $@"^namespace {Regex.Escape(Root)}\.(.+);", RegexOptions.Multiline);
+        return declared.Groups[1].Value.Replace('.', '/');
     }
 
     private static string RoomOf(string folder) => folder.Split('/')[0];

@@ -59,6 +59,7 @@ internal sealed class StandInManager(NodeId id, Topology topology) : INode
             Cores, Cores, QueuedWorkflows: 0)
         {
             Capacity = HeartbeatCapacity.None,
+            Free = CoresByWorker.Of([Cores]),
         };
         foreach (var gate in topology.Gates) Send(gate, heartbeat, outbox);
     }

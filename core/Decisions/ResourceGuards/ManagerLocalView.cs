@@ -28,7 +28,7 @@ public readonly partial record struct WorkerAggregate(
 public sealed partial record ManagerLocalView(
     [Field(1)] NodeId Manager,
     [Field(2)] StateVersion Version,
-    // Older releases sent the manager's own use as field 3.
+    // Field 3 must not be used again.
     [Field(4, CountMax = ManagerLocalView.WorkersMax)] IReadOnlyList<WorkerAggregate> Workers,
     [Field(5, Max = ResourceFields.AgeMsMax, InMilliseconds = true, IsClipped = true)] Duration Age)
 {

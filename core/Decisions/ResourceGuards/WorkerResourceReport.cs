@@ -26,7 +26,7 @@ public sealed partial record WorkerResourceReport(
     [Field(1, Min = 1, Max = WorkerResourceReport.CoresMax)] int Cores,
     [Field(2, Codec = typeof(ResourceFields))] ResourceUsage Total,
     [Field(3, Max = ResourceFields.BytesMax)] long MemoryTotalBytes,
-    // Older releases sent processes, workflows and the enforcer as fields 4, 5 and 7.
+    // Fields 4, 5 and 7 must not be used again.
     [Field(6, Max = WorkerResourceReport.ReasonLengthMax, IsClipped = true)] string? OverBudget)
 {
     public const int CoresMax = 4096;

@@ -30,7 +30,7 @@ public static class RetryOrMove
     }
 
     /// <summary>At the gate: a datacenter without workers lacks everything, whatever its manager says.
-    /// Managers before protocol 4.12 say nothing.</summary>
+    /// </summary>
     public static PartLack CorrectLack(PartLack told, bool hasWorkers) =>
         hasWorkers ? told : PartLack.Everything;
 

@@ -19,15 +19,10 @@ public enum RoutingReason : byte
     BucketDropForced,
     ExclusionForced,
 
-    /// <summary>An incumbent became much worse than when it was chosen. Only older releases send
-    /// this.</summary>
-    DegradationForced,
-
-    /// <summary>An incumbent did not take a job. Only older releases send this.</summary>
-    CooldownPenalty,
+    // The numbers 6 and 7 must not be used again.
 
     /// <summary>The same work was bad in the first choice. Only this job goes elsewhere.</summary>
-    Probe,
+    Probe = 8,
 
     /// <summary>No datacenter can run the job.</summary>
     NoneEligible,
@@ -58,8 +53,7 @@ public static class RoutingReasons
 
     /// <summary>Whether the decision changed the incumbents.</summary>
     public static bool IsSwitch(RoutingReason reason) => reason is RoutingReason.ImprovementThresholdMet
-        or RoutingReason.BucketDropForced or RoutingReason.ExclusionForced or RoutingReason.DegradationForced
-        or RoutingReason.CooldownPenalty;
+        or RoutingReason.BucketDropForced or RoutingReason.ExclusionForced;
 }
 
 /// <summary>What a routing decision means for the job.</summary>
@@ -87,8 +81,6 @@ public static class RoutingNames
         RoutingReason.ImprovementThresholdMet => "improvement_threshold_met",
         RoutingReason.BucketDropForced => "bucket_drop_forced",
         RoutingReason.ExclusionForced => "exclusion_forced",
-        RoutingReason.DegradationForced => "degradation_forced",
-        RoutingReason.CooldownPenalty => "cooldown_penalty",
         RoutingReason.FullDetour => "full_detour",
         RoutingReason.Probe => "probe",
         RoutingReason.NoneEligible => "none_eligible",

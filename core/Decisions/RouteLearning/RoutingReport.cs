@@ -28,7 +28,7 @@ public sealed partial record RoutingReport(
     [Field(9, CountMax = DatacentersMax, Max = TextLengthMax)]
     public IReadOnlyList<string> Signals { get; init; } = [];
 
-    /// <summary>For each datacenter of the ranking; empty before protocol 4.20.</summary>
+    /// <summary>For each datacenter of the ranking.</summary>
     [Field(10, CountMax = DatacentersMax)]
     public IReadOnlyList<WaitDetails> Details { get; init; } = [];
 

@@ -15,8 +15,6 @@ public static class RoutingTexts
         RoutingReason.ImprovementThresholdMet => "changed datacenters; another is much better",
         RoutingReason.BucketDropForced => "changed datacenters; others are healthier",
         RoutingReason.ExclusionForced => "changed datacenters; one cannot run jobs now",
-        RoutingReason.DegradationForced => "changed datacenters; one became much slower",
-        RoutingReason.CooldownPenalty => "changed datacenters; one did not take a job",
         RoutingReason.Probe =>
             "another datacenter this time, as a guess; the same work was bad in the first choice",
         RoutingReason.NoneEligible => "no datacenter can run the job now",

@@ -18,7 +18,7 @@ public sealed record RequestLatency(string Request, LatencySlo Target, SloSummar
     /// <summary>Names the script that sends it; null for a step of a job file.</summary>
     public string? Script { get; init; }
 
-    /// <summary>Jobs with the same requests and load have the same number; 0 from older releases.</summary>
+    /// <summary>Jobs with the same requests and load have the same number.</summary>
     public long Work { get; init; }
 
     public long Samples => Summary.Samples;

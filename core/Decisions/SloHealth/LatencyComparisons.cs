@@ -129,10 +129,10 @@ public sealed partial class LatencyComparisons(SloConfig config)
     }
 
     /// <summary>All gates hear the same heartbeats and runs, so this only fills what a restart or a cut has
-    /// left out. Older releases blame without evidence.</summary>
+    /// left out.</summary>
     private SloVerdict OnFindingsHeard(IReadOnlyList<SharedFinding> findings, Instant now)
     {
-        foreach (var told in findings.Where(one => one.Latency.Work != 0))
+        foreach (var told in findings)
         {
             var (known, measured) = (GetOrAdd(told.Datacenter), new Measurement(told.Latency, now));
             if (told.Better is null) known.Clear(measured, now);

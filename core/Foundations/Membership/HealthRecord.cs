@@ -17,8 +17,7 @@ public sealed partial record HealthRecord(
 {
     public const long AgeMsMax = 3_600_000;
 
-    /// <summary>How many workers a manager has heard lately; null for a gate, and before protocol 4.19.
-    /// </summary>
+    /// <summary>How many workers a manager has heard lately; null for a gate.</summary>
     [Field(6, Max = ushort.MaxValue, IsClipped = true)]
     public int? WorkersHeard { get; init; }
 

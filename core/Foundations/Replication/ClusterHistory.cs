@@ -13,9 +13,6 @@ public sealed partial record ClusterHistory(
     [Field(1, CountMax = ClusterHistory.MarksMax)] IReadOnlyList<long> Members,
     [Field(2, CountMax = ClusterHistory.MarksMax)] IReadOnlyList<long> Gates)
 {
-    /// <summary>The mark of a node that had data before releases drew marks.</summary>
-    public const long Inherited = 1;
-
     internal const int MarksMax = 4096;
 
     public static readonly ClusterHistory None = new([], []);

@@ -29,9 +29,10 @@ public abstract record ReplicaInput
 
     /// <param name="IsDiskFull">Whether the sender's disk is full.</param>
     /// <param name="IsDraining">Whether the sender wants to lead nothing.</param>
-    /// <param name="Lease">The term that the sender asks for; null for the longest.</param>
+    /// <param name="Lease">The term that the sender asks for.</param>
     public sealed record HeartbeatReceived(
-        NodeId From, long Sequence, bool IsDiskFull = false, bool IsDraining = false, Duration? Lease = null)
+        NodeId From, long Sequence, bool IsDiskFull = false, bool IsDraining = false,
+        Duration Lease = default)
         : ReplicaInput;
 
     /// <param name="Following">The groups in which the sender followed this node when it answered.</param>

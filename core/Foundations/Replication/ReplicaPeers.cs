@@ -114,10 +114,9 @@ internal sealed partial class ReplicaPeers
     }
 
     /// <summary>This node does not suspect the peer before its lease has ended.</summary>
-    /// <param name="term">Null from an older release, which takes the whole term.</param>
-    public void Promise(NodeId to, Duration? term, Instant now)
+    public void Promise(NodeId to, Duration lease, Instant now)
     {
-        var (peer, lease) = (_peers[to], term ?? _times.LeaseTerm);
+        var peer = _peers[to];
         peer.PromisedUntil = Instant.Later(peer.PromisedUntil, now + lease + (lease / 5));
     }
 

@@ -41,13 +41,8 @@ public abstract partial record VsrRecord
     /// <summary>This replica started anew after its disk lost data.</summary>
     /// <param name="Incarnation">The replica's incarnation, above every known one.</param>
     /// <param name="DiskLife">The incarnation of the disk.</param>
-    public sealed record DiskLost(
-        [Field(3)] long Incarnation, [Field(11, Presence.Written)] long DiskLife) : VsrRecord
-    {
-        // Older releases did not write the life of the disk.
-        internal DiskLost AfterRead(ref FieldReader reader) =>
-            reader.HasSeen(11) ? this : this with { DiskLife = Incarnation };
-    }
+    public sealed partial record DiskLost(
+        [Field(3)] long Incarnation, [Field(11, Presence.Written)] long DiskLife) : VsrRecord;
 }
 
 /// <summary>What a replica has on disk: the sum of its records.</summary>

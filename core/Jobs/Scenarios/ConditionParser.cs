@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 /// <c>or</c>.</summary>
 /// <remarks>Texts need no quotes, so it looks for operators from the outside in. What is left is
 /// text.</remarks>
-internal sealed class ConditionParser
+internal sealed partial class ConditionParser
 {
     private const int DepthMax = 32;
 
@@ -30,20 +30,6 @@ internal sealed class ConditionParser
         var term = parser.Term(ConditionText.Of(written).Part(0, written.Length), 0);
         fault = parser._fault;
         return fault == "" ? term : null;
-    }
-
-    /// <summary>The text as one comparison of texts; null if nodes of protocol 4.2 refuse it.</summary>
-    public static ConditionTerm.Comparison? Plain(string written)
-    {
-        if (Has(written, "&&") || Has(written, "||")) return null;
-        var (at, relation) = Equality(written);
-        var rest = at < 0 ? "" : written[(at + 2)..].TrimStart('=');
-        var isTwice = relation == Relation.Equal ? Has(rest, "!=")
-            : Has(rest, "==") && written[at + 2] != '=';
-        if (isTwice || Text(at < 0 ? written : written[..at]) is not { } left) return null;
-        if (Text(rest) is not { } right || !(left.HasNames || right.HasNames)) return null;
-        if (at < 0 && left.Parts.Length > 1) return null;
-        return new(new(left) { IsQuoted = true }, relation, new(right));
     }
 
     private static bool Has(string text, string sign) => text.Contains(sign, StringComparison.Ordinal);

@@ -68,11 +68,15 @@ internal sealed record FieldValue(
 
     private static FieldValue Choice(Field field)
     {
-        var last = field.ValueType.GetMembers().OfType<IFieldSymbol>()
-            .Max(member => Convert.ToInt64(member.ConstantValue, null));
+        var numbers = field.ValueType.GetMembers().OfType<IFieldSymbol>()
+            .Select(member => Convert.ToInt32(member.ConstantValue, null)).ToList();
+        var (first, last) = (numbers.Min(), numbers.Max());
+        var gaps = Enumerable.Range(first, last - first).Except(numbers);
+        var unused = $"[{string.Join(", ", gaps)}]";
+        var read = $"reader.Choice(\"{field.Name}\", {field.Min}, {field.Max ?? last}, {unused})";
         return new(
             value => $"writer.Number({field.Number}, (long){value});",
-            $"({field.ValueType.Code()})reader.Number(\"{field.Name}\", {field.Min}, {field.Max ?? last})",
+            $"({field.ValueType.Code()}){read}",
             IsNotDefault);
     }
 

@@ -6,6 +6,9 @@ public readonly record struct Caller(NodeId From, long Id) : IComparable<Caller>
 {
     public bool IsLocal => From == default;
 
+    /// <summary>Whether it has submitted a job without an idempotency key.</summary>
+    public bool IsKeyless { get; init; }
+
     public static Caller Local(long requestId) => new(default, requestId);
 
     public int CompareTo(Caller other)

@@ -77,6 +77,16 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return 0;
     }
 
+    /// <summary>The number of an enum's member.</summary>
+    /// <param name="unused">The numbers in the range that no member has.</param>
+    public long Choice(string name, long min, long max, scoped ReadOnlySpan<long> unused)
+    {
+        var value = Number(name, min, max);
+        if (!unused.Contains(value)) return value;
+        Fail($"{name} is {value}, which has no meaning");
+        return 0;
+    }
+
     public int Integer(string name, int min = int.MinValue, int max = int.MaxValue) =>
         (int)Number(name, min, max);
 

@@ -18,6 +18,7 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
 
     // The gate that has the first pieces of a file. No other gate can take the next one.
     private readonly SortedMap<FileId, int> _gateOfFile = [];
+    private readonly DrawnKeys _drawnKeys = new();
     private Rng _rng = new(0);
     private long _nextCallId;
 
@@ -73,6 +74,7 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
     private NodeVerdict OnStarted(NodeInput.Started started)
     {
         _rng = Rng.Stream(started.Seed, "client", Id.Name);
+        _drawnKeys.Start(Id, started);
         // Call ids must be unique across restarts.
         _nextCallId = (long)(Rng.Draw(started.Seed, "call-ids", Id.Name, started.Boot.Value) >> 2);
         return NodeVerdict.Accepted;
@@ -92,7 +94,14 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
         var tries = new GateTries(
             EffectOf(asked.Request), LimitsOf(asked.Request), topology.Gates.Count, first, isPatient: true,
             turn.Now);
-        var request = new PendingRequest(asked.RequestId, asked.Request, tries);
+        var (caller, sent) = (Caller.Local(asked.RequestId), asked.Request);
+        if (sent is ClientRequest.SubmitJob { Key: null } keyless)
+        {
+            sent = keyless with { Key = _drawnKeys.Draw(caller) };
+            caller = caller with { IsKeyless = true };
+        }
+
+        var request = new PendingRequest(caller, sent, tries);
         _pending.Add(asked.RequestId, request);
         Call(request, turn);
         return NodeVerdict.Accepted;
@@ -149,11 +158,8 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
 
     private NodeVerdict OnPeerLost(NodeId peer, Turn turn)
     {
-        // The answer to a submission without a key may still come over another connection: keep waiting for
-        // it.
         var lost = _pending.Values
-            .Where(request => request.Tries is { IsAsking: true, IsRepeatable: true })
-            .Where(request => GateOf(request) == peer)
+            .Where(request => request.Tries.IsAsking && GateOf(request) == peer)
             .ToList();
         foreach (var request in lost) Miss(request, TryFault.Unanswered, Duration.Zero, turn);
         return NodeVerdict.Accepted;
@@ -210,7 +216,7 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
         EndCall(request);
         _pending.Remove(request.RequestId);
         _deadlines.Remove(request.RequestId);
-        turn.Answer(Caller.Local(request.RequestId), response);
+        turn.Answer(request.Caller, response);
     }
 
     private void EndCall(PendingRequest request)
@@ -239,7 +245,6 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
 
     private static RequestEffect EffectOf(ClientRequest request) => request switch
     {
-        ClientRequest.SubmitJob { Key: null } => RequestEffect.SingleChange,
         ClientRequest.SubmitJob or ClientRequest.CancelJob => RequestEffect.RepeatableChange,
         ClientRequest.GetJob or ClientRequest.ExplainJob or ClientRequest.WatchJob
             or ClientRequest.ListJobs or ClientRequest.GetCluster or ClientRequest.PreviewRoute
@@ -247,9 +252,11 @@ public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfi
         _ => throw new UnreachableException($"unhandled {request}"),
     };
 
-    private sealed class PendingRequest(long requestId, ClientRequest request, GateTries tries)
+    private sealed class PendingRequest(Caller caller, ClientRequest request, GateTries tries)
     {
-        public long RequestId { get; } = requestId;
+        public Caller Caller { get; } = caller;
+
+        public long RequestId => Caller.Id;
 
         public ClientRequest Request { get; } = request;
 

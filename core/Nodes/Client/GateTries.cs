@@ -46,9 +46,6 @@ public sealed partial class GateTries
     /// <summary>Whether a gate was asked and has not answered.</summary>
     public bool IsAsking { get; private set; }
 
-    /// <summary>Whether the request may be sent again although a gate may have carried it out.</summary>
-    public bool IsRepeatable => _effect != RequestEffect.SingleChange;
-
     /// <summary>Whether a request that ends now, for whatever reason, may have changed something.</summary>
     public bool IsOutcomeUnknown => _effect != RequestEffect.Harmless && (_mayBeDone || IsAsking);
 
@@ -60,7 +57,6 @@ public sealed partial class GateTries
     {
         Invariant.Holds(!IsAsking);
         Invariant.Holds(AskAt != Instant.Never);
-        Invariant.Holds(IsRepeatable || !_mayBeDone);
         IsAsking = true;
         return _limits.AnswerWithin;
     }
@@ -88,7 +84,6 @@ public sealed partial class GateTries
         _restsUntil[Gate] = now + Duration.Shorter(retryAfter, _limits.GiveUpInDoubtAfter);
 
         if (fault is TryFault.Refused or TryFault.Crashed) return GiveUp();
-        if (_mayBeDone && !IsRepeatable) return GiveUp();
         if (TakeTurn(now)) return true;
         if (!_isAnybodyThere || now >= GiveUpAt) return GiveUp();
 

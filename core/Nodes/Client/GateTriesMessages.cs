@@ -6,11 +6,8 @@ public enum RequestEffect : byte
     /// <summary>The caller need not know whether it was carried out: a read, or a file for later.</summary>
     Harmless,
 
-    /// <summary>Twice is the same as once: a cancellation, or a submission with a key.</summary>
+    /// <summary>Twice is the same as once: a cancellation, or a submission with its key.</summary>
     RepeatableChange,
-
-    /// <summary>Twice makes two jobs: a submission without a key.</summary>
-    SingleChange,
 }
 
 /// <summary>Why one try at one gate brought no answer.</summary>

@@ -165,7 +165,6 @@ public static class ClusterProblems
             NodeReport.DiskHangs => ("has a disk that hangs", "have a disk that hangs"),
             NodeReport.Failing => ("fails work that others can run", "fail work that others can run"),
             NodeReport.CatchingUp => ("is catching up", "are catching up"),
-            NodeReport.Refusing => ("refuses its managers", "refuse their managers"),
             NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
             NodeReport.CutOff when many == "gates" =>
                 ("is cut off from datacenters", "are cut off from datacenters"),

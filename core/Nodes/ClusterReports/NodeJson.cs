@@ -6,7 +6,7 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Nodes.ClusterReports;
 
 /// <summary>A gate, manager or worker, as the answering gate knows it.</summary>
-/// <param name="State">A text, so that older commands can show the states of newer gates.</param>
+/// <param name="State">A text, so that a command can show states that it does not know.</param>
 public sealed record NodeJson(string Id, string Role, string State)
 {
     public const string Silent = "silent";

@@ -8,7 +8,6 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>The file <c>layout</c> of a data directory: numbered fields, then their CRC32C.</summary>
-/// <remarks>Older releases ignore the file and leave it in place.</remarks>
 public sealed record LayoutFile(DataLayout Layout, LayoutOrigin Origin)
 {
     /// <summary>The record among the files of a directory; null if it is missing or damaged.</summary>

@@ -11,8 +11,6 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class WorkerRoster(ManagerConfig config)
 {
-    public const string ObeysOthers = "it obeys earlier managers, whose data is gone; restart it";
-
     // Of each worker, so that the report on all workers fits into a message.
     private const int CrashesMax = 4;
 
@@ -20,7 +18,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
     /// knows whether it should come back.</summary>
     public static readonly Duration ListedFor = Duration.FromMinutes(10);
 
-    private readonly SortedMap<NodeId, (NodeReport Report, Instant At, long Fence)> _heard = [];
+    private readonly SortedMap<NodeId, (NodeReport Report, Instant At)> _heard = [];
     private Instant _listAt = Instant.Zero;
 
     public void OnHeartbeat(NodeId worker, Message.WorkerHeartbeat heartbeat, Instant now)
@@ -40,8 +38,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         };
         if (!isKnown || IsSilent(known.At, now) || known.Report.State != report.State) _listAt = now;
         else if (report.Crashes.Count > 0) _listAt = now;
-        // A worker that knows histories follows new managers by itself.
-        _heard[worker] = (report, now, heartbeat.History is null ? heartbeat.Fence ?? 0 : 0);
+        _heard[worker] = (report, now);
     }
 
     /// <summary>The worker's process may have ended, so its last word no longer counts. False if that is no
@@ -80,9 +77,8 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
 
     /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
     /// workers only from time to time, and when one has changed its state.</summary>
-    /// <param name="addWork">Adds what the leader knows of a worker. It gets the fence that the worker
-    /// obeys.</param>
-    public ManagerReport Take(NodeReport self, Func<NodeReport, long, NodeReport> addWork, Instant now)
+    /// <param name="addWork">Adds what the leader knows of a worker.</param>
+    public ManagerReport Take(NodeReport self, Func<NodeReport, NodeReport> addWork, Instant now)
     {
         if (now < _listAt) return new ManagerReport(self);
         foreach (var old in _heard.Where(one => now - one.Value.At > ListedFor).ToList())
@@ -92,7 +88,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         _listAt = now + (config.HeartbeatInterval / 2);
         var workers = _heard.Values.Select(one => IsSilent(one.At, now)
             ? Gone(one.Report) with { Age = now - one.At }
-            : addWork(one.Report, one.Fence) with { Age = now - one.At });
+            : addWork(one.Report) with { Age = now - one.At });
         return new ManagerReport(self)
         {
             ListsWorkers = true,

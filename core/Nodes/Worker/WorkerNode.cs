@@ -346,7 +346,6 @@ public sealed partial class WorkerNode : INode, IServingNode
             Fence = _lease.Fence,
             History = _lease.History,
             MissesAnswers = _lease.MissesAnswers,
-            Minor = ProtocolVersion.Current.Minor,
         };
         foreach (var manager in _datacenter.Managers) turn.Send(manager, message);
     }

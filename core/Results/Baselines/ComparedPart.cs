@@ -125,7 +125,7 @@ internal sealed record ComparedPart(
     private static RunSample SampleOf(
         NumbersJson numbers, IReadOnlyList<decimal>? distribution, IReadOnlyList<PercentileJson>? percentiles)
     {
-        // Data format 1 does not count its latencies.
+        // A report need not count its latencies.
         var timed = (numbers.Succeeded?.Count + (numbers.Failed?.Count ?? 0)) ?? numbers.Failed?.Count;
         var latency = numbers is { MinMs: { } min, P50Ms: { } p50, P95Ms: { } p95, P99Ms: { } p99 }
             ? new LatencyJson(timed ?? numbers.Requests, min, p50, p95, p99, numbers.MaxMs ?? p99)
@@ -133,7 +133,7 @@ internal sealed record ComparedPart(
         return SampleOf(numbers.Requests, numbers.Errors, latency, distribution, percentiles);
     }
 
-    // A report of an older release knows fewer points. That only makes it harder to fail.
+    // A report without a distribution has fewer points. That only makes it harder to fail.
     private static RunSample SampleOf(
         long requests, long errors, LatencyJson? latency, IReadOnlyList<decimal>? distribution,
         IReadOnlyList<PercentileJson>? percentiles)

@@ -31,7 +31,7 @@ public sealed partial class Timeline
     /// <summary>Without gaps: an interval in which nothing happened is there.</summary>
     public ImmutableArray<TimelineInterval> Intervals { get; }
 
-    /// <summary>The errors by kind, sorted by name. Errors that an older release counted are in
+    /// <summary>The errors by kind, sorted by name. Errors without a kind are in
     /// none.</summary>
     public ImmutableArray<TimelineErrors> ErrorKinds { get; }
 

@@ -17,7 +17,7 @@ internal static class Caveats
         if (FindRedirected(job, runs) is [var first, .. var rest])
             yield return $"{first.Name}{(rest.Count > 0 ? $" and {rest.Count} more" : "")} got "
                 + (first.IsAll && rest.TrueForAll(one => one.IsAll) ? "only redirects" : "mostly redirects");
-        var assets = runs.Where(run => run.Counts).SelectMany(run => run.Stats.Apart)
+        var assets = runs.SelectMany(run => run.Stats.Apart)
             .Where(one => one.Role == StepRole.Assets).SelectMany(one => one.Steps).ToList();
         if (assets.Sum(one => one.Errors) is > 0 and var failed)
             yield return $"{failed} of {assets.Sum(one => one.Requests)} assets failed";
@@ -46,7 +46,7 @@ internal static class Caveats
         JobStatus job, IReadOnlyList<SlotWorkflow> runs, IReadOnlyList<ThresholdVerdict> thresholds,
         IReadOnlyList<MissingLoad> missing) =>
         from run in runs
-        where run.Counts && job.State == JobState.Completed
+        where job.State == JobState.Completed
         group run by run.Index - run.Part.Index into same
         let workflow = job.Spec.Workflows[same.Key]
         where missing.All(one => one.Workflow != workflow.Name || one.IsTolerated)
@@ -125,7 +125,7 @@ internal static class Caveats
     private static List<Redirected> FindRedirected(JobStatus job, IReadOnlyList<SlotWorkflow> runs) =>
     [
         .. from run in runs
-           where run.Counts && job.IsTerminal
+           where job.IsTerminal
            group run.Stats by run.Index - run.Part.Index into parts
            let workflow = job.Spec.Workflows[parts.Key]
            where workflow.Kind == WorkflowKind.Http

@@ -19,7 +19,7 @@ public static class DecisionNotes
 
     internal static IReadOnlyList<DecisionNote> Of(JobStatus job, IReadOnlyList<SlotWorkflow> runs)
     {
-        var workflows = runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
+        var workflows = runs.GroupBy(run => run.Index - run.Part.Index)
             .Select(same => (Spec: job.Spec.Workflows[same.Key], Runs: same.ToList())).ToList();
         IEnumerable<DecisionNote> all =
         [

@@ -111,7 +111,7 @@ public sealed record JobReport(
         {
             RateMillionths = ThresholdScope.RateOf(spec,
             [
-                .. Runs.Where(run => run.Counts && (row.Workflow ?? run.Workflow) == run.Workflow
+                .. Runs.Where(run => (row.Workflow ?? run.Workflow) == run.Workflow
                     && (row.Datacenter ?? run.Datacenter) == run.Datacenter),
             ]),
         };
@@ -133,7 +133,7 @@ public sealed record JobReport(
 
     private static List<ReportRow> WorkersOf(IEnumerable<SlotWorkflow> runs) =>
     [
-        .. runs.Where(run => run.Counts).SelectMany(run => run.Parts)
+        .. runs.SelectMany(run => run.Parts)
             .GroupBy(part => part.Worker, StringComparer.Ordinal)
             .OrderBy(worker => worker.Key, StringComparer.Ordinal)
             .Select(worker => new ReportRow(

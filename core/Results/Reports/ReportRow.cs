@@ -30,7 +30,7 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
         null,
         null,
         null,
-        AttemptStats.Sum(runs.Where(run => run.Counts).Select(run => run.Stats)));
+        AttemptStats.Sum(runs.Select(run => run.Stats)));
 }
 
 /// <summary>The numbers of a workflow in a slot.</summary>
@@ -38,7 +38,6 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
 /// <param name="State">How its last attempt ended; null until the slot has reported.</param>
 /// <param name="Attempts">Number of attempts; 0 until the slot has reported.</param>
 /// <param name="Stats">The numbers of all attempts.</param>
-/// <param name="Counts">Whether its numbers are in the totals.</param>
 public sealed record SlotWorkflow(
     int Index,
     string Workflow,
@@ -46,8 +45,7 @@ public sealed record SlotWorkflow(
     string Worker,
     AttemptState? State,
     int Attempts,
-    AttemptStats Stats,
-    bool Counts)
+    AttemptStats Stats)
 {
     public int Slot { get; internal init; }
 
@@ -121,8 +119,7 @@ public sealed record SlotWorkflow(
         progress.Worker,
         State: null,
         Attempts: 0,
-        progress.Stats,
-        Counts: true)
+        progress.Stats)
         {
             Part = workflow.Part,
             Order = workflow.LoadPart is null ? null : workflow,
@@ -138,8 +135,7 @@ public sealed record SlotWorkflow(
         result.Worker,
         result.Outcome.State,
         result.Attempts,
-        result.Stats,
-        Counts: true)
+        result.Stats)
         {
             Part = workflow.Part,
             Order = workflow.LoadPart is null ? null : workflow,
@@ -197,10 +193,10 @@ public sealed record ReportCoverage(
             slots.Count(slot => slot.Outcome?.State == SlotState.Cancelled),
             [.. slots.Where(slot => slot.Outcome is null && slot.Datacenter != "").Select(s => s.Datacenter)],
             isOpen ? spec.Workflows.Sum(one => one.PlannedRequests) * spec.Datacenters.Copies : null,
-            isOpen ? runs.Where(run => run.Counts && spec.Workflows[run.Index].PlannedRequests is not null)
+            isOpen ? runs.Where(run => spec.Workflows[run.Index].PlannedRequests is not null)
                 .Sum(run => run.Stats.Requests - run.RepeatedRequests) : null)
         {
-            RepeatedRequests = runs.Where(run => run.Counts).Sum(run => run.RepeatedRequests),
+            RepeatedRequests = runs.Sum(run => run.RepeatedRequests),
         };
     }
 }

@@ -14,11 +14,11 @@ internal static class ScriptNames
     public static string? GapOf(Threshold threshold, JobSpec spec, IEnumerable<SlotWorkflow> all)
     {
         if ((threshold.Step ?? threshold.Check ?? threshold.OwnMetric) is null) return null;
-        var runs = all.Where(run => run.Counts && (threshold.Workflow ?? run.Workflow) == run.Workflow)
+        var runs = all.Where(run => (threshold.Workflow ?? run.Workflow) == run.Workflow)
             .ToList();
         var scripts = ScriptsIn(spec, runs).ToList();
         if (scripts.Count == 0) return null;
-        // A result that is too large loses its steps, and an older release has none.
+        // A result that is too large loses its steps.
         if (scripts.Exists(parts => parts.Sum(part => part.Steps.Sum(step => step.Requests))
                 < parts.Sum(part => part.Requests)))
             return "some workers did not report the names of the script";
@@ -35,7 +35,7 @@ internal static class ScriptNames
     public static IEnumerable<string> NotesOn(JobStatus status, IReadOnlyList<SlotWorkflow> runs)
     {
         var cuts =
-            from parts in ScriptsIn(status.Spec, runs.Where(run => run.Counts))
+            from parts in ScriptsIn(status.Spec, runs)
             from cut in CutsIn([.. parts])
             select $"workflow '{parts.Key}': {cut}";
         var gaps =
@@ -47,7 +47,7 @@ internal static class ScriptNames
         return cuts.Concat(gaps);
     }
 
-    // Results of older releases do not say when they began, and keep the verdicts that they had.
+    // Only a script whose requests were read one by one says when it began, and has names.
     private static IEnumerable<IGrouping<string, AttemptStats>> ScriptsIn(
         JobSpec spec, IEnumerable<SlotWorkflow> runs) => runs
         .Where(run => spec.Workflows[run.Index].Tool is not null)

@@ -9,7 +9,7 @@ internal static class ThresholdScope
 {
     /// <summary>The runs of its workflow, each only with the numbers of its step, check or metric.</summary>
     public static IEnumerable<SlotWorkflow> Of(Threshold threshold, IEnumerable<SlotWorkflow> runs) => runs
-        .Where(run => run.Counts && (threshold.Workflow is null || run.Workflow == threshold.Workflow))
+        .Where(run => (threshold.Workflow is null || run.Workflow == threshold.Workflow))
         .Select(run => run with { Stats = StatsOf(threshold, run.Stats) });
 
     /// <summary>The numbers of some runs together.</summary>

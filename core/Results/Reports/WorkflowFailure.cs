@@ -13,7 +13,7 @@ public sealed record WorkflowFailure(string Workflow, FailureSample Sample)
     internal static IReadOnlyList<WorkflowFailure> In(JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
     [
         .. from run in runs
-           where run.Counts && run.Stats.Failures.Count > 0
+           where run.Stats.Failures.Count > 0
            group run.Stats.Failures by run.Index - run.Part.Index into parts
            orderby parts.Key
            let workflow = spec.Workflows[parts.Key]

@@ -13,7 +13,7 @@ public sealed record LoadSeries(
     JobId JobId, string JobName, WallTime Since, string Workflow, string Datacenter, long Dropped,
     long? Users, IReadOnlyList<StepSeries> Steps)
 {
-    /// <summary>Its timed groups, and its pages with their assets. An older gate sends none.</summary>
+    /// <summary>Its timed groups, and its pages with their assets.</summary>
     public IReadOnlyList<StepSeries> Groups { get => field ?? []; init; }
 
     /// <summary>By the steps whose pages name them.</summary>
@@ -23,7 +23,7 @@ public sealed record LoadSeries(
     public static IEnumerable<LoadSeries> Of(JobStatus job) =>
         from slot in job.Slots
         from run in SlotWorkflows.Of(job, slot)
-        where run.Counts && job.Spec.Workflows[run.Index].MakesLoad
+        where job.Spec.Workflows[run.Index].MakesLoad
         group run.Stats with { Users = UsersOf(slot, run) } by (slot.Datacenter, run.Index - run.Part.Index)
         into parts
         select Of(job, job.Spec.Workflows[parts.Key.Item2], parts.Key.Datacenter, AttemptStats.Sum(parts));

@@ -37,7 +37,7 @@ public sealed class Silence
     {
         if (interval is not { FirstAnswer: { } before, LastAnswer: { } last })
         {
-            // Older workers do not tell when their successes came.
+            // Without the times of its answers, only an interval without a success is silent.
             if (interval.Requests == interval.Errors) return Grow(length, interval.Waiting);
             _age = 0;
             return 0;

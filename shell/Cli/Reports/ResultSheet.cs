@@ -83,8 +83,8 @@ internal static class ResultSheet
                 cell.Workflow == workflow.Name && cell.Datacenter == datacenter.Name)?.Numbers,
             report));
 
-    // Workers that share a workflow run at the same time. Results of data format 1, and some commands, do not
-    // say how long load was made. A workflow that sent nothing adds no time to the others.
+    // Workers that share a workflow run at the same time. Some results do not say how long load was made.
+    // A workflow that sent nothing adds no time to the others.
     private static Duration LengthOf(WorkflowSpec workflow, NumbersJson? numbers, ReportJson report) =>
         numbers is { LoadSeconds: > 0 and var seconds }
             ? Duration.FromMilliseconds((long)(seconds * 1000) / workflow.Part.Count)

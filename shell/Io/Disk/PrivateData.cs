@@ -3,7 +3,7 @@ using Hyperscale.Det.Foundations.Durability;
 namespace Hyperscale.Det.Shell.Io.Disk;
 
 /// <summary>Closes a data directory to other users, because jobs can contain passwords.</summary>
-/// <remarks>New files are private from the start. But earlier releases made them readable for all, and
+/// <remarks>New files are private from the start. But copied ones can be readable for all, and
 /// Kubernetes opens a volume to the pod's group at every mount.</remarks>
 internal static class PrivateData
 {

@@ -18,7 +18,7 @@ internal sealed class GateCalls(IGateApi gate, ApiOptions options)
         var within = request switch
         {
             ClientRequest.WatchJob => options.AskWithin * 2,
-            ClientRequest.SubmitJob { Key: not null } => options.AskWithin + options.PendingWithin,
+            ClientRequest.SubmitJob => options.AskWithin + options.PendingWithin,
             _ => options.AskWithin,
         };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(gone);

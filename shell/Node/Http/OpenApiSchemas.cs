@@ -78,7 +78,6 @@ internal sealed class OpenApiSchemas
         foreach (var field in json.Properties.Where(field => field.Get is not null))
         {
             properties[field.Name] = Of(field.PropertyType, json.Options, field.IsGetNullable);
-            // Gates of older releases may lack the others.
             if (field is { IsRequired: true, ShouldSerialize: null }) required.Add((JsonNode)field.Name);
         }
 

@@ -3,7 +3,7 @@ using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Node.Http;
 
-/// <summary>What only the submitting command knows of a job. It travels in headers, which older gates ignore.
+/// <summary>What only the submitting command knows of a job. It travels in headers.
 /// </summary>
 /// <param name="Submitter">See <see cref="JobSpec.Submitter"/>.</param>
 /// <param name="Baseline">See <see cref="JobSpec.Baseline"/>.</param>

@@ -28,8 +28,7 @@ public sealed record AcceptedJson(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     JobId? OriginalJobId = null)
 {
-    /// <summary>What the job puts on its target; absent without http workflows, and in answers of older
-    /// gates.</summary>
+    /// <summary>What the job puts on its target; absent without http workflows.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LoadJson? Load { get; init; }
 }
@@ -50,8 +49,8 @@ public sealed record JobListJson(IReadOnlyList<SummaryJson> Jobs, IReadOnlyList<
 
 public sealed record SummaryJson(JobId Id, string Name, JobState State, string Reason, WallTime Submitted)
 {
-    /// <summary>As in the job's report. This and the following are absent while the job runs, and if an older
-    /// release listed or archived it. The numbers are also absent if they are unknown.</summary>
+    /// <summary>As in the job's report. This and the following are absent while the job runs, and if its
+    /// archive lacks them. The numbers are also absent if they are unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobConclusion? Conclusion { get; init; }
 

@@ -165,8 +165,8 @@ public sealed class ClientDriver
 
     private void SubmitNow(SimHost host, PlannedJob job, int operation)
     {
-        var key = ((PlannedOperation.Submit)_world.Plan.Operations[operation]).Key;
-        IdempotencyKey? given = IdempotencyKey.TryParse(key, out var parsed) ? parsed : null;
+        var planned = (PlannedOperation.Submit)_world.Plan.Operations[operation];
+        IdempotencyKey? given = IdempotencyKey.TryParse(planned.Key, out var parsed) ? parsed : null;
         // Only a command with the user's key marks its job. Other clients may get a cached answer.
         var spec = given is null || operation % 2 == 0
             ? job.ToSpec()
@@ -176,10 +176,17 @@ public sealed class ClientDriver
             Owner = job.Owner,
             IsAnonymous = job.IsAnonymous,
         };
+        if (given is null && planned.AsksGate) host = ChooseGate(operation);
         var isAsked = Ask(host, request, Purpose.Submit, operation);
         if (!isAsked || given is null || _settled.Contains(operation)) return;
         if (_world.Plan.Operations[operation].PartOf != FaultFamily.Abandon) _unsettled.Add(operation);
         else _world.Coverage.Sometimes(Probe.ExcusedKeyAbandoned);
+    }
+
+    private SimHost ChooseGate(int operation)
+    {
+        var gates = _world.Hosts.Where(host => host.Place.Role == NodeRole.Gate).ToList();
+        return gates[operation % gates.Count];
     }
 
     /// <summary>A client that stored its keys repeats its submissions until it gets an answer.</summary>
@@ -246,7 +253,7 @@ public sealed class ClientDriver
         var submit = (PlannedOperation.Submit)_world.Plan.Operations[open.Operation];
         var spec = ((ClientRequest.SubmitJob)open.Request).Spec;
         if (_jobs.ContainsKey(id)) return;
-        var job = new AcceptedJob(id, spec, open.Host, submit.Watches, _world.Now);
+        var job = new AcceptedJob(id, spec, _hosts[submit.Client], submit.Watches, _world.Now);
         _jobOf[open.Operation] = job;
         _jobs[id] = job;
         if (submit.Watches || _isSettling) Watch(job);

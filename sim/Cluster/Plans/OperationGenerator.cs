@@ -23,7 +23,8 @@ internal static class OperationGenerator
             job = WithThresholds(seed, WithTargets(seed, WithLists(seed, topology, job)));
             if (profile.HasTools) job = WithTools(seed, job);
             if (profile.HasOnceSteps) job = BeforeAfterPlans.AddTo(job, seed);
-            operations.Add(new PlannedOperation.Submit(at, client, job, Watches: rng.Chance(3, 4)));
+            var watches = rng.Chance(3, 4);
+            operations.Add(new PlannedOperation.Submit(at, client, job, watches) { AsksGate = i % 3 == 1 });
             var after = at + (rng.Chance(1, 2)
                 ? rng.Between(Duration.FromMilliseconds(1), Duration.FromMilliseconds(200))
                 : rng.Between(Duration.FromMilliseconds(200), Duration.FromSeconds(8)));

@@ -30,7 +30,13 @@ public abstract record PlannedOperation(Duration At, int Client)
     /// <summary>Submits a job and watches it until its end with <paramref name="Watches"/>.</summary>
     /// <param name="Key">The idempotency key; null for a submission that is never repeated.</param>
     public sealed record Submit(Duration At, int Client, PlannedJob Job, bool Watches, string? Key = null)
-        : PlannedOperation(At, Client);
+        : PlannedOperation(At, Client)
+    {
+        /// <summary>Whether a submission without a key goes straight to a gate, as over HTTP. The gate then
+        /// draws its key; otherwise the client's node does.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool AsksGate { get; init; }
+    }
 
     /// <summary>Repeats an earlier submission with its key.</summary>
     /// <param name="JobOf">Index of that operation.</param>
@@ -97,11 +103,10 @@ public sealed record PlannedJob(
     /// <summary>Numbers of the files that it brings.</summary>
     public IReadOnlyList<int> Files { get; init; } = [];
 
-    /// <summary>Whether its HTTP workflows use a WebSocket. Nodes that speak protocol 4.0 do not know
-    /// them.</summary>
+    /// <summary>Whether its HTTP workflows use a WebSocket.</summary>
     public bool UsesWebSocket { get; init; }
 
-    /// <summary>Of each HTTP workflow. Nodes before protocol 4.5 do not know them.</summary>
+    /// <summary>Of each HTTP workflow.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Iterations { get; init; }
 

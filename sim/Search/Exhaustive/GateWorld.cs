@@ -41,7 +41,7 @@ internal sealed class GateWorld(int gates)
         Datacenter, new BootId(1), Version: 1, IsPrimary: true, View: 1, Workers: 1, Cores, Cores, Cores, 0)
     {
         Capacity = HeartbeatCapacity.None,
-        Minor = ProtocolVersion.Current.Minor,
+        Free = CoresByWorker.Of([Cores]),
     };
 
     private readonly Dictionary<ulong, int> _numbers = [];

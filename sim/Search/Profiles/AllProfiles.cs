@@ -101,8 +101,7 @@ public static class AllProfiles
         if (hasMoves)
         {
             var names = string.Join(", ", SmallProfile.All.Select(one => one.Name));
-            fault = $"profile: there is no small world '{profile}'; use one of {names}. "
-                + "If Coyote saved this file in an older release, search again with explore --coyote";
+            fault = $"profile: there is no small world '{profile}'; use one of {names}";
             return null;
         }
 

@@ -86,8 +86,7 @@ internal static partial class JobGens
         from succeeded in Histogram
         from failed in Histogram
         from lag in Histogram
-        from digest in Gen.Frequency((4, Gen.Const(LatencyDigest.Empty)), (1, Digest))
-        from requests in Gen.Long[succeeded.Count + failed.Count + digest.Count, JobLimits.CountMax]
+        from requests in Gen.Long[succeeded.Count + failed.Count, JobLimits.CountMax]
         from errors in Gen.Long[0, requests]
         from dropped in Gen.Long[0, JobLimits.CountMax]
         from ran in Gen.Frequency((1, Gen.Const(Det.Kernel.Duration.Zero)), (3, Duration))
@@ -105,7 +104,6 @@ internal static partial class JobGens
             Failed = failed,
             Lag = lag,
             Ran = ran,
-            Digest = digest,
             CpuMilliseconds = cpu,
             PeakMemoryBytes = memory,
             Steps = steps,
@@ -222,9 +220,9 @@ internal static partial class JobGens
             MaxWait = wait,
             StopWithoutGate = silence,
             MaxMissingLoad = total % 2 == 0 ? null : total,
-            CollectsNumbers = total % 4 > 0,
-            FailsOnRejection = total % 4 > 1,
-            NeedsProof = total % 4 > 2,
+            EndsWithoutNumbers = total % 4 < 1,
+            IgnoresRejection = total % 4 < 2,
+            IsBeforeProofs = total % 4 < 3,
         };
 
     public static readonly Gen<RetryShare> RetryShare =

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
@@ -17,10 +18,7 @@ public sealed class MessageBytesTests
 
     private static readonly AttemptStats Stats = new(
         1000, 3, 1, 123_456, LatencyHistogram.Empty,
-        [new ErrorCount("status 500", 2), new ErrorCount("timeout", 1)])
-    {
-        Digest = LatencyDigest.From([(90, 2), (1500, 1), (2_000_000, 2)]),
-    };
+        [new ErrorCount("status 500", 2), new ErrorCount("timeout", 1)]);
 
     private static readonly AttemptOutcome Outcome =
         new(AttemptState.Completed, "", 0, Stats, "ok"u8.ToArray());
@@ -30,13 +28,13 @@ public sealed class MessageBytesTests
         {
             "heartbeat of a worker",
             """
-            400607B000000000000008120C1011150511050B0505040608F80A08020C0408000C020802
+            400607B000000000000008120C1011150511050B0505040608F80A08020C0408000C0208022000242E
             """
         },
         {
             "heartbeat of a manager",
             """
-            26050464632D610A07B00000000000000C0A1002140418201C0820102402280C
+            26050464632D610A07B00000000000000C0A1002140418201C0820102402280C542E
             """
         },
         {
@@ -60,9 +58,8 @@ public sealed class MessageBytesTests
         {
             "result of a slot",
             """
-            24050B0505040608F80A08020C040963040009000D5D040008020D03772D311152040009000C00114604D00F
-            08060C021080890F1D1C04A0FE0A0880D0ACF30E0D1000010001D0875601A0E1FAB807010001190E050A7374
-            61747573203530300804190B050774696D656F7574080215026F6B
+            24050B0505040608F80A08020C040945040009000D3F040008020D03772D311134040009000C00112804D00F
+            08060C021080890F190E050A737461747573203530300804190B050774696D656F7574080215026F6B
             """
         },
         {
@@ -83,6 +80,19 @@ public sealed class MessageBytesTests
     [MemberData(nameof(Bytes))]
     public void The_bytes_of_a_message_stay(string what, string hex) =>
         Assert.Equal(hex.ReplaceLineEndings(""), Convert.ToHexString(Of(what)));
+
+    [Fact]
+    public void A_result_of_data_format_1_keeps_the_latencies_of_its_digest()
+    {
+        var stored = Convert.FromHexString(
+            "04D00F08060C021080890F1D1C04A0FE0A0880D0ACF30E0D1000010001D0875601A0E1FAB807010001");
+        var reader = new FieldReader(stored);
+
+        var stats = AttemptStats.Read(ref reader);
+
+        Assert.NotNull(stats);
+        Assert.Equal((5, Duration.FromSeconds(2)), (stats.Latency.Count, stats.Latency.Max));
+    }
 
     private static byte[] Of(string what) => what switch
     {

@@ -106,12 +106,10 @@ internal static class MessageGens
             JobGens.JobSummary.List[0, 5],
             JobGens.Text.List[0, 3],
             Gen.Int[0, 1023].List[0, 3],
-            Gen.Bool,
             JobGens.WallTime.Nullable(),
-            (list, missing, led, isFiltered, until) => new ClientResponse.Jobs(list, missing)
+            (list, missing, led, until) => new ClientResponse.Jobs(list, missing)
             {
                 Led = led,
-                IsFiltered = isFiltered,
                 UnsearchedUntil = until,
                 Doubts = [.. missing.Skip(1)],
             }),
@@ -180,9 +178,9 @@ internal static class MessageGens
             Boot,
             Counter,
             JobGens.Progress,
-            Counter.Nullable(),
+            Counter,
             (slot, boot, revision, list, view) =>
-                new Message.SlotProgressed(slot, boot, revision, list) { View = view }),
+                new Message.SlotProgressed(slot, boot, revision, list) { View = (view / 2) + 1 }),
         Gen.Select(
             JobGens.SlotKey, JobGens.SlotOutcome, Gen.Int[0, 1_000_000], (slot, outcome, held) =>
                 new Message.SlotFinished(slot, outcome) { Held = Duration.FromMilliseconds(held) }),
@@ -213,7 +211,6 @@ internal static class MessageGens
                 NeededIn = Duration.FromMilliseconds(at % 100_000),
             }).Null()
         from offered in Bids
-        from largestFree in Gen.Int[0, 100].Nullable()
         from sizes in Gen.Int[0, 60].List[0, 80].Select(CoresByWorker.Of).Null()
         from freeSizes in Gen.Int[0, 3].List[0, 3].Select(CoresByWorker.Of).Null()
         from draining in Draining.List[0, 3]
@@ -228,11 +225,9 @@ internal static class MessageGens
             Slo = slo,
             Held = held,
             Offered = offered,
-            LargestFree = largestFree,
             Sizes = sizes,
             Free = freeSizes,
             Draining = draining,
-            Minor = (int)(queued % 3),
             Report = report,
         });
 
@@ -280,7 +275,6 @@ internal static class MessageGens
                 new Message.HeartbeatAnswered(sequence, term, fence)
                 {
                     Terms = terms,
-                    TakesHandovers = terms.Count > 0,
                 }));
 
     private static readonly Gen<Message> OfWorkers = Gen.OneOf<Message>(
@@ -299,7 +293,7 @@ internal static class MessageGens
                     Draining = rest,
                     Release = rest is null ? null : "1.0.0",
                     Certificate = NodeReportGens.CertificateOf(rest?.Length),
-                    Fence = rest is null ? null : sequence,
+                    Fence = (sequence / 2) + 1,
                 }),
         JobGens.AttemptKey.Select(attempt => new Message.AttemptAccepted(attempt)),
         Gen.Select(
@@ -337,7 +331,7 @@ internal static class MessageGens
                 IsDiskFull = isFull,
                 IsDraining = isDraining,
                 Minor = (int)(sequence % 3),
-                Lease = isFull ? null : new Duration(sequence / 100),
+                Lease = new Duration((sequence / 100) + 1),
             }),
         Gen.Select(
             Counter,

@@ -39,21 +39,8 @@ public sealed class AttemptStatsTests
 
     [Fact]
     public void Adding_nothing_changes_nothing() =>
-        JobGens.AttemptStats.Select(stats => stats with { Digest = LatencyDigest.Empty }).Sample(stats =>
+        JobGens.AttemptStats.Sample(stats =>
             Assert.Equal(Content.Of(stats), Content.Of(AttemptStats.Sum([AttemptStats.None, stats]))));
-
-    [Fact]
-    public void Latencies_of_a_result_of_data_format_1_are_in_the_sum()
-    {
-        var old =
-            AttemptStats.None with { Requests = 9, Digest = LatencyDigest.From([(1_000, 8), (9_000, 1)]) };
-        var sum = AttemptStats.Sum(
-            [old, AttemptStats.None with { Requests = 1, Succeeded = Histogram(2_000) }]);
-
-        Assert.Equal((10, LatencyDigest.Empty), (sum.Latency.Count, sum.Digest));
-        Assert.Equal(Duration.FromMicroseconds(9_000), sum.Latency.Max);
-        Assert.Equal(old.Latency.Quantile(950_000), Duration.FromMicroseconds(9_000));
-    }
 
     [Fact]
     public void Every_count_of_a_sum_is_the_sum_of_its_parts() =>

@@ -7,7 +7,10 @@ internal sealed class ClientText(JobNames names)
 {
     public string? Of(ClientRequest request) => request switch
     {
-        ClientRequest.SubmitJob { Key: { } key } submit => $"submit {submit.Spec.Name} with key {key}",
+        // A drawn key is long, and the scenario has not chosen it.
+        ClientRequest.SubmitJob { Key: { } key } submit
+            when !key.Text.StartsWith("drawn-", StringComparison.Ordinal) =>
+            $"submit {submit.Spec.Name} with key {key}",
         ClientRequest.SubmitJob submit => $"submit {submit.Spec.Name}",
         ClientRequest.CancelJob cancel => $"cancel {names.Of(cancel.Job)}",
         _ => null,

@@ -68,10 +68,6 @@ internal static class FaultScenarios
             The client may repeat it, because it has a key. The next gate has the job in its log.
             """, Seconds(2.6), Replicated.With(Crash(0.015, "gate-1", 60))
                 .Does(Submit(0, Job("checkout", 2), "order-1"))),
-        new("gate-lost-without-a-key", """
-            The only gate crashes after a submission without a key. The client does not repeat it, because
-            that could make a second job. It tells the user that the outcome is unknown.
-            """, Seconds(16), One.With(Crash(0.005, "gate-1", 60)).Does(Submit(0, Job("checkout", 1)))),
         new("gate-lost-for-long", """
             The only gate crashes before it can start a reserved job. After a minute, the manager gives the
             cores to others. When the gate is back, it reserves them again.

@@ -12,7 +12,7 @@ internal sealed record ForwardedCall(Asked Asked, NodeId To, Message.ClientCall 
     public bool IsSubmission => Asked.Request is ClientRequest.SubmitJob;
 
     /// <summary>Whether the request can safely be carried out twice.</summary>
-    public bool IsRepeatable => Gather is null && Asked.Request is not ClientRequest.SubmitJob { Key: null };
+    public bool IsRepeatable => Gather is null;
 }
 
 /// <summary>Calls to other gates that are not answered yet.</summary>

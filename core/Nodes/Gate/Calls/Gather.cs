@@ -145,7 +145,6 @@ internal sealed partial class ListGather(
             return new ClientResponse.Jobs(list, [.. silent, .. MissingGroups])
             {
                 Led = groups == 0 ? [.. _led] : [],
-                IsFiltered = part.Filter is not null,
                 UnsearchedUntil = isFullOfNewer ? null : _unsearchedUntil,
                 Doubts = [.. _doubts.Distinct()],
             };

@@ -154,7 +154,7 @@ internal sealed partial class RequestForwarding(
         var until = asked.Until + asked.Request switch
         {
             ClientRequest.WatchJob => config.WatchDeadline,
-            ClientRequest.SubmitJob { Key: not null } => config.Idempotency.PendingWaitTimeout,
+            ClientRequest.SubmitJob => config.Idempotency.PendingWaitTimeout,
             _ => Duration.Zero,
         };
         _calls.Add(new ForwardedCall(asked, to, call, gather), until);

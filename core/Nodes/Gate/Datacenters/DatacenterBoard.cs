@@ -118,8 +118,8 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         // A new manager tells its mark only once that is on disk.
         if (heartbeat.History is { Members: [] })
             heartbeat = heartbeat with { History = heard.Heartbeat?.History };
-        // New managers count their views anew. Those of an older release tell no history, so a process that
-        // has fallen silent outranks no other one either.
+        // New managers count their views anew. Restored ones keep their history, so a process that has
+        // fallen silent outranks no other one either.
         if (heard.Heartbeat is { } last && last.Boot != heartbeat.Boot
             && (now - heard.At > staleness || last.History?.Contradicts(heartbeat.History) == true))
             _heard[datacenter.Name] = heard = new Heard(from);

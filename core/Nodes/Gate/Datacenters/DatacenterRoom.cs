@@ -48,19 +48,13 @@ internal sealed partial class DatacenterRoom
     public long Left { get; private set; } = long.MaxValue;
 
     /// <summary>What a new job finds at once.</summary>
-    public static FreeingStep Read(Message.ManagerHeartbeat told)
-    {
-        // Older managers do not tell their workers one by one.
-        var largest = Math.Max(1, told.LargestFree ?? told.LargestWorkerCores);
-        var free = told.Free ?? CoresByWorker.Of(Enumerable.Range(0, told.Workers)
-            .Select(worker => (int)Math.Clamp(told.CoresFree - ((long)worker * largest), 0, largest)));
-        return new FreeingStep(Duration.Zero, free)
+    public static FreeingStep Read(Message.ManagerHeartbeat told) =>
+        new(Duration.Zero, told.Free ?? CoresByWorker.Of([]))
         {
             Idle = told.Held?.Idle,
             NeededIn = told.Held?.NeededIn ?? Duration.Zero,
             HasWaiter = told.Capacity?.PendingWorkflowCount > 0,
         };
-    }
 
     /// <summary>A copy to try moves on.</summary>
     /// <param name="debited">Cores that gates have dispatched there, and that no heartbeat shows yet.</param>

@@ -181,7 +181,7 @@ public sealed partial class DatacenterRouting
         && _links.IsOneWay(from, heartbeat.MissesEcho, now);
 
     private void Echo(NodeId manager, Message.ManagerHeartbeat told, Turn turn) => turn.Send(
-        manager, new Message.HeartbeatEchoed(told.Boot, told.Version, _vivaldi.Own) { ReadsSteps = true });
+        manager, new Message.HeartbeatEchoed(told.Boot, told.Version, _vivaldi.Own));
 
     private void RecordPlaceAndCores(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
     {

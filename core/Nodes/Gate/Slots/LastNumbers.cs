@@ -123,7 +123,7 @@ internal static class LastNumbers
     private static WorkflowResult ToResult(WorkflowProgress told)
     {
         var isLost = told.Phase != WorkflowPhase.Ended || told.IsLost;
-        var ownEnd = CauseTexts.HasCompleted(told) ? AttemptState.Completed : AttemptState.Failed;
+        var ownEnd = told.HasCompleted ? AttemptState.Completed : AttemptState.Failed;
         var state = isLost ? AttemptState.Lost : ownEnd;
         var reason = isLost ? Reason : told.Reason;
         var stats = told.Stats with { IsLast = false, Users = null };

@@ -18,7 +18,7 @@ public abstract partial record JobCommand
 
     /// <summary>A job was submitted. Its id is the entry's group and op; its submission time is the entry's
     /// stamp.</summary>
-    /// <param name="Reserved">The key that it takes, if that is still free; null without a key.</param>
+    /// <param name="Reserved">The key that it takes, if that is still free; old entries can lack one.</param>
     /// <param name="Terms">The job's limits.</param>
     public sealed partial record JobCreated(JobSpec Spec, IdempotencyReservedEvent? Reserved, JobTerms Terms)
         : JobCommand
@@ -94,7 +94,7 @@ public abstract partial record JobCommand
         [Field(1)] SlotKey Slot,
         [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot
     {
-        /// <summary>Why it moves; null in entries of older releases.</summary>
+        /// <summary>Why it moves.</summary>
         [Field(3)]
         public DecisionNote? Note { get; init; }
     }
@@ -111,8 +111,7 @@ public abstract partial record JobCommand
         [Field(1)] SlotKey Slot,
         [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot
     {
-        /// <summary>Whether the outcome also counts if the job has ended as cancelled. Older entries drop
-        /// it.</summary>
+        /// <summary>Whether the outcome also counts if the job has ended as cancelled.</summary>
         [Field(3)]
         public bool JoinsCancelled { get; init; }
 
@@ -156,7 +155,7 @@ public abstract partial record JobCommand
         [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
         public string? Crossed { get; init; }
 
-        /// <summary>Whether a held job ends without its <c>after</c> steps. Older entries run them.</summary>
+        /// <summary>Whether a held job ends without its <c>after</c> steps.</summary>
         [Field(3)]
         public bool SkipsAfter { get; init; }
 
@@ -165,7 +164,7 @@ public abstract partial record JobCommand
         public string? By { get; init; }
 
         /// <summary>Whether a trial of <c>limit</c> keeps <see cref="By"/> although its load has ended. Its
-        /// search reads that before the next trial. Older entries change no such job.</summary>
+        /// search reads that before the next trial.</summary>
         [Field(5)]
         public bool EndsSearch { get; init; }
     }

@@ -116,7 +116,7 @@ public sealed record LedgerJob(
         Spec.BestEffort is { Enabled: true },
         Terms.MinDcs,
         // The leader brings the deadline forward while the job collects.
-        Spec.BestEffort is { WaitForAll: true } || Terms.CollectsNumbers,
+        Spec.BestEffort is { WaitForAll: true } || !Terms.EndsWithoutNumbers,
         [
             .. Parts.Select(slot => slot.Outcome?.State switch
             {
@@ -126,7 +126,7 @@ public sealed record LedgerJob(
             }),
         ])
     {
-        IsRejected = Terms.FailsOnRejection && Parts.Any(slot => slot.Outcome is { IsRejected: true }),
+        IsRejected = !Terms.IgnoresRejection && Parts.Any(slot => slot.Outcome is { IsRejected: true }),
     };
 
     /// <summary>Whether enough datacenters have completed, and the job does not want to wait for all.
@@ -136,7 +136,7 @@ public sealed record LedgerJob(
 
     /// <summary>The last numbers of a slot that a completed job has left out.</summary>
     public IReadOnlyList<WorkflowProgress> GetKeptNumbers(LedgerSlot slot) =>
-        this is { State: JobState.Completed, Terms.CollectsNumbers: true }
+        this is { State: JobState.Completed, Terms.EndsWithoutNumbers: false }
         && slot.Saved?.Numbers is { } last
             ? [.. last.Workflows.Select(result => result.ToProgress())]
             : [];

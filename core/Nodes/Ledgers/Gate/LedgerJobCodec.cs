@@ -90,8 +90,7 @@ internal sealed partial record LedgerSlotImage(
     [Field(10)] MovedPart? Moved,
     [Field(11)] SavedSlot? Saved);
 
-/// <summary>A <see cref="LedgerJob"/> as it is stored. Older releases did not write its terms and
-/// <paramref name="Since"/>.</summary>
+/// <summary>A <see cref="LedgerJob"/> as it is stored.</summary>
 [Encoded]
 internal sealed partial record JobImage(
     [Field(1)] JobId Id,

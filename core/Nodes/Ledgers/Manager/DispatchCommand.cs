@@ -44,7 +44,7 @@ public abstract partial record DispatchCommand
         [Field(11)] IdempotencyKey? Key = null,
         [Field(13)] RetryShare? Retries = null) : DispatchCommand
     {
-        /// <summary>When the job was submitted; slots queue in that order. Null in older entries.</summary>
+        /// <summary>When the job was submitted; slots queue in that order.</summary>
         [Field(18, Min = long.MinValue)]
         public WallTime? Submitted { get; init; }
 
@@ -72,7 +72,7 @@ public abstract partial record DispatchCommand
         [Field(23, Presence.Optional)] CancelCause Cause = CancelCause.Other) : DispatchCommand
     {
         internal SlotCancelled AfterRead(ref FieldReader _) =>
-            this with { Cause = CauseTexts.ReadCause(Cause, Reason) };
+            this with { Cause = OldCauses.ReadCause(Cause, Reason) };
     }
 
     /// <summary>The reservation was not started in time.</summary>

@@ -58,7 +58,7 @@ internal sealed partial record SlotImage(
         {
             StartedAt = StartedAt,
             CancelReason = CancelReason,
-            CancelCause = CauseTexts.ReadCause(CancelCause, CancelReason),
+            CancelCause = OldCauses.ReadCause(CancelCause, CancelReason),
             FirstFailure = FirstFailure,
             Submitted = Submitted,
         };

@@ -44,6 +44,6 @@ public sealed record DifferenceJson(
 public sealed record BaselineJson(
     JobId Id, decimal Tolerance, ChangeVerdict Verdict, IReadOnlyList<DifferenceJson> Differences)
 {
-    /// <summary>Of workflows, their steps and their stages; absent in reports of older releases.</summary>
+    /// <summary>Of workflows, their steps and their stages.</summary>
     public IReadOnlyList<DifferenceJson>? Parts { get; init; }
 }

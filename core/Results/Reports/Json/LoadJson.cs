@@ -11,8 +11,7 @@ public sealed record LoadJson(decimal Rate, long Vus, string Text)
 {
     private const string Steady = "steady";
 
-    /// <summary>How the load changes: <c>steady</c>, or the stages of its workflows. Null in reports of older
-    /// releases.</summary>
+    /// <summary>How the load changes: <c>steady</c>, or the stages of its workflows.</summary>
     public string? Shape { get; init; }
 
     public static LoadJson? Of(JobSpec spec) => TargetLoad.Of(spec) is { } load

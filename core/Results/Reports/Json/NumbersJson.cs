@@ -67,8 +67,7 @@ public sealed record NumbersJson(
     public static NumbersJson Of(AttemptStats stats)
     {
         var latency = LatencyJson.Of(stats.Latency);
-        // Data format 1 kept the latencies of successes and timeouts together.
-        var isApart = stats.Succeeded.Count <= stats.Requests - stats.Errors;
+        var isApart = stats.HasLatenciesApart;
         return new NumbersJson(
             stats.Requests,
             stats.Errors,
@@ -94,7 +93,7 @@ public sealed record NumbersJson(
 }
 
 /// <summary>The traffic of a step or of many. JSON has these fields after those of the derived record. They
-/// are absent for load tools and results of older releases.</summary>
+/// are absent if they were not measured, as by load tools.</summary>
 public abstract record TrafficJson
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -360,7 +360,7 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     public IReadOnlyList<StageJson>? Stages { get; init; }
 
     /// <summary>The <c>firstRun</c> with which a later job sends fresh values; absent for a workflow without
-    /// steps or variables, and if a node of an older release would not know that field.</summary>
+    /// steps or variables.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? NextRun { get; init; }
 

@@ -22,7 +22,7 @@ public sealed record ShareJson(
     {
         if (!job.Spec.Datacenters.HasParts) return null;
         var loads = job.WorkflowsOf(slot).Where(one => one is { MakesLoad: true, IsDone: false }).ToList();
-        var runs = SlotWorkflows.Of(job, slot).Where(run => run.Counts).ToList();
+        var runs = SlotWorkflows.Of(job, slot).ToList();
         var requests = runs.Sum(run => run.Stats.Requests);
         return new ShareJson(
             slot.Datacenter,

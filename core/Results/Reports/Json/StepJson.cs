@@ -103,7 +103,7 @@ public sealed record CheckJson(string Step, string Name, long Passed, long Faile
 /// <param name="Seconds">Length of an interval.</param>
 public sealed record TimelineJson(WallTime Start, int Seconds, IReadOnlyList<IntervalJson> Intervals)
 {
-    /// <summary>The errors by kind; absent without errors, and in results of older releases.</summary>
+    /// <summary>The errors by kind; absent without errors.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ErrorSeriesJson>? ErrorKinds { get; init; }
 

@@ -50,7 +50,7 @@ class ReportPlots {
     // In the order of their first errors, so that a new kind or a growing one takes no other's colour.
     const beginOf = kind => kind.counts.findIndex(count => count > 0);
     const shown = errorKinds.filter(kind => frequent.includes(kind)).sort((a, b) => beginOf(a) - beginOf(b));
-    // The rest includes the errors of workers with an older release, which tell no kinds.
+    // The rest includes the errors without a kind.
     const rest = intervals.map((interval, i) => interval.errors - sumOf(shown.map(kind => kind.counts[i])));
     const bars = (name, counts, colour) =>
       ({ name, colour, shape: 'bars', values: grid.time.periods.map((_, i) => counts[i] / seconds) });

@@ -24,9 +24,6 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
     {
         fault = "is no trace that 'explore --coyote' or 'coyote test' has saved";
         if (Parse(text) is not { } trace) return null;
-        if (trace.ContainsKey("moves"))
-            fault = "is a list of moves, as older releases saved it. Coyote now saves its own traces; "
-                + "search again. For a small world, use replay --plan";
         if (NameForm().Match($"{trace[NameField]}") is not { Success: true, Groups: var name }) return null;
         if (!uint.TryParse(name[2].Value, CultureInfo.InvariantCulture, out var seed)) return null;
         if (programs.FirstOrDefault(one => one.Name == name[1].Value) is not { } program)

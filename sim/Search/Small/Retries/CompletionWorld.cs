@@ -32,8 +32,8 @@ internal sealed class CompletionWorld : LedgerWorld
         var (slots, effort, lateResults, room) = _settings = settings;
         var terms = new JobTerms(0, 0, effort?.MinDcs ?? slots, effort?.Deadline, lateResults)
         {
-            CollectsNumbers = !settings.IsOld,
-            FailsOnRejection = !settings.IsOld,
+            EndsWithoutNumbers = settings.IsOld,
+            IgnoresRejection = settings.IsOld,
         };
         var waits = effort is not null && (effort.WaitForAll == true || !settings.IsOld);
         rules.Spec.Begin(

@@ -198,6 +198,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
         return message with
         {
             CoresFree = truth.Free,
+            Free = CoresByWorker.Of([truth.Free]),
             Capacity = truth.IsGathering ? null : DescribeWork(now),
             Slo = told[0].Latencies,
         };

@@ -104,6 +104,8 @@ public sealed class LateResultPolicyTests
         var spec = Specs.Job(count: count, bestEffort: Specs.BestEffort(min));
         var terms = JobTerms.Of(
             spec, RetryBudgetConfig.Standard, BestEffortConfig.Standard with { LateResults = policy });
+        // The job ends with its first results, so the others are late.
+        terms = terms with { EndsWithoutNumbers = true };
         Assert.Equal(JobVerdict.Applied, bench.When(new JobCommand.JobCreated(spec, null, terms)));
         var job = new JobId(0, bench.Ledger.AppliedOp(0));
         return [.. Enumerable.Range(0, count).Select(slot => bench.Start(job, slot, $"dc-{slot}"))];

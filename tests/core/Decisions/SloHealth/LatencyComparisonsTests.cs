@@ -170,14 +170,11 @@ public sealed class LatencyComparisonsTests
     }
 
     [Fact]
-    public void A_gate_that_starts_gets_a_finding_with_its_age_but_none_of_an_older_release()
+    public void A_gate_that_starts_gets_a_finding_with_its_age()
     {
         _gate.RunBoth(10, Met(900), Met(10));
         var (started, told) = (new SloBench(), _gate.Slo.ShareFindings(At(610)));
 
-        started.Step(
-            new SloInput.FindingsHeard([told[0] with { Latency = told[0].Latency with { Work = 0 } }]), 5);
-        Assert.Empty(started.Told);
         started.Step(new SloInput.FindingsHeard(told), 5);
 
         Assert.Equal(

@@ -31,7 +31,7 @@ public sealed partial class ReplicaPeersTests
     {
         var leader = StartGates();
         foreach (var other in Others(leader))
-            Step(other, new ReplicaInput.HeartbeatReceived(Names[leader], 1, Lease: null));
+            Step(other, new ReplicaInput.HeartbeatReceived(Names[leader], 1, Lease: Times.LeaseTerm));
         Run(Duration.FromSeconds(1));
         Disconnect(leader);
 

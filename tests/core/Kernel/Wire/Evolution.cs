@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Kernel.Wire;
@@ -19,6 +20,15 @@ internal static class Evolution
 
     // An http workflow needs http and vus or rate, an exec workflow exec.
     private static readonly string[] DependsOnKind = ["http", "exec", "tool", "vus"];
+
+    // They are sent and never read; see core/Past.
+    private static readonly (Type Record, int Field)[] OnlyForPreviousRelease =
+    [
+        (typeof(JobStatus), 23), (typeof(JobStatus), 25), (typeof(JobStatus), 28),
+        (typeof(Message.HeartbeatEchoed), 4), (typeof(Message.HeartbeatAnswered), 5),
+        (typeof(Message.ManagerHeartbeat), 21), (typeof(Message.WorkerHeartbeat), 9),
+        (typeof(ClientResponse.Jobs), 4),
+    ];
 
     private static readonly ConcurrentDictionary<Type, SortedSet<string>> RequiredOf = new();
 
@@ -43,8 +53,7 @@ internal static class Evolution
         var missing = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var number in RawFields.Split(fields).Select(field => field.Number).Distinct())
         {
-            // Only gates of 0.11.1 read these.
-            if (type == typeof(JobStatus) && number is 23 or 25 or 28) continue;
+            if (OnlyForPreviousRelease.Contains((type, number))) continue;
             var fault = read(RawFields.Without(fields, number), out var rest);
             if (fault is null) Assert.NotEqual(content, rest);
             else if (!fault.Contains(" is missing", StringComparison.Ordinal)) Assert.Fail(fault);

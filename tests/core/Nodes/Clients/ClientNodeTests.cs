@@ -33,8 +33,8 @@ public sealed class ClientNodeTests
     [Fact]
     public void A_request_goes_to_a_gate_and_its_answer_back()
     {
-        var (gate, call) = Call(Ask(Submit));
-        Assert.Equal((0, Submit), (call.Hops, call.Request));
+        var (gate, call) = Call(Ask(Keyed));
+        Assert.Equal((0, Keyed), (call.Hops, call.Request));
         var accepted = new ClientResponse.Accepted(new JobId(0, 1));
 
         Assert.Equal([GateBench.Reply(1, accepted)], Answer(gate, call, accepted));
@@ -97,17 +97,17 @@ public sealed class ClientNodeTests
     }
 
     [Fact]
-    public void A_submission_without_an_answer_is_unknown_and_never_sent_again()
+    public void A_submission_without_a_key_is_sent_again_with_the_same_drawn_key()
     {
-        var (gate, call) = Call(Ask(Submit));
-        Assert.Empty(When(new NodeInput.PeerLost(gate)));
-        var effects = Pass(_config.CallDeadline);
+        var (first, call) = Call(Ask(Submit));
 
+        var (second, again) = Call(When(new NodeInput.PeerLost(first)));
+        var repeat = new ClientResponse.Accepted(new JobId(0, 1), WasDuplicate: true, IsDeduplicated: true);
+
+        Assert.NotNull(Assert.IsType<ClientRequest.SubmitJob>(call.Request).Key);
+        Assert.Equal(call.Request, again.Request);
         Assert.Equal(
-            [GateBench.Reply(1, new ClientResponse.OutcomeUnknown($"{gate} did not answer in time"))],
-            effects);
-        Assert.Empty(Answer(gate, call, new ClientResponse.Accepted(new JobId(0, 1))));
-        Assert.Empty(Pass(_config.GiveUpAfter));
+            [GateBench.Reply(1, new ClientResponse.Accepted(repeat.Job))], Answer(second, again, repeat));
     }
 
     [Fact]
@@ -143,16 +143,6 @@ public sealed class ClientNodeTests
     }
 
     [Fact]
-    public void An_answer_over_a_new_connection_still_counts_for_a_submission()
-    {
-        var (gate, call) = Call(Ask(Submit));
-        When(new NodeInput.PeerLost(gate));
-        var accepted = new ClientResponse.Accepted(new JobId(0, 1));
-
-        Assert.Equal([GateBench.Reply(1, accepted)], Answer(gate, call, accepted));
-    }
-
-    [Fact]
     public void A_submission_that_never_left_or_was_turned_away_is_sent_to_another_gate()
     {
         var (first, call) = Call(Ask(Submit));
@@ -162,18 +152,6 @@ public sealed class ClientNodeTests
         Assert.Equal(3, new[] { first, second, third }.Distinct().Count());
         Assert.Equal(3, new[] { call.CallId, again.CallId, last.CallId }.Distinct().Count());
 
-        // That one may have arrived: from here on the outcome can be unknown.
-        Assert.IsType<ClientResponse.OutcomeUnknown>(
-            Assert.Single(Pass(_config.CallDeadline).OfType<NodeEffect.Reply>()).Response);
-    }
-
-    [Fact]
-    public void A_gate_that_does_not_know_the_outcome_of_a_submission_is_believed()
-    {
-        var (gate, call) = Call(Ask(Submit));
-        var unknown = new ClientResponse.OutcomeUnknown("no answer");
-
-        Assert.Equal([GateBench.Reply(1, unknown)], Answer(gate, call, unknown));
     }
 
     [Fact]

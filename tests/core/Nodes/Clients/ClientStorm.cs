@@ -17,7 +17,6 @@ internal sealed class ClientStorm
     private readonly IReadOnlyList<NodeId> _gates;
     private readonly List<(NodeId Gate, Message.ClientCall Call)> _calls = [];
     private readonly SortedDictionary<long, int> _replies = [];
-    private readonly List<Message.ClientCall> _inDoubt = [];
     private Instant _now = Instant.Zero;
     private long _requests;
 
@@ -76,7 +75,6 @@ internal sealed class ClientStorm
         _calls.RemoveAt(index);
         if (move == 4)
         {
-            _inDoubt.Remove(call);
             Step(new NodeInput.SendFailed(gate, call));
             return;
         }
@@ -88,11 +86,6 @@ internal sealed class ClientStorm
             2 => new ClientResponse.Pending(Duration.FromMilliseconds(_rng.Below(5000))),
             _ => new ClientResponse.Accepted(new JobId(0, 1)),
         };
-        // Only a submission with a key can be pending.
-        var hasKey = call.Request is ClientRequest.SubmitJob { Key: not null };
-        if (response is ClientResponse.Pending && !hasKey)
-            response = new ClientResponse.Unavailable("busy", Duration.FromSeconds(1));
-        if (response is ClientResponse.Unavailable) _inDoubt.Remove(call);
         Step(new NodeInput.Received(gate, new Message.ClientAnswer(call.CallId, response)));
     }
 
@@ -118,13 +111,7 @@ internal sealed class ClientStorm
             if (effect is NodeEffect.Reply reply)
                 _replies[reply.RequestId] = _replies.GetValueOrDefault(reply.RequestId) + 1;
             if (effect is not NodeEffect.Send { Message: Message.ClientCall call } send) continue;
-            if (call.Request is ClientRequest.SubmitJob { Key: null })
-            {
-                // Whatever may have arrived must not be sent once more.
-                Assert.DoesNotContain(_inDoubt, earlier => earlier.Request == call.Request);
-                _inDoubt.Add(call);
-            }
-
+            Assert.False(call.Request is ClientRequest.SubmitJob { Key: null });
             _calls.Add((send.To, call));
         }
     }

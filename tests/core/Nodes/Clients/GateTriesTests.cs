@@ -65,20 +65,6 @@ public sealed class GateTriesTests
         Assert.Equal([(0, 0), (0, 20_000)], _asked);
     }
 
-    [Theory]
-    [InlineData(TryFault.Unreached, true, false)]
-    [InlineData(TryFault.Busy, true, false)]
-    [InlineData(TryFault.Unanswered, false, true)]
-    [InlineData(TryFault.Refused, false, false)]
-    [InlineData(TryFault.Crashed, false, true)]
-    public void A_submission_without_a_key_is_repeated_only_if_it_was_certainly_not_carried_out(
-        TryFault fault, bool isRepeated, bool isUnknown)
-    {
-        var tries = Begin(RequestEffect.SingleChange, gates: 2);
-
-        Assert.Equal((isRepeated, isUnknown), (Miss(tries, fault), tries.IsOutcomeUnknown));
-    }
-
     [Fact]
     public void A_refusal_does_not_take_back_the_doubt_of_an_earlier_try()
     {
@@ -119,7 +105,6 @@ public sealed class GateTriesTests
                 while (goesOn)
                 {
                     Assert.True(tries.AskAt >= now);
-                    Assert.False(effect == RequestEffect.SingleChange && mayBeDone);
                     now = tries.AskAt + (rng.Between(Duration.Zero, tries.Ask()) / rng.Between(1, 100));
                     var fault = (TryFault)rng.Below(rng.Chance(1, 10) ? 5 : 3);
                     mayBeDone |= fault is TryFault.Unanswered or TryFault.Crashed;

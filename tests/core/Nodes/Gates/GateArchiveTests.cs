@@ -77,7 +77,7 @@ public sealed class GateArchiveTests
         _bench.Pass(Duration.FromSeconds(3));
         Disk(new FileInput.Stored(Written.File));
 
-        Assert.IsType<ClientResponse.Accepted>(RepliesIn(_bench.Ask(submit)).Single());
+        Assert.False(_bench.Job(GateBench.JobIn(_bench.Ask(submit))).IsEnded);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
@@ -105,6 +106,7 @@ internal sealed class GateBench
         var job = bench.Job(slot.Job);
         return new(slot, bench.Gate.FenceOf(slot.Job.Group), job.Spec)
         {
+            Key = job.Key,
             Submitted = job.Submitted,
             History = bench.Gate.History,
         };
@@ -140,8 +142,21 @@ internal sealed class GateBench
         return [.. _history[before..].Where(effect => effect is not NodeEffect.Append)];
     }
 
-    public IReadOnlyList<NodeEffect> Receive(NodeId from, Message message) =>
-        When(new NodeInput.Received(from, message));
+    public IReadOnlyList<NodeEffect> Receive(NodeId from, Message message)
+    {
+        if (message is Message.ManagerHeartbeat { IsPrimary: true, Free: null } heartbeat)
+            message = heartbeat with { Free = SpreadFreeCores(heartbeat) };
+        return When(new NodeInput.Received(from, message));
+    }
+
+    /// <summary>Most tests say only how many cores are free. They then fill one worker after another.
+    /// </summary>
+    private static CoresByWorker SpreadFreeCores(Message.ManagerHeartbeat heartbeat)
+    {
+        var size = Math.Max(1, heartbeat.LargestWorkerCores);
+        return CoresByWorker.Of(Enumerable.Range(0, heartbeat.Workers)
+            .Select(worker => Math.Clamp(heartbeat.CoresFree - (worker * size), 0, size)));
+    }
 
     /// <summary>Asks as a client of the gate's process.</summary>
     public IReadOnlyList<NodeEffect> Ask(ClientRequest request, long requestId = 1) =>
@@ -162,9 +177,33 @@ internal sealed class GateBench
     /// <summary>Submits a job and gives its name.</summary>
     public JobId Submit(JobSpec spec)
     {
-        var effects = Ask(new ClientRequest.SubmitJob(spec), ++_requests);
-        return Assert.IsType<ClientResponse.Accepted>(
-            Assert.Single(effects.OfType<NodeEffect.Reply>()).Response).Job;
+        var key = Enumerable.Range(0, 100).Select(_ => KeyGens.Opaque($"job-{++_requests}"))
+            .First(candidate => Gate.LedGroups.Contains(Topology.GroupOfKey(candidate)));
+        return JobIn(Ask(new ClientRequest.SubmitJob(spec, key), _requests));
+    }
+
+    /// <summary>Submits a job that waits for cores in the east, so that its client has the answer.</summary>
+    public SlotKey Queue(JobSpec spec)
+    {
+        var slot = Reserve(Submit(spec), 0, East);
+        Receive(East, new Message.SlotReserved(slot, Wait: Duration.FromSeconds(1)));
+        return slot;
+    }
+
+    /// <summary>The gate has nothing left to do but to forget the keys of its jobs.</summary>
+    public void AssertIdle()
+    {
+        Forget();
+        Pass(Config.Idempotency.CommittedTtl * 3);
+        Assert.Empty(Sent);
+        Assert.Equal(Instant.Never, Gate.NextDeadline);
+    }
+
+    /// <summary>The job that these effects create. Its client is told once a datacenter takes it.</summary>
+    public static JobId JobIn(IEnumerable<NodeEffect> effects)
+    {
+        var told = effects.OfType<NodeEffect.Emit>().Select(emit => emit.Event);
+        return Assert.Single(told.OfType<TelemetryEvent.JobAccepted>()).Job;
     }
 
     /// <summary>The slot's present assignment, after checking that this manager was asked for it.</summary>
@@ -189,7 +228,7 @@ internal sealed class GateBench
 
     public void Heartbeat(
         string datacenter, NodeId manager, int workers = 1, int coresFree = 4, int largest = 4,
-        HeartbeatCapacity? capacity = null, CoresHeld? held = null, int? largestFree = null,
+        HeartbeatCapacity? capacity = null, CoresHeld? held = null,
         int[]? free = null, CoreBid[]? offered = null, bool missesEcho = false,
         RunningLoad[]? loads = null, NodeId? draining = null) =>
         Receive(manager, new Message.ManagerHeartbeat(
@@ -201,7 +240,6 @@ internal sealed class GateBench
             Loads = loads ?? [],
             Draining = draining is { } node ? [new DrainingNode(node, "")] : [],
             Offered = offered ?? [],
-            LargestFree = largestFree,
             Free = free is null ? null : CoresByWorker.Of(free),
         });
 

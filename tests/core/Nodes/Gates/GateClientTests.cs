@@ -118,6 +118,7 @@ public sealed class GateClientTests
     [Fact]
     public void A_submission_that_no_entry_could_hold_or_be_read_from_is_refused()
     {
+        var sequence = 0;
         var workflow = Specs.Job().Workflows[0];
         AssertFault("$.workflows", Specs.Job() with { Workflows = [] });
         AssertFault("$", Specs.Job(name: new string('x', 1000)));
@@ -129,9 +130,9 @@ public sealed class GateClientTests
         void AssertFault(string path, JobSpec spec)
         {
             _bench.Forget();
-            _bench.Ask(new ClientRequest.SubmitJob(spec));
-            var invalid = Assert.IsType<ClientResponse.Invalid>(Assert.Single(_bench.Replies));
-            Assert.Equal(path, Assert.Single(invalid.Faults).Path);
+            _bench.Ask(new ClientRequest.SubmitJob(spec, IdempotencyKey.Of("ci", ++sequence, 1)));
+            var rejected = Assert.IsType<ClientResponse.Rejected>(Assert.Single(_bench.Replies));
+            Assert.StartsWith($"{path} ", rejected.Reason, StringComparison.Ordinal);
         }
     }
 

@@ -42,7 +42,8 @@ public sealed class GateEndTests
                     key.Job, JobState.Cancelled, "cancelled on request")),
             ],
             effects);
-        Assert.Equal(Instant.Never, _bench.Gate.NextDeadline);
+        _bench.IsDiskFast = true;
+        _bench.AssertIdle();
     }
 
     [Fact]
@@ -127,7 +128,7 @@ public sealed class GateEndTests
         Assert.Equal(JobState.Cancelling, _bench.Job(new JobId(0, 2)).State);
 
         var bench = new GateBench();
-        var key = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
+        var key = bench.Queue(Specs.Job());
         bench.Receive(East, new Message.SlotRefused(key, "full"));
         bench.Receive(West, new Message.SlotRefused(key with { Epoch = 2 }, "full"));
         bench.Forget();
@@ -301,6 +302,6 @@ public sealed class GateEndTests
         Assert.False(bench.Gate.Ledger.TryGet(first.Job, out _));
         bench.Pass(Duration.FromSeconds(10));
 
-        Assert.Equal(Instant.Never, bench.Gate.NextDeadline);
+        bench.AssertIdle();
     }
 }

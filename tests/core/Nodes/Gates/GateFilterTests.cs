@@ -24,7 +24,7 @@ public sealed class GateFilterTests
         _bench.Pass(Duration.FromSeconds(1));
         for (var i = 0; i < 3; i++) _bench.Submit(Specs.Job(name: "shop 2"));
 
-        var jobs = List(Shop, limit: 2, new([Wanted], []) { IsFiltered = true });
+        var jobs = List(Shop, limit: 2, new([Wanted], []));
 
         Assert.Equal([Wanted.Id, own], jobs.List.Select(job => job.Id));
         Assert.Empty(jobs.Missing);
@@ -36,7 +36,7 @@ public sealed class GateFilterTests
     [InlineData(1, 9_000_000, true)]
     public void Unsearched_jobs_are_told_unless_newer_ones_fill_the_list(int limit, long at, bool isTold)
     {
-        var jobs = List(Shop, limit, new([Wanted], []) { IsFiltered = true, UnsearchedUntil = new(at) });
+        var jobs = List(Shop, limit, new([Wanted], []) { UnsearchedUntil = new(at) });
 
         Assert.Equal(isTold ? new WallTime(at) : null, jobs.UnsearchedUntil);
     }

@@ -20,7 +20,7 @@ public sealed class GateForwardingTests
     [Fact]
     public void A_gate_that_owns_no_group_passes_a_submission_on_and_its_answer_back()
     {
-        var request = new ClientRequest.SubmitJob(Specs.Job());
+        var request = new ClientRequest.SubmitJob(Specs.Job(), IdempotencyKey.Of("ci", 1, 1));
         var call = Call(_bench.Ask(request, requestId: 4));
         Assert.Equal((1, (ClientRequest)request), (call.Hops, call.Request));
         Assert.Equal(NodeVerdict.Misdirected, _bench.Verdict);
@@ -30,23 +30,6 @@ public sealed class GateForwardingTests
         // The same answer again, from anywhere, is nobody's.
         Assert.Empty(Answer(call, accepted));
         Assert.Equal(NodeVerdict.Stale, _bench.Verdict);
-    }
-
-    [Fact]
-    public void A_gate_that_leads_nothing_passes_submissions_only_to_leaders_that_it_knows()
-    {
-        var (bench, known) = StartFollower();
-
-        Assert.Equal(known.Order(), ListAsked(bench));
-    }
-
-    [Fact]
-    public void A_gate_whose_known_leaders_are_silent_passes_submissions_to_the_other_groups()
-    {
-        var (bench, known) = StartFollower();
-        bench.Pass(Duration.FromSeconds(10));
-
-        Assert.NotEmpty(ListAsked(bench).Except(known));
     }
 
     [Fact]
@@ -98,7 +81,6 @@ public sealed class GateForwardingTests
     [Fact]
     public void Silence_means_unknown_for_what_changes_something_and_unavailable_for_the_rest()
     {
-        _bench.Ask(new ClientRequest.SubmitJob(Specs.Job()), requestId: 1);
         _bench.Ask(new ClientRequest.CancelJob(new JobId(0, 1)), requestId: 2);
         _bench.Ask(new ClientRequest.GetJob(new JobId(0, 1)), requestId: 3);
         _bench.Ask(new ClientRequest.WatchJob(new JobId(0, 1), 0), requestId: 4);
@@ -110,7 +92,6 @@ public sealed class GateForwardingTests
         var reason = $"{_owner} did not answer within 5s";
         Assert.Equal(
             [
-                GateBench.Reply(1, new ClientResponse.OutcomeUnknown(reason)),
                 GateBench.Reply(2, new ClientResponse.OutcomeUnknown(reason)),
                 GateBench.Reply(3, new ClientResponse.Unavailable(reason, Duration.FromSeconds(1))),
             ],
@@ -149,9 +130,8 @@ public sealed class GateForwardingTests
     }
 
     [Fact]
-    public void A_lost_connection_repeats_what_may_be_repeated_and_no_submission()
+    public void A_lost_connection_repeats_the_request()
     {
-        _bench.Ask(new ClientRequest.SubmitJob(Specs.Job()), requestId: 1);
         var cancel = Call(_bench.Ask(new ClientRequest.CancelJob(new JobId(0, 1)), requestId: 2));
         // Not at once: where nobody can be reached that would never end.
         Assert.Empty(_bench.When(new NodeInput.PeerLost(_owner)));
@@ -198,43 +178,6 @@ public sealed class GateForwardingTests
         Answer(Call(_bench.History), new ClientResponse.Invalid([new("cores", "no worker is so large")]));
 
         Assert.Equal([new ClientResponse.OutcomeUnknown("no worker is so large")], _bench.Replies);
-    }
-
-    [Fact]
-    public void A_submission_that_arrives_twice_is_carried_out_once_and_answered_twice()
-    {
-        var bench = new GateBench();
-        var call = new Message.ClientCall(77, 0, new ClientRequest.SubmitJob(Specs.Job()));
-        bench.IsDiskFast = false;
-        bench.Receive(GateBench.Client, call);
-        bench.Receive(GateBench.Client, call);
-        Assert.Equal(NodeVerdict.Duplicate, bench.Verdict);
-        bench.IsDiskFast = true;
-        bench.Persist();
-        bench.Receive(GateBench.Client, call);
-
-        Assert.Equal(1, bench.Gate.Ledger.Count);
-        var accepted = new ClientResponse.Accepted(new JobId(0, 2));
-        var answer = (GateBench.Client, new Message.ClientAnswer(77, accepted));
-        Assert.Equal(2, bench.Sent.Count(sent => sent == answer));
-        // The same number of another node, and another number, are other submissions.
-        bench.Receive(GateBench.GateB, call);
-        bench.Receive(GateBench.Client, call with { CallId = 78 });
-        Assert.Equal(3, bench.Gate.Ledger.Count);
-    }
-
-    [Fact]
-    public void A_submission_that_is_passed_on_and_arrives_twice_is_passed_on_once()
-    {
-        var submission = new Message.ClientCall(77, 0, new ClientRequest.SubmitJob(Specs.Job()));
-        var call = Call(_bench.Receive(GateBench.Client, submission));
-        Assert.Empty(_bench.Receive(GateBench.Client, submission));
-        var accepted = new ClientResponse.Accepted(new JobId(0, 1));
-        Answer(call, accepted);
-
-        Assert.Equal(
-            [GateBench.Send(GateBench.Client, new Message.ClientAnswer(77, accepted))],
-            _bench.Receive(GateBench.Client, submission));
     }
 
     [Fact]
@@ -341,45 +284,6 @@ public sealed class GateForwardingTests
             [[second], [second], [second, first]],
             bench.Replies.Select(reply => ((ClientResponse.Jobs)reply).List.Select(job => job.Id).ToArray()));
     }
-
-    [Fact]
-    public void Submissions_are_spread_over_the_groups_that_the_gate_owns()
-    {
-        var bench = new GateBench(GateBench.TwoGates);
-        var groups = Enumerable.Range(0, 60).Select(_ => bench.Submit(Specs.Job()).Group).Distinct().Order();
-
-        Assert.Equal(
-            Enumerable.Range(0, 8)
-                .Where(group => GateBench.TwoGates.ReplicasOfGroup(group)[0] == GateBench.GateA),
-            groups);
-    }
-
-    /// <summary>A gate that keeps only some groups and leads none, and the leaders of those groups.</summary>
-    private static (GateBench Bench, List<NodeId> Leaders) StartFollower()
-    {
-        var topology = OneGroup with
-        {
-            Gates = [.. Enumerable.Range(1, 9).Select(number => NodeId.Of($"gate-{number}"))],
-            LedgerGroups = 4,
-            ReplicasPerGroup = 3,
-        };
-        var groups = Enumerable.Range(0, topology.LedgerGroups).Select(topology.ReplicasOfGroup).ToList();
-        var follower = groups.SelectMany(all => all).Except(groups.Select(members => members[0])).First();
-        var leaders = groups.Where(members => members.Contains(follower)).Select(members => members[0]);
-        var bench = new GateBench(topology, id: follower);
-        bench.Pass(Duration.FromSeconds(1));
-        foreach (var (peer, message) in bench.Sent.ToList())
-        {
-            if (message is Message.ReplicaHeartbeat beat)
-                bench.Receive(peer, new Message.ReplicaHeartbeatAnswered(beat.Sequence, []));
-        }
-
-        return (bench, [.. leaders.Distinct()]);
-    }
-
-    private static IEnumerable<NodeId> ListAsked(GateBench bench) => Enumerable.Range(1, 40)
-        .SelectMany(id => GateBench.SentIn(bench.Ask(new ClientRequest.SubmitJob(Specs.Job()), id)))
-        .Where(sent => sent.Message is Message.ClientCall).Select(sent => sent.To).Distinct().Order();
 
     private Message.ClientCall Call(IReadOnlyList<NodeEffect> effects) => Call(effects, _owner);
 

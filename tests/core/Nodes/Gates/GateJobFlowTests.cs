@@ -25,13 +25,13 @@ public sealed class GateJobFlowTests
                 Tell(new TelemetryEvent.JobAccepted(key.Job, "job")),
                 // The first assignment is part of the entry; the reservation follows it.
                 Tell(new TelemetryEvent.SlotAssigned(key, "east")),
-                GateBench.Reply(5, new ClientResponse.Accepted(key.Job)),
                 Send(GateBench.Reservation(_bench, key)),
             ],
             effects);
 
         Assert.Empty(_bench.Receive(East, new Message.SlotReserved(key, Duration.Zero)));
-        Assert.Equal([Send(new Message.StartSlot(key, fence))], _bench.Persist());
+        var accepted = GateBench.Reply(5, new ClientResponse.Accepted(key.Job));
+        Assert.Equal([accepted, Send(new Message.StartSlot(key, fence))], _bench.Persist());
         Assert.Empty(_bench.Receive(East, new Message.SlotStarted(key)));
         Assert.Empty(_bench.Receive(East, new Message.SlotFinished(key, Specs.Outcome())));
         Assert.Equal(
@@ -42,7 +42,8 @@ public sealed class GateJobFlowTests
                     key.Job, JobState.Completed, "1 of 1 datacenters completed")),
             ],
             _bench.Persist());
-        Assert.Equal(Instant.Never, _bench.Gate.NextDeadline);
+        _bench.IsDiskFast = true;
+        _bench.AssertIdle();
     }
 
     [Fact]
@@ -107,7 +108,7 @@ public sealed class GateJobFlowTests
             _bench.Told);
         Assert.Null(_bench.Job(first.Job).Slots[1].Outcome);
         Assert.Equal(1, _bench.Gate.Ledger.LateOutcomes);
-        Assert.Equal(Instant.Never, _bench.Gate.NextDeadline);
+        _bench.AssertIdle();
     }
 
     [Fact]
@@ -129,7 +130,7 @@ public sealed class GateJobFlowTests
         Assert.Equal(NodeVerdict.Stale, Progress(boot: 3, revision: 2, requests: 75, view: 2));
         Assert.Equal(80, Requests());
 
-        NodeVerdict Progress(ulong boot, long revision, long requests, long? view = null)
+        NodeVerdict Progress(ulong boot, long revision, long requests, long view = 0)
         {
             var stats = AttemptStats.None with { Requests = requests };
             var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", stats);

@@ -50,16 +50,6 @@ public sealed class GateKeyTests
     }
 
     [Fact]
-    public void Without_a_key_every_submission_is_a_job_of_its_own_and_the_answer_says_so()
-    {
-        var submit = new ClientRequest.SubmitJob(Specs.Job());
-        var first = Only<ClientResponse.Accepted>(_bench.Ask(submit, 1));
-        var second = Only<ClientResponse.Accepted>(_bench.Ask(submit, 2));
-        Assert.NotEqual(first.Job, second.Job);
-        Assert.False(first.IsDeduplicated);
-    }
-
-    [Fact]
     public void Repeats_of_a_pending_submission_wait_and_get_the_answer_of_the_first()
     {
         _bench.IsDiskFast = false;

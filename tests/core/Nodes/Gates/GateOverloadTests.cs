@@ -37,19 +37,6 @@ public sealed class GateOverloadTests
     }
 
     [Fact]
-    public void A_late_copy_of_a_refused_call_is_not_carried_out()
-    {
-        var submit = (ClientRequest.SubmitJob)Submission(GateBench.GateA, 1);
-        var call = new Message.ClientCall(7, 0, submit with { Key = null });
-        _bench.Receive(GateBench.Client, call);
-        Assert.Equal(NodeVerdict.Overloaded, _bench.Verdict);
-
-        _bench.Receive(GateBench.Client, call);
-
-        Assert.Equal(NodeVerdict.Duplicate, _bench.Verdict);
-    }
-
-    [Fact]
     public void A_repeat_waits_for_its_job()
     {
         _bench.Ask(Submission(GateBench.GateA, 0), requestId: 3);

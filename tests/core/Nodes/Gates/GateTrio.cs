@@ -172,7 +172,7 @@ internal sealed class GateTrio
                     "east", new BootId(1), ++_heartbeats, true, 1, 1, 4, 4, 4, 0)
                 {
                     Capacity = HeartbeatCapacity.None,
-                    Minor = AreOlder ? OlderMinor : ProtocolVersion.Current.Minor,
+                    Free = CoresByWorker.Of([4]),
                 }));
             }
 

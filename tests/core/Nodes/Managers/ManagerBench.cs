@@ -173,7 +173,6 @@ internal sealed class ManagerBench
         {
             Resources = Reports.GetValueOrDefault(worker),
             Draining = Draining.GetValueOrDefault(worker),
-            Minor = ProtocolVersion.Current.Minor,
         });
     }
 

@@ -296,7 +296,7 @@ public sealed class ManagerHoldTests
     private int? LargestFree()
     {
         _bench.Pass(ManagerConfig.Default.HeartbeatInterval, Worker1);
-        return _bench.SentTo<Message.ManagerHeartbeat>(Gate)[^1].LargestFree;
+        return _bench.SentTo<Message.ManagerHeartbeat>(Gate)[^1].Free?.Each().FirstOrDefault();
     }
 
     private Duration LastWait(long job) =>

@@ -241,17 +241,17 @@ public sealed class ManagerResumeTests
     }
 
     /// <summary>The first worker falls silent; what the second one is told to run.</summary>
-    private List<WorkflowSpec> Lose(bool isOtherOlder = false)
+    private List<WorkflowSpec> Lose()
     {
         for (var second = 0; second < 15; second++)
         {
-            _bench.Receive(Worker2, Heartbeat(isOtherOlder ? null : _bench.Fence));
+            _bench.Receive(Worker2, Heartbeat(_bench.Fence));
             _bench.Pass(Seconds(1));
         }
 
         return [.. _bench.SentTo<Message.StartAttempt>(Worker2).Select(start => start.Workflow).Take(1)];
     }
 
-    private Message.WorkerHeartbeat Heartbeat(long? fence, params AttemptInventory[] attempts) =>
+    private Message.WorkerHeartbeat Heartbeat(long fence, params AttemptInventory[] attempts) =>
         new(new BootId(1), ++_sequence, 1, attempts) { Fence = fence };
 }

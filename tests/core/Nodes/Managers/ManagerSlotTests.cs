@@ -338,7 +338,7 @@ public sealed class ManagerSlotTests
         bench.Pass(Seconds(5));
         var heartbeat = Assert.Single(bench.SentTo<Message.ManagerHeartbeat>(Gate)) with { History = null };
         Expect.Messages(
-            [heartbeat with { Coordinate = null, Minor = 0, Report = null, MissesEcho = false }],
+            [heartbeat with { Coordinate = null, Report = null, MissesEcho = false }],
             new Message.ManagerHeartbeat(Datacenter, new BootId(1), 2, IsPrimary: false, 0, 0, 0, 0, 0, 0));
     }
 
@@ -356,11 +356,9 @@ public sealed class ManagerSlotTests
         var expected = new Message.ManagerHeartbeat(
             Datacenter, new BootId(1), 4, IsPrimary: true, 1, 2, 6, 3, 4, QueuedWorkflows: 1)
         {
-            Minor = ProtocolVersion.Current.Minor,
             MissesEcho = true,
             History = _bench.Node.History,
             JobsWithoutHost = [new OtherJob(new JobId(0, 1), Job(Workflow()).Name)],
-            LargestFree = 2,
             Sizes = CoresByWorker.Of([4, 2]),
             // The workflow that waits keeps no core that it does not need.
             Free = CoresByWorker.Of([2, 1]),

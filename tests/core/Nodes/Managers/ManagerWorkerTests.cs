@@ -21,7 +21,6 @@ public sealed class ManagerWorkerTests
             _bench.SentTo<Message.HeartbeatAnswered>(Worker1),
             new Message.HeartbeatAnswered(1001, ManagerConfig.Default.LeaseTerm, Fence: 1)
             {
-                TakesHandovers = true,
                 History = _bench.Node.History,
             });
         Assert.Equal([new WorkerView(Worker1, new BootId(1), 4, 4)], _bench.Node.Workers);

@@ -32,18 +32,6 @@ public sealed class WorkerRosterTests
         Assert.Equal(("1.2.3", true), (Reports.Last().Self.Release, Reports.Last().Self.Leads));
     }
 
-    [Theory]
-    [InlineData(0, null)]
-    [InlineData(1, NodeReport.Refusing)]
-    public void A_worker_that_has_obeyed_a_later_fence_refuses_its_managers(long later, string? trouble)
-    {
-        _bench.Receive(
-            Worker1, new Message.WorkerHeartbeat(new BootId(1), 1, 1, []) { Fence = _bench.Fence + later });
-        _bench.Pass(Seconds(1));
-
-        Assert.Equal(trouble, Assert.Single(Listed).Trouble);
-    }
-
     [Fact]
     public void A_worker_is_unknown_from_the_end_of_its_connection_until_its_next_heartbeat()
     {

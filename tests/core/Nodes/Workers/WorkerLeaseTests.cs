@@ -26,7 +26,6 @@ public sealed class WorkerLeaseTests
             [new(Attempt(2), IsFinished: false), new(Attempt(1), IsFinished: true)])
         {
             Fence = 1,
-            Minor = ProtocolVersion.Current.Minor,
         };
         Expect.Messages(_bench.SentTo<Message.WorkerHeartbeat>(Dispatch.Manager), heartbeat);
         Expect.Messages(_bench.SentTo<Message.WorkerHeartbeat>(Follower), heartbeat);

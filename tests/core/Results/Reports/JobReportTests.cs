@@ -339,7 +339,7 @@ public sealed class JobReportTests
             status =>
             {
                 var report = JobReport.Of(status);
-                var counted = report.Runs.Where(run => run.Counts).Select(run => run.Stats);
+                var counted = report.Runs.Select(run => run.Stats);
 
                 var totals = Sum([report.Totals.Stats]);
                 Assert.Equal(totals, Sum(counted));

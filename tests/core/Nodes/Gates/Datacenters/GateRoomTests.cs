@@ -131,9 +131,9 @@ public sealed class GateRoomTests
     [Fact]
     public void A_datacenter_that_refused_a_slot_is_asked_again_before_one_that_is_too_small()
     {
-        var key = _bench.Reserve(_bench.Submit(Specs.Job(cores: 4)), 0, East);
-        _bench.Heartbeat("east", East, coresFree: 0);
+        var key = _bench.Queue(Specs.Job(cores: 4));
         _bench.Heartbeat("west", West, largest: 2);
+        _bench.Heartbeat("east", East, coresFree: 0);
 
         _bench.Receive(East, new Message.SlotRefused(key, "too many slots"));
         _bench.Pass(Duration.FromSeconds(1));

@@ -386,7 +386,6 @@ public sealed class GateRoutingTests
             Capacity = CapacityGens.Freeing((total, (int)(restIn?.Milliseconds / 1000 ?? 1))),
             Coordinate = place?.Place,
             Rtt = place?.Rtt,
-            Minor = ProtocolVersion.Current.Minor,
         };
         foreach (var gate in gates.Length == 0 ? [_bench] : gates) gate.Receive(manager, heartbeat);
     }

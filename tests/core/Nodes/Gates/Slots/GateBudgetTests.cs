@@ -120,7 +120,7 @@ public sealed class GateBudgetTests
             RetryBudget = new RetryBudgetConfig(4, 4, 2, 2),
         });
 
-        bench.Ask(new ClientRequest.SubmitJob(Specs.Job() with { RetryBudget = 9 }));
+        bench.Run(Specs.Job() with { RetryBudget = 9 });
 
         var accepted = Assert.Single(bench.Replies.OfType<ClientResponse.Accepted>());
         Assert.Equal(

@@ -85,7 +85,7 @@ public sealed class GateExplainTests
     [Fact]
     public void A_slot_that_was_refused_names_who_did_not_take_it_and_waits_since_then()
     {
-        var job = _bench.Submit(Specs.Job(only: ["east"]));
+        var job = _bench.Queue(Specs.Job(only: ["east"])).Job;
         _bench.Pass(Seconds(2));
         var refused = _bench.Wall;
         _bench.Receive(East, new Message.SlotRefused(new SlotKey(job, 0, 1), "no worker"));

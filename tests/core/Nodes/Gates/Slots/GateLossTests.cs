@@ -153,13 +153,13 @@ public sealed class GateLossTests
     }
 
     [Theory]
-    [InlineData("", true)]
-    [InlineData("exit code 3", false)]
-    public void An_older_manager_tells_by_an_empty_reason_that_a_workflow_has_completed(
-        string reason, bool isDone)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_moved_part_leaves_out_only_the_ended_workflows_that_have_completed(bool isDone)
     {
         var ended = new WorkflowProgress(0, WorkflowPhase.Ended, "w", Reported) { Attempt = 1 };
-        var told = new Message.SlotProgressed(_key, new BootId(1), 2, [ended with { Reason = reason }]);
+        var progress = ended with { HasCompleted = isDone };
+        var told = new Message.SlotProgressed(_key, new BootId(1), 2, [progress]);
         _bench.Receive(GateBench.East, told);
 
         _bench.Pass(Duration.FromSeconds(40));

@@ -131,10 +131,10 @@ public sealed class GateMovingTests
     {
         var key = Waiting(Specs.Job(cores: 4));
 
-        _bench.Heartbeat("west", West, coresFree: 4, largestFree: 2);
+        _bench.Heartbeat("west", West, coresFree: 4, free: [2]);
         Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
 
-        _bench.Heartbeat("west", West, coresFree: 4, largestFree: 4);
+        _bench.Heartbeat("west", West, coresFree: 4, free: [4]);
         Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
@@ -299,7 +299,7 @@ public sealed class GateMovingTests
     public void A_datacenter_that_is_back_is_asked_at_once()
     {
         var bench = new GateBench(GateBench.OneManagerEach);
-        bench.Submit(Specs.Job(only: ["east"]));
+        bench.Queue(Specs.Job(only: ["east"]));
         bench.Pass(Duration.FromSeconds(60));
         bench.Forget();
 

@@ -115,8 +115,7 @@ public sealed class GateSilenceTests
     [Fact]
     public void A_job_keeps_its_owner()
     {
-        _bench.Ask(new ClientRequest.SubmitJob(Load) { Owner = "ci" });
-        var id = Assert.IsType<ClientResponse.Accepted>(_bench.Replies.Last()).Job;
+        var id = GateBench.JobIn(_bench.Ask(new ClientRequest.SubmitJob(Load) { Owner = "ci" }));
         _bench.Restart();
 
         Assert.Equal(("ci", "ci"), (_bench.Status(id).Owner, _bench.Job(id).ToSummary().Owner));

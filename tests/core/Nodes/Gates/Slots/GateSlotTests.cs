@@ -147,14 +147,12 @@ public sealed class GateSlotTests
     [Fact]
     public void When_all_have_refused_they_are_asked_again_in_turn_ever_less_often()
     {
-        var job = _bench.Submit(Specs.Job());
+        var job = _bench.Queue(Specs.Job()).Job;
         var asked = new List<(long Second, NodeId Manager)>();
         var key = new SlotKey(job, 0, 1);
         var second = 0L;
         for (; second < 60; second++)
         {
-            _bench.Heartbeat("east", East);
-            _bench.Heartbeat("west", West);
             for (var manager = HolderOf(job); manager is { } holder; manager = HolderOf(job))
             {
                 asked.Add((second, holder));
@@ -169,6 +167,8 @@ public sealed class GateSlotTests
                 Assert.Contains("west: full", slot.Reason, StringComparison.Ordinal);
             }
 
+            _bench.Heartbeat("east", East);
+            _bench.Heartbeat("west", West);
             _bench.Pass(Duration.FromSeconds(1));
         }
 
@@ -230,8 +230,8 @@ public sealed class GateSlotTests
     [Fact]
     public void An_accepted_job_waits_while_its_large_workers_are_away()
     {
-        var job = _bench.Submit(Specs.Job(cores: 2));
-        var east = _bench.Reserve(job, 0, East);
+        var east = _bench.Queue(Specs.Job(cores: 2));
+        var job = east.Job;
         _bench.Heartbeat("east", East, largest: 1);
         _bench.Heartbeat("west", West, largest: 1);
         _bench.Receive(East, new Message.SlotRefused(east, "no worker is large enough"));

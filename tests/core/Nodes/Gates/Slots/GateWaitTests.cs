@@ -48,7 +48,7 @@ public sealed class GateWaitTests
     [Fact]
     public void A_job_waits_for_as_long_as_it_says()
     {
-        var job = _bench.Submit(Specs.Job() with { MaxWait = Duration.FromMinutes(10) });
+        var job = _bench.Queue(Specs.Job() with { MaxWait = Duration.FromMinutes(10) }).Job;
         _bench.Pass(Duration.FromSeconds(599));
         Assert.Equal(JobState.Accepted, _bench.Job(job).State);
         _bench.Pass(Duration.FromSeconds(1));
@@ -89,7 +89,7 @@ public sealed class GateWaitTests
     [Fact]
     public void A_job_that_does_not_say_waits_for_a_day()
     {
-        var job = _bench.Submit(Specs.Job());
+        var job = _bench.Queue(Specs.Job()).Job;
         _bench.Pass(Duration.FromSeconds((24 * 3600) - 1));
         Assert.Equal(JobState.Accepted, _bench.Job(job).State);
         _bench.Pass(Duration.FromSeconds(1));

@@ -69,7 +69,12 @@ public sealed class JobCommandCodecTests
         bool hasTerms, int budget, int share)
     {
         var spec = Specs.Job(count: 2);
-        var terms = new JobTerms(budget, 0, 2, Deadline: null, LateResultPolicy.LogOnly);
+        var terms = new JobTerms(budget, 0, 2, Deadline: null, LateResultPolicy.LogOnly)
+        {
+            EndsWithoutNumbers = true,
+            IgnoresRejection = true,
+            IsBeforeProofs = true,
+        };
         var writer = new FieldWriter();
         var mark = writer.Begin(1);
         writer.Nested(1, spec, JobFields.Write);

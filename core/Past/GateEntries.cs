@@ -38,12 +38,15 @@ public static partial class JobCommandCodec
     private const int NewMark = 5;
 
     /// <summary>The terms of a job that was stored without any: its own wishes, and no retries.</summary>
-    public static JobTerms TermsOfOld(JobSpec spec) =>
-        spec.BestEffort is { Enabled: true } effort
+    public static JobTerms TermsOfOld(JobSpec spec)
+    {
+        var terms = spec.BestEffort is { Enabled: true } effort
             ? new JobTerms(
                 0, 0, BestEffortState.MinDcsOf(effort.MinDcs ?? 1, spec.Datacenters.Count), effort.Deadline,
                 LateResultPolicy.LogOnly)
             : new JobTerms(0, 0, spec.Datacenters.Count, Deadline: null, LateResultPolicy.LogOnly);
+        return terms with { EndsWithoutNumbers = true, IgnoresRejection = true, IsBeforeProofs = true };
+    }
 
     /// <summary>Fills in what an old entry lacks.</summary>
     private static JobCommand.JobCreated CreatedOf(
