@@ -72,7 +72,15 @@ internal static class CoreAllowList
         "System.Type", "System.Type.GetTypeFromHandle", "System.Type.op_Equality",
         "System.Type.op_Inequality", "System.Reflection.MemberInfo", "System.Reflection.MemberInfo.get_Name",
         "System.Reflection.DefaultMemberAttribute", "System.Reflection.DefaultMemberAttribute..ctor",
-        "System.Uri", "System.Uri.EscapeDataString",
+        "System.Uri", "System.Uri.EscapeDataString", "System.Uri.UnescapeDataString",
+        "System.Net.WebUtility", "System.Net.WebUtility.UrlDecode",
+        // Only a zone makes the parser ask the system, and NetworkAddress refuses zones first.
+        "System.Net.IPAddress", "System.Net.IPAddress.TryParse", "System.Net.IPAddress.GetAddressBytes",
+        // The calendar in UTC, without a clock or a time zone.
+        "System.DateTime", "System.DateTime.DaysInMonth", "System.TimeSpan", "System.TimeSpan.Zero",
+        "System.DateTimeOffset", "System.DateTimeOffset..ctor", "System.DateTimeOffset.ToString",
+        "System.DateTimeOffset.FromUnixTimeMilliseconds", "System.DateTimeOffset.ToUnixTimeMilliseconds",
+        "System.DateTimeOffset.ToUnixTimeSeconds",
         "System.Globalization.CultureInfo", "System.Globalization.CultureInfo.get_InvariantCulture",
         "System.Runtime.CompilerServices.RuntimeHelpers",
         "System.Runtime.CompilerServices.RuntimeHelpers.EnsureSufficientExecutionStack",
