@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Globalization;
+using System.Net;
 
 namespace Hyperscale.Det.Jobs.Targets;
 
@@ -7,7 +7,6 @@ namespace Hyperscale.Det.Jobs.Targets;
 public readonly record struct NetworkAddress(UInt128 Bits)
 {
     private const int IPv4Bytes = 4;
-    private const int GroupsMax = 8;
 
     private static readonly UInt128 IPv4Start = (UInt128)0xffff << 32;
 
@@ -17,58 +16,17 @@ public readonly record struct NetworkAddress(UInt128 Bits)
         : new NetworkAddress(BinaryPrimitives.ReadUInt128BigEndian(bytes));
 
     /// <summary>Reads an address without brackets and without a zone; null if the text is none.</summary>
-    public static NetworkAddress? TryParse(string text) =>
-        text.Contains(':', StringComparison.Ordinal) ? IPv6(text) : IPv4(text);
-
-    private static NetworkAddress? IPv4(string text)
+    public static NetworkAddress? TryParse(string text)
     {
-        var parts = text.Split('.');
-        if (parts.Length != IPv4Bytes) return null;
-        UInt128 bits = 0;
-        foreach (var part in parts)
-        {
-            // Some programs read a number that begins with 0 as octal.
-            if (part.Length > 3 || (part.Length > 1 && part[0] == '0')) return null;
-            if (!byte.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-                return null;
-            bits = (bits << 8) | number;
-        }
+        // The parser also takes brackets and a port, and it asks the system for the number of a zone.
+        if (!text.All(letter => char.IsAsciiHexDigit(letter) || letter is ':' or '.')) return null;
+        if (!IPAddress.TryParse(text, out var address)) return null;
 
-        return new NetworkAddress(IPv4Start | bits);
-    }
-
-    // RFC 4291, 2.2: eight groups. One run of zero groups may be omitted, and the last two groups may be in
-    // dotted form.
-    private static NetworkAddress? IPv6(string text)
-    {
-        var halves = text.Split("::");
-        if (halves.Length > 2 || Groups(halves[0]) is not { } head) return null;
-        if (halves.Length == 1) return head.Count == GroupsMax ? Joined(head) : null;
-        if (Groups(halves[1]) is not { } tail || head.Count + tail.Count >= GroupsMax) return null;
-        return Joined([.. head, .. new ushort[GroupsMax - head.Count - tail.Count], .. tail]);
-    }
-
-    private static NetworkAddress Joined(List<ushort> groups) =>
-        new(groups.Aggregate(UInt128.Zero, (bits, group) => (bits << 16) | group));
-
-    private static List<ushort>? Groups(string text)
-    {
-        var groups = new List<ushort>();
-        if (text == "") return groups;
-        var parts = text.Split(':');
-        for (var i = 0; i < parts.Length; i++)
-        {
-            if (i == parts.Length - 1 && IPv4(parts[i]) is { } dotted)
-            {
-                var low = (uint)(dotted.Bits & uint.MaxValue);
-                groups.AddRange([(ushort)(low >> 16), (ushort)(low & ushort.MaxValue)]);
-            }
-            else if (parts[i].Length is > 0 and <= 4 && ushort.TryParse(
-                parts[i], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var group))
-                groups.Add(group);
-            else return null;
-        }
-
-        return groups;
+        // It also takes 127.1, 2130706433 and the octal 010.0.0.1, which a reader can mistake.
+        var bytes = address.GetAddressBytes();
+        var lastPart = text[(text.LastIndexOf(':') + 1)..];
+        var endsWithIPv4 = bytes.Length == IPv4Bytes || lastPart.Contains('.', StringComparison.Ordinal);
+        if (endsWithIPv4 && lastPart != string.Join('.', bytes[^IPv4Bytes..])) return null;
+        return Of(bytes);
     }
 }

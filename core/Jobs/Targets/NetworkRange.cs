@@ -4,6 +4,8 @@ using System.Globalization;
 namespace Hyperscale.Det.Jobs.Targets;
 
 /// <summary>All addresses that begin with the same bits.</summary>
+/// <remarks>The framework's IPNetwork compares only 32 bits of a mapped address. It finds
+/// <c>::ffff:10.0.0.1</c> in <c>2000::/3</c>, so a private address would count as public.</remarks>
 public readonly record struct NetworkRange(NetworkAddress First, int PrefixBits)
 {
     private const int IPv6Bits = 128;

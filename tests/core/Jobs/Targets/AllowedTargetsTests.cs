@@ -26,7 +26,11 @@ public sealed class AllowedTargetsTests
     [InlineData("127.0.0.2", 9, false)]
     [InlineData("127.1", 9, false)]
     [InlineData("2130706433", 9, false)]
+    [InlineData("0x7f.1", 9, false)]
+    [InlineData("0177.0.0.1", 9, false)]
     [InlineData("fd12::1", 8080, true)]
+    [InlineData("fd12::1%1", 8080, false)]
+    [InlineData("::ffff:0.0.0.1", 8080, false)]
     [InlineData("fd12::1", 80, false)]
     [InlineData("fe80::1", 8080, false)]
     public void A_host_is_allowed_if_an_entry_has_it_and_its_port(string host, int port, bool isAllowed) =>
@@ -73,6 +77,10 @@ public sealed class AllowedTargetsTests
     [InlineData("10.*")]
     [InlineData("10.0.0")]
     [InlineData("10.0.0.256")]
+    [InlineData("010.0.0.0/8")]
+    [InlineData("0x7f.1")]
+    [InlineData("2130706433")]
+    [InlineData("fe80::1%1")]
     [InlineData("10.0.0.0/33")]
     [InlineData("10.0.0.0/")]
     [InlineData("[10.0.0.1]")]
@@ -96,6 +104,9 @@ public sealed class AllowedTargetsTests
     [InlineData("12345::", false)]
     [InlineData(":1", false)]
     [InlineData("01.2.3.4", false)]
+    [InlineData("::ffff:1.2.3.010", false)]
+    [InlineData("1.2.3.4::", false)]
+    [InlineData("[::1]:80", false)]
     public void An_address_is_read_as_the_standard_says(string text, bool isAddress) =>
         Assert.Equal(isAddress, NetworkAddress.TryParse(text) is not null);
 
