@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Kernel;
@@ -12,20 +11,15 @@ public sealed record TimeFormat
     public const string Grammar = "unix, unixMs, iso, date, http, or a pattern of yyyy, yy, MMM, MM, M, dd, "
         + "d, EEE, HH, H, mm, ss and SSS with other letters in single quotes";
 
-    private const long DayMilliseconds = 86_400_000;
-    private const string Months = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    // The framework's calendar has the years 1 to 9999.
+    private const long UnixMillisecondsMin = -62_135_596_800_000;
+    private const long UnixMillisecondsMax = 253_402_300_799_999;
 
-    // 1 January 1970 was a Thursday.
-    private const string Weekdays = "ThuFriSatSunMonTueWed";
-
-    private static readonly ImmutableArray<string> Fields =
-        ["yyyy", "yy", "MMM", "MM", "M", "dd", "d", "EEE", "HH", "H", "mm", "ss", "SSS"];
-
+    // In the framework's notation; null for unix and unixMs.
     [NotInFingerprint("follows from Written")]
-    private readonly ImmutableArray<(string Text, bool IsField)> _parts;
+    private readonly string? _format;
 
-    private TimeFormat(string written, ImmutableArray<(string, bool)> parts) =>
-        (Written, _parts) = (written, parts);
+    private TimeFormat(string written, string? format) => (Written, _format) = (written, format);
 
     /// <summary>As the job file has it.</summary>
     public string Written { get; }
@@ -33,15 +27,15 @@ public sealed record TimeFormat
     /// <summary>Null if the text is neither the name of a format nor a pattern.</summary>
     public static TimeFormat? TryParse(string written)
     {
-        if (written is "unix" or "unixMs") return new TimeFormat(written, [(written, true)]);
-        var parts = PartsOf(written switch
+        if (written is "unix" or "unixMs") return new TimeFormat(written, null);
+        var format = TranslatePattern(written switch
         {
             "iso" => "yyyy-MM-ddTHH:mm:ssZ",
             "date" => "yyyy-MM-dd",
             "http" => "EEE, dd MMM yyyy HH:mm:ss 'GMT'",
             _ => written,
         });
-        return parts?.Exists(part => part.IsField) == true ? new TimeFormat(written, [.. parts]) : null;
+        return format is null ? null : new TimeFormat(written, format);
     }
 
     public bool Equals(TimeFormat? other) => Written == other?.Written;
@@ -50,33 +44,22 @@ public sealed record TimeFormat
 
     public string Of(WallTime time)
     {
-        var ofDay = Rest(time.UnixMilliseconds, DayMilliseconds);
-        var days = (time.UnixMilliseconds - ofDay) / DayMilliseconds;
-        var (year, month, day) = DateOf(days);
-        var text = new StringBuilder();
-        foreach (var (part, isField) in _parts)
-            text.Append(!isField ? part : part switch
-            {
-                "unix" => Digits((days * 86_400) + (ofDay / 1000), 1),
-                "unixMs" => Digits(time.UnixMilliseconds, 1),
-                "yyyy" => Digits(year, 4),
-                "yy" => Digits(year % 100, 2),
-                "MMM" => Months.Substring(3 * (month - 1), 3),
-                "MM" or "M" => Digits(month, part.Length),
-                "dd" or "d" => Digits(day, part.Length),
-                "EEE" => Weekdays.Substring(3 * (int)Rest(days, 7), 3),
-                "HH" or "H" => Digits(ofDay / 3_600_000, part.Length),
-                "mm" => Digits(ofDay / 60_000 % 60, 2),
-                "ss" => Digits(ofDay / 1000 % 60, 2),
-                _ => Digits(ofDay % 1000, 3),
-            });
-        return text.ToString();
+        var milliseconds = Math.Clamp(time.UnixMilliseconds, UnixMillisecondsMin, UnixMillisecondsMax);
+        var date = DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
+        return Written switch
+        {
+            "unix" => date.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture),
+            "unixMs" => milliseconds.ToString(CultureInfo.InvariantCulture),
+            _ => date.ToString(_format, CultureInfo.InvariantCulture),
+        };
     }
 
-    private static List<(string Text, bool IsField)>? PartsOf(string pattern)
+    /// <summary>Null if the pattern is invalid or has no field.</summary>
+    private static string? TranslatePattern(string pattern)
     {
         if (pattern.Any(char.IsControl)) return null;
-        var parts = new List<(string, bool)>();
+        var format = new StringBuilder();
+        var hasField = false;
         for (int at = 0, end; at < pattern.Length; at = end)
         {
             var first = pattern[at];
@@ -84,7 +67,7 @@ public sealed record TimeFormat
             {
                 end = pattern.IndexOf('\'', at + 1) + 1;
                 if (end == 0) return null;
-                parts.Add((pattern[(at + 1)..(end - 1)], false));
+                AppendLiteral(format, pattern[(at + 1)..(end - 1)]);
                 continue;
             }
 
@@ -92,38 +75,31 @@ public sealed record TimeFormat
             while (end < pattern.Length && pattern[end] == first) end++;
             // ISO 8601 has T and Z, so they need no quotes. A % is a field of strftime.
             var isField = first == '%' || (char.IsAsciiLetter(first) && first is not ('T' or 'Z'));
-            if (isField && !Fields.Contains(pattern[at..end])) return null;
-            parts.Add((pattern[at..end], isField));
+            if (!isField)
+            {
+                AppendLiteral(format, pattern[at..end]);
+                continue;
+            }
+
+            if (TranslateField(pattern[at..end]) is not { } field) return null;
+            // The empty quotes end the field, because d alone and dd before ddd mean something else.
+            format.Append(field).Append("''");
+            hasField = true;
         }
 
-        return parts;
+        return hasField ? format.ToString() : null;
     }
 
-    /// <param name="days">Since 1 January 1970.</param>
-    private static (long Year, int Month, long Day) DateOf(long days)
+    private static string? TranslateField(string field) => field switch
     {
-        var year = 1970 + (days / 365);
-        while (DaysBefore(year) > days) year--;
-        while (DaysBefore(year + 1) <= days) year++;
-        var (month, day) = (1, days - DaysBefore(year));
-        for (; day >= DaysOf(year, month); month++) day -= DaysOf(year, month);
-        return (year, month, day + 1);
-    }
-
-    private static long DaysBefore(long year) =>
-        (365 * (year - 1970)) + LeapYearsUpTo(year - 1) - LeapYearsUpTo(1969);
-
-    private static long LeapYearsUpTo(long year) => (year / 4) - (year / 100) + (year / 400);
-
-    private static long DaysOf(long year, int month) => month switch
-    {
-        2 => 28 + LeapYearsUpTo(year) - LeapYearsUpTo(year - 1),
-        4 or 6 or 9 or 11 => 30,
-        _ => 31,
+        "yyyy" or "yy" or "MMM" or "MM" or "M" or "dd" or "d" or "HH" or "H" or "mm" or "ss" => field,
+        "EEE" => "ddd",
+        "SSS" => "fff",
+        _ => null,
     };
 
-    private static long Rest(long number, long divisor) => ((number % divisor) + divisor) % divisor;
-
-    private static string Digits(long number, int width) =>
-        number.ToString(CultureInfo.InvariantCulture).PadLeft(width, '0');
+    private static void AppendLiteral(StringBuilder format, string text)
+    {
+        foreach (var letter in text) format.Append('\\').Append(letter);
+    }
 }

@@ -27,10 +27,9 @@ public static class CookieDate
 
         if (time is not >= 0 || day is not >= 1 || month is null || year is null) return null;
         if (year < 100) year += year < 70 ? 2000 : 1900;
-        if (year < 1601) return null;
-        var days = DaysBefore(year.Value, month.Value) + day.Value - 1;
-        if (days >= DaysBefore(year.Value, month.Value + 1)) return null;
-        return new WallTime((((days - DaysBefore(1970, 1)) * 86_400) + time.Value) * 1000);
+        if (year < 1601 || day > DateTime.DaysInMonth(year.Value, month.Value)) return null;
+        var midnight = new DateTimeOffset(year.Value, month.Value, day.Value, 0, 0, 0, TimeSpan.Zero);
+        return new WallTime(midnight.ToUnixTimeMilliseconds() + (time.Value * 1000));
     }
 
     private static bool IsDelimiter(byte b) =>
@@ -63,12 +62,5 @@ public static class CookieDate
         for (var month = 0; month < 12 && token.Length >= 3; month++)
             if (Ascii.EqualsIgnoreCase(token[..3], Months.Slice(3 * month, 3))) return month + 1;
         return null;
-    }
-
-    // Years are counted from March, so that a leap day is the last day of its year.
-    private static long DaysBefore(long year, int month)
-    {
-        if (month < 3) (year, month) = (year - 1, month + 12);
-        return (365 * year) + (year / 4) - (year / 100) + (year / 400) + (((153 * (month - 3)) + 2) / 5);
     }
 }

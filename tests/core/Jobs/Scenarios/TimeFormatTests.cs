@@ -1,5 +1,3 @@
-using System.Globalization;
-using CsCheck;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 
@@ -15,15 +13,14 @@ public sealed class TimeFormatTests
     [InlineData("http", "Thu, 29 Feb 2024 03:04:05 GMT")]
     [InlineData("d.M.yy 'at' H:mm", "29.2.24 at 3:04")]
     [InlineData("yyyyMMddTHHmmss.SSSZ", "20240229T030405.067Z")]
+    [InlineData("d", "29")]
+    [InlineData("ddEEE \\ \"'z%'", "29Thu \\ \"z%")]
     public void A_format_writes_the_time_in_UTC(string format, string expected) =>
         Assert.Equal(expected, TimeFormat.TryParse(format)!.Of(new WallTime(1_709_175_845_067)));
 
     [Fact]
-    public void The_calendar_agrees_with_that_of_the_runtime_from_1900_to_2200() =>
-        Gen.Long[-2_208_988_800_000, 7_258_118_400_000].Sample(
-            at => DateTimeOffset.FromUnixTimeMilliseconds(at).ToString("R", CultureInfo.InvariantCulture)
-                == TimeFormat.TryParse("http")!.Of(new WallTime(at)),
-            iter: 20_000);
+    public void A_time_after_the_calendar_is_written_as_its_last_day() =>
+        Assert.Equal("9999-12-31", TimeFormat.TryParse("date")!.Of(new WallTime(long.MaxValue)));
 
     [Theory]
     [InlineData("")]
