@@ -1,6 +1,5 @@
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Jobs.JobFile;
@@ -62,7 +61,7 @@ public static class ProxyReader
         if (end < 0) return new HttpProxy(host, port, null);
         var login = url[Scheme.Length..end];
         if (!login.Contains(':', StringComparison.Ordinal)) login += ":";
-        return new HttpProxy(host, port, Encodings.UrlDecode(login));
+        return new HttpProxy(host, port, Uri.UnescapeDataString(login));
     }
 
     // The part with the last @; 0 without one.

@@ -1,9 +1,6 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace Hyperscale.Det.Jobs.Scenarios.Formulas;
 
-/// <summary>Bytes as text, and back.</summary>
+/// <summary>Decodes bytes that are written as text. Each method returns null for an invalid text.</summary>
 internal static class Encodings
 {
     /// <summary>In either alphabet, with or without padding.</summary>
@@ -21,8 +18,4 @@ internal static class Encodings
         if (text.Length % 2 != 0 || !text.All(char.IsAsciiHexDigit)) return null;
         return FormulaValue.Of(Convert.FromHexString(text));
     }
-
-    // Uri.UnescapeDataString would leave invalid bytes encoded.
-    public static string UrlDecode(string text) => Regex.Replace(text, "(%[0-9A-Fa-f]{2})+", run =>
-        Encoding.UTF8.GetString(Convert.FromHexString(string.Concat(run.Value.Split('%')))));
 }
