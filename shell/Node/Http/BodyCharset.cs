@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Microsoft.Net.Http.Headers;
 
 namespace Hyperscale.Det.Shell.Node.Http;
@@ -12,23 +13,14 @@ internal static class BodyCharset
     public static Encoding? Of(MediaTypeHeaderValue type)
     {
         var name = HeaderUtilities.RemoveQuotes(type.Charset).ToString();
-        if (name.Length == 0) return Encoding.UTF8;
-        try
-        {
-            return CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
-        }
-        // The second is for encodings that the runtime no longer takes, such as UTF-7.
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
-        {
-            return null;
-        }
+        return name.Length == 0 ? Encoding.UTF8 : Charsets.Find(name);
     }
 
-    /// <summary>The body as the job file's reader takes it.</summary>
-    public static ReadOnlyMemory<byte> Decode(HttpRequest request, ReadOnlyMemory<byte> body)
+    /// <inheritdoc cref="SavedText.ToUtf8"/>
+    public static ReadOnlyMemory<byte>? Decode(
+        HttpRequest request, ReadOnlyMemory<byte> body, out string fault)
     {
         var named = Of(MediaTypeHeaderValue.Parse(request.ContentType));
-        // The reader tells what is wrong with a body that cannot be decoded.
-        return SavedText.ToUtf8(body, out _, named) ?? body;
+        return SavedText.ToUtf8(body, out fault, named);
     }
 }

@@ -175,10 +175,15 @@ internal sealed class JobEndpoints(
             RequestAccess.CallerOf(context)?.JobFileBytes);
 
     private async Task UseJobAsync(
-        HttpContext context, ReadOnlyMemory<byte> body, Func<JobSpec, List<JobNote>, Task> use)
+        HttpContext context, ReadOnlyMemory<byte> sent, Func<JobSpec, List<JobNote>, Task> use)
     {
+        if (BodyCharset.Decode(context.Request, sent, out var fault) is not { } body)
+        {
+            await Problems.WriteAsync(context, Problems.MalformedJob([new JobFault("$", fault)]));
+            return;
+        }
+
         var target = context.Request.Query["target"];
-        body = BodyCharset.Decode(context.Request, body);
         var (faults, notes) = (new List<JobFault>(), new List<JobNote>());
         var (files, urls) = (new List<JobFileUse>(), new List<JobUrlUse>());
         var spec = JobSpecReader.Read(

@@ -55,6 +55,18 @@ public sealed class BodyCharsetTests
             "is not UTF-8 at line 1, column 14; save it as UTF-8", Assert.Single(problem.Faults!).Message);
     }
 
+    [Fact]
+    public async Task A_body_that_is_not_in_its_charset_is_not_tried_as_UTF_8()
+    {
+        await using var api = await Api.StartAsync();
+        var content = new ByteArrayContent("{ }"u8.ToArray());
+        content.Headers.TryAddWithoutValidation("Content-Type", "application/json; charset=utf-16");
+        using var response = await api.SendAsync("POST", "/v1/jobs", content);
+        var problem = await Api.ProblemAsync(response, HttpStatusCode.BadRequest);
+
+        Assert.StartsWith("is not UTF-16", Assert.Single(problem.Faults!).Message);
+    }
+
     private static Task<HttpResponseMessage> SubmitAsync(
         Api api, string charset, Encoding encoding, bool hasMark)
     {
