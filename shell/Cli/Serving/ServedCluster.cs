@@ -1,6 +1,7 @@
 using System.Net;
 using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Shell.Node.Cluster;
 using Hyperscale.Det.Shell.Node.Http;
@@ -63,7 +64,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             SourceOf = troubles is null ? null : troubles.SourceOf,
             Settings = GivenSettings.OfEnvironment(GivenSettings.OfProcess()),
         };
-        ReadSettings.LogWarnings(logger);
+        new OtlpSettings().LogWarnings(logger);
         var cluster = await EmbeddedCluster.StartAsync(options, logger, cancellation);
         var served = new ServedCluster(cluster, isTemporary: shape.DataDirectory is null);
         try

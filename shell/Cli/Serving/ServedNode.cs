@@ -66,7 +66,7 @@ internal sealed class ServedNode : IAsyncDisposable
     public static async Task<ServedNode> StartAsync(
         NodeSettings settings, ILogger logger, JournalWriter? journal = null)
     {
-        ReadSettings.LogWarnings(logger);
+        new OtlpSettings().LogWarnings(logger);
         var tokens = settings.TokensFile is { } file
             ? AccessTokens.Open(file, TimeProvider.System, logger)
             : null;

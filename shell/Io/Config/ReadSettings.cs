@@ -7,7 +7,6 @@ using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
-using Hyperscale.Det.Shell.Io.Telemetry;
 
 namespace Hyperscale.Det.Shell.Io.Config;
 
@@ -31,10 +30,4 @@ public sealed record ReadSettings(
     public ArchiveConfig Archive { get; init; } = ArchiveConfig.Default;
 
     public DrainConfig Drain { get; init; } = DrainConfig.Default;
-
-    /// <summary>Tells the operators what they should change.</summary>
-    public static void LogWarnings(ILogger logger)
-    {
-        foreach (var warning in new OtlpSettings().Warnings) ShellLog.SettingWarned(logger, warning);
-    }
 }

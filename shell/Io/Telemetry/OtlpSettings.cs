@@ -56,6 +56,12 @@ internal sealed class OtlpSettings
     /// <summary>They quote no values, because a header can have a token.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
+    /// <summary>Tells the operators what they should change.</summary>
+    public void LogWarnings(ILogger logger)
+    {
+        foreach (var warning in _warnings) ShellLog.SettingWarned(logger, warning);
+    }
+
     /// <summary>The library's client, which has the certificates that the environment names.</summary>
     public HttpClient NewClient()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Compression;
 using System.Net;
 using System.Text;
 using Hyperscale.Det.Kernel;
@@ -52,6 +53,7 @@ public sealed class LoadMetricsTests
     [Theory]
     [InlineData("grpc", "0", "", null)]
     [InlineData("grpc", "16", "", "gRPC status 16")]
+    [InlineData("grpc", "0", "0A07080312036F6C64", "it refused 3 values: old")]
     [InlineData("http/protobuf", "200", "", null)]
     [InlineData("http/protobuf", "401", "", "status 401")]
     [InlineData("http/protobuf", "200", "0A07080312036F6C64", "it refused 3 values: old")]
@@ -64,9 +66,7 @@ public sealed class LoadMetricsTests
         {
             using var body = new StreamReader(context.Request.Body, Encoding.Latin1);
             got = $"{context.Request.Path} {context.Request.Headers["key"]} {await body.ReadToEndAsync()}";
-            if (isGrpc) context.Response.AppendTrailer("grpc-status", status);
-            else context.Response.StatusCode = int.Parse(status, provider: null);
-            await context.Response.Body.WriteAsync(Convert.FromHexString(answer));
+            await AnswerAsync(context, isGrpc, status, Convert.FromHexString(answer));
         });
         using var collector = new OtlpCollector(new(name => name.Split("OTLP_")[^1] switch
         {
@@ -96,7 +96,7 @@ public sealed class LoadMetricsTests
         {
             using var body = new StreamReader(context.Request.Body, Encoding.Latin1);
             got.Enqueue(await body.ReadToEndAsync());
-            context.Response.AppendTrailer("grpc-status", status);
+            await AnswerAsync(context, isGrpc: true, status, []);
         });
         var folder = Directory.CreateTempSubdirectory("hyperscale-otlp-");
         var job = Path.Combine(folder.FullName, "job.yaml");
@@ -123,18 +123,20 @@ public sealed class LoadMetricsTests
     [InlineData("http/protobuf", "500", "0", 1)]
     [InlineData("grpc", "14", "", 2)]
     [InlineData("grpc", "8", "", 1)]
+    [InlineData("grpc", "8", "no base64", 1)]
     [InlineData("grpc", "8", "GhsKFS9nb29nbGUucnBjLlJldHJ5SW5mbxICCgA", 2)]
     public async Task It_tries_again_where_the_specification_says_so(
         string protocol, string status, string wait, int tries)
     {
         var (isGrpc, got) = (protocol == "grpc", 0);
-        await using var server = await StartAsync(isGrpc, context =>
+        await using var server = await StartAsync(isGrpc, async context =>
         {
             var isBusy = Interlocked.Increment(ref got) == 1;
-            context.Response.Headers[isGrpc ? "grpc-status-details-bin" : "Retry-After"] = wait;
-            if (isGrpc) context.Response.AppendTrailer("grpc-status", isBusy ? status : "0");
-            else if (isBusy) context.Response.StatusCode = int.Parse(status, provider: null);
-            return context.Request.Body.CopyToAsync(Stream.Null);
+            await context.Request.Body.CopyToAsync(Stream.Null);
+            if (isGrpc) context.Response.AppendTrailer("grpc-status-details-bin", wait);
+            else context.Response.Headers.RetryAfter = wait;
+            var success = isGrpc ? "0" : "200";
+            await AnswerAsync(context, isGrpc, isBusy ? status : success, []);
         });
         using var collector =
             new OtlpCollector(OtlpSettingsTests.Of($"ENDPOINT={server.Urls.Single()};PROTOCOL={protocol}"));
@@ -142,6 +144,38 @@ public sealed class LoadMetricsTests
         var told = await collector.SendAsync([], default, TestContext.Current.CancellationToken);
 
         Assert.Equal((tries, tries == 2), (got, told is null));
+    }
+
+    [Fact]
+    public async Task A_gRPC_call_is_compressed_and_keeps_the_path_of_the_endpoint()
+    {
+        var got = "";
+        await using var server = await StartAsync(isGrpc: true, async context =>
+        {
+            await context.Request.Body.ReadExactlyAsync(new byte[5]);
+            await using var unpacked = new GZipStream(context.Request.Body, CompressionMode.Decompress);
+            using var body = new StreamReader(unpacked);
+            got = $"{context.Request.Path} {await body.ReadToEndAsync()}";
+            await AnswerAsync(context, isGrpc: true, "0", []);
+        });
+        using var collector =
+            new OtlpCollector(OtlpSettingsTests.Of($"ENDPOINT={server.Urls.Single()}/otlp;COMPRESSION=gzip"));
+
+        Assert.Null(await collector.SendAsync([], default, TestContext.Current.CancellationToken));
+        Assert.Matches("(?s)^/otlp/opentelemetry.*/Export .*hyperscale", got);
+    }
+
+    private static async Task AnswerAsync(HttpContext context, bool isGrpc, string status, byte[] message)
+    {
+        if (isGrpc)
+        {
+            context.Response.ContentType = "application/grpc";
+            context.Response.AppendTrailer("grpc-status", status);
+            message = [0, 0, 0, 0, (byte)message.Length, .. message];
+        }
+        else context.Response.StatusCode = int.Parse(status, provider: null);
+
+        await context.Response.Body.WriteAsync(message);
     }
 
     private static async Task<WebApplication> StartAsync(bool isGrpc, RequestDelegate answer)
