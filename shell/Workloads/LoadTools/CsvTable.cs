@@ -4,7 +4,9 @@ using System.Text;
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
 /// <summary>Splits lines of comma-separated values, and finds values by the name of their column.</summary>
-/// <remarks>Readers need few columns of a line, so a value becomes a text only when they ask.</remarks>
+/// <remarks>Readers need few columns of a line, so a value becomes a text only when they ask.
+/// CsvHelper pulls from a stream. One of its parsers for each line takes eight times as long, on the cores
+/// that send the load.</remarks>
 internal sealed class CsvTable
 {
     private readonly Dictionary<string, int> _columns = [];
