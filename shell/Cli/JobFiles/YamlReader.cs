@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles;
 
 /// <summary>Reads one YAML document, with anchors and merge keys.</summary>
-internal sealed class YamlReader
+internal sealed partial class YamlReader
 {
     public const int DepthMax = 64;
 
@@ -13,11 +14,16 @@ internal sealed class YamlReader
 
     private static readonly TagName TextTag = new("tag:yaml.org,2002:str");
 
+    private readonly Scanner _scanner;
     private readonly Parser _events;
     private readonly Dictionary<AnchorName, YamlNode> _anchors = [];
     private int _merged;
 
-    private YamlReader(string text) => _events = new Parser(new StringReader(text));
+    private YamlReader(string text)
+    {
+        _scanner = new Scanner(new StringReader(text));
+        _events = new Parser(_scanner);
+    }
 
     /// <summary>The document. Null, with a fault that continues a sentence about the file, if it is
     /// invalid.</summary>
@@ -31,16 +37,22 @@ internal sealed class YamlReader
         }
         catch (YamlException e)
         {
-            fault = YamlSyntax.FaultOf(text, e);
+            // For a tab, the parser names the start of the whole object, often line 1.
+            var isTab = e.Message.Contains(" tab ", StringComparison.Ordinal);
+            fault = Describe(isTab ? reader._scanner.CurrentPosition : e.Start, e.Message);
         }
         // The parser does so at some unfinished lists, and at escapes for half a character.
         catch (Exception e) when (e is InvalidOperationException or ArgumentException)
         {
-            fault = YamlSyntax.FaultAfter(reader._events.Current?.End ?? Mark.Empty);
+            var lastRead = reader._events.Current?.End ?? Mark.Empty;
+            fault = Describe(lastRead, "what follows lacks its end, such as ], or has a wrong \\u escape");
         }
 
         return null;
     }
+
+    private static string Describe(Mark place, string message) =>
+        $"is not valid YAML at line {place.Line}, column {place.Column}: {message}";
 
     private YamlNode Document()
     {
@@ -111,11 +123,18 @@ internal sealed class YamlReader
         return isMerging ? Merged(fields) : fields;
     }
 
+    // With a no-break space, "a: 1" is one valid string. A job would send it in place of the field.
     private static void RefuseOddBlank(Scalar text)
     {
-        if (text.Style == ScalarStyle.Plain && YamlSyntax.OddBlankInField(text.Value) is { } fault)
-            throw Fault(text, fault);
+        if (text.Style != ScalarStyle.Plain) return;
+        var found = FieldWithOddBlank().Match(text.Value);
+        if (!found.Success) return;
+        var code = (int)found.Value[^1];
+        throw Fault(text, $"here is a no-break space or the like (U+{code:X4}); type a plain space");
     }
+
+    [GeneratedRegex(@"^[\w$.-]+(:[\p{Zs}-[ ]]|[\p{Zs}-[ ]]$)")]
+    private static partial Regex FieldWithOddBlank();
 
     private static bool IsMerge(Scalar name) => name is { Value: "<<", Style: ScalarStyle.Plain };
 
@@ -146,8 +165,11 @@ internal sealed class YamlReader
         return merged;
     }
 
-    private static YamlFaultException Fault(ParsingEvent at, string message) => new(at.Start, message);
+    private static YamlException Fault(ParsingEvent at, string message) => new(at.Start, at.Start, message);
 
-    private static YamlFaultException Fault(int line, string message) =>
-        new(new Mark(0, line, 1), message);
+    private static YamlException Fault(int line, string message)
+    {
+        var start = new Mark(0, line, 1);
+        return new YamlException(start, start, message);
+    }
 }

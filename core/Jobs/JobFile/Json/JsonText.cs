@@ -30,16 +30,25 @@ public static class JsonText
         }
         catch (JsonException e)
         {
-            fault = JsonSyntax.FaultOf(utf8.Span) ?? $"is not valid JSON: {e.Message}";
+            fault = Describe(e);
             return null;
         }
     }
 
-    /// <summary>Why a part of a file is not valid JSON, as the rest of a sentence about the file. Null if it
-    /// is valid, but for comments and trailing commas.</summary>
-    /// <param name="part">What the message calls it.</param>
-    public static string? FindFault(ReadOnlySpan<byte> utf8, string part, int firstLine) =>
-        JsonSyntax.FaultOf(utf8, part, firstLine);
+    /// <summary>The parser's message and place, as the rest of a sentence about the file.</summary>
+    public static string Describe(JsonException error)
+    {
+        // For a word such as "none", the parser quotes the whole rest of the file, which can have secrets.
+        var message = error.Message;
+        var quoteEnd = message.LastIndexOf("' is an invalid JSON literal", StringComparison.Ordinal);
+        if (quoteEnd >= 0) message = $"This{message[(quoteEnd + 1)..]}";
+
+        // The parser appends the place, and counts from 0 there.
+        message = message.Split(" LineNumber:")[0];
+        return error.LineNumber is { } line
+            ? $"is not valid JSON at line {line + 1}, byte {error.BytePositionInLine + 1}: {message}"
+            : $"is not valid JSON: {message}";
+    }
 
     /// <summary>Converts the file to strict JSON in UTF-8: blanks replace comments and trailing commas.
     /// Invalid JSON stays as it is.</summary>

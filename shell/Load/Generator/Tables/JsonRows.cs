@@ -43,7 +43,7 @@ internal static class JsonRows
         var bytes = text.Span;
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { AllowMultipleValues = true });
         var isList = bytes.TrimStart(" \t\r\n"u8)[0] == '[';
-        var (line, counted, read) = (1, 0, 0);
+        var (line, counted) = (1, 0);
         try
         {
             while (reader.Read())
@@ -55,29 +55,12 @@ internal static class JsonRows
                 if (reader.TokenType != JsonTokenType.StartObject)
                     throw table.CreateFault(line, """the row is no JSON object; write it like {"id": 1}""");
                 readRow(ref reader, line);
-                read = (int)reader.BytesConsumed;
             }
         }
         catch (JsonException e)
         {
-            var fault = isList ? JsonText.FindFault(bytes, "file", firstLine: 1) : FindFault(bytes, read);
-            throw fault is null
-                ? table.CreateFault((int)e.LineNumber!.Value + 1, "remove the comment or the last comma")
-                : new InvalidDataException($"{table.File} {fault}", e);
+            throw new InvalidDataException($"{table.File} {JsonText.Describe(e)}", e);
         }
-    }
-
-    // The reader notices a row that was cut off only in the next one.
-    private static string? FindFault(ReadOnlySpan<byte> bytes, int read)
-    {
-        var row = bytes[read..].TrimStart(" \t\r\n"u8);
-        var before = bytes[..^row.Length];
-        var line = before.Count((byte)'\n') + 1;
-        if (row[0] == ',') return $"has a comma after a row in line {line}; remove such commas";
-        if (row[0] != '{') return $"has text outside of the rows in line {line}; remove it";
-        byte[] nextRow = [(byte)'\n', .. before[(before.LastIndexOf((byte)'\n') + 1)..], (byte)'{'];
-        if (row.IndexOf(nextRow) is >= 0 and var next) row = row[..next];
-        return JsonText.FindFault(row.TrimEnd("\r\n"u8), "row", line);
     }
 
     /// <summary>Moves on to the value of the row's next member. Null at the end of the row.</summary>
