@@ -5,6 +5,8 @@ namespace Hyperscale.Det.Shell.Io.Config;
 
 /// <summary>The fields of one JSON object: each is taken by name, <see cref="Done"/> reports the rest, and
 /// every fault is collected with its path.</summary>
+/// <remarks>The reader of job files takes null for an absent field. Here that would turn a guard off without
+/// a word, as in <c>"allowedTargets": null</c>.</remarks>
 internal sealed class StrictObject
 {
     private readonly SortedDictionary<string, JsonElement> _fields = new(StringComparer.Ordinal);

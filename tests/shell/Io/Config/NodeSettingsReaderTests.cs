@@ -124,6 +124,8 @@ public class NodeSettingsReaderTests
     [InlineData("$.commands", "{}", "$.commands: only workers run commands; remove this field")]
     [InlineData("$.allowedTargets", "[\"a.example\", \"10.*\"]", "$.allowedTargets: has '10.*'; use a host")]
     [InlineData("$.allowedTargets", "[1]", "$.allowedTargets: is a list; a list of strings is needed")]
+    [InlineData("$.allowedTargets", "null", "$.allowedTargets: is null; a list of strings is needed")]
+    [InlineData("$.tokens", "null", "$.tokens: is null; the path of a file with tokens is needed")]
     [InlineData("$.topology", null, "$.topology: is missing; an object with gates and datacenters is needed")]
     [InlineData("$.topology", "[1]", "$.topology: is a list; an object is needed")]
     [InlineData("$.topology.gates", "[]", "$.topology.gates: is an empty list; a list of {id, address}")]
