@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using CsvHelper;
@@ -20,7 +22,7 @@ internal static partial class CsvRows
 
     public static void Read(ReadOnlyMemory<byte> utf8, TableBuilder table)
     {
-        using var records = ReadRecords(Encoding.UTF8.GetString(utf8.Span), table).GetEnumerator();
+        using var records = ReadRecords(utf8, table).GetEnumerator();
         if (!records.MoveNext()) throw new InvalidDataException($"{table.File} is empty");
         var header = records.Current;
         List<string> names = [.. header.Values.Select(name => name.Trim())];
@@ -33,8 +35,9 @@ internal static partial class CsvRows
                     line,
                     $"{values.Length} values for {names.Count} columns; put a value with a separator in "
                     + "quotes");
-            // Files that were joined have the header of each.
-            if (values.SequenceEqual(header.Values)) table.Add(Doubt.ColumnName, 0, line);
+            // Files that were joined have the header of each, and a title can equal the only column's name.
+            if (values.SequenceEqual(header.Values, StringComparer.OrdinalIgnoreCase))
+                table.Add(Doubt.ColumnName, 0, line);
             var row = new TypedValue[places.Length];
             for (var column = 0; column < row.Length; column++)
             {
@@ -52,10 +55,10 @@ internal static partial class CsvRows
         $"\"{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"", StringComparison.Ordinal);
 
     /// <summary>The header and the rows. Lines without any value are left out.</summary>
-    private static IEnumerable<Record> ReadRecords(string text, TableBuilder table)
+    private static IEnumerable<Record> ReadRecords(ReadOnlyMemory<byte> utf8, TableBuilder table)
     {
-        var header = FindHeader(text, table.Columns);
-        using var rest = new StringReader(text);
+        var header = FindHeader(utf8, table);
+        using var rest = Open(utf8);
         for (var skipped = 0; skipped < header.LinesAbove; skipped++) rest.ReadLine();
         var line = header.LinesAbove + 1;
         var settings = CreateSettings(header);
@@ -78,27 +81,53 @@ internal static partial class CsvRows
 
     /// <summary>The first line that names all used columns, because a title can stand above it. Without
     /// one, the first line with text.</summary>
-    private static Header FindHeader(string text, IReadOnlyList<string> columns)
+    private static Header FindHeader(ReadOnlyMemory<byte> utf8, TableBuilder table)
     {
-        using var lines = new StringReader(text);
-        Header? first = null;
-        string? ordered = null;
-        for (var above = 0; lines.ReadLine() is { } line; above++)
-        {
-            if (above > first?.LinesAbove + LinesAboveHeaderMax) break;
-            if (string.IsNullOrWhiteSpace(line)) continue;
-            if (first is null && ordered is null && (ordered = FindOrder(line)) is not null) continue;
+        var lines = ReadFirstLines(utf8);
+        var matches = lines.FindAll(line => line.HasAll(table.Columns));
+        if (matches.Count == 0) return lines.FirstOrDefault() ?? new Header(0, "", Separators[0]);
 
-            var unquoted = Quoted().Replace(line, "name");
+        // A single name is a title, or the header of a file with one column. Only the user knows which.
+        var header = matches[0];
+        var mayBeTitle = header.NameCount == 1 && table.Columns.Count > 0;
+        if (mayBeTitle && matches.Find(line => line.NameCount > 1) is { } wider)
+            throw table.CreateFault(
+                header.LinesAbove + 1,
+                $"this may be a title, because line {wider.LinesAbove + 1} names the column "
+                + $"'{table.Columns[0]}' too; remove the title, or put that line in quotes if it is a value");
+        return header;
+    }
+
+    /// <summary>The lines with text that can be the header.</summary>
+    private static List<Header> ReadFirstLines(ReadOnlyMemory<byte> utf8)
+    {
+        using var reader = Open(utf8);
+        var lines = new List<Header>();
+        string? ordered = null;
+        for (var above = 0; reader.ReadLine() is { } line; above++)
+        {
+            if (lines.Count > 0 && above > lines[0].LinesAbove + LinesAboveHeaderMax) break;
+            if (string.IsNullOrWhiteSpace(line)) continue;
+            if (lines.Count == 0 && ordered is null && (ordered = FindOrder(line)) is not null) continue;
+
+            var unquoted = Unquote(line);
             var separator = ordered ?? Separators.MaxBy(one => unquoted.AsSpan().Count(one))!;
-            var header = new Header(above, unquoted, separator);
-            var names = line.Split(separator).Select(name => name.Trim().Trim('"').Trim());
-            if (!columns.Except(names, StringComparer.OrdinalIgnoreCase).Any()) return header;
-            first ??= header;
+            lines.Add(new Header(above, line, separator));
         }
 
-        return first ?? new Header(0, "", Separators[0]);
+        return lines;
     }
+
+    // One string of the whole file would take twice its size.
+    private static StreamReader Open(ReadOnlyMemory<byte> utf8)
+    {
+        if (!MemoryMarshal.TryGetArray(utf8, out var bytes)) throw new UnreachableException("no array");
+        var stream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
+        return new StreamReader(stream, Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
+    }
+
+    /// <summary>Puts a plain word in place of each quoted one.</summary>
+    private static string Unquote(string line) => Quoted().Replace(line, "name");
 
     private static string? FindOrder(string line) => Array.Find(
         Separators, separator => line.Equals(SeparatorOrder + separator, StringComparison.OrdinalIgnoreCase));
@@ -106,7 +135,7 @@ internal static partial class CsvRows
     private static CsvConfiguration CreateSettings(Header header)
     {
         // People who write "id, name" also write "1, Anna".
-        var isPadded = header.Text.Split(header.Separator) is [_, _, ..] names
+        var isPadded = Unquote(header.Text).Split(header.Separator) is [_, _, ..] names
             && names.Skip(1).All(name => name.StartsWith(' '));
         return new CsvConfiguration(CultureInfo.InvariantCulture)
         {
@@ -119,8 +148,17 @@ internal static partial class CsvRows
     [GeneratedRegex("\"[^\"]*\"")]
     private static partial Regex Quoted();
 
-    /// <param name="Text">With a plain word in place of each quoted one.</param>
-    private sealed record Header(int LinesAbove, string Text, string Separator);
+    private sealed record Header(int LinesAbove, string Text, string Separator)
+    {
+        public int NameCount =>
+            Unquote(Text).Split(Separator).Count(name => !string.IsNullOrWhiteSpace(name));
+
+        public bool HasAll(IReadOnlyList<string> columns)
+        {
+            var names = Text.Split(Separator).Select(name => name.Trim().Trim('"').Trim());
+            return !columns.Except(names, StringComparer.OrdinalIgnoreCase).Any();
+        }
+    }
 
     /// <param name="Line">Where it begins.</param>
     private readonly record struct Record(string[] Values, string Raw, int Line);

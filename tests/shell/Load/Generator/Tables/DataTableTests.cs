@@ -84,6 +84,7 @@ public sealed class DataTableTests
     [InlineData("name\na\0", "a\0", "f has a damaged character or a zero byte in name in line 2")]
     [InlineData("name,name\na,b", "a", "f has several columns 'name', and the first is used")]
     [InlineData("id,name\n1,a\n\uFEFFid,name", "a|name", "f repeats the names of its columns in line 3")]
+    [InlineData("Name\nname\na", "name|a", "f repeats the names of its columns in line 2")]
     public void A_doubtful_value_is_sent_with_a_warning(string text, string values, string warning)
     {
         var table = Read(text, "name");
@@ -118,6 +119,8 @@ public sealed class DataTableTests
     [InlineData("{ \"id\": 1 }\n7\n", "f, line 2: the row is no JSON object")]
     [InlineData("{}\n{}\n{\"id\": NaN}\n{}", "f is not valid JSON at line 3, byte 8: ")]
     [InlineData("id,name\n1, \"a\"", "f, line 2: a space comes before a value in quotes")]
+    [InlineData("ID\nid;name\n1;Ann", "f, line 1: this may be a title, because line 2 names the column 'id'")]
+    [InlineData("id,\nof May,\nname,id\nAnn,1", "f, line 1: this may be a title, because line 3 names")]
     public void A_mistake_is_told_with_its_place(string bytes, string message)
     {
         var fault = Assert.Throws<InvalidDataException>(
@@ -125,6 +128,10 @@ public sealed class DataTableTests
 
         Assert.StartsWith(message, fault.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_value_in_quotes_is_not_taken_for_a_header() =>
+        Assert.Equal(["tag,new", "a"], ListValues(Read("tag\n\"tag,new\"\na", "tag")));
 
     [Fact]
     public void Letter_case_counts_only_between_columns_with_the_same_letters()
