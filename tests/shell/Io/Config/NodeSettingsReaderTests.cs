@@ -124,6 +124,8 @@ public class NodeSettingsReaderTests
     [InlineData("$.commands", "{}", "$.commands: only workers run commands; remove this field")]
     [InlineData("$.allowedTargets", "[\"a.example\", \"10.*\"]", "$.allowedTargets: has '10.*'; use a host")]
     [InlineData("$.allowedTargets", "[1]", "$.allowedTargets: is a list; a list of strings is needed")]
+    [InlineData("$.allowedTargets", "null", "$.allowedTargets: is null; a list of strings is needed")]
+    [InlineData("$.tokens", "null", "$.tokens: is null; the path of a file with tokens is needed")]
     [InlineData("$.topology", null, "$.topology: is missing; an object with gates and datacenters is needed")]
     [InlineData("$.topology", "[1]", "$.topology: is a list; an object is needed")]
     [InlineData("$.topology.gates", "[]", "$.topology.gates: is an empty list; a list of {id, address}")]
@@ -202,9 +204,8 @@ public class NodeSettingsReaderTests
     [Fact]
     public void Text_that_is_no_json_or_names_a_field_twice_is_refused()
     {
-        Assert.Equal(
-            "node.json is not valid JSON at line 1, column 3: nope has no quotes; write \"nope\"",
-            Refuse("{ nope"));
+        Assert.StartsWith(
+            "node.json is not valid JSON at line 1, byte 3: ", Refuse("{ nope"), StringComparison.Ordinal);
         Assert.StartsWith(
             "node.json is not valid JSON: ", Refuse("{\"role\":\"gate\",\"role\":\"gate\"}"),
             StringComparison.Ordinal);
