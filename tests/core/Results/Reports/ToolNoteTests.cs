@@ -14,7 +14,7 @@ public sealed class ToolNoteTests
     {
         var spec = Specs.Job() with { Workflows = [CreateWorkflow("ran"), CreateWorkflow("missing")] };
         var outcome = new SlotOutcome(SlotState.Failed, "failed", [CreateResult(0, 5), CreateResult(1, 0)]);
-        var slot = new SlotStatus(0, "east", SlotPhase.Ended, "", outcome, []);
+        var slot = new SlotStatus(0, "east", SlotPhase.Reported, "", outcome, []);
         var job = new JobStatus(
             new JobId(0, 1), spec, JobState.Failed, "failed", 1, new WallTime(0), new WallTime(1000), [slot]);
 
