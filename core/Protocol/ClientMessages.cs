@@ -78,6 +78,11 @@ public abstract partial record ClientRequest
         /// <inheritdoc cref="JobStatus.CancelledBy"/>
         [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
         public string? By { get; init; }
+
+        /// <summary>The name of a token that may cancel only its own jobs; null for any other caller. The
+        /// gate that is asked checks it, and never forwards it.</summary>
+        [Field(3, Max = JobLimits.NameLengthMax)]
+        public string? OnlyOwner { get; init; }
     }
 
     /// <summary>Asks where a job would be sent. Submits nothing.</summary>
@@ -260,6 +265,10 @@ public abstract partial record ClientResponse
 
     /// <summary>The cancellation is committed, or the job had already ended.</summary>
     public sealed record CancelAccepted([Field(1, Codec = typeof(JobFields))] JobStatus Job) : ClientResponse;
+
+    /// <summary>The job belongs to somebody else; nothing was done.</summary>
+    /// <param name="Name">The request's <see cref="ClientRequest.CancelJob.OnlyOwner"/>.</param>
+    public sealed record NotOwner([Field(1, Max = JobLimits.NameLengthMax)] string Name) : ClientResponse;
 
     /// <summary>The request is invalid; repeating it does not help.</summary>
     public sealed record Invalid(

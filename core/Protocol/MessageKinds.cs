@@ -83,4 +83,5 @@ public enum ResponseKind
     Explained = 14,
     Routed = 15,
     FileHeld = 16,
+    NotOwner = 17,
 }

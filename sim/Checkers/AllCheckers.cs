@@ -86,7 +86,7 @@ public static class AllCheckers
     private static Checker[] OfSubmissions() =>
     [
         new OneJobPerSubmission(), new OwnJob(), new OneJobPerKey(), new OwnKeys(), new TrueRefusals(),
-        new WorkersFound(), new AllowedCommands(),
+        new WorkersFound(), new AllowedCommands(), new OwnCancels(),
     ];
 
     private static Checker[] OfEmergencies() =>

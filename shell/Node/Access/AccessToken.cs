@@ -25,8 +25,6 @@ public sealed record AccessToken(string Name, AccessRole Role, string Sha256)
     /// <summary>Whether it may cancel only the jobs that it has submitted.</summary>
     public bool CancelsOwnOnly { get; init; }
 
-    public CancelRights Rights => new(CancelsOwnOnly ? Name : null);
-
     /// <summary>A new text for a token.</summary>
     public static string NewText() =>
         Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));

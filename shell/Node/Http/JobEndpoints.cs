@@ -314,8 +314,11 @@ internal sealed class JobEndpoints(
     private async Task CancelAsync(HttpContext context)
     {
         if (await IdOf(context) is not { } id) return;
-        if (!await MayCancelAsync(context, id)) return;
-        var cancel = new ClientRequest.CancelJob(id) { By = RequestAccess.DescribeCaller(context) };
+        var cancel = new ClientRequest.CancelJob(id)
+        {
+            By = RequestAccess.DescribeCaller(context),
+            OnlyOwner = RequestAccess.FindOnlyOwner(context),
+        };
         var answer = await ReaderOf(context).AskAsync(cancel);
         if (answer is ClientResponse.CancelAccepted { Job: var job })
         {
@@ -326,19 +329,6 @@ internal sealed class JobEndpoints(
         }
 
         await Problems.WriteAsync(context, answer, Problems.CancellationUnknown);
-    }
-
-    /// <summary>Answers the request if not. The job's leader may be too old to check that itself.</summary>
-    private async Task<bool> MayCancelAsync(HttpContext context, JobId id)
-    {
-        if (RequestAccess.CallerOf(context) is not { CancelsOwnOnly: true }) return true;
-        var answer = await ReaderOf(context).AskAsync(new ClientRequest.GetJob(id));
-        if (answer is not ClientResponse.Status { Job: var job })
-            await Problems.WriteAsync(context, answer, Problems.Unanswered);
-        else if (RequestAccess.RefuseCancel(context, job.Owner) is { } refusal)
-            await Problems.WriteAsync(context, refusal);
-        else return true;
-        return false;
     }
 
     private async Task ResumeAsync(HttpContext context)

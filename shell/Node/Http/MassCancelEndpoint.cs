@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Client;
+using Hyperscale.Det.Nodes.Quotas;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Node.Access;
@@ -36,7 +37,8 @@ internal sealed class MassCancelEndpoint(GateCalls gate, ApiOptions options)
         if (filter is { Target: null, Owner: null } && !(bool.TryParse(query["all"], out var all) && all))
             return Problems.BadQuery("all", "must be true to cancel all jobs; or give a target or an owner");
         RequestAccess.Tell(context, $"all{JobFilterText.QueryOf(filter)}");
-        return RequestAccess.RefuseCancel(context, filter.Owner);
+        var rights = new CancelRights(RequestAccess.FindOnlyOwner(context));
+        return rights.CoversAll(filter) ? null : Problems.NotOwner(RequestAccess.DescribeCaller(context));
     }
 
     private async Task CancelAsync(HttpContext context)

@@ -200,6 +200,7 @@ internal static class Problems
         {
             ClientResponse.Invalid invalid => WriteAsync(context, InvalidJob(invalid.Faults)),
             ClientResponse.NotFound missing => WriteAsync(context, JobNotFound(missing.Job)),
+            ClientResponse.NotOwner refused => WriteAsync(context, NotOwner(refused.Name)),
             ClientResponse.Unavailable later =>
                 WriteAsync(context, Unavailable(later.Reason), later.RetryAfter),
             ClientResponse.Pending pending => WriteAsync(context, SubmissionPending(), pending.RetryAfter),

@@ -32,9 +32,9 @@ internal sealed class RequestAccess(INodeApi node, ApiOptions options, ILogger l
     public static bool IsRevoked(HttpContext context, AccessTokens? tokens) =>
         tokens is not null && TextOf(context.Request) is { } text && tokens.Find(text) is null;
 
-    /// <summary>Null if the caller may cancel the jobs of this owner.</summary>
-    public static ProblemJson? RefuseCancel(HttpContext context, string? owner) =>
-        CallerOf(context) is { } token && !token.Rights.Covers(owner) ? Problems.NotOwner(token.Name) : null;
+    /// <summary>The name of its token, if that may cancel only its own jobs.</summary>
+    public static string? FindOnlyOwner(HttpContext context) =>
+        CallerOf(context) is { CancelsOwnOnly: true } token ? token.Name : null;
 
     /// <summary>Tells the audit log what the request is about.</summary>
     public static void Tell(HttpContext context, string subject) =>

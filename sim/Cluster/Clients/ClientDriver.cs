@@ -208,7 +208,8 @@ public sealed class ClientDriver
                 Submit(host, repeat.IsOther ? first.Job.Other : first.Job, repeat.JobOf);
                 break;
             case PlannedOperation.Cancel cancel when _jobOf[cancel.JobOf] is { } job:
-                Ask(host, new ClientRequest.CancelJob(job.Id), Purpose.Other, index);
+                var request = new ClientRequest.CancelJob(job.Id) { By = cancel.Team };
+                Ask(host, request with { OnlyOwner = cancel.Team }, Purpose.Other, index);
                 break;
             case PlannedOperation.Get get when _jobOf[get.JobOf] is { } job:
                 Ask(host, job.RequestFor(get.Asks), Purpose.Other, index);

@@ -13,6 +13,9 @@ internal static class EmergencyPlans
 {
     public const string Name = "emergencies";
 
+    // The fifth job has no owner.
+    private const int TeamCancelsMax = 5;
+
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly string[] Hosts = [PlannedTarget.StandardHost, "other.test"];
     private static readonly string[] Owners = ["ci", "shop"];
@@ -64,7 +67,7 @@ internal static class EmergencyPlans
         var commands = new CommandPolicy { IsAllowed = !isStop || plan.Seed % 4 == 0 };
         var worker = plan.Options.Worker with { Commands = commands };
         plan = plan with { Options = plan.Options with { Worker = worker } };
-        return isStop ? WithStop(plan, rng) : WithError(plan, rng);
+        return isStop ? WithTeamCancels(WithStop(plan, rng)) : WithError(plan, rng);
     }
 
     private static Plan WithStop(Plan plan, Rng rng)
@@ -92,6 +95,23 @@ internal static class EmergencyPlans
         var name = TrialNames.Of("search");
         trial = trial with { At = Second * 3, Job = trial.Job with { Name = name }, Key = null };
         return plan with { Operations = [.. plan.Operations, trial, stop] };
+    }
+
+    /// <summary>A team that may cancel only its own jobs tries the first few, whoever owns them.</summary>
+    private static Plan WithTeamCancels(Plan plan)
+    {
+        var team = Owners[0];
+        // The rule of a stop expects that nobody else frees cores.
+        var hasStop = plan.Operations.OfType<PlannedOperation.CancelAll>().Any();
+        var cancels = new List<PlannedOperation>();
+        foreach (var (index, operation) in plan.Operations.Take(TeamCancelsMax).Index())
+        {
+            if (operation is not PlannedOperation.Submit submit) continue;
+            if (hasStop && submit.Job.Owner == team) continue;
+            cancels.Add(new PlannedOperation.Cancel(Second * (10 + index), Client: 0, index) { Team = team });
+        }
+
+        return plan with { Operations = [.. plan.Operations, .. cancels] };
     }
 
     /// <summary>An operator runs <c>stop-load</c> on a manager that is cut off since before the jobs, or that

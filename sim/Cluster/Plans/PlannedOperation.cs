@@ -40,7 +40,12 @@ public abstract record PlannedOperation(Duration At, int Client)
 
     /// <summary>Cancels the job of an earlier operation, or else the newest known one.</summary>
     /// <param name="JobOf">Index of the submitting operation.</param>
-    public sealed record Cancel(Duration At, int Client, int JobOf) : PlannedOperation(At, Client);
+    public sealed record Cancel(Duration At, int Client, int JobOf) : PlannedOperation(At, Client)
+    {
+        /// <summary>The name of a token that may cancel only its own jobs; null for any other user.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Team { get; init; }
+    }
 
     /// <summary>Cancels all jobs, or those of a target or an owner.</summary>
     public sealed record CancelAll(Duration At, int Client, string? Target, string? Owner)

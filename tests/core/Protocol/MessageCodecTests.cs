@@ -97,6 +97,7 @@ public sealed class MessageCodecTests
         KeepFile 9 FindFile 10
         Accepted 1 Status 2 Jobs 3 CancelAccepted 4 Invalid 5 NotFound 6 Unavailable 7 OutcomeUnknown 8
         Pending 9 KeyReused 10 KeyExpired 11 Rejected 12 Cluster 13 Explained 14 Routed 15 FileHeld 16
+        NotOwner 17
         """.ReplaceLineEndings(" "),
         $"{Numbers<MessageKind>()} {Numbers<RequestKind>()} {Numbers<ResponseKind>()}");
 

@@ -61,7 +61,8 @@ internal static class MessageGens
                     After = name is null ? null : new(new(1, 2), name, JobState.Running, "", default),
                 }).Null(),
             (limit, local, filter) => new ClientRequest.ListJobs(limit, local) { Filter = filter }),
-        JobGens.JobId.Select(JobGens.Text.Null(), (job, by) => new ClientRequest.CancelJob(job) { By = by }),
+        Gen.Select(JobGens.JobId, JobGens.Text.Null(), JobGens.Text.Null(), (job, by, owner) =>
+            new ClientRequest.CancelJob(job) { By = by, OnlyOwner = owner }),
         Gen.Select(
             Gen.Int[1, JobLimits.DatacentersMax], Gen.Int[1, 4096], JobGens.Text.List[0, 3],
             JobGens.Text.List[0, 3],
@@ -130,6 +131,7 @@ internal static class MessageGens
         JobGens.JobStatus.Select(job => new ClientResponse.CancelAccepted(job)),
         JobGens.JobFault.List[0, 5].Select(faults => new ClientResponse.Invalid(faults)),
         JobGens.JobId.Select(job => new ClientResponse.NotFound(job)),
+        JobGens.Text.Select(name => new ClientResponse.NotOwner(name)),
         Gen.Select(JobGens.Reason, Time, (reason, after) => new ClientResponse.Unavailable(reason, after)),
         Gen.Select(FileGens.Offset, Gen.Bool, (bytes, isKept) => new ClientResponse.FileHeld(bytes, isKept)),
         JobGens.Reason.Select(reason => new ClientResponse.OutcomeUnknown(reason)));

@@ -36,7 +36,8 @@ internal static class Refusals
         this Turn turn, Asked asked, ClientResponse response,
         [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) => turn.Answer(
         asked.Caller,
-        asked is { MayBeDone: true, Request: ClientRequest.SubmitJob or ClientRequest.CancelJob }
+        asked.MayBeDone
+            && asked.Request is ClientRequest.SubmitJob or ClientRequest.CancelJob { OnlyOwner: null }
             && WhyRefused(response) is { } reason
             ? new ClientResponse.OutcomeUnknown(reason)
             : response,

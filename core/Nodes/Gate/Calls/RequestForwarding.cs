@@ -150,7 +150,8 @@ internal sealed partial class RequestForwarding(
 
     private void Call(Asked asked, NodeId to, Gather? gather, Turn turn)
     {
-        var call = new Message.ClientCall(_nextCallId++, asked.Hops + 1, asked.Request);
+        var forwarded = CancelApproval.ChooseForwarded(asked.Request);
+        var call = new Message.ClientCall(_nextCallId++, asked.Hops + 1, forwarded);
         var until = asked.Until + asked.Request switch
         {
             ClientRequest.WatchJob => config.WatchDeadline,
@@ -171,7 +172,7 @@ internal sealed partial class RequestForwarding(
         }
 
         if (GroupOf(call.Asked.Request) is { } group) Doubt(group, call.To);
-        ClientResponse response = call.Asked.Request switch
+        ClientResponse response = call.Call.Request switch
         {
             ClientRequest.SubmitJob or ClientRequest.CancelJob => new ClientResponse.OutcomeUnknown(reason),
             ClientRequest.GetJob or ClientRequest.ExplainJob or ClientRequest.WatchJob

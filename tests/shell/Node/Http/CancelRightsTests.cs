@@ -40,7 +40,8 @@ public sealed class CancelRightsTests : IDisposable
         Assert.Equal(expected, response.StatusCode);
         Assert.Equal(
             expected == HttpStatusCode.OK ? token : null,
-            api.Gate.Asked.OfType<ClientRequest.CancelJob>().SingleOrDefault()?.By);
+            api.Gate.Asked.OfType<ClientRequest.CancelJob>()
+                .SingleOrDefault(cancel => Answer(cancel) is ClientResponse.CancelAccepted)?.By);
     }
 
     [Fact]
@@ -65,6 +66,7 @@ public sealed class CancelRightsTests : IDisposable
     {
         ClientRequest.ListJobs =>
             new ClientResponse.Jobs([new(JobSamples.Id, "checkout", JobState.Running, "", default)], []),
+        ClientRequest.CancelJob { OnlyOwner: { } name and not "ann" } => new ClientResponse.NotOwner(name),
         ClientRequest.CancelJob =>
             new ClientResponse.CancelAccepted(JobSamples.Status(JobState.Cancelled, 2)),
         _ => new ClientResponse.Status(JobSamples.Status(JobState.Running, 1) with { Owner = "ann" }),
