@@ -50,9 +50,8 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     /// <summary>Whether the server has ended it with HTTP_1_1_REQUIRED, in place of a response.</summary>
     public bool NeedsHttp1 { get; set; }
 
-    /// <summary>Whether it has failed although the server is well, and has certainly not processed it.
-    /// </summary>
-    public bool IsUntaken { get; set; }
+    /// <summary>Whether it has ended, and its request is sent again.</summary>
+    public bool IsToResend { get; set; }
 
     /// <summary>How many bytes its link had written before it was opened.</summary>
     public long WrittenBefore { get; set; }
@@ -66,7 +65,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     {
         Request = request;
         (Id, Consumed, Status, BodyBytes, Error, _length) = (0, 0, 0, 0, null, null);
-        (NeedsHttp1, IsUntaken) = (false, false);
+        (NeedsHttp1, IsToResend) = (false, false);
         request.Capture?.Clear();
     }
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Shell.Load.Generator.Http;
 using Hyperscale.Det.Shell.Load.Generator.Http2;
@@ -147,7 +148,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         Learn(session);
         while (session.TryTakeEnded(out var stream))
         {
-            stream.IsUntaken = stream.Error is not null && IsUntaken(session, stream);
+            stream.IsToResend = _link.MayResend(DescribeEnd(session, stream), stream.WrittenBefore);
             _ended.Add(stream);
         }
 
@@ -202,13 +203,16 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         if (session.NeedsHttp1 && group.Options.MayFallBack) group.FallBack();
     }
 
-    private bool IsUntaken(Http2Session session, Http2Stream stream)
+    private EndedTry DescribeEnd(Http2Session session, Http2Stream stream) => new()
     {
-        if (stream.NeedsHttp1 && group.Options.MayFallBack) return true;
-        // A server that closes a new connection is not well, and that must show.
-        return session.WasTurnedAway(stream) || (stream is { Id: > 1, Error: RequestErrors.NoAnswer }
-            && _link!.ServerHadNothingFrom(stream.WrittenBefore));
-    }
+        IsResent = stream.Timing.IsResent,
+        IsConnectionUsed = stream.Id > 1,
+        IsClosedWithoutAnswer = stream.Error == RequestErrors.NoAnswer,
+        Status = stream.Status,
+        IsTurnedAway = session.WasTurnedAway(stream),
+        NeedsHttp1 = stream.NeedsHttp1,
+        MayFallBack = group.Options.MayFallBack,
+    };
 
     private void Write()
     {

@@ -140,7 +140,7 @@ internal sealed class Http2Connection : LoadConnection
 
     private void OnEnded(long now)
     {
-        if (Stream.IsUntaken && !Timing.IsResent)
+        if (Stream.IsToResend)
         {
             Timing.Resent();
             Stream.Begin(Stream.Request);

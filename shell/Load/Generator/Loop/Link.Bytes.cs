@@ -1,3 +1,4 @@
+using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -75,9 +76,14 @@ internal sealed partial class Link
     public string NameOfEnd(int received) =>
         Tls?.Fault ?? (received == 0 ? RequestErrors.Closed : SocketErrors.Of(received));
 
-    /// <inheritdoc cref="SocketStream.HadNothingFrom"/>
-    /// <param name="written">An earlier value of <see cref="Written"/>.</param>
-    public bool ServerHadNothingFrom(long written) => _wire!.HadNothingFrom(written);
+    /// <summary>Whether the request is sent again. Asks the socket if the decision depends on it.</summary>
+    /// <param name="written">The value of <see cref="Written"/> before the request.</param>
+    public bool MayResend(EndedTry ended, long written) => ended.DecideResend() switch
+    {
+        Resend.No => false,
+        Resend.Yes => true,
+        Resend.IfNothingArrived => _wire!.HadNothingFrom(written),
+    };
 
     public void WatchUnsent() => Watch(HasUnsent);
 

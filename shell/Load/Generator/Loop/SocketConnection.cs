@@ -1,6 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Shell.Load.Generator.Http;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
@@ -9,12 +10,10 @@ using Hyperscale.Det.Shell.Platform.Ports;
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
 /// <summary>Speaks HTTP/1.1 over a connection that it makes, keeps and replaces.</summary>
-/// <remarks>Each request is told exactly once. It is written a second time only if the server has closed a
-/// used connection before it had a byte of that request.</remarks>
+/// <remarks>Each request is told exactly once. <see cref="EndedTry"/> decides whether it is written a second
+/// time.</remarks>
 internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 {
-    private const int RequestTimeout = 408;
-
     // Then other connections have their turn.
     private const int ReadsMax = 16;
     private const int WritesMax = 8;
@@ -170,10 +169,17 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         _link.IsOpen && (_answeredAt == 0 || now - _answeredAt < _idleMax) && _link.Suits(_request)
         && (IsTrusted(now) || IsQuiet());
 
-    // A server that closes a new connection is not well, and that must show.
     private bool TryResend()
     {
-        if (_answeredAt == 0 || Agent.Timing.IsResent || !_link.ServerHadNothingFrom(_askedAt)) return false;
+        var ended = new EndedTry
+        {
+            IsResent = Agent.Timing.IsResent,
+            IsConnectionUsed = _answeredAt != 0,
+            IsClosedWithoutAnswer = !_response.HasBegun,
+            Status = _response.Status,
+        };
+        if (!_link.MayResend(ended, _askedAt)) return false;
+
         Agent.Timing.Resent();
         _response.Begin(_request.IsHead, _request.Capture);
         _sent = 0;
@@ -261,8 +267,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             case ResponseProgress.Complete when _request.IsHandshake && _response.Status == 101:
                 BeginMessages(_loop.Buffer.AsMemory(used, received - used), now);
                 break;
-            // Some servers say so when they close an idle connection.
-            case ResponseProgress.Complete when _response.Status == RequestTimeout && TryResend():
+            case ResponseProgress.Complete when TryResend():
                 break;
             case ResponseProgress.Complete:
                 Complete(now, used == received && _response.KeepsConnection && !_request.ClosesConnection);
@@ -287,7 +292,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             return;
         }
 
-        if ((!_response.HasBegun || _response.Status == RequestTimeout) && TryResend()) return;
+        if (TryResend()) return;
         if (error == 0 && _response.IsCompleteAtClose()) Complete(now, false);
         // Whether such a connection is closed or reset depends on what its server had read by then.
         else if (!_response.HasBegun) Fail(RequestErrors.NoAnswer, now);
