@@ -11,9 +11,6 @@ internal static class ConclusionText
     public const string TestTarget = "this was the built-in test target, so set --target to yours";
     public const string OtherDatacenters = "its baseline ran in other datacenters";
 
-    private const decimal ShareWorthWords = 0.01m;
-    private const decimal ShareOfMany = 0.05m;
-
     /// <summary>Without thresholds, a job passes even if most requests fail. So the words say if
     /// there were errors.</summary>
     public static string Words(JobConclusion conclusion, long errors) => conclusion switch
@@ -66,14 +63,15 @@ internal static class ConclusionText
     public static IEnumerable<string> ListNotes(ReportJson report)
     {
         var line = Of(report)?.Text ?? "";
-        return report.Notes.Concat(ListMissing(report).Select(one => one.Text).Append(TellRefusals(report))
+        var missing = MissingLoadNews.List(report).Select(one => one.Text);
+        return report.Notes.Concat(missing.Append(TellRefusals(report))
             .OfType<string>().Where(text => !line.Contains(text, StringComparison.Ordinal)));
     }
 
     /// <summary>The worst lack of load; null if there is none to speak of.</summary>
     public static string? Missing(ReportJson report)
     {
-        var all = ListMissing(report);
+        var all = MissingLoadNews.List(report);
         if (all is not [var first, ..]) return null;
         return all.Count == 1 ? first.Text : $"{first.Text}, and {Figures.Count(all.Count - 1)} more";
     }
@@ -91,7 +89,7 @@ internal static class ConclusionText
                 + $"({ErrorShare(errors, requests)})",
             checks == 0 ? null : $"{Figures.Counted(checks, "check")} failed",
             TellRefusals(report),
-            report.ThresholdsPassed && ListMissing(report) is [var most, ..] ? most.Text : null,
+            report.ThresholdsPassed && MissingLoadNews.List(report) is [var most, ..] ? most.Text : null,
             dropped == 0 ? null : $"{Figures.Counted(dropped, "request")} could not be sent",
             report is { State: JobState.Completed, Coverage: var places } && places.Completed < places.Slots
                 ? $"only {places.Completed} of {places.Slots} datacenters completed"
@@ -108,20 +106,6 @@ internal static class ConclusionText
         return refused > totals.Errors
             ? $"{Figures.Count(refused)} of {Figures.Count(totals.Requests)} requests got status 429 or 5xx"
             : null;
-    }
-
-    private static List<MissingLoadJson> ListMissing(ReportJson report) =>
-        [.. (report.MissingLoad ?? []).Where(one => IsNews(one, report))];
-
-    // The result has the numbers of errors and drops already. They need more words only if they decide.
-    private static bool IsNews(MissingLoadJson missing, ReportJson report)
-    {
-        if (missing.Cause == MissingCause.FailedRuns && report.Totals.Errors > 0)
-            return !missing.IsTolerated && report.Conclusion == JobConclusion.Inconclusive;
-        // Healthy targets have a few long waits too.
-        var isUsual =
-            missing.Cause == MissingCause.Unfinished || report.Totals is not { Errors: 0, Dropped: 0 };
-        return !missing.IsTolerated || missing.Share > (isUsual ? ShareOfMany : ShareWorthWords);
     }
 
     private static string Crossed(ReportJson report)
