@@ -95,19 +95,29 @@ public static class JobJson
         slot.Phase,
         slot.Outcome?.State,
         slot.Outcome?.Reason ?? slot.Reason,
-        [.. job.Spec.Workflows.Select((workflow, i) => Workflow(slot, i, workflow, hasDetails))])
+        ListWorkflows(slot, job, hasDetails))
     {
         SilentSeconds = slot.SilentFor?.Milliseconds / 1000,
         LoadUntil = slot.LoadUntil,
         Share = ShareJson.Of(job, slot),
     };
 
-    private static WorkflowJson Workflow(SlotStatus slot, int index, WorkflowSpec spec, bool hasDetails)
+    private static List<WorkflowJson> ListWorkflows(SlotStatus slot, JobStatus job, bool hasDetails)
+    {
+        var unknown = UnknownLoad.ListWorkflows(job, slot);
+        return
+        [
+            .. job.Spec.Workflows.Select(
+                (workflow, index) => Workflow(slot, index, workflow, unknown.Contains(index), hasDetails)),
+        ];
+    }
+
+    private static WorkflowJson Workflow(
+        SlotStatus slot, int index, WorkflowSpec spec, bool isUnknown, bool hasDetails)
     {
         var progress = slot.Workflows.FirstOrDefault(p => p.Workflow == index);
         var result = slot.Outcome?.Workflows.FirstOrDefault(r => r.Workflow == index);
         var stats = result?.Stats ?? progress?.Stats ?? AttemptStats.None;
-        var isUnknown = slot.IsUnheard || (result?.Outcome.State == AttemptState.Lost && stats.Requests == 0);
         return new WorkflowJson(
             spec.Name,
             slot.Outcome is not null ? WorkflowPhase.Ended : progress?.Phase ?? WorkflowPhase.Waiting,
@@ -116,7 +126,7 @@ public static class JobJson
             result?.Worker ?? progress?.Worker ?? "",
             result?.Attempts ?? 0,
             result?.Outcome.ExitCode,
-            NumbersJson.Of(stats) with { IsUnknown = isUnknown && spec.MakesLoad },
+            NumbersJson.Of(stats) with { IsUnknown = isUnknown },
             hasDetails && result is not null ? Output(result.Outcome.Output.Span) : null)
         {
             Part = spec.Part.Count > 1 ? $"{spec.Part.Index + 1} of {spec.Part.Count}" : null,

@@ -82,6 +82,7 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
             ?? slot.Workflows.Sum(progress => progress.Stats.Requests);
         _lacking += models.Sum(model => model.Made) - counted;
         Found.Subject = $"slot {slot.Slot} in {slot.Datacenter}";
+        if (!HasOlderBuild) CompareUnknownWorkflows(slot, models);
         _gaps.AddRange(
             from result in slot.Outcome?.Workflows ?? []
             where result.Attempts > 1 && slot.Moved?.Workflows[result.Workflow].IsDone != true
@@ -108,6 +109,26 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         CompareState(slot, models);
         // The first worker of a workflow has the steps and the timelines of all, so they cannot be mixed.
         return real.Contains(null) ? slot : slot with { Outcome = slot.Outcome with { Workflows = real! } };
+    }
+
+    /// <summary>A status never shows 0 for lost requests that the target has counted. It shows the numbers of
+    /// a workflow that has completed at once.</summary>
+    private void CompareUnknownWorkflows(SlotStatus slot, List<AttemptsModel> models)
+    {
+        var unknown = UnknownLoad.ListWorkflows(job, slot);
+        foreach (var (index, model) in models.Index())
+        {
+            var result = slot.Outcome?.Workflows.FirstOrDefault(result => result.Workflow == index);
+            var progress = slot.Workflows.FirstOrDefault(progress => progress.Workflow == index);
+            var shown = (result?.Stats ?? progress?.Stats)?.Requests ?? 0;
+            var isLost = slot.Outcome is null || result?.Outcome.State == AttemptState.Lost;
+            // A manager that has started again knows the age of an attempt only from its clock.
+            var hidesRequests = isLost && shown == 0 && model.Made > 0 && !HasWrongClock;
+            var isWhole = result is { Attempts: 1, Outcome.State: AttemptState.Completed };
+            if (hidesRequests && !unknown.Contains(index))
+                Found.Add($"shows the {model.Made} requests of workflow {index} as 0");
+            if (isWhole && unknown.Contains(index)) Found.Add($"hides the numbers of workflow {index}");
+        }
     }
 
     private bool IsInPlan(SlotStatus slot) =>

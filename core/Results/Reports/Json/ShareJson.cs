@@ -1,5 +1,3 @@
-using Hyperscale.Det.Kernel;
-
 namespace Hyperscale.Det.Results.Reports.Json;
 
 /// <summary>What one datacenter had of a total load, or of a job that may move.</summary>
@@ -33,7 +31,7 @@ public sealed record ShareJson(
             requests)
         {
             IsUnreported = job.IsUnreported(slot)
-                || (requests == 0 && runs.Exists(run => run.IsUnheard || run.Unknown > Duration.Zero)),
+                || (requests == 0 && runs.Exists(UnknownLoad.MayLackRequests)),
         };
     }
 }
