@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Hyperscale.Det.Nodes.Quotas;
 
 namespace Hyperscale.Det.Shell.Node.Access;
 

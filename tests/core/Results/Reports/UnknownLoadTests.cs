@@ -61,7 +61,7 @@ public sealed class UnknownLoadTests
         var spec = TestJob.ReadValid("""
             { "name": "j", "workflows": [
               { "name": "w", "kind": "http", "rate": 10, "duration": "9s", "http": { "url": "http://h" } },
-              { "name": "x", "kind": "exec", "exec": { "command": ["true"] } } ] }
+              { "name": "x", "kind": "exec", "duration": "1s", "exec": { "command": ["true"] } } ] }
             """);
         return new JobStatus(default, spec, state, "", 0, default, null, [slot]);
     }
