@@ -1,6 +1,7 @@
 using System.Text;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -34,14 +35,7 @@ internal sealed class AbAdapter : ToolAdapter
 
 internal sealed class AbReader(double? timeoutMilliseconds) : ResultReader
 {
-    private const string OtherLength =
-        "a response had another length than the first, or the connection closed without one; ab cannot tell "
-        + "which. If lengths may vary, add the argument -l";
-
-    private readonly List<(double Percent, double Milliseconds)> _percentiles = [];
-    private long _requests;
-    private long _broken;
-    private bool _isSilent;
+    private readonly AbOutput _output = new(timeoutMilliseconds);
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
     {
@@ -51,86 +45,55 @@ internal sealed class AbReader(double? timeoutMilliseconds) : ResultReader
         if (text.Split(',') is [var percent, var time]
             && Number(percent, out var share) && Number(time, out var ms))
         {
-            _percentiles.Add((share, ms));
+            _output.Percentiles.Add((share, ms));
             return true;
         }
 
-        if (text.Split(':') is [var name, var value]) Sum(name, value.Trim().Split(' ')[0], results);
-        else if (text.StartsWith("(Connect:", StringComparison.Ordinal)) Failures(text, results);
+        if (text.Split(':') is [var name, var value]) ReadSum(name, value.Trim().Split(' ')[0]);
+        else if (text.StartsWith("(Connect:", StringComparison.Ordinal)) ReadFailures(text);
         else if (text.IndexOf("Total of ", StringComparison.Ordinal) is >= 0 and var at)
-            Abort(text[at..], results);
+            ReadAbort(text[at..]);
         return false;
     }
 
     public override bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results)
     {
         // The code of APR for a timeout.
-        if (!line.EndsWith("(70007)"u8)) return true;
-        results.Count(1);
-        results.AddTimeouts(1, timeoutMilliseconds);
-        results.Note("ab gave up at its first timeout");
+        if (line.EndsWith("(70007)"u8)) _output.Timeouts++;
         return true;
     }
 
-    public override void End(ToolResults results)
-    {
-        if (_isSilent) results.AddErrors("connection closed", _requests - _broken);
-        else results.AddPercentiles(_percentiles, Math.Max(0, _requests - _broken));
-    }
+    public override void End(ToolResults results) => _output.AddTo(results);
 
     // Total of 7 requests completed
-    private static void Abort(string text, ToolResults results)
+    private void ReadAbort(string text)
     {
-        if (text.Split(' ') is not [_, _, var total, "requests", _] || !Number(total, out var count)) return;
-        results.Count((long)count);
-        results.Note("ab ended early, and did not report the statuses and latencies of its requests");
+        if (text.Split(' ') is [_, _, var total, "requests", _] && Number(total, out var count))
+            _output.CompleteAtAbort = (long)count;
     }
 
-    private void Sum(string name, string value, ToolResults results)
+    private void ReadSum(string name, string value)
     {
         if (!Number(value, out var number)) return;
         switch (name)
         {
-            case "Complete requests":
-                _requests = (long)number;
-                results.Count(_requests);
-                break;
-            case "Non-2xx responses":
-                results.AddErrors("status not 2xx", (long)number);
-                break;
-            case "Total transferred":
-                results.AddBytes((long)number);
-                _isSilent = number == 0;
-                break;
-            case "Write errors":
-                AddBroken("write", (long)number, results);
-                break;
-            default:
-                break;
+            case "Complete requests": _output.Complete = (long)number; break;
+            case "Non-2xx responses": _output.Not2xx = (long)number; break;
+            case "Total transferred": _output.Bytes = (long)number; break;
+            case "Write errors": _output.WriteFailures = (long)number; break;
+            default: break;
         }
     }
 
     // (Connect: 0, Receive: 3, Length: 0, Exceptions: 1). An exception was counted before.
-    private void Failures(string text, ToolResults results)
+    private void ReadFailures(string text)
     {
         foreach (var part in text.Trim('(', ')').Split(", "))
         {
             if (part.Split(": ") is not [var kind, var value] || !Number(value, out var number)) continue;
-            var count = (long)number;
-            if (kind == "Receive") AddBroken("receive", count, results);
-            else if (kind == "Length") results.Note(OtherLength, count);
-            else if (kind == "Connect")
-            {
-                // These are not among the complete requests.
-                results.Count(count);
-                results.AddErrors("connect", count);
-            }
+            if (kind == "Receive") _output.ReceiveFailures = (long)number;
+            else if (kind == "Length") _output.LengthFailures = (long)number;
+            else if (kind == "Connect") _output.ConnectFailures = (long)number;
         }
-    }
-
-    private void AddBroken(string kind, long count, ToolResults results)
-    {
-        _broken = ToolResults.Sum(_broken, count);
-        results.AddErrors(kind, count);
     }
 }

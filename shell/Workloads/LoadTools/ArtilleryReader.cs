@@ -1,9 +1,10 @@
 using System.Text.Json;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
-/// <summary>Reads the report of Artillery. Its errors are those of users, not of requests.</summary>
+/// <summary>Reads the report of Artillery.</summary>
 internal sealed class ArtilleryReader : JsonDocumentReader
 {
     private const string Times = "http.response_time";
@@ -22,53 +23,19 @@ internal sealed class ArtilleryReader : JsonDocumentReader
             return;
         }
 
-        results.Count((long)Number(counters, "http.requests"));
         results.AddBytes((long)Number(counters, "http.downloaded_bytes"));
         results.Drop((long)Number(counters, "vusers.skipped"));
         results.Facts.Script.AddRuns((long)Number(counters, "vusers.created"));
         results.Facts.Script.Failed = ToolResults.Sum(0, (long)Number(counters, "vusers.failed"));
         results.Facts.SeeTime(Number(sums, "firstCounterAt") / 1000);
         results.Facts.SeeTime(Number(sums, "lastCounterAt") / 1000);
-        var (answers, badStatuses) = (0L, 0L);
-        foreach (var (status, count) in Counts(counters, "http.codes."))
-        {
-            answers = ToolResults.Sum(answers, count);
-            if (HttpStatus.ErrorOf(status) is not { } error) continue;
-            badStatuses = ToolResults.Sum(badStatuses, count);
-            results.AddErrors(error, count);
-        }
-
-        AddErrors(counters, Math.Max(0, results.Requests - answers), badStatuses, results);
-        results.AddPercentiles(
-            Percentiles.Select(p => (p.Percent, Number(sums, "summaries", Times, p.Name))),
-            (long)Number(sums, "summaries", Times, "count"));
-    }
-
-    private static void AddErrors(
-        JsonElement counters, long unanswered, long badStatuses, ToolResults results)
-    {
-        var failedChecks = 0L;
-        foreach (var (error, count) in Counts(counters, "errors."))
-        {
-            if (error.StartsWith("Failed capture", StringComparison.Ordinal)
-                || error.StartsWith("Failed expectations", StringComparison.Ordinal))
-            {
-                failedChecks = ToolResults.Sum(failedChecks, count);
-                results.Note("a check of the script failed", error, count);
-                continue;
-            }
-
-            // Errors of the network have codes, such as ECONNRESET.
-            var lost = error.Any(char.IsLower) ? 0 : Math.Clamp(count, 0, unanswered);
-            unanswered -= lost;
-            if (ErrorText.IsTimeout(error)) results.AddTimeouts(lost, null, error);
-            else results.AddErrors(error, lost);
-            results.AddScriptErrors(error, count - lost);
-        }
-
-        results.AddErrors("no answer", unanswered);
-        // A check mostly fails on a bad status, too.
-        results.AddErrors("check failed", failedChecks - badStatuses);
+        var output = new ArtilleryOutput(
+            Requests: (long)Number(counters, "http.requests"),
+            Statuses: [.. Counts(counters, "http.codes.")],
+            Errors: [.. Counts(counters, "errors.")],
+            [.. Percentiles.Select(known => (known.Percent, Number(sums, "summaries", Times, known.Name)))],
+            Timed: (long)Number(sums, "summaries", Times, "count"));
+        output.AddTo(results);
     }
 
     private static IEnumerable<(string Name, long Count)> Counts(JsonElement counters, string prefix) =>

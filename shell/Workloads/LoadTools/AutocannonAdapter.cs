@@ -1,6 +1,7 @@
 using System.Text.Json;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -42,41 +43,31 @@ internal sealed class AutocannonReader(ToolConfig? config) : JsonDocumentReader
 
     protected override void Read(JsonElement root, ToolResults results)
     {
-        var answers = (long)Number(root, "requests", "total");
-        // The errors include the timeouts.
-        var (errors, timeouts) = ((long)Number(root, "errors"), (long)Number(root, "timeouts"));
-        results.Count(answers + errors);
-        results.AddTimeouts(timeouts, config?.TimeoutMilliseconds(10, "-t", "--timeout"));
-        results.AddErrors("connection failed", errors - timeouts);
-        // An answer with a bad status has an unexpected body, too.
-        results.AddErrors("unexpected body", (long)Number(root, "mismatches") - AddStatuses(root, results));
+        var output = new AutocannonOutput(
+            Answers: (long)Number(root, "requests", "total"),
+            Errors: (long)Number(root, "errors"),
+            Timeouts: (long)Number(root, "timeouts"),
+            Mismatches: (long)Number(root, "mismatches"),
+            ReadStatuses(root),
+            [.. Percentiles.Select(known => (known.Percent, Number(root, "latency", known.Name)))]);
+        output.AddTo(results, config?.TimeoutMilliseconds(10, "-t", "--timeout"));
         results.AddBytes((long)Number(root, "throughput", "total"));
-        results.AddPercentiles(
-            Percentiles.Select(p => (p.Percent, Number(root, "latency", p.Name))), answers);
         if (config is null) return;
 
-        // Requests are open at the end. With a rate, it also counts those of the first second twice.
-        var open = (Number(root, "connections") * Number(root, "pipelining")) + (double)(config.Rate ?? 0);
-        results.Note(
-            "the target closed a connection without a response; autocannon does not count such a request",
-            (long)Math.Max(0, Number(root, "requests", "sent") - open - answers - errors));
+        var openMax = Number(root, "connections") * Number(root, "pipelining");
+        output.NoteUncounted(results, Number(root, "requests", "sent"), openMax, config.Rate);
         if (config.Rate % 1 > 0) results.Note("autocannon has rounded the rate to whole requests a second");
     }
 
-    private static long AddStatuses(JsonElement root, ToolResults results)
+    private static List<(string Status, long Count)> ReadStatuses(JsonElement root)
     {
         if (!root.TryGetProperty("statusCodeStats", out var statuses)
             || statuses.ValueKind != JsonValueKind.Object)
-            return 0;
-        var all = 0L;
-        foreach (var status in statuses.EnumerateObject())
-        {
-            if (HttpStatus.ErrorOf(status.Name) is not { } error) continue;
-            var count = (long)Number(status.Value, "count");
-            results.AddErrors(error, count);
-            all = ToolResults.Sum(all, count);
-        }
-
-        return all;
+            return [];
+        return
+        [
+            .. statuses.EnumerateObject()
+                .Select(status => (status.Name, (long)Number(status.Value, "count"))),
+        ];
     }
 }

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -46,7 +47,7 @@ internal sealed class HeyAdapter : ToolAdapter
 
 internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader
 {
-    private long _told;
+    private readonly HeyOutput _output = new(timeoutMilliseconds);
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
     {
@@ -54,19 +55,14 @@ internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader
         switch (words)
         {
             case ["answer", var seconds, var status] when Number(seconds, out var latency):
-                _told++;
-                if (HttpStatus.ErrorOf(status) is { } error) results.Fail(error, latency * 1000);
-                else results.Succeed(latency * 1000);
+                _output.AddAnswer(status, latency * 1000, results);
                 return true;
             case ["errors", ..]:
                 ReadErrors(line["errors"u8.Length..], results);
                 return true;
             case ["all", var requests, var bytes]
                 when Number(requests, out var all) && Number(bytes, out var size):
-                results.Count((long)all - _told);
-                results.Note(
-                    "hey did not report the status and latency of a response, which counts as a success",
-                    (long)all - _told);
+                _output.AddTotal((long)all, results);
                 results.AddBytes((long)size);
                 return true;
             default:
@@ -79,15 +75,7 @@ internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader
         try
         {
             var errors = JsonSerializer.Deserialize(json, HeyJson.Default.DictionaryStringInt64);
-            foreach (var (kind, count) in errors ?? [])
-            {
-                _told = ToolResults.Sum(_told, count);
-                results.Count(count);
-                var error = ErrorText.Short(kind);
-                if (error.Contains("Client.Timeout", StringComparison.Ordinal))
-                    results.AddTimeouts(count, timeoutMilliseconds);
-                else results.AddErrors(error, count);
-            }
+            foreach (var (message, count) in errors ?? []) _output.AddErrors(message, count, results);
         }
         catch (JsonException e)
         {

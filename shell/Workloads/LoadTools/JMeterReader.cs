@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -11,7 +12,6 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
 {
     private const string Transaction = "Number of samples in transaction";
     private const int ThreadsMax = 1_000_000;
-    private const int TransactionSamplesMax = 1_000_000;
 
     private readonly JMeterPlan? _plan = config is null ? null : JMeterPlan.Read(config.Spec.Script!);
 
@@ -28,10 +28,12 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
 
     public static ReadOnlySpan<byte> FirstColumn => "timeStamp,"u8;
 
-    // Without an answer, the code is a text that names the exception.
-    private bool HasAnswer => !_samples["responseCode"].StartsWith("Non HTTP", StringComparison.Ordinal);
-
     private bool IsSuccess => _samples["success"] == "true";
+
+    private JMeterSample Sample => new(
+        _samples["success"] switch { "true" => true, "false" => false, _ => null },
+        _samples["responseCode"],
+        _samples["responseMessage"]);
 
     private long Bytes => Whole(_samples["bytes"]);
 
@@ -94,7 +96,7 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
         SeeLoad(begin, end, results);
         AddCheck(label, sample.Name, isTransaction, results);
         if (isTransaction) AddTransaction(sample, results);
-        else results.Add(IsSuccess ? sample : Failed(sample));
+        else results.Add(Sample.Judge(sample));
     }
 
     private void SeeBegin(string thread, long begin)
@@ -131,12 +133,6 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
             results.AddCheck(name, "assertions", isPassed: message == "" && (IsSuccess || !isTransaction));
     }
 
-    private ToolRequest Failed(ToolRequest sample) => sample with
-    {
-        Error = Error(),
-        Milliseconds = HasAnswer || ErrorText.IsTimeout(Error()) ? sample.Milliseconds : null,
-    };
-
     // We turn sub-results off, but a command's file has them right after their parent. Redirects and embedded
     // files are named like "Home-0". Samples of a transaction keep their names, and lie within its time.
     private bool IsSubResult(string thread, long begin, double milliseconds)
@@ -159,24 +155,7 @@ internal sealed class JMeterReader(ToolConfig? config) : CsvReader
     {
         var counts = _samples["responseMessage"].Split(',')
             .Select(part => Whole(part.Split(' ')[^1])).ToList();
-        // An assertion can fail a transaction whose samples all succeeded.
-        var failed = Math.Max(counts.Count > 1 ? counts[1] : 0, _samples["success"] == "false" ? 1 : 0);
-        var error = Error();
-        // The first stands for all with their time and their bytes.
-        for (var i = 0; i < Math.Min(counts[0], TransactionSamplesMax); i++)
-        {
-            var sample = i == 0 ? whole : whole with { Milliseconds = null, Bytes = 0 };
-            results.Add(i < failed ? sample with { Error = error } : sample);
-        }
-    }
-
-    private string Error()
-    {
-        if (!HasAnswer) return ErrorText.Short(_samples["responseCode"]);
-        return HttpStatus.ErrorOf(_samples["responseCode"])
-            ?? (_samples["responseMessage"].StartsWith("Embedded resource", StringComparison.Ordinal)
-                ? "embedded file failed"
-                : "assertion failed");
+        Sample.AddTransaction(whole, counts[0], counts.ElementAtOrDefault(1), results);
     }
 
     private static long Whole(string text) =>

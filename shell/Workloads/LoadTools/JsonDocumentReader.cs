@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Tools;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -78,13 +79,8 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         }
     }
 
-    // An arrival rate drops its iterations one by one.
-    private void Drop(long count, ToolResults results) => results.Drop(
-        count,
-        count > 1 || _messages.HasMaxDuration(_points["scenario"])
-            ? DropReason.OutOfTime
-            : DropReason.NoFreeUser,
-        At);
+    private void Drop(long count, ToolResults results) =>
+        results.Drop(count, K6Output.ExplainDrop(count, _messages.HasMaxDuration(_points["scenario"])), At);
 
     private void SeeUsers(double count, ToolResults results)
     {
@@ -138,15 +134,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     {
         if (_undecided is not var (request, status, error)) return;
         _undecided = null;
-        if (isExpected ?? (status == "" || HttpStatus.ErrorOf(status) is null)) results.Add(request);
-        else if (status is not ("" or "0")) results.Add(request with { Error = $"status {status}" });
-        else
-        {
-            // The time of a request begins when it has a connection.
-            var hasWaited = (error == "" || ErrorText.IsTimeout(error)) && request.Milliseconds > 0;
-            var failed = request with { Error = ErrorText.Short(error) };
-            results.Add(hasWaited ? failed : failed with { Milliseconds = null });
-        }
+        results.Add(K6Output.JudgeHttp(request, status, error, isExpected));
     }
 
     // A stream has one such row, at its end.
@@ -156,21 +144,13 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         // The version in a name such as /shop.v1.Stock/Get is no id.
         var isUnnamed = method != "//" && (name == "" || name.EndsWith(method, StringComparison.Ordinal));
         var call = Timed(isUnnamed ? method : results.RowOf(name), milliseconds, results);
-        results.Add(_points["status"] is not ("" or "0") and var status
-            ? call with { Error = $"grpc status {status}" }
-            : call);
+        results.Add(K6Output.JudgeGrpc(call, _points["status"]));
     }
 
-    // A WebSocket begins with a request whose answer has the status 101.
     private void AddConnection(double milliseconds, ToolResults results)
     {
         var request = Timed(results.RowOf("WS", NameOrUrl()), milliseconds, results);
-        results.Add(_points["status"] switch
-        {
-            "101" => request,
-            "" or "0" => request with { Error = "no connection", Milliseconds = null },
-            var status => request with { Error = $"status {status}" },
-        });
+        results.Add(K6Output.JudgeWebSocket(request, _points["status"]));
     }
 
     /// <summary>The current row as a request that succeeded.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Tools;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 

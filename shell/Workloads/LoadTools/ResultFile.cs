@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 

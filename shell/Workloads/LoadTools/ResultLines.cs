@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -41,18 +42,13 @@ internal sealed class ResultLines : ResultReader
 
     private static void Add(ResultLine line, ToolResults results)
     {
-        var errors = line.Errors ?? [];
-        var answered = Latencies(line.LatenciesMs).Select(l => l!.Value).ToList();
-        // Counts stop at a limit, so they are added one by one.
-        IEnumerable<long> counts = line.Requests is { } all
-            ? [all]
-            : answered.Select(l => l.Count).Concat(errors.Values);
-        foreach (var count in counts) results.Count(count);
-        foreach (var (kind, count) in errors) results.AddErrors(kind, count);
+        var output = new OwnOutput(
+            line.Requests,
+            [.. (line.Errors ?? []).Select(error => (error.Key, error.Value))],
+            Answered: [.. Latencies(line.LatenciesMs).Select(latency => latency!.Value)],
+            Failed: [.. Latencies(line.FailedMs).Select(latency => latency!.Value)]);
+        output.AddTo(results);
         results.AddBytes(line.Bytes);
-        foreach (var (milliseconds, count) in answered) results.AddLatency(milliseconds, count);
-        foreach (var latency in Latencies(line.FailedMs))
-            results.AddFailedLatency(latency!.Value.Milliseconds, latency.Value.Count);
     }
 
     private static IEnumerable<(double Milliseconds, long Count)?> Latencies(

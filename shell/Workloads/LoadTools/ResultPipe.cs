@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -35,16 +35,18 @@ internal sealed class ResultPipe
     public ResultPipe(ToolConfig config, IReadOnlyList<string> secrets, Action<WorkloadReport> report)
     {
         (_config, _report, _reader) = (config, report, ToolAdapter.Of(config.Spec.Tool).NewReader(config));
-        _results = ToolAdapter.Of(config.Spec.Tool).NewResults(config, TimeProvider.System);
+        _results = ToolAdapter.Of(config.Spec.Tool).NewResults(config, Now);
         _results.Mask = new ScriptMask(secrets);
     }
+
+    private static WallTime Now => new(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
 
     private Duration Elapsed => new((long)Stopwatch.GetElapsedTime(_started).TotalNanoseconds);
 
     public void Begin(StartedCommand tool)
     {
         _started = Stopwatch.GetTimestamp();
-        _began = new WallTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+        _began = Now;
         _threads =
         [
             .. tool.Results.Select(input => Follow("results", input, ReadResults)),
@@ -57,6 +59,7 @@ internal sealed class ResultPipe
     {
         if (!_threads.All(thread => thread.Join(EndMax)))
             return new WorkloadReport(null, null, $"{_config.Name} did not end its results");
+        _results.Details?.SeeClock(Now);
         _reader.End(_results);
         _results.Details?.End();
         var review = _results.Review(Elapsed);
@@ -87,6 +90,7 @@ internal sealed class ResultPipe
         {
             lock (_lock)
             {
+                _results.Details?.SeeClock(Now);
                 if (!_reader.Read(line, _results)) Show(output, line);
                 if (_results is { IsEmpty: true, Details: null }) continue;
                 if (Stopwatch.GetElapsedTime(told) < ReportInterval) continue;
@@ -105,7 +109,12 @@ internal sealed class ResultPipe
         while (lines.TryRead(out var line))
         {
             bool isShown;
-            lock (_lock) isShown = _reader.ReadMessage(line, _results);
+            lock (_lock)
+            {
+                _results.Details?.SeeClock(Now);
+                isShown = _reader.ReadMessage(line, _results);
+            }
+
             if (isShown) Show(output, line);
         }
     }

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Hyperscale.Det.Results.Tools.Counts;
+using Hyperscale.Det.Results.Tools.Outputs;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -23,10 +24,6 @@ internal sealed class SiegeAdapter : ToolAdapter
     public override ResultReader NewReader(ToolConfig config) => new SiegeReader();
 }
 
-/// <summary>A request without an answer has no line. It is among the failed ones of the summary, beside the
-/// answers that siege calls failed.</summary>
-/// <remarks>The summary's hits say nothing about the lines, because siege stops printing before it stops its
-/// users.</remarks>
 internal sealed class SiegeReader : ResultReader
 {
     private const string Banner = "** SIEGE ";
@@ -34,11 +31,7 @@ internal sealed class SiegeReader : ResultReader
     // Earlier versions call a denial failed only if they cannot answer its challenge.
     private static readonly Version FailsDenialsSince = new(4, 1, 7);
 
-    private long _failed; // the summary's figure
-    private long _failedAnswers; // statuses that every version calls failed
-    private long _denials; // 401 and 403
-    private long _failedChallenges; // denials that siege says it could not answer
-    private bool _failsDenials;
+    private readonly SiegeOutput _output = new();
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
     {
@@ -49,10 +42,7 @@ internal sealed class SiegeReader : ResultReader
             || !long.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes))
             return false;
         results.AddBytes(bytes);
-        if (HttpStatus.ErrorOf(parts[1]) is { } error) results.Fail(error, seconds * 1000);
-        else results.Succeed(seconds * 1000);
-        if (parts[1] is "408" or "418" or ['5', '0', _]) _failedAnswers++;
-        if (parts[1] is "401" or "403") _denials++;
+        _output.AddAnswer(parts[1], seconds * 1000, results);
         return true;
     }
 
@@ -60,21 +50,16 @@ internal sealed class SiegeReader : ResultReader
     {
         var text = Encoding.UTF8.GetString(line);
         if (text.Contains("timed out", StringComparison.Ordinal)) results.Note(ToolResults.UntimedTimeouts);
-        if (text.StartsWith("ERROR: Unable to respond to", StringComparison.Ordinal)) _failedChallenges++;
+        if (text.StartsWith("ERROR: Unable to respond to", StringComparison.Ordinal))
+            _output.FailedChallenges++;
         if (text.StartsWith(Banner, StringComparison.Ordinal))
-            _failsDenials = Version.TryParse(text[Banner.Length..].Split('-')[0], out var version)
+            _output.FailsDenials = Version.TryParse(text[Banner.Length..].Split('-')[0], out var version)
                 && version >= FailsDenialsSince;
         if (text.Split(':', StringSplitOptions.TrimEntries) is ["Failed transactions", var value]
             && Number(value, out var count))
-            _failed = (long)count;
+            _output.Failed = (long)count;
         return true;
     }
 
-    public override void End(ToolResults results)
-    {
-        var answered = _failedAnswers + (_failsDenials ? _denials : _failedChallenges);
-        var unanswered = Math.Max(0, _failed - answered);
-        results.Count(unanswered);
-        results.AddErrors("no answer", unanswered);
-    }
+    public override void End(ToolResults results) => _output.End(results);
 }

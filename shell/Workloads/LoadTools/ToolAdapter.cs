@@ -2,9 +2,9 @@ using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Tools;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
@@ -47,11 +47,11 @@ internal abstract class ToolAdapter
     public abstract ResultReader NewReader(ToolConfig config);
 
     /// <summary>Empty results, with the notes that follow from the job file.</summary>
-    public ToolResults NewResults(ToolConfig config, TimeProvider clock)
+    public ToolResults NewResults(ToolConfig config, WallTime now)
     {
         var results = new ToolResults(PlanOf(config))
         {
-            Details = ToolRules.TellsDetails(config.Spec.Tool) ? new ScriptDetails(clock) : null,
+            Details = ToolRules.TellsDetails(config.Spec.Tool) ? new ScriptDetails(now) : null,
         };
         foreach (var note in Notes(config)) results.Note(note);
         return results;

@@ -3,9 +3,9 @@ using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 

@@ -3,9 +3,9 @@ using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 
@@ -315,9 +315,10 @@ public sealed class ResultReaderTests
 
     private static void AssertAccepted(LoadTool tool, string text)
     {
-        var details = ToolRules.TellsDetails(tool) ? new ScriptDetails(TimeProvider.System) : null;
+        var now = new WallTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+        var details = ToolRules.TellsDetails(tool) ? new ScriptDetails(now) : null;
         var run = ToolRuns.Of(tool);
-        var results = new ToolResults(ToolAdapter.Of(tool).NewResults(run, TimeProvider.System).Facts.Plan)
+        var results = new ToolResults(ToolAdapter.Of(tool).NewResults(run, now).Facts.Plan)
         {
             Details = details,
         };

@@ -2,9 +2,9 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 
@@ -230,15 +230,14 @@ public sealed class ScriptDetailTests
 
     private static ToolResults ReadResults(ToolConfig run, string rows, string message = "")
     {
-        var clock = new Clock();
-        var results = ToolAdapter.Of(run.Spec.Tool).NewResults(run, clock);
+        var results = ToolAdapter.Of(run.Spec.Tool).NewResults(run, new WallTime(Start));
         var reader = ToolAdapter.Of(run.Spec.Tool).NewReader(run);
-        clock.Milliseconds += 9000;
+        results.Details!.SeeClock(new WallTime(Start + 9000));
         foreach (var line in rows.Replace("~", $"{Start / 10_000}", StringComparison.Ordinal).Split('\n'))
             reader.Read(Encoding.UTF8.GetBytes(line), results);
         reader.ReadMessage(Encoding.UTF8.GetBytes(message), results);
         reader.End(results);
-        results.Details!.End();
+        results.Details.End();
         return results;
     }
 
@@ -250,12 +249,5 @@ public sealed class ScriptDetailTests
         Assert.Equal(stats.Requests, stats.Steps.Sum(step => step.Requests));
         Assert.Equal(stats.Requests, stats.Timeline.Intervals.Sum(interval => interval.Requests));
         return stats;
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public long Milliseconds { get; set; } = Start;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(Milliseconds);
     }
 }

@@ -2,9 +2,9 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Tools.Counts;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads.LoadTools;
-using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 
@@ -159,7 +159,8 @@ public sealed class ToolNoteTests
     private static ToolResults Read(ToolConfig run, string messages, string rows = "")
     {
         var tool = ToolAdapter.Of(run.Spec.Tool);
-        var (results, reader) = (tool.NewResults(run, TimeProvider.System), tool.NewReader(run));
+        var now = new WallTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+        var (results, reader) = (tool.NewResults(run, now), tool.NewReader(run));
         foreach (var line in messages.Split('\n')) reader.ReadMessage(Encoding.UTF8.GetBytes(line), results);
         foreach (var line in rows.Split('\n')) reader.Read(Encoding.UTF8.GetBytes(line), results);
         reader.End(results);

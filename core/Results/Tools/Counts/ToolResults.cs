@@ -1,28 +1,25 @@
+using System.Collections.Immutable;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Load.Meters;
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
-using Hyperscale.Det.Results.Tools;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
-internal enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
+public enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
 
 /// <summary>Adds up what a load tool tells.</summary>
-internal sealed class ToolResults(ToolPlan? plan = null)
+public sealed class ToolResults(ToolPlan? plan = null)
 {
     public const string UntimedTimeouts =
         "timeouts are not in the latencies: the tool does not report how long it waited";
 
     private const string OtherError = "other";
-    private const string NotSent = RequestErrors.NotSent;
     private const int ChecksMax = 256;
     private const int DetailLengthMax = 120;
 
     // In the order of DropReason.
-    private static readonly string[] DropKinds =
-        [ToolReview.NoFreeUser, $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
+    private static readonly ImmutableArray<string> DropKinds =
+        [ToolReview.NoFreeUser, "not sent: invalid request", "not sent: maxDuration was over"];
 
     private readonly long[] _dropped = new long[DropKinds.Length];
     private readonly NamedCounts<(string Step, string Name), Verdicts> _checks =
@@ -53,26 +50,6 @@ internal sealed class ToolResults(ToolPlan? plan = null)
 
     /// <summary>Null for a tool that tells only totals, and for the file of a command.</summary>
     public ScriptDetails? Details { get; init; }
-
-    public void Succeed(double milliseconds)
-    {
-        Count(1);
-        AddLatency(milliseconds, 1);
-    }
-
-    /// <param name="milliseconds">Null if there was no answer and no timeout.</param>
-    public void Fail(string kind, double? milliseconds)
-    {
-        Count(1);
-        AddErrors(kind, 1);
-        if (milliseconds is { } latency) AddFailedLatency(latency, 1);
-    }
-
-    /// <summary>The name of a step. It is masked first, because a shortened URL can keep half a secret.
-    /// </summary>
-    public string RowOf(string text) => RowName.Of(Mask.Of(text));
-
-    public string RowOf(string method, string name) => RowName.Of(method, Mask.Of(name));
 
     /// <summary>Scheme, host and port of a URL; null if it has none that may be shown.</summary>
     public string? OriginOf(string? url)
@@ -110,7 +87,7 @@ internal sealed class ToolResults(ToolPlan? plan = null)
     }
 
     /// <summary>Requests that have ended, with errors.</summary>
-    public void Count(long requests) => Requests = Sum(Requests, requests);
+    internal void Count(long requests) => Requests = Sum(Requests, requests);
 
     /// <summary>Requests or runs that were due and not sent.</summary>
     /// <param name="at">As in <see cref="ToolRequest"/>.</param>
@@ -169,7 +146,7 @@ internal sealed class ToolResults(ToolPlan? plan = null)
         AddFailedLatency(waited, count);
     }
 
-    public void AddErrors(string kind, long count)
+    internal void AddErrors(string kind, long count)
     {
         if (count <= 0) return;
         var name = KindOf(kind);
@@ -178,15 +155,15 @@ internal sealed class ToolResults(ToolPlan? plan = null)
 
     public void AddBytes(long bytes) => _bytes = Sum(_bytes, bytes, JobLimits.BytesReceivedMax);
 
-    public void AddLatency(double milliseconds, long count) =>
+    internal void AddLatency(double milliseconds, long count) =>
         _answered.Record(Nanoseconds(milliseconds), count);
 
-    public void AddFailedLatency(double milliseconds, long count) =>
+    internal void AddFailedLatency(double milliseconds, long count) =>
         _failed.Record(Nanoseconds(milliseconds), count);
 
     /// <summary>Latencies of which only percentiles are known: each counts as the next known one.</summary>
     /// <param name="percentiles">Percent and milliseconds, both rising; the last has 100 percent.</param>
-    public void AddPercentiles(IEnumerable<(double Percent, double Milliseconds)> percentiles, long count)
+    internal void AddPercentiles(IEnumerable<(double Percent, double Milliseconds)> percentiles, long count)
     {
         var added = 0L;
         foreach (var (percent, milliseconds) in percentiles)
@@ -240,6 +217,41 @@ internal sealed class ToolResults(ToolPlan? plan = null)
             : 0;
 
     public static Duration Time(double milliseconds) => new(Nanoseconds(milliseconds));
+
+    /// <summary>Counts a request by its status alone.</summary>
+    internal void AddAnswer(string status, double milliseconds)
+    {
+        if (HttpStatus.ErrorOf(status) is { } error) Fail(error, milliseconds);
+        else Succeed(milliseconds);
+    }
+
+    /// <summary>Counts the bad statuses as errors, and returns how many they are.</summary>
+    internal long AddStatuses(IEnumerable<(string Status, long Count)> statuses)
+    {
+        var bad = 0L;
+        foreach (var (status, count) in statuses)
+        {
+            if (HttpStatus.ErrorOf(status) is not { } error) continue;
+            AddErrors(error, count);
+            bad = Sum(bad, count);
+        }
+
+        return bad;
+    }
+
+    private void Succeed(double milliseconds)
+    {
+        Count(1);
+        AddLatency(milliseconds, 1);
+    }
+
+    /// <param name="milliseconds">Null if there was no answer and no timeout.</param>
+    private void Fail(string kind, double? milliseconds)
+    {
+        Count(1);
+        AddErrors(kind, 1);
+        if (milliseconds is { } latency) AddFailedLatency(latency, 1);
+    }
 
     private string KindOf(string error)
     {

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results.Tools.Counts;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
 /// <summary>Makes the name of a step from what a tool calls a request.</summary>
 /// <remarks>Tools use the URL if the script gives no name. Everybody who may read jobs sees names, and there
@@ -12,6 +13,13 @@ internal static partial class RowName
 
     // Enough for any host and the start of its path.
     private const int ReadLengthMax = 2048;
+
+    /// <summary>The name of a step. It is masked first, because a shortened URL can keep half a secret.
+    /// </summary>
+    public static string RowOf(this ToolResults results, string text) => Of(results.Mask.Of(text));
+
+    public static string RowOf(this ToolResults results, string method, string name) =>
+        Of(method, results.Mask.Of(name));
 
     public static string Of(string text)
     {

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Results.Measurement;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>Divides latencies evenly.</summary>
 internal static class LatencyShare

@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>A counter for each of the first names, and one called <c>other</c> for all later names.</summary>
 /// <remarks>So a name has all its numbers or none. <c>other</c> is the last entry, which tells merges and
@@ -24,7 +23,7 @@ internal sealed class NamedCounts<TKey, T>(int countMax, TKey other, Func<T> cre
         : _rest ??= create();
 }
 
-internal static class NamedCounts
+public static class NamedCounts
 {
     /// <summary>A name of the script that fits a result, and is neither empty nor taken for the rest.
     /// </summary>

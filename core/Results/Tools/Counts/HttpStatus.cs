@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>Names errors as the load generator does.</summary>
 internal static class HttpStatus

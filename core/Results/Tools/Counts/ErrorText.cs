@@ -1,9 +1,9 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>Shortens the errors of tools to what is the same for many requests.</summary>
-internal static class ErrorText
+public static class ErrorText
 {
     /// <summary>The part after the last colon: what comes before it are URLs and addresses.</summary>
     public static string Short(string error)

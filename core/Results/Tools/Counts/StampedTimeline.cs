@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.Measurement;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>Records a timeline from events that carry their time and come in any order.</summary>
 /// <remarks>Times are milliseconds since 1970. Each second has a recorder of its own, which never
@@ -10,7 +10,7 @@ internal sealed class StampedTimeline(int intervalsMax)
 {
     private const int OpenSecondsMax = 16;
 
-    private readonly Dictionary<long, Second> _open = [];
+    private readonly SortedMap<long, Second> _open = [];
     private Timeline _closed = Timeline.Empty;
 
     /// <param name="kind">Null if the kinds of errors are not wanted.</param>

@@ -1,6 +1,4 @@
-using Hyperscale.Det.Results;
-
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>The notes about one run of a load tool.</summary>
 internal sealed class ToolNotes
@@ -9,7 +7,7 @@ internal sealed class ToolNotes
     private const int DetailsMax = 3;
 
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _details = [];
+    private readonly SortedDictionary<string, int> _details = new(StringComparer.Ordinal);
 
     public IReadOnlyList<NoteCount> All =>
         NoteCount.Merge([.. _counts.Select(note => new NoteCount(note.Key, note.Value))], []);

@@ -1,10 +1,9 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>Takes the job's secrets out of the names and messages of a script.</summary>
-internal sealed class ScriptMask(IReadOnlyList<string> secrets)
+public sealed class ScriptMask(IReadOnlyList<string> secrets)
 {
     private const int KnownMax = 4096;
 
@@ -14,7 +13,7 @@ internal sealed class ScriptMask(IReadOnlyList<string> secrets)
     private readonly SecretMask _mask = new(secrets);
 
     // To mask takes time, and most requests have one of a few names.
-    private readonly Dictionary<string, string> _known = [];
+    private readonly OrderedDictionary<string, string> _known = [];
 
     public string Of(string text)
     {

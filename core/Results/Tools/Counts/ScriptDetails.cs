@@ -1,16 +1,15 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 
-namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+namespace Hyperscale.Det.Results.Tools.Counts;
 
 /// <summary>One request of a script.</summary>
-/// <param name="Name">From <see cref="RowName"/>.</param>
+/// <param name="Name">That of its step, without secrets and ids.</param>
 /// <param name="At">When it ended, in milliseconds since 1970; 0 if the tool does not tell.</param>
 /// <param name="Error">Its kind; null for a success.</param>
 /// <param name="Milliseconds">Null if it has no latency.</param>
-internal readonly record struct ToolRequest(
+public readonly record struct ToolRequest(
     string Name, double At, string? Error, double? Milliseconds, long Bytes = 0)
 {
     /// <summary>False in the <c>setup</c> and <c>teardown</c> of a script.</summary>
@@ -23,13 +22,15 @@ internal readonly record struct ToolRequest(
 /// <summary>The steps, metrics and timeline of a script.</summary>
 /// <remarks>Results come late and in batches, so they count at the tool's own time stamps. These are
 /// milliseconds since 1970.</remarks>
-internal sealed class ScriptDetails(TimeProvider clock)
+/// <param name="started">When the tool started.</param>
+public sealed class ScriptDetails(WallTime started)
 {
     private const long UsersMax = 1_000_000;
     private const long UserGapMillisecondsMax = 3_600_000;
+    private const long LifeMillisecondsMax = 2 * JobLimits.DurationSecondsMax * 1000;
     private const double ValueMax = HistogramBuckets.LatencyMax / 1e6;
 
-    private readonly long _started = clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly long _started = started.UnixMilliseconds;
     private readonly NamedCounts<string, Step> _steps = new(JobLimits.StepsMax, NamedSums.Other, () => new());
     private readonly NamedCounts<string, Metric> _metrics =
         new(ScriptMetric.CountMax, NamedSums.Other, () => new());
@@ -37,6 +38,7 @@ internal sealed class ScriptDetails(TimeProvider clock)
     private readonly StampedTimeline _timeline = new(Timeline.IntervalsMax);
     private (long First, long Last)? _load;
     private (long At, long Count)? _users;
+    private long _now = started.UnixMilliseconds;
 
     /// <summary>When the load began; null before that.</summary>
     public WallTime? Began => _load is var (first, _) ? new WallTime(first) : null;
@@ -47,6 +49,10 @@ internal sealed class ScriptDetails(TimeProvider clock)
            where one.Value.Origin is not null
            select new StepOrigin(one.Key, one.Value.Origin!),
     ];
+
+    /// <summary>The host tells the time before each line of the tool, and before the end.</summary>
+    public void SeeClock(WallTime now) =>
+        _now = Math.Clamp(now.UnixMilliseconds, _started, _started + LifeMillisecondsMax);
 
     public WallTime WallOf(double stamp) => new(TimeOf(stamp));
 
@@ -132,13 +138,8 @@ internal sealed class ScriptDetails(TimeProvider clock)
     }
 
     // The tool runs on this machine. A time outside of its life is no time stamp that we know.
-    private long TimeOf(double stamp)
-    {
-        var now = Math.Clamp(
-            clock.GetUtcNow().ToUnixTimeMilliseconds(), _started,
-            _started + (2 * JobLimits.DurationSecondsMax * 1000));
-        return stamp >= _started - 1000 && stamp <= now ? Math.Max(_started, (long)stamp) : now;
-    }
+    private long TimeOf(double stamp) =>
+        stamp >= _started - 1000 && stamp <= _now ? Math.Max(_started, (long)stamp) : _now;
 
     private sealed class Step
     {
