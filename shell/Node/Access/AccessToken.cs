@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Hyperscale.Det.Nodes.Quotas;
 
 namespace Hyperscale.Det.Shell.Node.Access;
 
@@ -24,8 +23,6 @@ public sealed record AccessToken(string Name, AccessRole Role, string Sha256)
 
     /// <summary>Whether it may cancel only the jobs that it has submitted.</summary>
     public bool CancelsOwnOnly { get; init; }
-
-    public CancelRights Rights => new(CancelsOwnOnly ? Name : null);
 
     /// <summary>A new text for a token.</summary>
     public static string NewText() =>
