@@ -1,5 +1,4 @@
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Terminal;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Load;
+using Hyperscale.Det.Load.Meters;
 
 namespace Hyperscale.Det.Tests.Core.Load;
 

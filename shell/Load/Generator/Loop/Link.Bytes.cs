@@ -1,4 +1,3 @@
-using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;

@@ -1,7 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Load;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Shell.Load.Generator.Http;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Load;
+namespace Hyperscale.Det.Load.Meters;
 
 /// <summary>Whether a request is sent again.</summary>
 public enum Resend : byte
