@@ -24,10 +24,10 @@ internal sealed partial class DrawnKeys
         var (high, low) = caller.IsLocal
             ? (_rng.Next(), _rng.Next())
             : (Rng.HashText(caller.From.Name), unchecked((ulong)caller.Id));
-        // Without a sequence, so that the expiry of one key says nothing about another.
-        var text = string.Create(CultureInfo.InvariantCulture, $"drawn-{high:x16}{low:x16}");
-        Invariant.Holds(IdempotencyKey.TryParse(text, out var key));
-        return key;
+        // A structured key stays refused after it has expired. Each has a series of its own, so that the
+        // expiry of one says nothing about another.
+        var series = string.Create(CultureInfo.InvariantCulture, $"drawn-{high:x16}");
+        return IdempotencyKey.Of(series, sequence: 0, nonce: low);
     }
 
     /// <summary>The response for a caller that does not know the key, and so must not submit again.</summary>

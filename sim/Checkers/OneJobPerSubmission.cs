@@ -1,30 +1,34 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A submission without a key makes at most one job, even if the network repeats messages. Plans
-/// give each submission a unique name.</summary>
-public sealed class OneJobPerSubmission() : Checker("one-job-per-submission", CheckerViews.None)
+/// <summary>A submission without a key starts at most one job, however often nodes repeat it. Plans give each
+/// submission a unique name.</summary>
+/// <remarks>A job that no datacenter takes is withdrawn, and a repeat may then make another one.</remarks>
+public sealed class OneJobPerSubmission() : Checker("one-job-per-submission", CheckerViews.Effects)
 {
-    private readonly SortedMap<string, JobId> _jobOf = [];
-    private SortedKeys<string>? _keyed;
+    private readonly SortedMap<JobId, string> _names = [];
+    private readonly SortedMap<string, JobId> _started = [];
 
-    public override void OnAnswer(
-        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    private SortedKeys<string> NamesWithKey => field ??=
+    [
+        .. World.Plan.Operations.OfType<PlannedOperation.Submit>().Where(submit => submit.Key is not null)
+            .SelectMany(submit => new[] { submit.Job.Name, submit.Job.Other.Name }),
+    ];
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
     {
-        if (response is not ClientResponse.Jobs jobs) return;
-        _keyed ??= new SortedKeys<string>(
-            World.Plan.Operations.OfType<PlannedOperation.Submit>().Where(s => s.Key is not null)
-                .SelectMany(submit => new[] { submit.Job.Name, submit.Job.Other.Name }));
-        foreach (var job in jobs.List)
-        {
-            if (_keyed.Contains(job.Name)) continue;
-            if (_jobOf.TryAdd(job.Name, job.Id)) continue;
-            var first = _jobOf[job.Name];
-            Require(first == job.Id, $"submission {job.Name} made {first} and {job.Id}");
-        }
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted })
+            _names[accepted.Job] = accepted.Name;
+        if (effect is not NodeEffect.Send { Message: Message.StartSlot { Slot.Job: var job } }) return;
+        if (!_names.TryGetValue(job, out var name) || NamesWithKey.Contains(name)) return;
+
+        _started.TryAdd(name, job);
+        Require(_started[name] == job, $"submission {name} started {_started[name]} and {job}");
     }
 }
