@@ -376,8 +376,9 @@ public sealed class JobEndpointsTests
     [Fact]
     public async Task A_gate_that_hangs_is_504_after_the_deadline()
     {
+        var moment = TimeSpan.FromMilliseconds(50);
         await using var api = await Api.StartAsync(
-            Api.Options with { AskWithin = TimeSpan.FromMilliseconds(50) });
+            Api.Options with { AskWithin = moment, PendingWithin = moment });
         api.Gate.Answer = async (_, cancellation) =>
         {
             await Task.Delay(Timeout.Infinite, cancellation);
