@@ -117,8 +117,6 @@ internal sealed partial class ListGather(
     int groups)
     : Gather(request, asked)
 {
-    private const int NamedGroupsMax = 8;
-
     private readonly SortedKeys<int> _led = [.. own.Led];
 
     // While a group changes its leader, two gates may report the same job. An ended state wins.
@@ -156,16 +154,8 @@ internal sealed partial class ListGather(
 
     private bool HasAllOpenJobs => IsUrgent && groups > 0 && _led.Count >= groups;
 
-    private IEnumerable<string> MissingGroups
-    {
-        get
-        {
-            List<int> missing = [.. Enumerable.Range(0, groups).Where(group => !_led.Contains(group))];
-            return missing.Count > NamedGroupsMax
-                ? [$"{missing.Count} ledger groups"]
-                : missing.Select(group => $"ledger group {group}");
-        }
-    }
+    private IEnumerable<string> MissingGroups =>
+        ListGaps.NameGroups([.. Enumerable.Range(0, groups).Where(group => !_led.Contains(group))]);
 
     protected override bool TryAdd(ClientResponse response)
     {
