@@ -34,8 +34,10 @@ public sealed class HyperscaleClient(ClusterAddress cluster, ILogger? logger = n
     public Task<JobList> ListAsync(JobQuery? query = null, CancellationToken cancellationToken = default) =>
         _gates.ListAsync(query ?? new(), cancellationToken);
 
-    /// <summary>Cancels a job. Its load ends soon after. A job that has ended stays as it is.</summary>
-    /// <exception cref="OutcomeUnknownException">The job may or may not have been cancelled.</exception>
+    /// <summary>Cancels a job, and waits until its load has stopped. A job that has ended stays as it is.
+    /// </summary>
+    /// <exception cref="OutcomeUnknownException">The job may not have been cancelled, or a datacenter has not
+    /// confirmed the stop within 10 s.</exception>
     public Task<JobProgress> CancelAsync(string jobId, CancellationToken cancellationToken = default) =>
         _gates.CancelAsync(jobId, cancellationToken);
 

@@ -19,16 +19,13 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
     private const string SearchGoesOn = "its search may go on; stop its command";
 
     /// <summary>After this time without progress, the next phase begins. It covers a change of leaders.
-    /// </summary>
+    /// The last phase has <see cref="StopConfirmation.Patience"/>.</summary>
     public static readonly Duration Patience = Duration.FromSeconds(4);
-
-    /// <summary>The same for the last phase. It covers a workload that must be killed.</summary>
-    private static readonly Duration LastPatience = Duration.FromSeconds(10);
 
     /// <summary>A command waits longer for its answer.</summary>
     private static readonly Duration TimeMax = Duration.FromSeconds(50);
 
-    private static readonly Duration AskInterval = Duration.FromMilliseconds(100);
+    private static readonly Duration AskInterval = StopConfirmation.AskInterval;
 
     private readonly Instant _giveUpAt = start + TimeMax;
     private readonly SortedMap<JobId, CancelledJob> _jobs = [];
@@ -55,7 +52,8 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
     private string? Unreached => _unreached ?? (_doubts.Count > 0 ? string.Join("; ", _doubts) : null);
 
     private Instant PhaseEnd => Instant.Sooner(
-        _giveUpAt, _progressAt + (Phase == MassCancelPhase.RunningJobs ? LastPatience : Patience));
+        _giveUpAt,
+        _progressAt + (Phase == MassCancelPhase.RunningJobs ? StopConfirmation.Patience : Patience));
 
     private bool IsPhaseComplete => Phase switch
     {
@@ -166,10 +164,8 @@ public sealed partial class MassCancel(JobFilter filter, string? by, Instant sta
         var slots = status?.Slots ?? [];
         var isNews = _cancelled.Add(job.Id);
         if (isNews && GetTurn(job) == MassCancelPhase.WaitingJobs) _waitingLeft--;
-        var open = slots.Where(slot => slot.LoadUntil is not null).Select(slot => slot.Datacenter).ToList();
-        var doubt = open.Count > 0 ? $"{string.Join(", ", open)} did not confirm the stop"
-            : MayBeFollowed(job, status) ? SearchGoesOn
-            : null;
+        var doubt = StopConfirmation.FindDoubt(slots.Select(slot => (slot.Datacenter, slot.LoadUntil)))
+            ?? (MayBeFollowed(job, status) ? SearchGoesOn : null);
         _jobs[job.Id] = new CancelledJob(job, doubt)
         {
             IsCancelled = !job.MayBeFollowed && status?.State is JobState.Cancelling or JobState.Cancelled,

@@ -83,7 +83,12 @@ internal sealed class LibraryGates : IGates
 
     public Task<JobProgress> CancelAsync(string jobId, CancellationToken cancellation) =>
         LibraryCall.RunAsync(
-            async () => LibraryResults.ProgressOf(await _client.CancelAsync(IdOf(jobId), cancellation)),
+            async () =>
+            {
+                var cancelled = await _client.CancelAsync(IdOf(jobId), cancellation);
+                var load = new CancelledLoad(_client, _context.Time);
+                return LibraryResults.ProgressOf(await load.WaitForStopAsync(cancelled, cancellation));
+            },
             cancellation);
 
     /// <summary>Submits a job, waits for its end and writes its reports.</summary>

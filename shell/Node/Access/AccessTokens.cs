@@ -43,6 +43,8 @@ public sealed class AccessTokens
         return found;
     }
 
+    public bool HasName(string name) => Current().Any(token => token.Name == name);
+
     private IReadOnlyList<AccessToken> Current()
     {
         lock (_lock)

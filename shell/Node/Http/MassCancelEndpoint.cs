@@ -51,11 +51,37 @@ internal sealed class MassCancelEndpoint(GateCalls gate, ApiOptions options)
 
         var machine = new MassCancel(filter, RequestAccess.DescribeCaller(context), Instant.Zero);
         await RunAsync(machine, context.RequestAborted);
+        if (await CheckOwnerAsync(filter, machine.Report, context.RequestAborted) is { } refusal)
+        {
+            await Problems.WriteAsync(context, refusal);
+            return;
+        }
+
         var answer = CancelledJobsJson.From(machine.Report);
         RequestAccess.TellOutcome(
             context, answer.IsStopped, [.. answer.Jobs.Where(job => job.IsCancelled).Select(job => job.Id)]);
         if (!answer.IsStopped) context.Response.StatusCode = StatusCodes.Status202Accepted;
         await _json.WriteAsync(context, answer, ApiJson.Compact.CancelledJobsJson);
+    }
+
+    private async Task<ProblemJson?> CheckOwnerAsync(
+        JobFilter filter, MassCancelReport report, CancellationToken gone)
+    {
+        if (filter.Owner is not { } owner) return null;
+        var hasToken = options.Tokens?.HasName(owner) == true;
+        if (OwnerCheck.FindSearch(owner, hasToken, report) is not { } search) return null;
+
+        var advice = options.Tokens is null
+            ? "this gate has no tokens, so its jobs have no owner; cancel them by id or by target"
+            : "check the spelling";
+        return OwnerCheck.Judge(await gate.AskAsync(search, gone)) switch
+        {
+            OwnerVerdict.Real => null,
+            OwnerVerdict.Unknown => Problems.BadQuery(
+                "owner", $"is '{owner}', but no token and no job has this name; {advice}"),
+            OwnerVerdict.Unsearched => Problems.Unanswered(
+                $"no token has the name '{owner}', and the gates could not search all ended jobs for it"),
+        };
     }
 
     private async Task RunAsync(MassCancel machine, CancellationToken gone)

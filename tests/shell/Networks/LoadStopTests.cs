@@ -22,6 +22,7 @@ public sealed class LoadStopTests
 
         var cancelled = await cluster.RunAsync("cancel", job);
 
+        Assert.Equal(5, cancelled.Code);
         var until = Regex.Match(cancelled.Error, "dc-a .* load may still run there until ([-0-9T:.]+Z)");
         Assert.True(until.Success, cancelled.Error);
         Assert.True(DateTimeOffset.Parse(until.Groups[1].Value, CultureInfo.InvariantCulture) >= loadEnds);

@@ -11,9 +11,6 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 internal static class CancelCommand
 {
-    private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(100);
-
     public static Command Create(CliContext context)
     {
         var id = SharedOptions.JobId();
@@ -21,12 +18,12 @@ internal static class CancelCommand
         var many = new MassCancelOptions();
         var gates = SharedOptions.Gates();
         var command = new DescribedCommand("cancel", "Cancel one job, or many", """
-            Has the cluster store the cancellation, and waits up to 3 s until the datacenters have stopped
-            the job. If one has not, a warning says until when load may run there; the exit code is still 0.
+            Returns when the load has stopped. If a datacenter does not confirm that within 10 s, the command
+            names it, and the exit code is 5. The cancellation stays stored, also after Ctrl-C.
             Cancelling a job that has already ended changes nothing and is not an error. A job's after steps
             still run. If they have found no worker for 2 s, cancel ends them too.
-            --all, --target and --owner cancel the waiting jobs first, and return when the load has stopped.
-            If that is not sure, they name what they could not reach, and the exit code is 5.
+            --all, --target and --owner cancel the waiting jobs first. If no token and no job has the name
+            given with --owner, the exit code is 2.
 
             Examples:
               hyperscale cancel 012-0000000042
@@ -64,9 +61,9 @@ internal static class CancelCommand
             context.Out.WriteLine($"job {status.Id} had already ended: {Figures.Word(status.State)}");
         else
             context.Out.WriteLine($"the load of job {status.Id} had already ended");
-        status = await AwaitStopAsync(client, status, context, cancellation);
-        foreach (var slot in status.Slots.Where(slot => slot.LoadUntil is not null))
-            context.Error.WriteLine(Figures.Clean($"warning: {slot.Silence(status.State)}"));
+        var wasStopping = status.State == JobState.Cancelling;
+        status = await new CancelledLoad(client, context.Time).WaitForStopAsync(status, cancellation);
+        if (wasStopping) context.Out.WriteLine("its load has stopped");
         if (AfterOf(status) is { } after) context.Out.WriteLine(Figures.Clean(after));
     }
 
@@ -80,28 +77,4 @@ internal static class CancelCommand
         { State: BeforeAfterState.Skipped } after => $"its after steps did not run: {after.Reason}",
         _ => null,
     };
-
-    /// <summary>The newest status that a gate gave before the load had stopped and no after steps waited, or
-    /// the time was over.</summary>
-    private static async Task<StatusJson> AwaitStopAsync(
-        GateClient client, StatusJson status, CliContext context, CancellationToken cancellation)
-    {
-        using var patience = new CancellationTokenSource(StopWithin, context.Time);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
-        try
-        {
-            while (status.Slots.Any(slot => slot is { LoadUntil: not null, SilentSeconds: null })
-                || status.After?.State == BeforeAfterState.Waiting)
-            {
-                await Task.Delay(AskInterval, context.Time, end.Token);
-                status = await client.GetAsync(status.Id, end.Token);
-            }
-        }
-        catch (Exception e) when (e is OperationCanceledException or CliException)
-        {
-            // The cancellation is stored. The last status has the warnings.
-        }
-
-        return status;
-    }
 }

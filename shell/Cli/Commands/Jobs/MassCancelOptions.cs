@@ -11,10 +11,6 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 /// <summary>The part of <c>cancel</c> that is about many jobs.</summary>
 internal sealed class MassCancelOptions
 {
-    private const string WithoutGates =
-        "to stop a datacenter's load without the gates, run 'hyperscale stop-load --all' on a manager's host "
-        + "there, or on its workers' hosts";
-
     private readonly Option<bool> _all = new("--all") { Description = "Cancel all jobs that run or wait" };
 
     private readonly Option<string?> _target = new("--target")
@@ -72,7 +68,11 @@ internal sealed class MassCancelOptions
         }
         catch (CliException e) when (e.Code == ExitCode.Unreachable)
         {
-            throw new CliException(e.Code, [.. e.Messages, WithoutGates]);
+            throw new CliException(e.Code, [.. e.Messages, CancelledLoad.WithoutGates]);
+        }
+        catch (CliException e) when (e.Problem?.Faults is [{ Path: "?owner" } fault])
+        {
+            throw new CliException(e.Code, $"--owner: {fault.Message}");
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class MassCancelOptions
             yield return $"{Describe(job.Id, job.Name, job.Owner)} may still run: {job.Doubt}";
         if (done.Unreached is { } why)
             yield return $"{(done.Jobs is [] ? "nothing was cancelled" : "more jobs may still run")}: {why}";
-        if (unsure.Count > 0 || done.Unreached is not null) yield return WithoutGates;
+        if (unsure.Count > 0 || done.Unreached is not null) yield return CancelledLoad.WithoutGates;
     }
 
     private static string Describe(JobId id, string name, string? owner) =>
