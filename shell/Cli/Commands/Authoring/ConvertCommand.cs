@@ -26,6 +26,9 @@ internal static class ConvertCommand
         become think times. Tokens and ids from responses become extracts, and assets fold into their page.
         What cannot be kept is told, here and as a comment in the job file.
 
+        If the job is not valid, or lacks a curl command's request or data, the command still writes it, and
+        exits with 2.
+
         Examples:
           hyperscale convert shop.har --out shop.yaml
           hyperscale convert -- curl http://127.0.0.1:8080/cart -d product=3
@@ -148,18 +151,23 @@ internal static class ConvertCommand
             ? $"{json.ToJsonString(Readable)}\n"
             : YamlWriter.Write(json, [.. job.Notes, .. job.Remarks, .. faults]);
         foreach (var remark in isJson ? job.Remarks : []) context.WriteError(remark);
-        if (Encoding.UTF8.GetByteCount(text) > JobLimits.SpecBytesMax)
+        var isTooLarge = Encoding.UTF8.GetByteCount(text) > JobLimits.SpecBytesMax;
+        if (isTooLarge)
             context.WriteError("the job file is larger than 1 MiB; move bodies into files, or remove steps");
-        if (output is null)
+        if (output is null) context.Out.Write(text);
+        else
         {
-            context.Out.Write(text);
-            return ExitCode.Ok;
+            NewFile.Write(output, text);
+            job.Folder.Write();
+            if (passwords.Count > 0) SecretsFile.Write(output, passwords);
+            context.Out.WriteLine($"{output}: written; check it with: hyperscale validate {output}");
         }
 
-        NewFile.Write(output, text);
-        job.Folder.Write();
-        if (passwords.Count > 0) SecretsFile.Write(output, passwords);
-        context.Out.WriteLine($"{output}: written; check it with: hyperscale validate {output}");
+        if (faults.Count > 0 || isTooLarge)
+            throw new CliException(ExitCode.Usage, "the job cannot run yet; correct what is named above");
+        if (job.HasLoss)
+            throw new CliException(
+                ExitCode.Usage, "the job lacks a request or its data; add what was left out, as named above");
         return ExitCode.Ok;
     }
 

@@ -82,7 +82,16 @@ internal static class DrainCommand
     private static async Task UndoAsync(
         GateClient client, NodeId node, CliContext context, CancellationToken cancellation)
     {
-        if (Find(await client.ClusterAsync(cancellation), node) is null)
+        var began = context.Time.GetTimestamp();
+        var cluster = await client.ClusterAsync(cancellation);
+        while (Find(cluster, node) is null && IsUnknown(cluster, node))
+        {
+            if (context.Time.GetElapsedTime(began) > ListedWithin) throw RefuseUnknown(node);
+            await Task.Delay(Pause, context.Time, cancellation);
+            cluster = await client.ClusterAsync(cancellation);
+        }
+
+        if (Find(cluster, node) is null)
         {
             context.Out.WriteLine($"{node} does not drain");
             return;
@@ -102,10 +111,7 @@ internal static class DrainCommand
             var cluster = await client.DrainAsync(node, isDraining, cancellation);
             if (Find(cluster, node) is not null == isDraining || IsStopped(cluster, node)) return cluster;
             var waited = context.Time.GetElapsedTime(began);
-            if (waited > ListedWithin && IsUnknown(cluster, node))
-                throw new CliException(
-                    ExitCode.Unreachable,
-                    $"the cluster has no node {node}; 'hyperscale status --cluster --all' lists the ids");
+            if (waited > ListedWithin && IsUnknown(cluster, node)) throw RefuseUnknown(node);
             if (waited > AnswerMax)
                 throw new CliException(
                     ExitCode.Unreachable,
@@ -114,6 +120,10 @@ internal static class DrainCommand
             await Task.Delay(Pause, context.Time, cancellation);
         }
     }
+
+    private static CliException RefuseUnknown(NodeId node) => new(
+        ExitCode.Unreachable,
+        $"the cluster has no node {node}; 'hyperscale status --cluster --all' lists the ids");
 
     /// <summary>False also if the gate's list may lack a worker: a datacenter has no leader that lists its
     /// workers, or has more than a list holds.</summary>

@@ -40,6 +40,16 @@ internal sealed class ConvertedJob(JobFolder folder)
 
     public int StepCount => _steps.Count;
 
+    /// <summary>Whether a request of the input, or the data of its body, is not in the job.</summary>
+    public bool HasLoss { get; private set; }
+
+    /// <summary>Notes something that the user wants sent, and the job does not have.</summary>
+    public void NoteLoss(string note)
+    {
+        HasLoss = true;
+        Note(note);
+    }
+
     public void Note(string note)
     {
         note = RawText.Mended(note);

@@ -58,9 +58,9 @@ internal sealed class CurlCommand
     {
         var (urls, uploads, before) = (_options.All("url"), _options.All("upload-file"), _job.StepCount);
         var bodies = new[] { _isInUrl ? 0 : _fields.Count, _parts.Count, uploads.Count }.Count(n => n > 0);
-        if (urls.Count == 0) _job.Note("left out a curl command without a URL");
+        if (urls.Count == 0) _job.NoteLoss("left out a curl command without a URL");
         else if (bodies + (_options.Has("head") ? 1 : 0) > 1)
-            _job.Note("left out a command that curl refuses: use only one of -d, -F, -T and -I");
+            _job.NoteLoss("left out a command that curl refuses: use only one of -d, -F, -T and -I");
         else
         {
             var isLiteral = _options.Has("globoff");
@@ -83,7 +83,7 @@ internal sealed class CurlCommand
         var whole = hasScheme ? written : $"{_options.Last("proto-default") ?? "http"}://{written}";
         if (RecordedUrl.Parse(whole) is not { IsHttp: true } url)
         {
-            _job.Note($"left out {RawText.Shown(written)}, which is not an http or https URL");
+            _job.NoteLoss($"left out {RawText.Shown(written)}, which is not an http or https URL");
             return;
         }
 

@@ -20,7 +20,7 @@ internal sealed class CurlData(ShellCommand command, ConvertedJob job)
         var path = PathOf(name);
         if (path is null && command.Input is { } input) return input;
         if (path is not null && job.Folder.Read(path) is { } bytes) return RawText.Of(bytes);
-        job.Note(path is null
+        job.NoteLoss(path is null
             ? "left out what curl reads from standard input; save it as a file and name that with @"
             : $"left out the content of {path}, which cannot be read; convert in the folder that has it");
         return "";

@@ -28,7 +28,7 @@ internal static partial class CurlGlob
         }
 
         if (texts.Count < TextsMax) return texts;
-        job.Note($"{RawText.Shown(pattern)} stands for more than {JobLimits.StepsMax} requests; use a "
+        job.NoteLoss($"{RawText.Shown(pattern)} stands for more than {JobLimits.StepsMax} requests; use a "
             + "variable with a counter in one step");
         return texts;
     }

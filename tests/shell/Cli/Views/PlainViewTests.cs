@@ -296,7 +296,7 @@ public sealed class PlainViewTests : IDisposable
             012-0000000042  failed   failed           -  2026-01-31 12:00:00Z  checkout  no core left
 
             """);
-        Assert.Equal("hyperscale: the list is incomplete: no answer from gate-2\n", faults.ToString());
+        Assert.Equal("hyperscale: no answer from gate-2; other gates listed all jobs\n", faults.ToString());
     }
 
     private void Shows(string expected) => Assert.Equal(expected, _out.ToString());
