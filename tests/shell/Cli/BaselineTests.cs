@@ -95,6 +95,21 @@ public sealed class BaselineTests : IDisposable
     }
 
     [Theory]
+    [InlineData("a.json", "cannot use A as the baseline: its job did not complete")]
+    [InlineData("b.json", "cannot judge B: its job did not complete")]
+    public async Task Compare_with_a_tolerance_passes_no_job_that_failed(string failed, string expected)
+    {
+        Save("a.json", Run(20).Report!);
+        Save("b.json", Run(20).Report!);
+        Save(failed, Run(20).Report! with { State = JobState.Failed });
+
+        var (code, text) = await RunAsync("compare", At("a.json"), At("b.json"), "--tolerance", "10%");
+
+        Assert.Equal(2, code);
+        Assert.Contains(expected, text, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(1000, ChangeVerdict.WithinNoise)]
     [InlineData(500, ChangeVerdict.Worse)]
     public void Polling_runs_of_different_lengths_are_compared_by_their_rates(

@@ -38,6 +38,25 @@ public sealed class TryTests : IDisposable
         Assert.Equal("failed: 1 step failed", lines[^1]);
     }
 
+    [Theory]
+    [InlineData("<img src=/a.png><img src=/gone-1.png>", 0, "passed: no step failed")]
+    [InlineData("<img src=/gone-1.png><img src=/gone-2.png>", 6, "failed: 1 step failed")]
+    public async Task A_page_may_lack_one_asset(string page, int expected, string conclusion)
+    {
+        var html = $"HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: {page.Length}\r\n\r\n";
+        using var target = new ScriptedTarget(request => request.Line.Contains("/gone-")
+            ? ScriptedResponse.Status(404)
+            : new ScriptedResponse(html + page));
+
+        var (code, lines) = await TryAsync(target, """
+            steps:
+              - { name: home, url: "${TARGET}/", assets: true }
+            """);
+
+        Assert.Equal((expected, conclusion), (code, lines[^1]));
+        Assert.Equal(expected == 6, lines.Contains("step 'home' failed: 2 of its assets failed"));
+    }
+
     [Fact]
     public async Task The_last_line_counts_each_step_that_failed()
     {

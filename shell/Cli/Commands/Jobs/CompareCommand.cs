@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
@@ -27,6 +29,9 @@ internal static class CompareCommand
             Two jobs at different times can differ because other programs used the machines or the network.
             Repeat both to be sure.
 
+            With --tolerance, exit code 0 also needs a job B that completed, and an A that is fit as a
+            baseline.
+
             Examples:
               hyperscale compare 012-0000000042 012-0000000043
               hyperscale compare before/report.json after/report.json --tolerance 10% --json
@@ -44,11 +49,22 @@ internal static class CompareCommand
                 context.Out.WriteLine(
                     JsonSerializer.Serialize(comparison, ApiJson.Indented.ComparisonJson));
             else ComparisonView.Draw(comparison, context);
-            return parsed.GetValue(tolerance) is null
-                ? (int)ExitCode.Ok
-                : (int)JobFollower.CodeOf(Baseline.ConclusionOf(b, comparison, isCrossed: false));
+            if (parsed.GetValue(tolerance) is null) return (int)ExitCode.Ok;
+            var code = JobFollower.CodeOf(Baseline.ConclusionOf(b, comparison, isCrossed: false));
+            if (code == ExitCode.Ok) RefuseBrokenRuns(a, b);
+            return (int)code;
         });
         return command;
+    }
+
+    /// <summary>"Not worse" proves nothing if one of the runs is broken.</summary>
+    private static void RefuseBrokenRuns(ReportJson a, ReportJson b)
+    {
+        if (Baseline.FaultOf(a, job: null) is { } fault)
+            throw new CliException(ExitCode.Usage, $"cannot use A as the baseline: {fault}");
+        if (b.State != JobState.Completed)
+            throw new CliException(
+                ExitCode.Usage, "cannot judge B: its job did not complete; use a job that did");
     }
 
     private static Argument<string> Run(string name, string description) =>
