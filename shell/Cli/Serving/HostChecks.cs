@@ -79,7 +79,7 @@ internal static class HostChecks
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return Of("fsync", $"cannot write to {directory}: {e.Message}", "let this user write there");
+            return Fail("fsync", $"cannot write to {directory}: {e.Message}", "let this user write there");
         }
     }
 
@@ -129,7 +129,7 @@ internal static class HostChecks
         }
         catch (SocketException e)
         {
-            return Of(
+            return Fail(
                 "address", $"{address} cannot be used: {e.Message}", "use an address of this host");
         }
     }
@@ -149,7 +149,7 @@ internal static class HostChecks
         }
         catch (ConfigException e)
         {
-            return Of("certificate", e.Message.ReplaceLineEndings(" "), renew);
+            return Fail("certificate", e.Message.ReplaceLineEndings(" "), renew);
         }
     }
 
@@ -164,7 +164,7 @@ internal static class HostChecks
         {
             using var answer = await http.GetAsync(new Uri(gate, "/livez"), cancellation);
             if (answer.Headers.Date is not { } date)
-                return Of("clock", $"{gate} reports no time", "check that the URL is that of a gate");
+                return Fail("clock", $"{gate} reports no time", "check that the URL is that of a gate");
             // The answer has whole seconds, so the middle of the second is meant.
             var ahead = (DateTimeOffset.UtcNow - date).TotalSeconds - 0.5;
             return Of(
@@ -181,9 +181,12 @@ internal static class HostChecks
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return Of("clock", $"{gate} does not answer", "check the URL, and that the gate runs");
+            return Fail("clock", $"{gate} does not answer", "check the URL, and that the gate runs");
         }
     }
+
+    public static HostCheckJson Fail(string name, string finding, string advice) =>
+        new(name, finding, advice) { IsFailed = true };
 
     private static HostCheckJson Of(string name, string finding, string? advice) =>
         new(name, finding, advice);

@@ -43,7 +43,7 @@ internal static class PeerChecks
         if (tried.Hello is { } hello)
             return new HostCheckJson("peer", $"{who} answers, with protocol {hello.Version}", null);
         if (tried.IsReached)
-            return new HostCheckJson(
+            return HostChecks.Fail(
                 "peer", $"{who} is reached, but the handshake fails: {tried.Fault}",
                 $"compare the node files and certificates of both nodes, and read the log of {peer.Node}");
         var isOptional = (node.Role, peer.Role) is (NodeRole.Gate, NodeRole.Manager);

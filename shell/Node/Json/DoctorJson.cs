@@ -34,7 +34,11 @@ public sealed record DoctorJson(
 }
 
 /// <param name="Advice">What to do; null if all is well.</param>
-public sealed record HostCheckJson(string Name, string Finding, string? Advice);
+public sealed record HostCheckJson(string Name, string Finding, string? Advice)
+{
+    /// <summary>Whether the node cannot work like this, or the check could not be made.</summary>
+    internal bool IsFailed { get; init; }
+}
 
 /// <param name="Path">Its program; null if it is not installed.</param>
 /// <param name="Install">How it is usually installed.</param>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Security;
@@ -15,8 +16,8 @@ internal static class CertsCommand
         files go where "tls" in the node file says. Without "tls" they go beside the node file; then add
         the line that the command prints, or let --edit do it.
 
-        Existing files are kept. To replace certificates before they expire, use --renew. Running nodes use
-        the new files within seconds. The files of another node are never replaced.
+        Existing files are kept. To replace certificates before they expire, or to add a --host, use --renew.
+        Running nodes use the new files within seconds. The files of another node are never replaced.
 
         Who has ca.key can make a certificate for any node. Keep it off the nodes.
 
@@ -73,6 +74,7 @@ internal static class CertsCommand
         CheckTogether(nodes);
         if (nodes.Select(node => node.Clash()).OfType<string>().ToList() is { Count: > 0 } clashes)
             throw new CliException(ExitCode.Usage, clashes);
+        if (!wish.IsRenewal) RefuseNewHosts(nodes, wish.Hosts);
         try
         {
             var authority = Authority(nodes[0], context);
@@ -113,6 +115,23 @@ internal static class CertsCommand
             throw new CliException(
                 ExitCode.Usage, $"{string.Join(" and ", twice.Select(node => node.File))} use the same file "
                 + $"{twice.Key}; every node needs its own certificate and key");
+    }
+
+    /// <summary>A certificate that is kept gets no new name, so clients would refuse the gate.</summary>
+    private static void RefuseNewHosts(List<CertifiedNode> nodes, IReadOnlyList<string> hosts)
+    {
+        var faults = new List<string>();
+        foreach (var gate in nodes.Where(node => node.Settings.Role == NodeRole.Gate))
+        {
+            using var held = gate.Held();
+            var missing = hosts.Where(host => held?.MatchesHostname(host) == false).ToList();
+            if (missing.Count == 0) continue;
+            faults.Add(
+                $"{Shown(gate.Tls.Certificate)} exists, and is not for {string.Join(", ", missing)}. Nothing "
+                + "was changed. To replace it, add --renew");
+        }
+
+        if (faults.Count > 0) throw new CliException(ExitCode.Usage, faults);
     }
 
     private static ClusterAuthority Authority(CertifiedNode node, CliContext context)

@@ -23,8 +23,8 @@ internal static class ConfigCommand
             Lists every error with its place and what is allowed there. Also compares the files: all nodes of
             a cluster need the same topology, and each its own id. What limits clients and jobs must be in the
             files of all gates or workers. If a node's data directory is on this host, the topology must fit
-            its data. It warns if this host lacks the user in commands.user.
-            The exit code is 0 if all is well, else 2.
+            its data, and you must be allowed to read it. It warns if this host lacks the user in
+            commands.user. The exit code is 0 if all is well, else 2.
 
             Examples:
               hyperscale config check gate-1.json
@@ -69,7 +69,7 @@ internal static class ConfigCommand
             nodes, "allowedTargets", [NodeRole.Gate, NodeRole.Worker],
             node => node.AllowedTargets is not null));
         faults.AddRange(LeftOut(nodes, "commands", [NodeRole.Worker], node => node.Commands is not null));
-        faults.AddRange(nodes.Select(node => Misfit(node.File, node.Node, context)).OfType<string>());
+        faults.AddRange(nodes.Select(node => Misfit(node.File, node.Node)).OfType<string>());
         // Only a warning, because the file may be for another host.
         foreach (var (file, node) in nodes)
             if (WorkloadRules.MissingUser(node) is { } missing)
@@ -81,7 +81,7 @@ internal static class ConfigCommand
         return (int)ExitCode.Ok;
     }
 
-    private static string? Misfit(string file, NodeSettings node, CliContext context)
+    private static string? Misfit(string file, NodeSettings node)
     {
         try
         {
@@ -91,10 +91,8 @@ internal static class ConfigCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            context.WriteError(
-                $"warning: {file}: the topology was not compared with the data in {node.DataDirectory}; run "
-                + $"the check as the user of the node: {e.Message}");
-            return null;
+            return $"{file}: the topology was not compared with the data in {node.DataDirectory}; run the "
+                + $"check as the user of the node: {e.Message}";
         }
     }
 

@@ -34,6 +34,10 @@ internal static class DoctorCommand
             Checks the disk, the clock, open files and ports, and says what to do where something is wrong.
             With --config it also tries the connections to the node's peers. The node may run meanwhile.
 
+            The exit code is 6 if the node cannot use its disk, address or certificate, if a handshake with a
+            peer fails, or if a --gate does not tell its time. Other advice leaves it at 0: a peer that is not
+            reached may not have started yet.
+
             A worker limits the CPU, memory and open files of its workloads. How it does so depends on the
             host: cgroup-v2 is best, then cgroup-v1, then proc. This command shows which of them works here,
             why the others do not, and the limits' settings. It also lists the load tools, such as wrk, that
@@ -72,6 +76,9 @@ internal static class DoctorCommand
         if (isJson)
             context.Out.WriteLine(JsonSerializer.Serialize(findings, ApiJson.Indented.DoctorJson));
         else Draw(findings, context);
+        var failures = findings.Checks.Where(check => check.IsFailed)
+            .Select(check => $"the {check.Name} check failed: {check.Finding}; {check.Advice}").ToList();
+        if (failures.Count > 0) throw new CliException(ExitCode.ThresholdCrossed, failures);
         return (int)ExitCode.Ok;
     }
 

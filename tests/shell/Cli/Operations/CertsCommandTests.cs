@@ -59,6 +59,23 @@ public sealed class CertsCommandTests : IDisposable
         Assert.Equal(0, (await CliCall.RunAsync("config", "check", file)).Code);
     }
 
+    [Theory]
+    [InlineData("GATES.example", 0)]
+    [InlineData("127.0.0.1", 0)]
+    [InlineData("other.example", 2)]
+    public async Task A_host_that_a_kept_certificate_lacks_is_refused(string host, int code)
+    {
+        var file = PathOf("gate-1.json");
+        await CliCall.RunAsync("certs", "--config", file, "--host", "gates.example");
+        var before = Texts();
+
+        var again = await CliCall.RunAsync("certs", "--config", file, "--host", host);
+
+        Assert.Equal(code, again.Code);
+        Assert.Equal(code == 2, again.Error.Contains("add --renew", StringComparison.Ordinal));
+        Assert.Equal(before, Texts());
+    }
+
     [Fact]
     public async Task Files_are_replaced_only_on_request()
     {

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Shell.Io.Config;
+
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 
 public sealed class ConfigCheckTests : IDisposable
@@ -15,6 +17,25 @@ public sealed class ConfigCheckTests : IDisposable
             ["config", "check", .. Examples.Nodes.Select(node =>
                 Path.Combine(Examples.Directory, "cluster", $"{node}.json"))]);
         Assert.Equal((0, "ok: 8 nodes of cluster 'example'\n", ""), (result.Code, result.Out, result.Error));
+    }
+
+    [Fact]
+    [NeedsLinux]
+    public async Task Data_that_cannot_be_read_is_not_called_ok()
+    {
+        Assert.SkipWhen(Environment.IsPrivilegedProcess, "root reads everything");
+        var file = Path.Combine(_directory, "gate-1.json");
+        File.Copy(Gate, file);
+        Assert.Equal(0, (await CliCall.RunAsync("init", "--config", file)).Code);
+        var data = NodeSettingsReader.Read(file).DataDirectory;
+        var mode = File.GetUnixFileMode(data);
+        File.SetUnixFileMode(data, UnixFileMode.None);
+
+        var result = await CliCall.RunAsync("config", "check", file);
+
+        File.SetUnixFileMode(data, mode);
+        Assert.Equal((2, ""), (result.Code, result.Out));
+        Assert.Contains("run the check as the user of the node", result.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -54,7 +54,12 @@ public sealed class DoctorTests : IDisposable
         var ended = await CliCall.RunAsync(
             "doctor", "--json", "--config", _file, "--gate", $"http://{http}");
 
-        Assert.Equal((0, ""), (ended.Code, ended.Error));
+        // manager-2 is not reached, which fails nothing: it may not have started yet.
+        Assert.Equal(6, ended.Code);
+        Assert.Collection(
+            ended.Error.TrimEnd().Split('\n'),
+            line => Assert.Matches("^hyperscale: the peer check failed: manager-1 ", line),
+            line => Assert.Matches("^hyperscale: the clock check failed: .* does not answer; check ", line));
         using var findings = JsonDocument.Parse(ended.Out);
         var checks = findings.RootElement.GetProperty("checks").EnumerateArray().ToList();
         Assert.Equal(
