@@ -14,6 +14,7 @@ public static class ComparedJob
         {
             Submitter = null,
             Baseline = [],
+            DefaultErrorRate = null,
             Datacenters = job.Datacenters with { RoundsUsers = false },
             Workflows = [.. job.Workflows.Select(workflow => Of(workflow) with { IsFromSharedGate = false })],
             Before = job.Before is null ? null : Of(job.Before),

@@ -13,6 +13,9 @@ namespace Hyperscale.Det.Load;
 /// </remarks>
 public sealed class AssetRequest : ParallelRequest
 {
+    private const int NotFound = 404;
+    private const int Gone = 410;
+
     private readonly PageAssets _page;
     private readonly WantedAsset _asset;
 
@@ -33,6 +36,9 @@ public sealed class AssetRequest : ParallelRequest
     public override IReadOnlyList<string> Values => Batch.Sender.PageValues;
 
     public override bool MayShowSuccess => false;
+
+    private bool IsScriptOrStyle =>
+        Url.Target.Split('?')[0].Split('.')[^1].ToUpperInvariant() is "JS" or "MJS" or "CSS";
 
     // The slowest traced requests are steps.
     private protected override IterationTrace? Trace => null;
@@ -59,6 +65,13 @@ public sealed class AssetRequest : ParallelRequest
         }
 
         Count(error, response.Latency, response.Bytes, response.At);
+        // Many healthy pages lack an icon or an image.
+        if (response.Status is NotFound or Gone && !IsScriptOrStyle && !Batch.LacksImage)
+        {
+            Batch.LacksImage = true;
+            Meter.ExcuseImage(Row);
+        }
+
         End(response.At);
     }
 

@@ -13,7 +13,11 @@ public sealed partial class LoadUser
     private const int NormalClosure = 1000;
     private const int NoStatus = 1005;
 
+    // A server that has said all closes at once. One that drops a user does so after a timeout.
+    private static readonly Duration FarewellWithin = Duration.FromMilliseconds(250);
+
     private EarlierMessages? _earlier;
+    private Instant _lastMessageAt;
 
     // From the handshake to the end of the run, whatever becomes of it.
     private bool _hasWebSocket;
@@ -71,6 +75,7 @@ public sealed partial class LoadUser
     /// <param name="isGreeting">Whether it came with the handshake, and so answers no message.</param>
     public bool OnMessage(ReadOnlySpan<byte> message, Duration latency, Instant at, bool isGreeting)
     {
+        _lastMessageAt = at;
         if (isGreeting && ListensFrom is null) return false;
         if (_isListening) return TryTake(message, latency, at);
         if (_load.KeepsMessages) (_earlier ??= new EarlierMessages()).Add(message);
@@ -80,9 +85,11 @@ public sealed partial class LoadUser
     /// <summary>The server or the network has ended the WebSocket. The next step that needs it fails. Unless
     /// the server has closed it normally, the iteration fails without such a step, too.</summary>
     /// <param name="closeStatus">Null if the server sent no close frame.</param>
-    public void OnWebSocketEnded(string reason, int? closeStatus)
+    public void OnWebSocketEnded(string reason, int? closeStatus, Instant at)
     {
-        if (_isWebSocketOpen && closeStatus is not (NormalClosure or NoStatus)) _timer.Disconnect();
+        var isNormal = closeStatus == NormalClosure
+            || (closeStatus == NoStatus && at - _lastMessageAt <= FarewellWithin);
+        if (_isWebSocketOpen && !isNormal) _timer.Disconnect();
         _isWebSocketOpen = false;
         _webSocketEnd = reason;
     }
@@ -112,6 +119,7 @@ public sealed partial class LoadUser
     private void Talk(Duration? handshake, Instant at)
     {
         var socket = _iteration.Current.Step.WebSocket!;
+        _lastMessageAt = at;
         (_handshake, _hasTalked, _isListening) = (handshake, true, socket.Awaits is not null);
         ListensFrom = socket.Sends.Count == 0 ? at - (handshake ?? Duration.Zero) : null;
         // What came before is no response to what is sent now.

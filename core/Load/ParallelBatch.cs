@@ -37,6 +37,9 @@ internal sealed class ParallelBatch(LoadMachine load, LoadUser user, ParallelSen
     /// <summary>Whether a value or a limit kept a request from being sent.</summary>
     public bool HasUnsent { get; set; }
 
+    /// <summary>Whether one of its assets is an image that the server does not have.</summary>
+    public bool LacksImage { get; set; }
+
     /// <summary>Whether the load ended before all requests did.</summary>
     public bool IsCut { get; private set; }
 

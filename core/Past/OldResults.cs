@@ -23,6 +23,14 @@ public sealed partial record AttemptStats
     }
 }
 
+public sealed partial record JobStatus
+{
+    /// <summary>Whether missing load can make it inconclusive. Before data format 21, that needed a
+    /// threshold, and before format 9 it never could.</summary>
+    internal bool JudgesMissingLoad =>
+        MaxMissingLoad is not null && (Spec.DefaultErrorRate is not null || Spec.Thresholds.Count > 0);
+}
+
 public sealed partial record ResumePoint
 {
     /// <summary>The point after attempts that were stored without one: each may have used all its numbers.

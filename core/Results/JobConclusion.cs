@@ -20,7 +20,7 @@ public enum JobConclusion : byte
 
 /// <summary>All that the verdict on a job rests on.</summary>
 /// <param name="IsAborted">Whether a threshold cancelled the job.</param>
-/// <param name="IsJudged">Whether the job has thresholds or a baseline, which need its whole load.</param>
+/// <param name="IsJudged">Whether it has a limit on missing load.</param>
 /// <param name="IsCrossed">Whether a threshold is crossed, or the run is worse than its baseline.</param>
 /// <param name="LacksLoad">Whether more of its load is missing than it tolerates.</param>
 public readonly record struct JobFindings(

@@ -24,8 +24,8 @@ public sealed partial record StepStats(
     [Field(7)]
     public override TrafficStats? Traffic { get; init; }
 
-    /// <summary>How often the outermost <c>until</c> around the step has held. Null without one, and if a
-    /// release did not count it.</summary>
+    /// <summary>How often the outermost <c>until</c> around the step has held. Null without one, and if it
+    /// was not counted.</summary>
     [Field(8, Max = JobLimits.CountMax)]
     public long? Held { get; init; }
 
@@ -33,6 +33,10 @@ public sealed partial record StepStats(
     /// has one, because other workers may find more steps.</summary>
     [Field(9)]
     public Timeline Timeline { get; init; } = Timeline.Empty;
+
+    /// <summary>Only for the assets of a step: their errors, less one missing image for each page.</summary>
+    [Field(10, Max = JobLimits.CountMax)]
+    public long BrokenAssets { get; init; }
 
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
@@ -42,12 +46,16 @@ public sealed partial record StepStats(
 
     internal StepStats WithCoarserPhases(int times) => this with { Traffic = Traffic?.Coarser(times) };
 
-    private static StepStats Sum(StepStats a, StepStats b) =>
-        Plus(a, b) with { Held = a.Held + b.Held, Timeline = a.Timeline.Merge(b.Timeline, IntervalsMax) };
+    private static StepStats Sum(StepStats a, StepStats b) => Plus(a, b) with
+    {
+        Held = a.Held + b.Held,
+        BrokenAssets = a.BrokenAssets + b.BrokenAssets,
+        Timeline = a.Timeline.Merge(b.Timeline, IntervalsMax),
+    };
 
     private void AfterRead(ref FieldReader reader)
     {
-        if (Errors > Requests || (Int128)Succeeded.Count + Failed.Count > Requests)
+        if (Errors > Requests || BrokenAssets > Errors || (Int128)Succeeded.Count + Failed.Count > Requests)
             reader.Fail($"there are more errors or latencies than the {Requests} requests");
     }
 }

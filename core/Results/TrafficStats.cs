@@ -34,6 +34,10 @@ public sealed partial record TrafficStats(
     [Field(7, CountMax = PhasesMax)]
     public IReadOnlyList<PhaseStats> Spans { get; init; } = [];
 
+    /// <summary>Redirects in place of the response that the job wants, as to a login page.</summary>
+    [Field(8, Max = JobLimits.CountMax)]
+    public long UnexpectedRedirects { get; init; }
+
     /// <summary>Empty if it was not measured.</summary>
     public LatencyHistogram Of(Phase phase) => (phase < Phase.Run ? Phases : Spans)
         .FirstOrDefault(one => one.Phase == phase)?.Lengths ?? LatencyHistogram.Empty;
@@ -49,6 +53,7 @@ public sealed partial record TrafficStats(
             StatusCount.Sum(a.Statuses.Concat(b.Statuses)))
         {
             Resent = a.Resent + b.Resent,
+            UnexpectedRedirects = a.UnexpectedRedirects + b.UnexpectedRedirects,
             Spans = Merged(PhaseNames.Spans, a, b),
         };
 

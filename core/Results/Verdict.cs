@@ -6,13 +6,18 @@ namespace Hyperscale.Det.Results;
 
 /// <summary>How an ended job was judged. The ledger stores it, and lists and reports copy it. So a changed
 /// rule does not change the jobs that have ended.</summary>
-/// <param name="Thresholds">In the job's order. One more follows if no request succeeded.</param>
+/// <param name="Thresholds">In the job's order, and then the default ones.</param>
 /// <param name="Missing">The workflows that lack load, the worst first.</param>
 [Encoded, Fingerprinted]
 public sealed partial record Verdict(
     [Field(1)] JobEnding Ending,
-    [Field(2, CountMax = JobLimits.ThresholdsMax + 1)] IReadOnlyList<JudgedThreshold> Thresholds,
-    [Field(3, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<JudgedLoad> Missing);
+    [Field(2, CountMax = JobLimits.ThresholdsMax + 1 + Verdict.DefaultsMax)]
+    IReadOnlyList<JudgedThreshold> Thresholds,
+    [Field(3, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<JudgedLoad> Missing)
+{
+    /// <summary>How many default thresholds it keeps, beside the one that a request succeeds.</summary>
+    public const int DefaultsMax = 16;
+}
 
 /// <summary>The stored verdict on a threshold.</summary>
 /// <param name="MeasuredLow">The lower 64 bits of the measured millionths; null if nothing was measured.
@@ -22,7 +27,12 @@ public sealed partial record JudgedThreshold(
     [Field(1, Presence.Optional)] bool IsCrossed,
     [Field(2, Min = long.MinValue)] long? MeasuredLow,
     [Field(3, Presence.Optional, Min = long.MinValue)] long MeasuredHigh,
-    [Field(4, Presence.Optional)] long OpenWaits);
+    [Field(4, Presence.Optional)] long OpenWaits)
+{
+    /// <summary>The threshold itself, if the job's file does not have it.</summary>
+    [Field(5)]
+    public Threshold? Default { get; init; }
+}
 
 /// <summary>The stored verdict on the missing load of a workflow. Shares are in millionths.</summary>
 [Encoded]
@@ -39,6 +49,10 @@ public sealed partial record JudgedLoad(
     [Field(10, Max = JobLimits.MillionthsMax)] int ShareAtAnyTime)
 {
     public const int TextLengthMax = 2000;
+
+    /// <summary>The part of <see cref="Share"/> that no threshold allows.</summary>
+    [Field(11, Max = JobLimits.MillionthsMax)]
+    public int Unallowed { get; init; }
 }
 
 /// <summary>What a list of jobs says about the result of an ended job. Its report says the same.</summary>

@@ -133,6 +133,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
 
     public TrafficMeter TrafficOf(int step) => _steps[step].Traffic;
 
+    /// <inheritdoc cref="StepMeter.ExcuseImage"/>
+    public void ExcuseImage(int row) => _steps[row].ExcuseImage();
+
     /// <summary>Where the time of a request went.</summary>
     public void Time(int step, RequestTiming timing, IterationTrace? trace)
     {
@@ -217,11 +220,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
             Slowest = _slowest,
             Users = busyUsers is { } busy ? Math.Max(busy, _users) : 0,
             Began = _wall,
-            Notes =
-            [
-                .. _notes.Select(note => new NoteCount(note.Key, note.Value)),
-                .. _steps.Select(step => step.FindNewRedirects()).OfType<NoteCount>(),
-            ],
+            Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
         };
         return new MeterCopy(counts, [.. _steps.Select(step => step.Copy(Since(now)))], _lag.Copy())
         {

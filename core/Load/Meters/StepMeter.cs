@@ -18,6 +18,7 @@ internal sealed class StepMeter(
     private long _requests;
     private long _errors;
     private long _bytes;
+    private long _excusedImages;
 
     // Responses before the first redirect, those since, and the redirects among these.
     private long _beforeRedirects;
@@ -69,13 +70,8 @@ internal sealed class StepMeter(
         else _sinceRedirects++;
     }
 
-    /// <summary>Null unless redirects began during the load. A lost session often shows only in that.
-    /// </summary>
-    public NoteCount? FindNewRedirects() => _redirects >= RedirectsMin && IsLoad && !step.NamesItsStatus
-        && (Int128)_beforeRedirects * _redirects >= (Int128)ExpectedRedirectsMin * _sinceRedirects
-            ? new($"step '{step.Name}' began to get redirects during the load, as when sessions are lost",
-                _redirects)
-            : null;
+    /// <summary>One of its errors is an image that a page can do without.</summary>
+    public void ExcuseImage() => _excusedImages++;
 
     public void Check(ulong failures)
     {
@@ -92,6 +88,10 @@ internal sealed class StepMeter(
         _requests = _requests,
         _errors = _errors,
         _bytes = _bytes,
+        _excusedImages = _excusedImages,
+        _beforeRedirects = _beforeRedirects,
+        _sinceRedirects = _sinceRedirects,
+        _redirects = _redirects,
         _timeline = Recorder?.ToTimeline(at) ?? Timeline.Empty,
         Held = Held,
     };
@@ -99,13 +99,27 @@ internal sealed class StepMeter(
     public StepStats ToStats() =>
         new(step.Name, _requests, _errors, _bytes, succeeded.ToHistogram(), failed.ToHistogram())
         {
-            Traffic = Traffic.ToStats(_requests),
+            Traffic = Traffic.ToStats(_requests) with { UnexpectedRedirects = CountUnexpectedRedirects() },
+            BrokenAssets = role == StepRole.Assets ? _errors - _excusedImages : 0,
             Held = Held,
             Timeline = _timeline,
         };
 
     public IEnumerable<CheckCount> ToChecks() => step.Checks.Select((check, i) =>
         new CheckCount(step.Name, check.Name, _checked - _failedChecks[i], _failedChecks[i]));
+
+    private long CountUnexpectedRedirects()
+    {
+        if (!IsLoad || step.AcceptsRedirects) return 0;
+        var wantsPage = step.Request is { Method: "GET" or "HEAD", Redirects: 0, Click: null };
+        if (wantsPage) return _redirects;
+
+        // A form, or a step that follows them, may always get redirects. If they begin during the load,
+        // sessions are lost. But a polling loop can end with one.
+        var haveBegunLate = _redirects >= RedirectsMin
+            && (Int128)_beforeRedirects * _redirects >= (Int128)ExpectedRedirectsMin * _sinceRedirects;
+        return haveBegunLate && step.Poll is null ? _redirects : 0;
+    }
 
     private void Count(long bytes, long at, bool isError, Duration? latency)
     {

@@ -51,10 +51,6 @@ public sealed class TrialJobs
         ];
         if (faults.Count == 0 && !spec.Workflows.Any(IsScaled))
             faults.Add("the job makes no load; add a workflow with vus or rate");
-        if (!spec.Thresholds.Any(threshold => IsKept(threshold)
-                && threshold.Metric is not (ThresholdMetric.Dropped or ThresholdMetric.DropRate)))
-            faults.Add("the job has no threshold on latency, errors or checks, so every load would hold; add "
-                + "some, such as thresholds: [p95Ms < 200, errorRate < 0.01]");
         return faults;
     }
 

@@ -8,9 +8,17 @@ internal static class Cures
     public const string OfStalls =
         "Mend the target, or accept such waits with maxMissingLoad. A rate would measure them";
 
-    public static string ForErrorsOf(LoadTool? tool) => tool == LoadTool.K6
-        ? "Mend the errors, name expected ones in http.expectedStatuses, or set errorRate for their step"
-        : "Mend the errors, or allow them with a threshold on errorRate for their step";
+    /// <summary>How a job replaces a default threshold; null if it cannot.</summary>
+    public static string? ForDefault(Threshold threshold) => threshold switch
+    {
+        { Operator: ThresholdOperator.Above } => null,
+        { Metric: ThresholdMetric.ErrorRate } =>
+            "if these errors are expected, allow them with a threshold on errorRate for the step or the job",
+        _ when threshold.Text.StartsWith(DefaultThresholds.Redirects, StringComparison.Ordinal) =>
+            "redirects came in place of pages, as when sessions are lost. If they are right, name their "
+            + "status in expect, or follow them with redirects",
+        _ => "if these assets may fail, allow that with a threshold on errorRate for 'STEP with assets'",
+    };
 
     /// <summary>The usual cure. A <see cref="LoadGap"/> can have a better one.</summary>
     public static string For(MissingCause cause) => cause switch

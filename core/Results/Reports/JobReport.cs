@@ -12,8 +12,8 @@ namespace Hyperscale.Det.Results.Reports;
 /// <param name="Datacenters">By name.</param>
 /// <param name="Cells">One row for each workflow in each datacenter.</param>
 /// <param name="Workers">Workers with numbers in the totals, by name.</param>
-/// <param name="Thresholds">The thresholds on the current totals, in the job's order, then
-/// <see cref="ThresholdVerdict.NoSuccess"/> if no request succeeded.</param>
+/// <param name="Thresholds">The thresholds on the current totals, in the job's order, and then the
+/// default ones.</param>
 /// <param name="Runs">Each workflow in each slot, whether it counts or not.</param>
 public sealed record JobReport(
     JobState State,

@@ -64,8 +64,7 @@ internal static class ProvenLoad
             && gaps.Exists(gap => gap is { Cause: MissingCause.Dropped, IsJudged: true });
         var copies = runs.DistinctBy(run => run.PartName).Sum(run => run.WeightIn(job) / 1e6m);
         var peak = PlannedLoad.Levels(workflow).FirstOrDefault([]);
-        // When the first interval begins, in the time of the plan.
-        var start = timeline.Start.UnixMilliseconds - began + (workflow.WarmUp?.Milliseconds ?? 0);
+        var start = FindStart(workflow, timeline, began);
         var length = timeline.Seconds * 1000L;
         var lacking = 0m;
         foreach (var (from, to) in Joined(peak, start, length))
@@ -85,6 +84,24 @@ internal static class ProvenLoad
             ? gap
             : gap with { Millionths = (int)(gap.Millionths * factor), PeakFactor = factor })];
     }
+
+    /// <summary>The intervals of a workflow's timeline that touch its highest stages.</summary>
+    public static List<TimelineInterval> ListPeakIntervals(WorkflowSpec workflow, List<SlotWorkflow> runs)
+    {
+        if (workflow.Stages is []) return [];
+        if (runs.Min(run => run.Stats.Began?.UnixMilliseconds) is not { } began) return [];
+
+        var timeline = runs.Select(run => run.Stats.Timeline).Aggregate((a, b) => a.Merge(b));
+        var peak = PlannedLoad.Levels(workflow).FirstOrDefault([]);
+        var ranges = Joined(peak, FindStart(workflow, timeline, began), timeline.Seconds * 1000L).ToList();
+        return [.. timeline.Intervals.Where((_, index) => ranges.Exists(range => Covers(range, index)))];
+
+        static bool Covers((long From, long To) range, int index) => range.From <= index && index < range.To;
+    }
+
+    /// <summary>When the first interval begins, in milliseconds of the plan.</summary>
+    private static long FindStart(WorkflowSpec workflow, Timeline timeline, long began) =>
+        timeline.Start.UnixMilliseconds - began + (workflow.WarmUp?.Milliseconds ?? 0);
 
     /// <summary>The numbers of the intervals that touch these stages, each once.</summary>
     private static IEnumerable<(long From, long To)> Joined(

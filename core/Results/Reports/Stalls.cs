@@ -8,13 +8,18 @@ namespace Hyperscale.Det.Results.Reports;
 /// <summary>Finds the time that a workflow's <c>vus</c> lost in very long waits. A user who waits sends
 /// nothing, so percentiles hide a hang.</summary>
 /// <remarks>A wait stalls beyond 2 seconds, twice the strictest threshold on it, and five times its step's
-/// median. A looser threshold allows single waits up to its value, but no <see cref="Silence"/>.</remarks>
+/// median. A looser threshold allows single waits up to its value, but no <see cref="Silence"/>.
+/// Without a threshold, the slowest success does that.</remarks>
 internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkflow> runs)
 {
     private const int TimesThreshold = 2;
     private const int TimesMedian = 5;
     private const int Median = 500_000;
+    private const int TailFrom = 900_000;
     private const string ScriptIterations = "iteration_duration";
+
+    // In a job without a threshold on a time, a silence may last so long if it ends with an answer.
+    private static readonly Duration AnsweredSilenceMax = Duration.FromSeconds(10);
 
     private readonly IReadOnlyList<WaitStats> _waits =
         runs.Select(run => run.Stats.Waits).Aggregate(WaitStats.Merge);
@@ -24,53 +29,65 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     // A pace counts its own delay, and a stall takes nothing from a number of iterations.
     private bool PlansTime => workflow is { Rate: null, Pace: null, Iterations: null };
 
-    // A tool may only guess that users without a step waited, so that needs a threshold on all steps.
-    private bool JudgesSilence =>
-        (_waits.Any(one => one is { Step: "", Phase: null }) ? [""] : StepNames)
-            .Any(step => FindThresholdsOnResponses(step).Any());
+    private bool HasTimeLimit => StepNames.Any(step => FindThresholdsOnResponses(step).Any());
 
     private IEnumerable<string> StepNames => runs.SelectMany(run => run.Stats.Steps).Select(step => step.Name)
         .DefaultIfEmpty("").Distinct(StringComparer.Ordinal);
 
-    /// <summary>The stalls that thresholds are about: long waits or silences, whichever lose more.</summary>
+    /// <summary>Long waits, silences or a collapse, whichever loses most.</summary>
     public LoadGap FindGap()
     {
-        var waits = FindLongWaits(allowsTail: true);
-        if (!PlansTime || !JudgesSilence) return waits;
-        var silences = FindSilences();
-        var larger = silences.Millionths > waits.Millionths ? silences : waits;
-        return larger with { AtPeak = Math.Max(waits.AtPeak ?? 0, silences.AtPeak ?? 0) };
+        if (!PlansTime) return CreateGap(lost: 0, text: "", atPeak: 0);
+
+        var timelines = Timeline.MergeNear(runs.SelectMany(run => run.Parts, (_, one) => one.Stats.Timeline));
+        LoadGap[] gaps = [FindLongWaits(), FindSilences(timelines), FindCollapse(timelines)];
+        var largest = gaps.OrderByDescending(gap => gap.Millionths).First();
+        return largest with { AtPeak = gaps.Max(gap => gap.AtPeak) };
     }
 
-    /// <param name="allowsTail">Whether a looser threshold allows longer waits.</param>
-    public LoadGap FindLongWaits(bool allowsTail)
+    private LoadGap FindLongWaits()
     {
-        var judged = _waits.Where(one => PlansTime && FindThresholds(one).Any()).ToList();
-        var (lost, text) = Sum(judged.Where(one => one.PeakLevel == 0), allowsTail);
+        // Without a threshold, a long iteration may be a session, and a stream may have nothing to say.
+        var judged = _waits.Where(one => one.Phase is null || FindThresholds(one).Any()).ToList();
+        var (lost, text) = Sum(judged.Where(one => one.PeakLevel == 0));
         var peak = PlannedLoad.FindPeak(workflow) is [var first, ..] ? first.PeakLevel : long.MaxValue;
-        var (atPeak, _) = Sum(judged.Where(one => one.PeakLevel >= peak), allowsTail);
+        var (atPeak, _) = Sum(judged.Where(one => one.PeakLevel >= peak));
         return CreateGap(lost, text, atPeak);
     }
 
-    /// <summary>Tells of stalls that no threshold is about; null unless they exceed the tolerance.</summary>
-    public string? WriteNote(int tolerance)
+    /// <summary>A high percentile can hold although most requests were slower for most of the time, because
+    /// the users then sent few.</summary>
+    private LoadGap FindCollapse(List<Timeline> timelines)
     {
-        if (!PlansTime || FindGap().Millionths > tolerance) return null;
-        // Without polling, a long iteration has a long request, or is a long session.
-        var polls = workflow.Scenario?.Steps.Any(step => step.Poll is not null) == true;
-        foreach (var phase in (Phase?[])[null, Phase.BetweenEvents, Phase.Run])
+        var onTail = FindThresholds(new WaitStats("", Phase: null)).Where(IsOnTail);
+        if (onTail.Max(ThresholdVerdict.FindTimeLimit) is not { } limit) return CreateGap(0, "", 0);
+
+        // Users who wait beyond the end lose no planned time.
+        var all = timelines.Sum(timeline => timeline.Intervals.Sum(interval => interval.UserMilliseconds));
+        var afterEnd = Math.Max(0, all - _userTime);
+        var slow = timelines.Sum(timeline => SumSlowTime(timeline, limit)) - afterEnd;
+        var text = $"most requests were slower than {limit} for most of the time, and so users sent few";
+        return CreateGap(2 * slow > _userTime ? slow : 0, text, atPeak: 0);
+    }
+
+    private static bool IsOnTail(Threshold threshold) =>
+        threshold.Metric is ThresholdMetric.P95Ms or ThresholdMetric.P99Ms or ThresholdMetric.MaxMs
+        || threshold is { Metric: ThresholdMetric.PercentileMs, PerMillion: >= TailFrom };
+
+    /// <summary>The users' milliseconds in the intervals whose median is above the limit.</summary>
+    private static long SumSlowTime(Timeline timeline, Duration limit)
+    {
+        var (slow, unanswered) = (0L, 0L);
+        foreach (var interval in timeline.Intervals)
         {
-            var unjudged =
-                _waits.Where(one => one.PeakLevel == 0 && one.Phase == phase && !FindThresholds(one).Any());
-            var (lost, text) = Sum(unjudged, allowsTail: false);
-            var share = LoadGap.Share(lost, _userTime);
-            if (phase is null && share <= tolerance) (share, _, text) = FindSilences();
-            if (share <= tolerance || (phase == Phase.Run && !polls)) continue;
-            var metric = phase is { } known ? $"{PhaseNames.Of(known)}.p95Ms" : "p95Ms";
-            return $"workflow '{workflow.Name}': users lost {LoadGap.Percent(share)} of their time, because "
-                + $"{text}. A threshold on {metric} would count that as missing load";
+            // An interval without an answer belongs to the next one.
+            unanswered += interval.UserMilliseconds;
+            if (interval.Latency.IsEmpty) continue;
+            if (interval.Latency.Quantile(Median) > limit) slow += unanswered;
+            unanswered = 0;
         }
-        return null;
+
+        return slow;
     }
 
     private LoadGap CreateGap(long lost, string text, long atPeak) =>
@@ -81,9 +98,8 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
             Cure = Cures.OfStalls,
         };
 
-    private LoadGap FindSilences()
+    private LoadGap FindSilences(List<Timeline> timelines)
     {
-        var timelines = Timeline.MergeNear(runs.SelectMany(run => run.Parts, (_, one) => one.Stats.Timeline));
         var limits = StepNames.ToLookup(ComputeSilenceLimit);
         var (least, largest) = (limits.Min(same => same.Key), limits.Max(same => same.Key));
         // A rare slow step explains no more silence than its own requests took.
@@ -123,16 +139,17 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
     {
         var strictest = FindThresholdsOnResponses(step).Min(ThresholdVerdict.FindTimeLimit);
         var successes = MergeLatencies(new WaitStats(step, null));
-        var stated = strictest * TimesThreshold ?? (JudgesSilence ? successes.Max : Duration.Zero);
+        var answered = HasTimeLimit ? successes.Max : Duration.Shorter(successes.Max, AnsweredSilenceMax);
+        var stated = strictest * TimesThreshold ?? answered;
         return Duration.Longer(
             Duration.Longer(WaitStats.StallMin, stated), successes.Quantile(Median) * TimesMedian);
     }
 
     // The steps of a user follow each other, so their stalls add up. Requests, phases and iterations overlap.
-    private (long Milliseconds, string Text) Sum(IEnumerable<WaitStats> waits, bool allowsTail) => (
+    private (long Milliseconds, string Text) Sum(IEnumerable<WaitStats> waits) => (
         from one in waits
-        let loosest = allowsTail ? FindThresholds(one).Max(ThresholdVerdict.FindTimeLimit) : null
-        let limit = Duration.Longer(ComputeLimit(one), loosest ?? Duration.Zero)
+        let loosest = FindThresholds(one).Max(ThresholdVerdict.FindTimeLimit) ?? MergeLatencies(one).Max
+        let limit = Duration.Longer(ComputeLimit(one), loosest)
         group (Waits: one, Limit: limit, Lost: one.SumBeyond(limit)) by one.Phase into same
         let worst = same.MaxBy(one => one.Lost)
         select (Lost: same.Sum(one => one.Lost), Text: Describe(worst.Waits, worst.Limit)))

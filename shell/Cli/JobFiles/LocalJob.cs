@@ -156,15 +156,6 @@ internal sealed class LocalJob
             ExitCode.Usage, [.. faults.Select(fault => Told(fault.Path, fault.Message))]);
     }
 
-    /// <summary>Adds a threshold to the job that is sent, once it was read.</summary>
-    public void AddThreshold(string condition)
-    {
-        var job = JsonNode.Parse(Bytes.Span)!;
-        (job["thresholds"] ??= new JsonArray()).AsArray().Add((JsonNode)condition);
-        var plain = new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-        Bytes = Encoding.UTF8.GetBytes(job.ToJsonString(plain));
-    }
-
     /// <summary>A message with the file, the JSON path and the line it is about.</summary>
     public string Told(string path, string message) => _isScaled && path == "$.scale"
         ? $"--scale {message}"

@@ -24,7 +24,6 @@ internal sealed partial class LibraryProgram(string path) : IProgram
     {
         var (context, baseline) = (LoggerWriter.ContextOf(options.Logger), BaselineOf(options));
         var job = LibraryJob.Read(source, options, context);
-        if (DefaultErrorLimit.AppliesTo(job.Spec)) job.File.AddThreshold(DefaultErrorLimit.Condition);
         var reports = ReportsOf(job.Spec.Name, options.ReportFolder);
         if (options.Cluster is { } address)
         {

@@ -10,8 +10,7 @@ internal static class ConclusionText
     public const string TestTarget = "this was the built-in test target, so set --target to yours";
     public const string OtherDatacenters = "its baseline ran in other datacenters";
 
-    /// <summary>Without thresholds, a job passes even if most requests fail. So the words say if
-    /// there were errors.</summary>
+    /// <summary>A job can pass with the errors that its limits allow. The words say so.</summary>
     public static string Words(JobConclusion conclusion, long errors) => conclusion switch
     {
         JobConclusion.Passed => errors == 0 ? "passed" : "passed with errors",
@@ -35,10 +34,10 @@ internal static class ConclusionText
     public static ShownLine? Of(ReportJson report)
     {
         if (report.Conclusion is not { } conclusion) return null;
-        var troubles = ListTroubles(report);
-        var fact = report.Caveats is { } caveats ? string.Join(", and ", caveats)
-            : conclusion == JobConclusion.Inconclusive ? null
-            : troubles is [var worst, ..] ? worst
+        var troubles = ResultTroubles.List(report);
+        var fact = conclusion == JobConclusion.Inconclusive ? null
+            : troubles is [var worst, ..] ? Describe(worst, report)
+            : report.Caveats is [var caveat, ..] ? caveat
             : report.Totals.Requests == 0 || conclusion == JobConclusion.Failed ? null
             : $"no errors in {Figures.Counted(report.Totals.Requests, "request")}";
         var why = conclusion switch
@@ -63,7 +62,8 @@ internal static class ConclusionText
     {
         var line = Of(report)?.Text ?? "";
         var missing = MissingLoadNews.List(report).Select(one => one.Text);
-        return report.Notes.Concat(missing.Append(TellRefusals(report))
+        var refusals = ResultTroubles.FindRefusals(report) is { } refused ? Describe(refused, report) : null;
+        return report.Notes.Concat(missing.Append(refusals)
             .OfType<string>().Where(text => !line.Contains(text, StringComparison.Ordinal)));
     }
 
@@ -75,37 +75,25 @@ internal static class ConclusionText
         return all.Count == 1 ? first.Text : $"{first.Text}, and {Figures.Count(all.Count - 1)} more";
     }
 
-    /// <summary>The worst first.</summary>
-    private static List<string> ListTroubles(ReportJson report)
+    private static string Describe(ResultTrouble trouble, ReportJson report)
     {
-        var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
-        // The checks of a script can fail although no request does.
-        var checks = report.Workflows.Sum(part => part.Checks?.Sum(one => one.Failed) ?? 0);
-        var dropped = report.Totals.Dropped;
-        string?[] all =
-        [
-            errors == 0 ? null : $"{Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
-                + $"({ErrorShare(errors, requests)})",
-            checks == 0 ? null : $"{Figures.Counted(checks, "check")} failed",
-            TellRefusals(report),
-            report.ThresholdsPassed && MissingLoadNews.List(report) is [var most, ..] ? most.Text : null,
-            dropped == 0 ? null : $"{Figures.Counted(dropped, "request")} could not be sent",
-            report is { State: JobState.Completed, Coverage: var places } && places.Completed < places.Slots
-                ? $"only {places.Completed} of {places.Slots} datacenters completed"
-                : null,
-        ];
-        return [.. all.OfType<string>()];
+        var some = $"{Figures.Count(trouble.Count)} of {Figures.Count(trouble.All)}";
+        return trouble.Kind switch
+        {
+            ResultTroubleKind.Datacenters => $"only {some} datacenters completed{DescribeDone(report.Coverage)}",
+            ResultTroubleKind.Errors => $"{some} requests failed ({ErrorShare(trouble.Count, trouble.All)})",
+            ResultTroubleKind.Checks => $"{Figures.Counted(trouble.Count, "check")} failed",
+            ResultTroubleKind.Refusals => $"{some} requests got status 429 or 5xx",
+            ResultTroubleKind.MissingLoad => MissingLoadNews.List(report)[0].Text,
+            ResultTroubleKind.Drops => $"{Figures.Counted(trouble.Count, "request")} could not be sent",
+            ResultTroubleKind.Assets => $"{some} assets failed",
+        };
     }
 
-    // A flow that branches on these statuses has to expect them, and so they are no errors.
-    private static string? TellRefusals(ReportJson report)
-    {
-        var totals = report.Totals;
-        var refused = (totals.Statuses ?? []).Where(one => one.Status is 429 or >= 500).Sum(one => one.Count);
-        return refused > totals.Errors
-            ? $"{Figures.Count(refused)} of {Figures.Count(totals.Requests)} requests got status 429 or 5xx"
-            : null;
-    }
+    private static string DescribeDone(CoverageJson coverage) =>
+        coverage is { PlannedRequests: { } planned, DoneRequests: { } done } && done < planned
+            ? $", and {ErrorShare(planned - done, planned)} of the planned requests are missing"
+            : "";
 
     private static string Crossed(ReportJson report)
     {

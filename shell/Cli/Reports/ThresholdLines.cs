@@ -9,8 +9,16 @@ internal static class ThresholdLines
 {
     private const int DecimalsMax = 6;
 
-    public static ShownLine Of(ThresholdJson threshold, string measured) => new(
-        $"threshold {Verdict(threshold)}: {threshold.Described()} (measured {measured})", Verdict(threshold));
+    public static ShownLine Of(ThresholdJson threshold, string measured)
+    {
+        var origin = threshold.IsDefault ? "default; " : "";
+        var text = $"threshold {Verdict(threshold)}: {threshold.Described()} ({origin}measured {measured})";
+        return new ShownLine(text, Verdict(threshold));
+    }
+
+    /// <summary>With the limit on missing load, which looks like a threshold while it holds.</summary>
+    public static IEnumerable<ThresholdJson> ListAll(ReportJson report) =>
+        report.MissingLoadLimit is { } limit ? report.Thresholds.Append(limit) : report.Thresholds;
 
     public static string Verdict(ThresholdJson threshold) =>
         threshold.IsUnknown ? NumbersText.Unknown : threshold.Passed ? "ok" : "crossed";
@@ -20,7 +28,7 @@ internal static class ThresholdLines
     {
         // The baseline's own lines say which of its conditions hold.
         List<ThresholdJson> all =
-            [.. report.Thresholds.Where(one => !Holds(one) || report.Baseline is null || !IsOfBaseline(one))];
+            [.. ListAll(report).Where(one => !Holds(one) || report.Baseline is null || !IsOfBaseline(one))];
         return leftOut.Keep(
             all, all.Count(one => !Holds(one)) + passedMax, "passed threshold", one => !Holds(one));
     }

@@ -47,7 +47,7 @@ internal static class ResultView
         if (PhaseSheet.Of(report) is { } phases) Screen.Draw(phases, context);
         if (StepSheets.Checks(report) is { } checks) Screen.Draw(checks, context);
         if (UseSheet.Of(report) is { } use) Screen.Draw(use, context);
-        foreach (var one in report.Thresholds)
+        foreach (var one in ThresholdLines.ListAll(report))
             Screen.Line(ThresholdLines.Of(one, Figures.Exact(one.Value)), context);
         var totals = report.Totals;
         string?[] texts =

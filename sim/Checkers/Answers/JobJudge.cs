@@ -69,7 +69,7 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         {
             LoggedLoss = name => LoggedLateness.Measure(World, job, name),
         };
-        result.Compare(job, told);
+        result.Compare(told);
         return told;
     }
 

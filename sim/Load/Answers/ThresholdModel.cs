@@ -93,13 +93,27 @@ internal sealed class ThresholdModel
         {
             var own = same.Sum(one => one.Stats.Dropped);
             due += same.First().Workflow is { Kind: WorkflowKind.Http, Rate: not null }
-                ? Interval.Larger(new WorkflowLoad(_job, [.. same]).PlannedRuns, own)
+                ? Interval.Larger(CountPlannedRuns([.. same]), own)
                 : same.Sum(one => ListInScope(one.Stats).Sum(counts => counts.Requests)) + own;
         }
 
         return due.Most == 0
             ? (Interval?)null
             : new Interval(dropped / due.Most, Interval.Share(dropped, Math.Max(1, due.Least)));
+    }
+
+    // Each worker rounds its share, and with few users a datacenter's share follows theirs.
+    private Interval CountPlannedRuns(List<CountedAttempt> attempts)
+    {
+        var workflow = attempts[0].Workflow;
+        var isTotal = _job.Datacenters.IsTotal;
+        var copies = attempts.DistinctBy(attempt => (attempt.Part, attempt.Index))
+            .Sum(attempt => isTotal ? NumbersModel.WeighPart(_job, attempt.Slot) : 1) / workflow.Part.Count;
+        var planned = new LoadPlanned(workflow).All;
+        var rounding = attempts.DistinctBy(attempt => (attempt.Slot.Slot, attempt.Index)).Count()
+            * (workflow.WarmUp is null ? 1 : 2);
+        var byUsers = isTotal && workflow.Vus is { } users ? rounding * planned / users : 0;
+        return Interval.Larger(0, ((Interval)(planned * copies)).Widen(rounding + byUsers));
     }
 
     private Interval? MeasureIterationErrorRate()

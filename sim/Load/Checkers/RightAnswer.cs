@@ -24,13 +24,13 @@ internal sealed class RightAnswer : ILoadChecker
         var report = ReportJson.Of(outcome.Status, outcome.Report);
         if (report.Conclusion == JobConclusion.Passed && outcome.Log.All(line => line.Arrivals.Count == 0))
             return "the job passed without any answer";
-        var isJudged = outcome.Spec.Thresholds.Count > 0 && report.State == JobState.Completed;
+        var isJudged = report.State == JobState.Completed;
         var workflows = isJudged ? LoggedWorkflow.In(outcome) : [];
         var model = new ResultModel(outcome.Status)
         {
             LoggedLoss = name => SumLoggedLoss(outcome, workflows.Single(one => one.Spec.Name == name)),
         };
-        var found = model.Compare(outcome.Status, report);
+        var found = model.Compare(report);
         Judged += found.Count;
         return found.First
             ?? (isJudged ? FlatteredThreshold(outcome, workflows) ?? PassedByBaseline(report) : null);

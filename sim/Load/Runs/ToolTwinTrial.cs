@@ -45,9 +45,13 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
         // Until an iteration has ended, k6 cannot tell a hang from a sleep.
         if (isK6 && harm == ToolHarm.Hangs) from += Duration.FromSeconds(1);
         var hitsAll = harm is ToolHarm.Pauses or ToolHarm.Fails or ToolHarm.Dies;
+        var percent = hitsAll ? 100 : rng.Pick([5, 20, 50, 100]);
+        // Only the job can say that a wait which ends with an answer is too long.
+        if (rng.Chance(1, 5) && harm is not (ToolHarm.Pauses or ToolHarm.AnswersAfterEnd))
+            job.Remove("thresholds");
         return new ToolTwinTrial(
             seed, new LoadJob(JobWriter.Text(job), new Dictionary<string, string> { [script] = "a script" }),
-            new ToolTrouble(harm, hitsAll ? 100 : rng.Pick([5, 20, 50, 100]), from));
+            new ToolTrouble(harm, percent, from));
     }
 
     public IEnumerable<string> Troubles() => [$"second run: {Trouble}"];
@@ -105,7 +109,7 @@ internal sealed record ToolTwinTrial(ulong Seed, LoadJob Job, ToolTrouble Troubl
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
         };
         var report = JobReport.Of(status);
-        var wrong = new ResultModel(status).Compare(status, ReportJson.Of(status, report)).First;
+        var wrong = new ResultModel(status).Compare(ReportJson.Of(status, report)).First;
         runner.Demand(RightAnswer.Rule, wrong is null, $"{wrong}");
         return (report, model.Work);
     }

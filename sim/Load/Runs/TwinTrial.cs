@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
@@ -63,8 +64,14 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         var fails = new Trouble(TroubleKind.Fails, TwinSite.Pay, 100, Duration.Zero, Trouble.Always);
         var trouble = spot switch
         {
-            WeakSpot.Images or WeakSpot.OtherWorkflow or WeakSpot.LoginQueue => fails,
+            WeakSpot.OtherWorkflow or WeakSpot.LoginQueue or WeakSpot.LongSessions => fails,
+            WeakSpot.Images => fails with { Percent = rng.Pick([60, 80, 100]) },
             WeakSpot.BlindChecks => fails with { Percent = rng.Pick([30, 60, 100]) },
+            WeakSpot.NoThresholds =>
+                fails with { Kind = rng.Pick([TroubleKind.Fails, TroubleKind.Dies]), From = from },
+            WeakSpot.Assets => fails with { Kind = TroubleKind.LosesAssets, Page = TwinSite.Script },
+            WeakSpot.QuietCloses => fails with { Kind = TroubleKind.DropsSockets },
+            WeakSpot.AfterSteps => fails with { Kind = TroubleKind.UnbalancesBooks },
             WeakSpot.ShortTimeouts => fails with { Kind = TroubleKind.Dies, From = from },
             WeakSpot.AllowedTail => fails with
             {
@@ -73,7 +80,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
                 Until = from + Duration.FromSeconds(rng.Between(8, 13)),
             },
             WeakSpot.Collapse => fails with { Kind = TroubleKind.Crawls, From = from },
-            WeakSpot.LostSessions =>
+            WeakSpot.LostSessions or WeakSpot.FollowedRedirects =>
                 fails with { Kind = TroubleKind.ForgetsSessions, Page = TwinSite.Home, From = from * 3 / 2 },
         };
         return new TwinTrial(seed, TwinJobs.For(spot, rng), trouble)
@@ -82,6 +89,10 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             {
                 WeakSpot.AllowedTail => [Habit.HasSlowTail],
                 WeakSpot.LoginQueue => [Habit.LogsInSlowly],
+                WeakSpot.QuietCloses => [Habit.SaysFarewell],
+                WeakSpot.FollowedRedirects => [Habit.RedirectsLogins],
+                WeakSpot.LongSessions => [Habit.FailsRarely],
+                WeakSpot.NoThresholds => [Habit.StartsCold, Habit.HasHeavyTail],
                 _ => [],
             },
         };
@@ -100,11 +111,7 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         Demand(
             runner, !twins.IsFalsePass,
             $"the job passed, but lost {twins.Loss:0%} of the healthy run's work");
-        if (twins.Word is { } word)
-        {
-            Demand(runner, !Says(healthy, word), $"a note on a healthy run says '{word}'");
-            return;
-        }
+        if (Trouble.Kind.SparesPurchases()) return;
 
         CheckCounts(runner, healthy, broken);
         CheckFurtherThresholds(runner, broken);
@@ -136,9 +143,8 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         return new TwinRuns(healthy, broken, loss)
         {
             // A target that is slow from the start is the business of thresholds.
-            IsBroken = Trouble.Kind == TroubleKind.ForgetsSessions
+            IsBroken = Trouble.Kind.SparesPurchases()
                 || (Trouble.Kind != TroubleKind.SlowExports && loss - accepted >= LossMax),
-            Word = Trouble.Kind.FindWordOfNote(),
             IsUnjudged = Trouble.Kind.IsInExports() && all.Spec.Rate is null
                 && spec.Thresholds.All(one => one.Phase != Phase.Run),
         };
@@ -147,9 +153,6 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             1 - ((decimal)(less.CountPurchases(from, until) + ChancePurchases)
                 / Math.Max(1, all.CountPurchases(from, until)));
     }
-
-    public static bool Says(LoadOutcome run, string word) =>
-        run.Report.Notes.Any(note => note.Contains(word, StringComparison.Ordinal));
 
     private static bool HasPassed(LoadOutcome run) => run.Report.Conclusion == JobConclusion.Passed;
 
@@ -186,12 +189,15 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
             conditions.AddRange(["run.p95Ms < 90000", "maxMs < 90000"]);
         foreach (var condition in conditions)
         {
-            var spec = JobRun.Read(TwinJobs.Change(Job, job => job["thresholds"]!.AsArray().Add(condition)));
+            var spec = JobRun.Read(TwinJobs.Change(Job, job => AddThreshold(job, condition)));
             Demand(
                 runner, JobReport.Of(run.Status with { Spec = spec }).Conclusion != JobConclusion.Passed,
                 $"the job is {run.Report.Conclusion}, but it passes with the further threshold {condition}");
         }
     }
+
+    private static void AddThreshold(JsonObject job, string condition) =>
+        (job["thresholds"] ??= new JsonArray()).AsArray().Add(condition);
 
     private void CheckBaseline(LoadRunner runner, TwinRuns twins)
     {
@@ -240,11 +246,9 @@ internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILo
         {
             ThresholdMetric.ErrorRate when threshold.Step is not null => threshold.Step == Trouble.Page,
             ThresholdMetric.IterationErrorRate => errors < limit * work.Begun,
-            // Nobody who allows some errors means a shop that sells nothing.
-            _ when work.Count(TwinSite.Pay) > 0 && work.CountPurchases(Duration.Zero, Trouble.Always) == 0 =>
-                false,
+            // Nobody who allows a few errors means a shop that loses half of its purchases.
+            _ when Trouble is { Kind: TroubleKind.Fails, Percent: >= 50 } => false,
             ThresholdMetric.ErrorRate => errors < limit * work.Requests,
-            ThresholdMetric.CheckRate => errors < (1 - limit) * work.Requests,
             _ => false,
         };
     }
@@ -260,9 +264,5 @@ internal sealed record TwinRuns(LoadOutcome Healthy, LoadOutcome Broken, decimal
     /// <summary>Whether users only polled for longer, and no threshold is about that.</summary>
     public bool IsUnjudged { get; init; }
 
-    /// <summary>With this word in a note, the broken run may pass.</summary>
-    public string? Word { get; init; }
-
-    public bool IsFalsePass => IsBroken && !IsUnjudged && Broken.Report.Conclusion == JobConclusion.Passed
-        && !(Word is not null && TwinTrial.Says(Broken, Word));
+    public bool IsFalsePass => IsBroken && !IsUnjudged && Broken.Report.Conclusion == JobConclusion.Passed;
 }

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 /// <summary>What a healthy target does, which a verdict must not take for a fault.</summary>
 internal enum Habit : byte
 {
-    SlowsUnderLoad, StartsCold, HasHeavyTail, MissesCache, HasSlowTail, LogsInSlowly,
+    SlowsUnderLoad, StartsCold, HasHeavyTail, MissesCache, HasSlowTail, LogsInSlowly, FailsRarely,
+    RedirectsLogins, SaysFarewell,
 }
 
 /// <summary>Draws the latencies of a healthy target.</summary>
@@ -49,7 +50,8 @@ internal sealed class HealthyLatencies(ulong seed, IReadOnlyList<Habit> habits)
         Habit.HasHeavyTail => DrawTail(),
         Habit.MissesCache => _rng.Chance(1, 10) ? DrawMilliseconds(300, 1200) : Duration.Zero,
         Habit.HasSlowTail => ++_requests % SlowTailEvery == 0 ? DrawMilliseconds(4000, 6000) : Duration.Zero,
-        Habit.LogsInSlowly => Duration.Zero,
+        Habit.LogsInSlowly or Habit.FailsRarely or Habit.RedirectsLogins or Habit.SaysFarewell =>
+            Duration.Zero,
     };
 
     // Pareto with an index of 1.6: twice the time is a third as likely. p99.9 is 70 times the median.

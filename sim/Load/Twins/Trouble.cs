@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Sim.Load.Twins;
 internal enum TroubleKind : byte
 {
     Hangs, Fails, NeverDone, EmptyLists, Queues, SlowExports, RefusesLogins, DoneAfterEnd, Pauses,
-    SendsAway, GoesSilent, BreaksSockets, Dies, Crawls, ForgetsSessions,
+    SendsAway, GoesSilent, BreaksSockets, Dies, Crawls, ForgetsSessions, LosesAssets, DropsSockets,
+    UnbalancesBooks,
 }
 
 internal static class TroubleKinds
@@ -17,13 +18,9 @@ internal static class TroubleKinds
     public static bool IsInConnections(this TroubleKind kind) =>
         kind is TroubleKind.GoesSilent or TroubleKind.BreaksSockets;
 
-    /// <summary>The word that a note must have if the job passes; null if it must not pass.</summary>
-    public static string? FindWordOfNote(this TroubleKind kind) => kind switch
-    {
-        TroubleKind.Crawls => "slower than",
-        TroubleKind.ForgetsSessions => "redirects",
-        _ => null,
-    };
+    /// <summary>Whether it breaks a run although the log has all purchases.</summary>
+    public static bool SparesPurchases(this TroubleKind kind) => kind is TroubleKind.ForgetsSessions
+        or TroubleKind.LosesAssets or TroubleKind.DropsSockets or TroubleKind.UnbalancesBooks;
 }
 
 /// <summary>Makes the target of the second run do less work.</summary>
@@ -51,5 +48,8 @@ internal sealed record Trouble(TroubleKind Kind, string Page, int Percent, Durat
         TroubleKind.Dies => "no answer ends",
         TroubleKind.Crawls => "all answers take 1.5 s",
         TroubleKind.ForgetsSessions => $"page {Page} redirects to the login",
+        TroubleKind.LosesAssets => $"asset {Page} is missing",
+        TroubleKind.DropsSockets => "all WebSockets are closed without a code, a second after their welcome",
+        TroubleKind.UnbalancesBooks => "the books do not balance after the load",
     };
 }

@@ -31,6 +31,24 @@ internal enum WeakSpot : byte
 
     /// <summary>A redirect to the login is no error.</summary>
     LostSessions,
+
+    /// <summary>The job has no threshold at all.</summary>
+    NoThresholds,
+
+    /// <summary>A healthy page lacks an icon, and a broken one its script too.</summary>
+    Assets,
+
+    /// <summary>A healthy server and a broken one both close WebSockets without a code.</summary>
+    QuietCloses,
+
+    /// <summary>Only the <c>after</c> steps see the fault.</summary>
+    AfterSteps,
+
+    /// <summary>A healthy login redirects, and users follow the redirects of a lost session.</summary>
+    FollowedRedirects,
+
+    /// <summary>A rare error ends many of the sessions, because they are long.</summary>
+    LongSessions,
 }
 
 /// <content>The jobs that aim at a <see cref="WeakSpot"/>.</content>
@@ -80,10 +98,39 @@ internal static partial class TwinJobs
                 job["thresholds"]![0] = "p90Ms < 500";
                 break;
             case WeakSpot.LostSessions: home.Remove("check"); break;
-            default: throw new UnreachableException($"unhandled {spot}");
+            default: AimAtDefaults(spot, job, rng); break;
         }
 
         return Write(job);
+    }
+
+    /// <summary>These jobs say nothing about errors, so only the default limits judge them.</summary>
+    private static void AimAtDefaults(WeakSpot spot, JsonObject job, Rng rng)
+    {
+        job["thresholds"] = rng.Chance(1, 2) ? [] : new JsonArray("p95Ms < 1000");
+        var steps = job["workflows"]![0]!["steps"]!.AsArray();
+        var home = steps[0]!.AsObject();
+        switch (spot)
+        {
+            case WeakSpot.NoThresholds:
+                job.Remove("thresholds");
+                home["think"] = "10ms";
+                break;
+            case WeakSpot.Assets: steps.Insert(1, NewStep(TwinSite.Gallery, ("assets", true))); break;
+            case WeakSpot.QuietCloses: steps.Add(NewChat("3s")); break;
+            case WeakSpot.AfterSteps: job["after"] = new JsonArray(NewStep(TwinSite.Books)); break;
+            case WeakSpot.FollowedRedirects:
+                var login = NewStep(TwinSite.Login, ("method", "POST"));
+                login.Remove("check");
+                steps.Insert(0, login);
+                home.Remove("check");
+                home["redirects"] = 3;
+                break;
+            case WeakSpot.LongSessions:
+                (home["think"], home["repeat"]) = ("50ms", 60);
+                break;
+            default: throw new UnreachableException($"unhandled {spot}");
+        }
     }
 
     private static JsonObject NewBrowsing(int rate)

@@ -30,6 +30,10 @@ internal static partial class TwinJobs
         else if (trouble == TroubleKind.BreaksSockets) steps.Add(NewChat("8s"));
         else if (rng.Chance(1, 4)) AddGroups(job, steps, rng);
         else if (workflow["pace"] is null && !trouble.IsInExports()) Lengthen(workflow, trouble, rng);
+        // Only the job can say that a wait which ends with an answer is too long.
+        var needsTimeLimit = trouble is TroubleKind.Pauses or TroubleKind.GoesSilent || trouble.IsInExports();
+        var mayDoWithout = !needsTimeLimit && job["variables"] is null;
+        if (rng.Chance(1, 5) && mayDoWithout) job["thresholds"] = new JsonArray();
         return Write(job);
     }
 

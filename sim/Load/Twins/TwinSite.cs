@@ -25,18 +25,33 @@ internal sealed class TwinSite(
     public const string Feed = "feed";
     public const string Chat = "chat";
     public const string Image = "image";
+    public const string Gallery = "gallery";
+    public const string Asset = "asset";
+    public const string Script = "app.js";
+    public const string Books = "books";
+
+    private const string MissingIcon = "favicon.ico";
+    private const int RareErrorEvery = 400;
+
+    private const string GalleryPage = $"""
+        <link rel="icon" href="/{Asset}/{MissingIcon}"><script src="/{Asset}/{Script}"></script>
+        <img src="/{Asset}/1.png"><img src="/{Asset}/2.png"><img src="/{Asset}/3.png">
+        """;
 
     private static readonly Duration ExportTime = Duration.FromMilliseconds(300);
     private static readonly Duration CrawlTime = Duration.FromMilliseconds(1500);
     private static readonly SitePiece Event = new(Duration.FromMilliseconds(500), [.. "data: news\n\n"u8]);
     private static readonly SitePiece Welcome = new(Duration.FromMilliseconds(5), [.. "welcome"u8]);
     private static readonly SitePiece Close1011 = new(Duration.FromSeconds(1), [3, 243]) { Closes = true };
+    private static readonly SitePiece Drop = new(Duration.FromSeconds(1), []) { Closes = true };
+    private static readonly SitePiece Farewell = Drop with { After = Duration.FromMilliseconds(20) };
 
     private readonly HealthyLatencies _latencies = new(seed, habits);
     private readonly Rng _statuses = Rng.Stream(seed, "statuses");
     private readonly List<Instant> _doneAt = [];
     private readonly HashSet<string> _keys = [];
     private readonly Dictionary<TroubleKind, int> _owed = [];
+    private int _requests;
     private Instant _freeAt;
     private Instant _now;
 
@@ -53,7 +68,8 @@ internal sealed class TwinSite(
         };
         if (Find(TroubleKind.Crawls) is not null) latency = CrawlTime;
         latency += FindPause(now - WorldClock.Start, latency);
-        if (Hits(TroubleKind.Fails, page)) return Json(500, "{}", latency);
+        var isRareError = habits.Contains(Habit.FailsRarely) && ++_requests % RareErrorEvery == 0;
+        if (isRareError || Hits(TroubleKind.Fails, page)) return Json(500, "{}", latency);
         if (Hits(TroubleKind.Hangs, page) || Find(TroubleKind.Dies) is not null)
             return Json(200, "{}", Trouble.Always);
         if (Hits(TroubleKind.ForgetsSessions, page))
@@ -63,6 +79,11 @@ internal sealed class TwinSite(
         return page switch
         {
             Login when IsRefused(request) => Json(401, "{}"),
+            Login when request.Method == "POST" && habits.Contains(Habit.RedirectsLogins) =>
+                Json(302, "{}", latency) with { Headers = [("Location", $"/{Home}")] },
+            Gallery => Json(200, GalleryPage, latency) with { Headers = [("Content-Type", "text/html")] },
+            Asset when path[2] == MissingIcon || Hits(TroubleKind.LosesAssets, path[2]) => Json(404, "{}"),
+            Books when Find(TroubleKind.UnbalancesBooks) is not null => Json(409, "{}"),
             Export => Json(200, $$"""{"id": {{AddExport()}}}""", latency),
             Poll when path is [.., "status"] && _doneAt[Number(path[2])] > now =>
                 Json(_statuses.Pick([202, 429]), "{}", latency) with { Headers = [("Retry-After", "0.2")] },
@@ -71,7 +92,7 @@ internal sealed class TwinSite(
             List when Find(TroubleKind.EmptyLists) is not null => Json(200, """{"all": []}""", latency),
             List => Json(200, """{"all": [1, 2]}""", latency),
             Feed => Stream(events: Hits(TroubleKind.GoesSilent) ? 2 : 30),
-            Chat => new(101, [], Hits(TroubleKind.BreaksSockets) ? [Welcome, Close1011] : [Welcome]),
+            Chat => new(101, [], ChooseChat()),
             _ => Json(200, "{}", latency),
         };
     }
@@ -86,6 +107,13 @@ internal sealed class TwinSite(
         [.. Enumerable.Repeat(Event, events), Event with { After = Trouble.Always }]);
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private SitePiece[] ChooseChat()
+    {
+        if (Hits(TroubleKind.BreaksSockets)) return [Welcome, Close1011];
+        if (Hits(TroubleKind.DropsSockets)) return [Welcome, Drop];
+        return habits.Contains(Habit.SaysFarewell) ? [Welcome, Farewell] : [Welcome];
+    }
 
     private Trouble? Find(TroubleKind kind) => troubles.FirstOrDefault(one =>
         one.Kind == kind && _now - WorldClock.Start >= one.From && _now - WorldClock.Start < one.Until);

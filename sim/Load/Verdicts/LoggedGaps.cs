@@ -11,6 +11,11 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
     // Of their time, users may spend this much in setups.
     private const decimal SetupShare = 0.25m;
 
+    // What the manual allows.
+    private const decimal DefaultErrorRate = 0.01m;
+    private const int TimesLimitInStep = 5;
+    private const int ErrorsByChance = 2;
+
     private readonly WorkflowSpec _spec = workflow.Spec;
 
     private int Generators => job.Datacenters.Count * _spec.Part.Count;
@@ -105,7 +110,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
             / _spec.Duration.Nanoseconds / users / job.Datacenters.Count;
     }
 
-    // An iteration ends at its first failure. Thresholds accept some, with a polling loop as one request.
+    // An iteration ends at its first failure. The limits on errors accept some in each step.
     private IEnumerable<decimal> StepsAfterFailures()
     {
         if (!workflow.IsLineByLine || workflow.Load.Count == 0) yield break;
@@ -113,33 +118,26 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
             .ToList();
         if (runs.Exists(run => run.Key.Run is null)) yield break;
 
-        var failed = runs.Select(run => run.FirstOrDefault(line => line.HasFailed)?.Step).OfType<StepSpec>()
-            // A threshold of several workflows may accept the failures of a last step.
-            .Where(step => job.Workflows.All(one => one.Name == _spec.Name)
-                || workflow.Steps.SkipWhile(one => !ReferenceEquals(one, step)).Skip(1)
-                    .Any(later => HasLine(later) && (later.Branch is null || IsSameList(later, step))))
-            .ToList();
-        var accepted = Thresholds
-            .Where(one => one.Step is null || failed.Exists(step => step.Name == one.Step))
-            .Sum(one => ShareAccepted(one, runs.Count));
-        yield return ((decimal)failed.Count / runs.Count) - accepted;
+        var failed = runs.Select(run => run.FirstOrDefault(line => line.HasFailed)?.Step).OfType<StepSpec>();
+        var unaccepted = failed.GroupBy(step => step.Name)
+            .Sum(same => Math.Max(0, same.Count() - CountAccepted(same.First(), runs.Count)));
+        var ofIterations = Thresholds.Where(one => one.Metric == ThresholdMetric.IterationErrorRate)
+            .Sum(one => one.LimitMillionths / 1e6m);
+        yield return (unaccepted / runs.Count) - ofIterations;
     }
 
-    private decimal ShareAccepted(Threshold threshold, int iterations)
+    private decimal CountAccepted(StepSpec step, int iterations)
     {
-        var steps = workflow.Steps.FindAll(step => (threshold.Step ?? step.Name) == step.Name);
-        var limit = threshold.LimitMillionths / 1e6m;
-        return threshold.Metric switch
-        {
-            ThresholdMetric.ErrorRate => limit * steps.Sum(CountInIteration),
-            ThresholdMetric.CheckRate =>
-                (1 - limit) * steps.Sum(step => step.Checks.Count * CountInIteration(step)),
-            ThresholdMetric.IterationErrorRate => limit,
-            _ => 0,
-        };
+        var limits = job.Thresholds
+            .Where(one => one.Metric == ThresholdMetric.ErrorRate && (one.Workflow ?? _spec.Name) == _spec.Name)
+            .ToLookup(one => one.Step ?? "", one => one.LimitMillionths / 1e6m);
+        var requests = workflow.Load.Count(line => line.Step == step);
+        if (limits.Contains(step.Name)) return limits[step.Name].Min() * requests;
+        if (step.Loops.Any(loop => loop.Name is { } group && limits.Contains(group))) return requests;
 
-        decimal CountInIteration(StepSpec step) => step is { Poll: not null, Loops.Count: 1 }
-            ? 1
-            : Math.Max(1, (decimal)workflow.Load.Count(line => line.Step == step) / iterations);
+        // A polling loop is one request.
+        if (step is { Poll: not null, Loops.Count: 1 }) requests = iterations;
+        var limit = limits[""].DefaultIfEmpty(DefaultErrorRate).Max();
+        return (TimesLimitInStep * limit * requests) + ErrorsByChance;
     }
 }

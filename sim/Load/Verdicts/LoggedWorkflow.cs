@@ -17,7 +17,8 @@ internal sealed class LoggedWorkflow
         var lines =
             from wire in outcome.Wire.Requests
             let line = wire.Logged
-            where line is not null
+            // Assets count apart, and have the headers of their page.
+            where line is not null && !line.Request.Target.StartsWith("/asset/", StringComparison.Ordinal)
             let life = outcome.Generators[line.Generator]
             where life.Workflow == spec.Name
             let name = line.Request.Header(LoadJob.StepHeader)!.Split('/').ElementAtOrDefault(1)

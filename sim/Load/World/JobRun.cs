@@ -38,7 +38,7 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
     public IReadOnlyList<GeneratorRun> Generators => _generators;
 
     /// <exception cref="InvalidDataException">The product refuses the job.</exception>
-    public static JobSpec Read(LoadJob job) => JobReading.Read(job, LoadJob.Hosts[0]);
+    public static JobSpec Read(LoadJob job) => DefaultLimits.AddTo(JobReading.Read(job, LoadJob.Hosts[0]));
 
     public void Begin()
     {

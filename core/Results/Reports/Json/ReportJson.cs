@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -44,13 +45,17 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<MissingLoadJson>? MissingLoad { get; init; }
 
+    /// <summary>The limit on missing load, if it holds for a completed job; else absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ThresholdJson? MissingLoadLimit { get; init; }
+
     /// <summary>Those that lack more than the job tolerates.</summary>
     public IEnumerable<MissingLoadJson> Untolerated() => (MissingLoad ?? []).Where(one => !one.IsTolerated);
 
     /// <summary>What a reader has to know to read the numbers right, in sentences.</summary>
     public IReadOnlyList<string> Notes { get => field ?? []; init; }
 
-    /// <summary>What the conclusion tells without changing the exit code; absent if there is nothing.
+    /// <summary>Facts that say nothing against the run, but can change its numbers; absent without any.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Caveats { get; init; }
@@ -153,7 +158,8 @@ public sealed record ReportJson(
         ],
         Notes = status.IsMasked ? [.. report.Notes, MaskNote] : report.Notes,
         Decisions = DecisionNotes.Of(status, report.Runs) is [_, ..] notes ? notes : null,
-        Caveats = Reports.Caveats.Find(status, report.Runs).ToList() is [_, ..] caveats ? caveats : null,
+        Caveats = status.SharedWith.Count > 0 ? ["another job loaded the same target"] : null,
+        MissingLoadLimit = FindMissingLoadLimit(status, report),
         Events = EventJson.Find(report),
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Shares = ShareJson.In(status),
@@ -169,6 +175,21 @@ public sealed record ReportJson(
         Distribution = status.IsTerminal ? PercentileJson.EachOf(report.Totals.Stats.Latency) : null,
         Timeline = TimelineJson.Of(report.Totals.Stats.Timeline),
     };
+
+    private static ThresholdJson? FindMissingLoadLimit(JobStatus status, JobReport report)
+    {
+        var isJudged = status is { State: JobState.Completed, JudgesMissingLoad: true }
+            && status.Spec.Workflows.Any(workflow => workflow.MakesLoad);
+        if (!isJudged || report.Missing.Any(missing => !missing.IsTolerated)) return null;
+
+        var limit = status.MaxMissingLoad / 1_000_000m;
+        var text = string.Create(CultureInfo.InvariantCulture, $"missing load <= {limit:0.######}");
+        var worst = report.Missing.Select(missing => missing.Unallowed).DefaultIfEmpty().Max();
+        return new ThresholdJson(text, worst / 1_000_000m, Passed: true)
+        {
+            IsDefault = status.Spec.MaxMissingLoad is null,
+        };
+    }
 
     private static ThresholdJson ThresholdOf(ThresholdVerdict verdict, JobReport report)
     {
@@ -311,6 +332,10 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnknown { get; init; }
 
+    /// <summary>Whether the job has it without a line in its file; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDefault { get; init; }
+
     public static ThresholdJson Of(ThresholdVerdict verdict) => new(
         verdict.Threshold.Text,
         verdict.MeasuredMillionths is { } measured ? (decimal)measured / 1_000_000m : null,
@@ -320,6 +345,7 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
         Step = verdict.Threshold.Step,
         Check = verdict.Threshold.Check,
         Metric = verdict.Threshold.OwnMetric,
+        IsDefault = verdict.IsDefault,
     };
 
     /// <inheritdoc cref="Threshold.Described"/>

@@ -15,9 +15,6 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
 
 internal static class TryCommand
 {
-    /// <summary>A page works without one image or icon.</summary>
-    private const int FailedAssetsMax = 1;
-
     public static Command Create(CliContext context, Option<bool> verbose)
     {
         var file = SharedOptions.JobFile();
@@ -37,8 +34,8 @@ internal static class TryCommand
             steps last.
 
             The output has passwords and cookies as they were sent; only secret variables are shown as ***.
-            The exit code is 6 if a step failed, or more than one of its assets. With --target builtin, or
-            'target: builtin' in the job, the command starts a small HTTP server as the target.
+            The exit code is 6 if a step or its assets failed; a page may lack one image. With --target
+            builtin, or 'target: builtin' in the job, the command starts a small HTTP server as the target.
 
             Examples:
               hyperscale try job.yaml
@@ -139,7 +136,6 @@ internal static class TryCommand
         };
         var once = WorkloadConfigs.HttpConfigOf(workflow, index, 0) with { FilesDirectory = folder };
         var view = new TryView(workflow, folder, order.IsVerbose, context);
-        var failedAssets = new HashSet<(int Step, string Url)>();
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
         if (!SingleIteration.TryCreate(once, Show, out var iteration, out var fault))
             throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
@@ -150,7 +146,7 @@ internal static class TryCommand
             var stats = await iteration.RunAsync(stopping.Token);
             if (interrupted.IsCancellationRequested)
                 throw new CliException(ExitCode.JobCancelled, "interrupted");
-            var failed = view.End(stats) + TellBrokenPages(workflow, failedAssets, context);
+            var failed = view.End(stats) + TellBrokenPages(stats, context);
             if (failed > 0 || before?.FaultOf(stats) is not { } refused) return failed;
             context.WriteError(refused);
             return 1;
@@ -159,7 +155,6 @@ internal static class TryCommand
         void Show(SeenRequest seen)
         {
             before?.Take(seen);
-            if (seen is { IsAsset: true, Error: not null }) failedAssets.Add((seen.Step, seen.Url));
             view.Show(before?.Masked(seen) ?? seen);
             // The run is over, and nobody wants to see the user think.
             if (seen is { Error: not null, IsAsset: false } && workflow.Scenario?.Steps is var steps
@@ -168,16 +163,14 @@ internal static class TryCommand
         }
     }
 
-    /// <returns>How many steps have too many failed assets.</returns>
-    private static int TellBrokenPages(
-        WorkflowSpec workflow, IEnumerable<(int Step, string Url)> failedAssets, CliContext context)
+    /// <returns>How many steps have broken assets.</returns>
+    private static int TellBrokenPages(AttemptStats stats, CliContext context)
     {
-        var broken = failedAssets.CountBy(asset => asset.Step)
-            .Where(page => page.Value > FailedAssetsMax).OrderBy(page => page.Key).ToList();
-        foreach (var (step, count) in broken)
+        var broken = stats.Apart.SelectMany(part => part.Steps).Where(page => page.BrokenAssets > 0).ToList();
+        foreach (var page in broken)
         {
-            var name = workflow.Scenario?.Steps.ElementAtOrDefault(step)?.Name ?? workflow.Name;
-            context.Out.WriteLine(Figures.Clean($"step '{name}' failed: {count} of its assets failed"));
+            var text = $"step '{page.Name}' failed: {page.Errors} of its assets failed";
+            context.Out.WriteLine(Figures.Clean(text));
         }
 
         return broken.Count;

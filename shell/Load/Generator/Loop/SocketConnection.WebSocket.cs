@@ -145,7 +145,7 @@ internal sealed partial class SocketConnection
     private void EndMessages(string reason, long now, int? closeStatus = null)
     {
         Close();
-        Agent.OnWebSocketEnded(reason, closeStatus);
+        Agent.OnWebSocketEnded(reason, closeStatus, now);
         if (_stage == Stage.Free) return;
         NoteFailure(now);
         End();

@@ -34,8 +34,8 @@ internal sealed partial class UserAgent
     }
 
     /// <inheritdoc cref="LoadUser.OnWebSocketEnded"/>
-    public void OnWebSocketEnded(string reason, int? closeStatus) =>
-        User.OnWebSocketEnded(reason, closeStatus);
+    public void OnWebSocketEnded(string reason, int? closeStatus, long now) =>
+        User.OnWebSocketEnded(reason, closeStatus, new Instant(now));
 
     /// <inheritdoc cref="LoadUser.OnWebSocketClosed"/>
     public void OnWebSocketClosed()

@@ -36,6 +36,7 @@ internal sealed class MessageChannel : IDisposable
     private byte[] _message = [];
     private int _length;
     private bool _isWithin;
+    private byte _lastByte;
 
     /// <param name="send">Takes all bytes of a frame at once.</param>
     public MessageChannel(Action<ReadOnlyMemory<byte>> send)
@@ -49,7 +50,14 @@ internal sealed class MessageChannel : IDisposable
     public ReadOnlySpan<byte> Message => _message.AsSpan(0, _length);
 
     /// <summary>Why the server has closed the WebSocket (RFC 6455, 7.4).</summary>
-    public int CloseStatus => (int)(_socket.CloseStatus ?? WebSocketCloseStatus.Empty);
+    /// <remarks>The library reports 1000 for a close frame without a code. That frame ends with its length,
+    /// zero, and nothing follows it.</remarks>
+    public int CloseStatus => (int)(_socket.CloseStatus switch
+    {
+        null => WebSocketCloseStatus.Empty,
+        WebSocketCloseStatus.NormalClosure when _lastByte == 0 => WebSocketCloseStatus.Empty,
+        { } status => status,
+    });
 
     public void Send(ReadOnlyMemory<byte> text)
     {
@@ -61,7 +69,11 @@ internal sealed class MessageChannel : IDisposable
     }
 
     /// <summary>Gives it bytes. Read until the result is <c>Partial</c>: then all of them are used.</summary>
-    public void Feed(ReadOnlyMemory<byte> bytes) => _stream.Feed(bytes);
+    public void Feed(ReadOnlyMemory<byte> bytes)
+    {
+        if (!bytes.IsEmpty) _lastByte = bytes.Span[^1];
+        _stream.Feed(bytes);
+    }
 
     public MessageProgress Read()
     {

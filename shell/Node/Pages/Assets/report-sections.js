@@ -1,6 +1,7 @@
 // The short sections of a result. Each is null if the job has nothing for it.
 function thresholdsSection({ report, isTerminal }) {
-  if (report.thresholds.length === 0) return null;
+  const thresholds = [...report.thresholds, report.missingLoadLimit].filter(Boolean);
+  if (thresholds.length === 0) return null;
   const place = threshold => [
     threshold.metric && `metric ${threshold.metric}`,
     threshold.check && `check ${threshold.check}`, threshold.step && `step ${threshold.step}`,
@@ -14,8 +15,9 @@ function thresholdsSection({ report, isTerminal }) {
   // A share has all its digits, so that it cannot seem to contradict the verdict. A latency has microseconds.
   const measured = ({ text, value }) => value === null ? 'nothing'
     : unroundedText(value, Math.abs(value) < 1 && !/^\s*\w+Ms\b/.test(text) ? 6 : 3);
-  const rows = report.thresholds.map(threshold =>
-    [verdict(threshold), threshold.text, measured(threshold), place(threshold)]);
+  const condition = ({ text, isDefault }) => isDefault ? `${text} (default)` : text;
+  const rows = thresholds.map(threshold =>
+    [verdict(threshold), condition(threshold), measured(threshold), place(threshold)]);
   return section('thresholds', 'Thresholds', 'Thresholds',
     el('div', { class: 'tight' }, bareTable('Thresholds', ['verdict', 'threshold', '#measured', 'of'], rows)));
 }

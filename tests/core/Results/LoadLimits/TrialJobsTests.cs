@@ -97,13 +97,13 @@ public sealed class TrialJobsTests
     }
 
     [Fact]
-    public void A_job_needs_a_threshold_that_the_target_can_cross()
+    public void A_job_needs_no_threshold_because_errors_have_a_default_limit()
     {
         var spec = Read(Job("'duration': '1m', 'vus': 4"));
 
-        var faults = TrialJobs.FaultsOf(spec with { Thresholds = [spec.Thresholds[0]] });
+        var faults = TrialJobs.FaultsOf(spec with { Thresholds = [] });
 
-        Assert.Contains("no threshold on latency", Assert.Single(faults), StringComparison.Ordinal);
+        Assert.Empty(faults);
     }
 
     [Fact]

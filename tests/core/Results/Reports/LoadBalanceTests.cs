@@ -18,7 +18,7 @@ public sealed class LoadBalanceTests
         """;
 
     [Theory]
-    [InlineData("'errorRate < 0.01'", JobConclusion.Inconclusive)]
+    [InlineData("'errorRate < 0.01'", JobConclusion.ThresholdCrossed)]
     [InlineData("'errorRate < 0.25'", JobConclusion.Passed)]
     [InlineData("{ 'condition': 'errorRate < 0.4', 'step': 'b' }", JobConclusion.Inconclusive)]
     [InlineData("'iterationErrorRate <= 0.4'", JobConclusion.Passed)]
@@ -38,7 +38,7 @@ public sealed class LoadBalanceTests
         Assert.Equal(fresh.Missing, stored.Missing);
         Assert.Equal(fresh.Thresholds, stored.Thresholds);
         Assert.Equal(fresh.Notes, stored.Notes);
-        Assert.Equal(JobConclusion.Inconclusive, stored.Conclusion);
+        Assert.Equal(JobConclusion.ThresholdCrossed, stored.Conclusion);
     }
 
     [Fact]
@@ -170,17 +170,6 @@ public sealed class LoadBalanceTests
         var missing = JobReport.Of(job with { Slots = [job.Slots[0], failed] }).Missing;
 
         Assert.Contains("in the completed datacenters", missing[0].Text, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("0.9", JobConclusion.Inconclusive)]
-    [InlineData("0.6", JobConclusion.Passed)]
-    public void Polls_do_not_dilute_failed_checks(string rate, JobConclusion conclusion)
-    {
-        var load = Polling.Replace("'until'", "'check': { 'x': { 'status': 200 } }, 'until'");
-        var stats = GaveUp() with { Checks = [new("a", "x", 4020, 40)] };
-
-        Assert.Equal(conclusion, JobReport.Of(Job(load, $"'checkRate > {rate}'", Result(stats))).Conclusion);
     }
 
     [Theory]

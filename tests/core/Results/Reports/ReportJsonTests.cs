@@ -56,34 +56,6 @@ public sealed class ReportJsonTests
     }
 
     [Theory]
-    [InlineData(0, "")]
-    [InlineData(1, "check 'c' of the after steps failed")]
-    public void A_failed_check_of_the_after_steps_is_a_caveat(long failed, string caveat)
-    {
-        var stats = AttemptStats.None with { Checks = [new("a", "c", 1, failed)] };
-
-        var report =
-            ReportJson.Of(Job with { After = new(BeforeAfterState.Completed, "") { Stats = stats } });
-
-        Assert.Equal(caveat, string.Concat(report.Caveats ?? []));
-    }
-
-    [Theory]
-    [InlineData("", true)]
-    [InlineData(""", "check": { "c": { "status": 302 } }""", false)]
-    public void Only_redirects_are_a_caveat_unless_the_step_asks_for_them(string fields, bool isCaveat)
-    {
-        var step = new StepStats("a", 5, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty)
-        {
-            Traffic = new(5, 1, 1, [], [new(302, 5)]),
-        };
-
-        var report = ReportJson.Of(Ended(AttemptStats.None with { Requests = 5, Steps = [step] }, fields));
-
-        Assert.Equal(isCaveat ? ["step 'a' got only redirects"] : null, report.Caveats);
-    }
-
-    [Theory]
     [InlineData(WorkflowPhase.Running, 3)]
     [InlineData(WorkflowPhase.Retrying, 0)]
     public void A_dashboard_has_users_only_while_their_attempt_runs(WorkflowPhase phase, long users)

@@ -1,18 +1,14 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports.Json;
-using Hyperscale.Det.Tests.Core.Load;
+using static Hyperscale.Det.Tests.Core.Results.Reports.ScriptedJobs;
 
 namespace Hyperscale.Det.Tests.Core.Results.Reports;
 
 /// <summary>The manual's rule, from the responses of a target to the conclusion.</summary>
 public sealed class VerdictTests
 {
-    private const string A = "{ 'name': 'a', 'url': 'http://h/' }";
-    private const string B = "{ 'name': 'b', 'url': 'http://h/' }";
-    private const string Users = $"'vus': 4, 'duration': '30s', 'steps': [{A}]";
     private const string AllowsErrors = "'thresholds': ['p50Ms < 500', 'errorRate < 0.2'],";
     private const string Browsing = "{ 'name': 'c', 'url': 'http://h/', 'repeat': 100, 'think': '1s' }";
 
@@ -93,57 +89,26 @@ public sealed class VerdictTests
     }
 
     [Fact]
-    public void A_threshold_on_the_first_byte_says_nothing_about_a_long_download() => Assert.Null(
-        Run(Users, "'waiting.p50Ms < 500', 'errorRate < 0.2'", TimeOutAfter(10)).MissingLoad!
-            .SingleOrDefault(one => !one.IsTolerated));
-
-    [Fact]
-    public void Sessions_that_outlast_the_load_may_have_rare_errors()
-    {
-        const string session = "{ 'url': 'http://h/', 'repeat': 1000, 'think': '50ms' }";
-        var requests = 0;
-
-        Assert.Equal(JobConclusion.Passed, Run(
-            $"'vus': 8, 'duration': '20s', 'steps': [{session}]", "'errorRate < 0.01'",
-            (_, _) => (++requests % 300 == 0 ? 503 : 200, 10)).Conclusion);
-    }
-
-    [Fact]
-    public void A_note_tells_of_a_rare_step_that_always_fails()
-    {
-        const string rarely = $$"""
-            { 'choose': [{ 'weight': 97, 'steps': [{{A}}] }, { 'weight': 3, 'steps': [{{B}}] }] }
-            """;
-
-        var report = Run(
-            $"'rate': 100, 'duration': '8s', 'steps': [{rarely}]", "'errorRate < 0.05'",
-            (step, _) => (step == 1 ? 500 : 200, 10));
-
-        Assert.Contains("requests of step 'b' failed", Assert.Single(report.Notes));
-    }
-
-    [Fact]
-    public void A_threshold_on_a_step_of_another_workflow_judges_no_silence()
-    {
-        const string other = $"'vus': 1, 'duration': '30s', 'steps': [{B}]";
-
-        var job = End(
-            $"{Users} }}, {{ 'name': 'x', 'kind': 'http', {other}",
-            "'thresholds': [{ 'condition': 'p95Ms < 500', 'step': 'b' }, 'errorRate < 0.2'],",
-            Result(Users, TimeOutAfter(10)), Result(other, Hang(0, 0)) with { Workflow = 1 });
-
-        Assert.Equal(JobConclusion.Passed, ReportJson.Of(job).Conclusion);
-        Assert.Contains("no request succeeded", Assert.Single(ReportJson.Of(job).Notes));
-    }
-
-    [Fact]
-    public void Without_a_threshold_on_a_time_a_silence_is_a_note()
+    public void A_silence_needs_no_threshold_on_a_time()
     {
         var report = Run(Users, "'errorRate < 0.2'", TimeOutAfter(10));
 
-        Assert.Equal(JobConclusion.Passed, report.Conclusion);
-        Assert.Contains("no request succeeded for 20 s", Assert.Single(report.Notes));
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+        Assert.Contains("no request succeeded for 20 s", report.MissingLoad![0].Text);
     }
+
+    [Theory]
+    [InlineData(10, JobConclusion.Passed)]
+    [InlineData(25, JobConclusion.Inconclusive)]
+    public void Without_a_threshold_on_a_time_a_target_may_answer_after_ten_seconds(
+        int until, JobConclusion conclusion) => Assert.Equal(conclusion, Conclude(Users, "", Hang(5, until)));
+
+    [Theory]
+    [InlineData(6, JobConclusion.Inconclusive)]
+    [InlineData(20, JobConclusion.Passed)]
+    public void A_percentile_does_not_hide_that_the_target_was_slower_for_most_of_the_time(
+        int slowFrom, JobConclusion conclusion) => Assert.Equal(
+        conclusion, Conclude(Users, "'p95Ms < 300'", (_, now) => (200, now < slowFrom * 1000 ? 10 : 1500)));
 
     [Fact]
     public void A_long_test_does_not_hide_a_silence_in_its_spike()
@@ -154,24 +119,6 @@ public sealed class VerdictTests
             """;
 
         AssertMissing(6 / 8.0, Run(spike, "'p50Ms < 500', 'errorRate < 0.2'", TimeOutAfter(250)));
-    }
-
-    [Fact]
-    public void A_note_tells_of_users_who_mostly_waited_for_longer_than_a_threshold_that_holds()
-    {
-        var report = Run(Users, "'p95Ms < 300'", (_, now) => (200, now < 6000 ? 10 : 1500));
-
-        Assert.Equal(JobConclusion.Passed, report.Conclusion);
-        Assert.Contains("p95Ms < 300 holds, but users spent 7", Assert.Single(report.Notes));
-    }
-
-    [Fact]
-    public void Without_a_threshold_on_a_time_a_hang_is_a_note()
-    {
-        var report = Run(Users, "'errorRate < 0.01'", Hang(5, 25));
-
-        Assert.Equal(JobConclusion.Passed, report.Conclusion);
-        Assert.Contains("requests stalled for over 2 s", Assert.Single(report.Notes));
     }
 
     [Theory]
@@ -265,80 +212,6 @@ public sealed class VerdictTests
         $"'rate': 100, 'duration': '10s', 'steps': [{A}]", "'errorRate < 0.01'",
         (_, now) => (200, now < 7000 ? usual : atEnd)));
 
-    [Theory]
-    [InlineData("'p95Ms < 500'", JobConclusion.Inconclusive)]
-    [InlineData("'errorRate < 0.2'", JobConclusion.Passed)]
-    [InlineData("", JobConclusion.Passed)]
-    public void Failures_of_the_last_step_are_missing_unless_a_threshold_allows_them(
-        string thresholds, JobConclusion conclusion) => Assert.Equal(conclusion, Run(
-        $"'rate': 10, 'duration': '10s', 'steps': [{A}, {B}]", thresholds,
-        (step, now) => (step == 1 && now < 3000 ? 500 : 200, 10)).Conclusion);
-
-    [Theory]
-    [InlineData("'http': { 'url': 'http://h/' }", JobConclusion.Passed)]
-    [InlineData($"'steps': [{A}]", JobConclusion.Passed)]
-    [InlineData($"'steps': [{A}, {B}]", JobConclusion.Inconclusive)]
-    public void A_threshold_of_several_workflows_allows_failures_that_cost_no_further_request(
-        string requests, JobConclusion conclusion)
-    {
-        var failing = $"'vus': 1, 'iterations': 2, {requests}";
-
-        var job = End(
-            $"{Users} }}, {{ 'name': 'x', 'kind': 'http', {failing}", "'thresholds': ['errorRate < 0.9'],",
-            Result(Users, Hang(0, 0)), Result(failing, (_, _) => (500, 9)) with { Workflow = 1 });
-
-        Assert.Equal(conclusion, ReportJson.Of(job).Conclusion);
-    }
-
-    [Fact]
-    public void Polls_do_not_dilute_the_failures_of_the_last_step()
-    {
-        const string poll = "{ 'url': 'http://h/', 'until': '${round()} == 25' }";
-
-        var report = Run(
-            $"'rate': 2, 'duration': '10s', 'steps': [{poll}, {B}]", "'errorRate < 0.05'",
-            (step, now) => (step == 1 && now < 5000 ? 500 : 200, 10));
-
-        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
-    }
-
-    [Theory]
-    [InlineData("'errorRate < 0.05'", JobConclusion.Inconclusive)]
-    [InlineData("{ 'condition': 'errorRate < 0.05', 'workflow': 'w' }", JobConclusion.Passed)]
-    [InlineData("{ 'condition': 'errorRate <= 1', 'step': 'b' }", JobConclusion.Passed)]
-    [InlineData("'iterationErrorRate <= 1'", JobConclusion.Passed)]
-    public void Only_a_threshold_on_the_workflow_allows_that_no_iteration_completes(
-        string thresholds, JobConclusion conclusion)
-    {
-        const string images = "{ 'url': 'http://h/', 'repeat': 25 }";
-
-        Assert.Equal(conclusion, Run(
-            $"'vus': 2, 'duration': '10s', 'steps': [{images}, {B}]", thresholds,
-            (step, _) => (step == 1 ? 500 : 200, 10)).Conclusion);
-    }
-
-    [Fact]
-    public void A_note_tells_of_many_failed_iterations_behind_few_failed_requests()
-    {
-        const string images = "{ 'url': 'http://h/', 'repeat': 19 }";
-
-        var report = Run(
-            $"'rate': 2, 'duration': '10s', 'steps': [{images}, {B}]", "'errorRate < 0.05'",
-            (step, now) => (step == 1 && now < 5000 ? 500 : 200, 10));
-
-        Assert.Equal(JobConclusion.Passed, report.Conclusion);
-        Assert.Contains("50% of the iterations failed, although only 2.5%", Assert.Single(report.Notes));
-    }
-
-    [Theory]
-    [InlineData("{ 'status': 200 }", JobConclusion.Passed)]
-    [InlineData("{ 'status': [200, 500] }", JobConclusion.Inconclusive)]
-    public void A_threshold_on_checks_allows_only_errors_that_fail_a_check(string check, JobConclusion end) =>
-        Assert.Equal(end, Run(
-            $"'rate': 10, 'duration': '10s', 'steps': [{{ 'url': 'http://h/', 'expect': [200], "
-            + $"'check': {{ 'c': {check} }} }}]",
-            "'checkRate > 0.5'", (_, now) => (now < 3000 ? 500 : 200, 10)).Conclusion);
-
     [Fact]
     public void The_text_names_no_step_if_all_fail_alike()
     {
@@ -359,59 +232,6 @@ public sealed class VerdictTests
         Assert.Equal(JobConclusion.Passed, Run(
             $"'vus': 10, 'iterations': 20, 'setup': [{B}], 'steps': [{A}]", "'p95Ms < 2000'",
             (step, _) => (200, step == 0 ? 500 * ++logins : 400)).Conclusion);
-    }
-
-    [Theory]
-    [InlineData(3, "step 'a' got mostly redirects", true)]
-    [InlineData(25, null, true)]
-    [InlineData(30, null, false)]
-    public void Redirects_that_begin_during_the_load_are_told(int from, string? caveat, bool hasBegun)
-    {
-        var report = Run(Users, "'p95Ms < 500'", (_, now) => (now >= from * 1000 ? 302 : 200, 100));
-
-        Assert.Equal((JobConclusion.Passed, caveat), (report.Conclusion, report.Caveats?.Single()));
-        Assert.Equal(
-            hasBegun, report.Notes.Any(note => note.Contains("began to get", StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public void Redirects_that_come_now_and_then_are_not_told()
-    {
-        var requests = 0;
-
-        Assert.Empty(Run(Users, "'p95Ms < 500'", (_, _) => (++requests % 20 == 0 ? 302 : 200, 100)).Notes);
-    }
-
-    [Theory]
-    [InlineData(302, "", "workflow 'w' got only redirects")]
-    [InlineData(302, ", 'expect': [302]", null)]
-    [InlineData(304, "", null)]
-    public void The_conclusion_tells_of_redirects_that_nobody_expects(int status, string more, string? text)
-    {
-        var report = Run(
-            $"'rate': 1, 'duration': '2s', 'http': {{ 'url': 'http://h/'{more} }}", "",
-            (_, _) => (status, 9));
-
-        Assert.Equal((JobConclusion.Passed, text), (report.Conclusion, report.Caveats?.Single()));
-    }
-
-    [Theory]
-    [InlineData("", JobConclusion.Passed)]
-    [InlineData("{ 'condition': 'checkRate >= 1', 'check': 'left' }", JobConclusion.ThresholdCrossed)]
-    [InlineData("{ 'condition': 'checkRate >= 1', 'check': 'up' }", JobConclusion.Passed)]
-    public void A_threshold_can_name_a_check_of_after(string thresholds, JobConclusion conclusion)
-    {
-        const string after = """
-            'after': [{ 'url': 'http://h/',
-              'check': { 'left': { 'status': 200 }, 'up': { 'status': 201 } } }],
-            """;
-        var stats = AttemptStats.None with { Checks = [new("/", "left", 0, 1), new("/", "up", 1, 0)] };
-        var job = End(Users, $"{after} 'thresholds': [{thresholds}],", Result(Users, Hang(0, 0)));
-
-        var report = ReportJson.Of(job with { After = new(BeforeAfterState.Failed, "") { Stats = stats } });
-
-        Assert.Equal(conclusion, report.Conclusion);
-        Assert.Equal(["check 'left' of the after steps failed"], report.Caveats);
     }
 
     [Fact]
@@ -441,30 +261,6 @@ public sealed class VerdictTests
     private static void AssertMissing(double share, ReportJson report) =>
         Assert.Equal(share, (double)(report.MissingLoad?.Single().Share ?? 0), tolerance: 0.01);
 
-    private static Func<int, long, (int, int)> Hang(int from, int until) =>
-        (_, now) => (200, now >= from * 1000 && now < until * 1000 ? (int)((until * 1000) - now) : 100);
-
-    // Each request then fails just before its wait would be long.
-    private static Func<int, long, (int, int)> TimeOutAfter(int second) =>
-        (_, now) => now < second * 1000 ? (200, 100) : (504, 1900);
-
-    private static JobConclusion? Conclude(
-        string workflow, string thresholds, Func<int, long, (int, int)> target)
-    {
-        var job = End(workflow, $"'thresholds': [{thresholds}],", Result(workflow, target));
-        return ReportJson.Of(job).Conclusion;
-    }
-
-    private static ReportJson Run(
-        string workflow, string thresholds, Func<int, long, (int, int)> target, int loops = 1) =>
-        ReportJson.Of(End(workflow, $"'thresholds': [{thresholds}],", Result(workflow, target, loops)));
-
-    private static WorkflowResult Result(string workflow, Func<int, long, (int, int)> target, int loops = 1)
-    {
-        var stats = new ScriptedHost(workflow.Replace('\'', '"'), loops) { Target = target }.Run();
-        return new(0, 1, "worker", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default));
-    }
-
     private static WorkflowResult WithErrors(int hoursAhead)
     {
         var requests = 0;
@@ -474,12 +270,4 @@ public sealed class VerdictTests
         var stats = result.Stats with { Timeline = late };
         return result with { Outcome = result.Outcome with { Stats = stats } };
     }
-
-    private static JobStatus End(string workflow, string job, params WorkflowResult[] results) => new(
-        default, ScriptedHost.Read(workflow.Replace('\'', '"'), job.Replace('\'', '"')), JobState.Completed,
-        "", 1, default, null,
-        [new(0, "a", SlotPhase.Reported, "", new(SlotState.Completed, "", results), [])])
-    {
-        MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
-    };
 }

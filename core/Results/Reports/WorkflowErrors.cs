@@ -1,0 +1,125 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>Finds the limit on errors for each step of a workflow. The narrowest threshold counts.</summary>
+internal sealed class WorkflowErrors
+{
+    private readonly List<Threshold> _limits;
+
+    /// <param name="runs">Of the workflow with this index, and of its further parts.</param>
+    public WorkflowErrors(JobStatus job, int index, List<SlotWorkflow> runs)
+    {
+        (Workflow, Runs) = (job.Spec.Workflows[index], runs);
+        var own = job.Spec.Thresholds
+            .Where(threshold => threshold.WantsLess && (threshold.Workflow ?? Workflow.Name) == Workflow.Name)
+            .ToLookup(threshold => threshold.Metric);
+        _limits = [.. own[ThresholdMetric.ErrorRate]];
+        JudgesIterations = own[ThresholdMetric.IterationErrorRate]
+            .Any(threshold => !ThresholdVerdict.Of(threshold, job, runs).IsCrossed);
+
+        var stated = _limits.Where(threshold => threshold.Step is null)
+            .OrderBy(threshold => threshold.Workflow is null ? 1 : 0)
+            .ThenBy(threshold => threshold.LimitMillionths)
+            .FirstOrDefault();
+        HasOwnLimit = stated is not null;
+        Limit = stated?.LimitMillionths ?? job.Spec.DefaultErrorRate;
+    }
+
+    public WorkflowSpec Workflow { get; }
+
+    public List<SlotWorkflow> Runs { get; }
+
+    /// <summary>For its steps together, in millionths; null if the job has none.</summary>
+    public long? Limit { get; }
+
+    /// <summary>Whether <see cref="Limit"/> is that of a threshold, and not the default.</summary>
+    public bool HasOwnLimit { get; }
+
+    /// <summary>Whether a threshold on its iterations holds, also without the other workflows.</summary>
+    public bool JudgesIterations { get; }
+
+    /// <summary>The errors of each step that has no limit of its own.</summary>
+    public IEnumerable<StepErrors> ListErrors() =>
+        Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step));
+
+    public IEnumerable<StepErrors> ListRedirects() =>
+        Count(counts => counts.Traffic?.UnexpectedRedirects ?? 0);
+
+    /// <summary>For each page whose assets have no limit of their own.</summary>
+    public IEnumerable<StepErrors> ListAssets() => Runs
+        .SelectMany(run => run.Stats.Apart).Where(apart => apart.Role == StepRole.Assets)
+        .SelectMany(apart => apart.Steps)
+        .GroupBy(page => page.Name, StringComparer.Ordinal)
+        .Where(same => !_limits.Exists(limit => limit.Step is { } name && name == FindPageName(same.Key)))
+        .Select(same => new StepErrors(
+            same.Key, same.Sum(page => page.Requests), same.Sum(page => page.BrokenAssets)));
+
+    /// <summary>The same step with each of its polling loops as one request, so that polls dilute nothing.
+    /// </summary>
+    public StepErrors CountLoopsOnce(StepErrors step)
+    {
+        if (FindStep(step.Step)?.Poll is null) return step;
+        var counted = Runs.SelectMany(run => run.Stats.Steps).Where(stats => stats.Name == step.Step);
+        var ended = counted.Sum(stats => stats.Held ?? stats.Requests) + step.Failed;
+        return step with { Requests = Math.Min(step.Requests, Math.Max(ended, Begun)) };
+    }
+
+    /// <summary>Estimates the numbers of these steps in the highest stages, from the share of all requests
+    /// and of all errors that these stages have.</summary>
+    public IEnumerable<StepErrors> EstimateAtPeak(IEnumerable<StepErrors> steps)
+    {
+        var peak = ProvenLoad.ListPeakIntervals(Workflow, Runs);
+        var ofRequests = LoadGap.Share(peak.Sum(one => one.Requests), Runs.Sum(run => run.Stats.Requests));
+        var ofErrors = LoadGap.Share(peak.Sum(one => one.Errors), Runs.Sum(run => run.Stats.Errors));
+        return steps.Select(step =>
+            new StepErrors(step.Step, Scale(step.Requests, ofRequests), Scale(step.Failed, ofErrors)));
+
+        static long Scale(long count, int share) => (long)((Int128)count * share / LoadGap.Whole);
+    }
+
+    /// <summary>Whether a limit is about the errors of this step.</summary>
+    public bool HasLimit(string? step) => Limit is not null || HasOwnThreshold(step);
+
+    /// <summary>The errors that a limit is about.</summary>
+    public long CountLimitedErrors() =>
+        Count(counts => counts.Errors).Where(step => HasLimit(step.Step)).Sum(step => step.Failed);
+
+    /// <summary>How many failed iterations these errors explain. Any loop of a script may poll, so each of
+    /// its steps counts once an iteration.</summary>
+    public long CountLimitedIterations()
+    {
+        if (Workflow.Tool is null || Limit is not { } limit) return CountLimitedErrors();
+        var allowed = StepErrors.CountAllowed(Begun, limit);
+        return Count(counts => counts.Errors)
+            .Sum(step => HasOwnThreshold(step.Step) ? step.Failed : Math.Min(step.Failed, allowed));
+    }
+
+    private long Begun => Runs.Sum(run => run.Stats.Iterations?.Begun ?? 0);
+
+    private IEnumerable<StepErrors> Count(Func<RequestCounts, long> countFailed)
+    {
+        var steps = Runs.SelectMany(run => run.Stats.Steps).ToList();
+        var requests = Runs.Sum(run => run.Stats.Requests);
+        // A large result loses its steps, and some tools have none.
+        if (steps.Sum(step => step.Requests) < requests)
+            return [new StepErrors(null, requests, Runs.Sum(run => countFailed(run.Stats)))];
+
+        return steps.GroupBy(step => step.Name, StringComparer.Ordinal)
+            .Select(same => new StepErrors(same.Key, same.Sum(step => step.Requests), same.Sum(countFailed)));
+    }
+
+    private bool HasOwnThreshold(string? name)
+    {
+        // An error ends an iteration of a job file, but a script goes on.
+        if (JudgesIterations && Workflow.Tool is null) return true;
+        var groups = FindStep(name)?.Loops.Select(loop => loop.Name) ?? [];
+        return _limits.Exists(limit => limit.Step is { } step && (step == name || groups.Contains(step)));
+    }
+
+    private string? FindPageName(string step) => FindStep(step)?.PageName;
+
+    private StepSpec? FindStep(string? name) =>
+        Workflow.Scenario?.Steps.FirstOrDefault(step => step.Name == name);
+}
