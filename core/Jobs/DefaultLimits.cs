@@ -6,6 +6,17 @@ public static class DefaultLimits
 {
     public const int ErrorRateMillionths = 10_000;
 
+    private const string ErrorRateText = "errorRate < 0.01";
+
+    /// <summary>The job's thresholds, and the default one unless they replace it for the whole job.</summary>
+    public static IEnumerable<string> DescribeThresholds(JobSpec job)
+    {
+        var own = job.Thresholds.Select(threshold => threshold.Described);
+        var isReplaced = job.Thresholds.Any(threshold =>
+            threshold is { Metric: ThresholdMetric.ErrorRate, WantsLess: true, Workflow: null, Step: null });
+        return isReplaced ? own : own.Append(ErrorRateText);
+    }
+
     /// <summary>The job as a gate stores it.</summary>
     public static JobSpec AddTo(JobSpec job) => job with { DefaultErrorRate = ErrorRateMillionths };
 }

@@ -9,13 +9,6 @@ namespace Hyperscale.Det.Load;
 /// </summary>
 public sealed partial class LoadUser
 {
-    // RFC 6455, section 7.4.1.
-    private const int NormalClosure = 1000;
-    private const int NoStatus = 1005;
-
-    // A server that has said all closes at once. One that drops a user does so after a timeout.
-    private static readonly Duration FarewellWithin = Duration.FromMilliseconds(250);
-
     private EarlierMessages? _earlier;
     private Instant _lastMessageAt;
 
@@ -87,11 +80,9 @@ public sealed partial class LoadUser
     /// <param name="closeStatus">Null if the server sent no close frame.</param>
     public void OnWebSocketEnded(string reason, int? closeStatus, Instant at)
     {
-        var isNormal = closeStatus == NormalClosure
-            || (closeStatus == NoStatus && at - _lastMessageAt <= FarewellWithin);
-        if (_isWebSocketOpen && !isNormal) _timer.Disconnect();
-        _isWebSocketOpen = false;
-        _webSocketEnd = reason;
+        if (_isWebSocketOpen && !WebSocketClose.IsNormal(closeStatus, at - _lastMessageAt))
+            _timer.Disconnect();
+        (_isWebSocketOpen, _webSocketEnd) = (false, reason);
     }
 
     /// <summary>The WebSocket that the user wanted to close is closed.</summary>

@@ -33,7 +33,7 @@ public sealed class JobResult
     /// <summary>What you must know to read the numbers right.</summary>
     public IReadOnlyList<string> Notes { get; internal init; } = [];
 
-    /// <summary>Why a job that passed may prove little, such as a step that got only redirects. With
+    /// <summary>Why a job that passed may prove little, such as another job on its target. With
     /// <see cref="LoadTest"/>, also likely mistakes in the job, such as a threshold that can hardly fail.
     /// </summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];

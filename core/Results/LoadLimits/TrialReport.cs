@@ -15,7 +15,7 @@ public static class TrialReport
         [
             .. report.Thresholds.Where(one => !one.Passed).Select(one => new ThresholdVerdict(
                 job.Thresholds.FirstOrDefault(own => own.Described == one.Described())
-                    ?? ThresholdVerdict.NoSuccess.Threshold,
+                    ?? ThresholdVerdict.NoSuccess.Threshold with { Text = one.Described() },
                 (Int128?)(one.Value * 1_000_000), IsCrossed: true)),
         ];
         var conclusion = report.Conclusion ?? JobConclusion.Failed;

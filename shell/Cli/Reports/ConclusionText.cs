@@ -80,7 +80,8 @@ internal static class ConclusionText
         var some = $"{Figures.Count(trouble.Count)} of {Figures.Count(trouble.All)}";
         return trouble.Kind switch
         {
-            ResultTroubleKind.Datacenters => $"only {some} datacenters completed{DescribeDone(report.Coverage)}",
+            ResultTroubleKind.Datacenters =>
+                $"only {some} datacenters completed{DescribeDone(report.Coverage)}",
             ResultTroubleKind.Errors => $"{some} requests failed ({ErrorShare(trouble.Count, trouble.All)})",
             ResultTroubleKind.Checks => $"{Figures.Counted(trouble.Count, "check")} failed",
             ResultTroubleKind.Refusals => $"{some} requests got status 429 or 5xx",

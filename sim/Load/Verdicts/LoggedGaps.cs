@@ -129,7 +129,8 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
     private decimal CountAccepted(StepSpec step, int iterations)
     {
         var limits = job.Thresholds
-            .Where(one => one.Metric == ThresholdMetric.ErrorRate && (one.Workflow ?? _spec.Name) == _spec.Name)
+            .Where(one => one.Metric == ThresholdMetric.ErrorRate)
+            .Where(one => (one.Workflow ?? _spec.Name) == _spec.Name)
             .ToLookup(one => one.Step ?? "", one => one.LimitMillionths / 1e6m);
         var requests = workflow.Load.Count(line => line.Step == step);
         if (limits.Contains(step.Name)) return limits[step.Name].Min() * requests;

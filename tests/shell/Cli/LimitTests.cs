@@ -26,7 +26,6 @@ public sealed class LimitTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("[]", "rate: 5", "--max 100", "the job has no threshold on latency, errors or checks")]
     [InlineData(Errors, "rate: 5", "--max 100 --min 200", "--min is above --max")]
     [InlineData(Errors, "vus: 8, workers: 4", "--max 3", "--max is too low; this job needs at least 4 users")]
     [InlineData(Errors, "vus: 8", "--max 200000", "a trial with 200000 users is not a valid job")]

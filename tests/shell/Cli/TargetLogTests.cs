@@ -78,7 +78,7 @@ public sealed class TargetLogTests : IDisposable
         Assert.Equal((6, 10, 10), (code, report.Totals.Requests, report.Totals.Errors));
         Assert.Contains("threshold crossed: at least one request succeeds", output, StringComparison.Ordinal);
         Assert.EndsWith(
-            "conclusion: threshold crossed (at least one request succeeds); "
+            "conclusion: threshold crossed (at least one request succeeds, and 1 more); "
             + "10 of 10 requests failed (100%)\n",
             output, StringComparison.Ordinal);
     }

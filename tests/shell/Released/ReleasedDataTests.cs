@@ -246,8 +246,8 @@ public sealed class ReleasedDataTests : IDisposable
             await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
         var report = ReportJson.Of(await cluster.EndOf(Assert.Single(jobs).Id));
 
-        Assert.Equal(JobConclusion.Inconclusive, jobs[0].Ending!.Conclusion);
-        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+        Assert.Equal(JobConclusion.ThresholdCrossed, jobs[0].Ending!.Conclusion);
+        Assert.Equal(JobConclusion.ThresholdCrossed, report.Conclusion);
         Assert.Equal((1, 5), (report.Totals.Iterations!.Completed, report.Totals.Iterations.Failed));
         Assert.NotNull(report.Workflows[0].SentLoad!.Proven);
     }

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -50,10 +51,20 @@ public sealed class AnswerCheckersTests
     public void Two_jobs_of_one_submission_are_noticed()
     {
         var bench = new CheckerBench(new OneJobPerSubmission());
-        JobSummary Summary(long op) => new(new JobId(0, op), "job", JobState.Running, "", new WallTime(0));
+        var gate = bench.Host(CheckerBench.Gate);
 
-        Assert.Contains("submission job made", bench.Breaks(() => bench.Answer(
-            new ClientResponse.Jobs([Summary(1), Summary(2)], []))), StringComparison.Ordinal);
+        Start(new JobId(0, 1));
+        var message = bench.Breaks(() => Start(new JobId(0, 2)));
+
+        Assert.Contains("submission job started", message, StringComparison.Ordinal);
+
+        void Start(JobId job)
+        {
+            var start = new Message.StartSlot(new SlotKey(job, 0, 1), Fence: 1);
+            var manager = bench.Host(CheckerBench.Manager).Id;
+            bench.Checker.OnEffect(gate, new NodeEffect.Emit(new TelemetryEvent.JobAccepted(job, "job")));
+            bench.Checker.OnEffect(gate, new NodeEffect.Send(manager, start, default));
+        }
     }
 
     [Fact]

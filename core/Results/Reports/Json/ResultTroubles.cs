@@ -17,23 +17,24 @@ public static class ResultTroubles
         // The checks of a script can fail although no request does.
         var checks = report.Workflows.SelectMany(part => part.Checks ?? []).ToList();
         var failedChecks = checks.Sum(check => check.Failed);
+        var allChecks = failedChecks + checks.Sum(check => check.Passed);
         var assets = (report.Apart ?? []).Where(part => part.Role == NonLoadJson.Assets)
             .SelectMany(part => part.Steps).ToList();
+        var failedAssets = assets.Sum(page => page.Errors);
         ResultTrouble?[] all =
         [
             FindDatacenters(report),
             Create(ResultTroubleKind.Errors, totals.Errors, totals.Requests),
-            failedChecks <= totals.Errors
-                ? null
-                : Create(ResultTroubleKind.Checks, failedChecks, failedChecks + checks.Sum(check => check.Passed)),
+            failedChecks <= totals.Errors ? null : Create(ResultTroubleKind.Checks, failedChecks, allChecks),
             FindRefusals(report),
             FindMissingLoad(report),
             Create(ResultTroubleKind.Drops, totals.Dropped, totals.Dropped + totals.Requests),
-            Create(ResultTroubleKind.Assets, assets.Sum(page => page.Errors), assets.Sum(page => page.Requests)),
+            Create(ResultTroubleKind.Assets, failedAssets, assets.Sum(page => page.Requests)),
         ];
         return
         [
-            .. all.OfType<ResultTrouble>().OrderBy(trouble => trouble.Kind == ResultTroubleKind.Assets ? 1 : 0)
+            .. all.OfType<ResultTrouble>()
+                .OrderBy(trouble => trouble.Kind == ResultTroubleKind.Assets ? 1 : 0)
                 .ThenByDescending(trouble => trouble.Share),
         ];
     }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Shell.Cli.Client;
@@ -205,7 +206,7 @@ internal sealed partial class LimitRun(
         var result = new LimitJson(
             plan.Name, finish.Outcome, "", jobs.Unit, LoadOf(finish.Held), LoadOf(finish.Missed),
             jobs.LoadOf(plan.Config.LevelMin), jobs.LoadOf(plan.Config.LevelMax),
-            [.. plan.Spec.Thresholds.Select(threshold => threshold.Described)],
+            [.. DefaultLimits.DescribeThresholds(plan.Spec)],
             [.. jobs.Notes(), .. _notes.All], _jobs);
         return result with { Text = view.Sentence(result) };
 

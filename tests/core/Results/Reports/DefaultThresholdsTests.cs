@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Tests.Core.Results.Reports;
 
 public sealed class DefaultThresholdsTests
 {
-    private const string Images = "{ 'url': 'http://h/', 'repeat': 40 }";
+    private const string Images = "{ 'name': 'image', 'url': 'http://h/', 'repeat': 40 }";
 
     [Theory]
     [InlineData("", 0, Passed)]
@@ -52,6 +52,7 @@ public sealed class DefaultThresholdsTests
     [InlineData("", ThresholdCrossed)]
     [InlineData("'errorRate < 0.01'", ThresholdCrossed)]
     [InlineData("{ 'condition': 'errorRate < 0.01', 'workflow': 'w' }", ThresholdCrossed)]
+    [InlineData("{ 'condition': 'errorRate < 0.4', 'step': 'image' }", ThresholdCrossed)]
     [InlineData("'errorRate < 0.1'", Passed)]
     [InlineData("{ 'condition': 'errorRate < 0.4', 'step': 'b' }", Passed)]
     [InlineData("'iterationErrorRate < 0.4'", Passed)]
