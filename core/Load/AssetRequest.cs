@@ -37,9 +37,6 @@ public sealed class AssetRequest : ParallelRequest
 
     public override bool MayShowSuccess => false;
 
-    private bool IsScriptOrStyle =>
-        Url.Target.Split('?')[0].Split('.')[^1].ToUpperInvariant() is "JS" or "MJS" or "CSS";
-
     // The slowest traced requests are steps.
     private protected override IterationTrace? Trace => null;
 
@@ -56,7 +53,10 @@ public sealed class AssetRequest : ParallelRequest
         if (error is null)
             _page.Cache.Store(_asset.Key, _asset.Known, view, location, response.At, load.Wall);
         if (location is not null && _page.Want(location, _asset.Redirects + 1, response.At) is { } next)
-            Batch.Add(new AssetRequest(Batch, _page, next, Row) { Before = this });
+        {
+            var redirected = next with { IsCode = _asset.IsCode };
+            Batch.Add(new AssetRequest(Batch, _page, redirected, Row) { Before = this });
+        }
 
         if (IsWatched(Sampled(error)))
         {
@@ -66,7 +66,7 @@ public sealed class AssetRequest : ParallelRequest
 
         Count(error, response.Latency, response.Bytes, response.At);
         // Many healthy pages lack an icon or an image.
-        if (response.Status is NotFound or Gone && !IsScriptOrStyle && !Batch.LacksImage)
+        if (response.Status is NotFound or Gone && !_asset.IsCode && !Batch.LacksImage)
         {
             Batch.LacksImage = true;
             Meter.ExcuseImage(Row);

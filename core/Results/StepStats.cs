@@ -38,6 +38,10 @@ public sealed partial record StepStats(
     [Field(10, Max = JobLimits.CountMax)]
     public long BrokenAssets { get; init; }
 
+    /// <summary>Only for a script, which has no traffic: redirects that began during the load.</summary>
+    [Field(11, Max = JobLimits.CountMax)]
+    public long LateRedirects { get; init; }
+
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
     public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b) =>
@@ -49,13 +53,15 @@ public sealed partial record StepStats(
     private static StepStats Sum(StepStats a, StepStats b) => Plus(a, b) with
     {
         Held = a.Held + b.Held,
+        LateRedirects = a.LateRedirects + b.LateRedirects,
         BrokenAssets = a.BrokenAssets + b.BrokenAssets,
         Timeline = a.Timeline.Merge(b.Timeline, IntervalsMax),
     };
 
     private void AfterRead(ref FieldReader reader)
     {
-        if (Errors > Requests || BrokenAssets > Errors || (Int128)Succeeded.Count + Failed.Count > Requests)
+        if (Math.Max(Errors, LateRedirects) > Requests || BrokenAssets > Errors
+            || (Int128)Succeeded.Count + Failed.Count > Requests)
             reader.Fail($"there are more errors or latencies than the {Requests} requests");
     }
 }

@@ -18,6 +18,9 @@ internal static class WeakRules
         var limit = threshold.LimitMillionths;
         var why = threshold switch
         {
+            // That is how a job lifts the default limit from one of its parts.
+            { IsOnLoss: true, Operator: ThresholdOperator.AtMost, LimitMillionths: JobLimits.MillionthsMax }
+                when (threshold.Step ?? threshold.Workflow) is not null => null,
             { IsOnLoss: true, WantsLess: true } when limit >= Half =>
                 $"it allows {Percent(limit)}; write 0.01 for one percent",
             { Metric: ThresholdMetric.CheckRate, WantsLess: false } when limit < Half =>

@@ -136,7 +136,7 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
     }
 
     /// <inheritdoc cref="IResponseQueries.FindAssets"/>
-    internal string? FindAssets(ReadOnlySpan<byte> page, List<string> found) =>
+    internal string? FindAssets(ReadOnlySpan<byte> page, List<NamedAsset> found) =>
         queries?.FindAssets(page, found);
 
     /// <param name="pattern">Null for the whole texts.</param>

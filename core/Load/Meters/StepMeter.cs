@@ -9,21 +9,13 @@ namespace Hyperscale.Det.Load.Meters;
 internal sealed class StepMeter(
     StepSpec step, StepRole role, HistogramRecorder succeeded, HistogramRecorder failed, TrafficMeter traffic)
 {
-    // By chance, so many redirects are missing in one of 20,000 loads.
-    private const int ExpectedRedirectsMin = 10;
-    private const int RedirectsMin = 5;
-
     private long[] _failedChecks = new long[step.Checks.Count];
     private long _checked;
     private long _requests;
     private long _errors;
     private long _bytes;
     private long _excusedImages;
-
-    // Responses before the first redirect, those since, and the redirects among these.
-    private long _beforeRedirects;
-    private long _sinceRedirects;
-    private long _redirects;
+    private RedirectOnset _onset;
 
     // Only a copy has it.
     private Timeline _timeline = Timeline.Empty;
@@ -64,10 +56,7 @@ internal sealed class StepMeter(
     public void Time(RequestTiming timing)
     {
         traffic.Take(timing);
-        if (timing.Status == 0) return;
-        if (StatusCount.IsRedirect(timing.Status)) _redirects++;
-        if (_redirects == 0) _beforeRedirects++;
-        else _sinceRedirects++;
+        if (timing.Status != 0) _onset.See(StatusCount.IsRedirect(timing.Status));
     }
 
     /// <summary>One of its errors is an image that a page can do without.</summary>
@@ -89,9 +78,7 @@ internal sealed class StepMeter(
         _errors = _errors,
         _bytes = _bytes,
         _excusedImages = _excusedImages,
-        _beforeRedirects = _beforeRedirects,
-        _sinceRedirects = _sinceRedirects,
-        _redirects = _redirects,
+        _onset = _onset,
         _timeline = Recorder?.ToTimeline(at) ?? Timeline.Empty,
         Held = Held,
     };
@@ -112,13 +99,12 @@ internal sealed class StepMeter(
     {
         if (!IsLoad || step.AcceptsRedirects) return 0;
         var wantsPage = step.Request is { Method: "GET" or "HEAD", Redirects: 0, Click: null };
-        if (wantsPage) return _redirects;
+        if (wantsPage) return _onset.Redirects;
 
         // A form, or a step that follows them, may always get redirects. If they begin during the load,
         // sessions are lost. But a polling loop can end with one.
-        var haveBegunLate = _redirects >= RedirectsMin
-            && (Int128)_beforeRedirects * _redirects >= (Int128)ExpectedRedirectsMin * _sinceRedirects;
-        return haveBegunLate && step.Poll is null ? _redirects : 0;
+        var haveBegunLate = _onset.HasBegunLate(areFollowed: step.Request.Redirects > 0);
+        return haveBegunLate && step.Poll is null ? _onset.Redirects : 0;
     }
 
     private void Count(long bytes, long at, bool isError, Duration? latency)

@@ -13,11 +13,12 @@ internal static class Cures
     {
         { Operator: ThresholdOperator.Above } => null,
         { Metric: ThresholdMetric.ErrorRate } =>
-            "if these errors are expected, allow them with a threshold on errorRate for the step or the job",
+            "if these errors are expected, give the job file a threshold on errorRate"
+            + (threshold.Step is { } step ? $" for step '{step}'" : ""),
         _ when threshold.Text.StartsWith(DefaultThresholds.Redirects, StringComparison.Ordinal) =>
-            "redirects came in place of pages, as when sessions are lost. If they are right, name their "
-            + "status in expect, or follow them with redirects",
-        _ => "if these assets may fail, allow that with a threshold on errorRate for 'STEP with assets'",
+            "redirects came in place of pages, as when sessions are lost. If they are right, use the URL "
+            + "that they lead to, name their status in expect, or follow them with redirects",
+        _ => "if these assets may fail, give the group 'NAME with assets' a threshold on errorRate",
     };
 
     /// <summary>The usual cure. A <see cref="LoadGap"/> can have a better one.</summary>

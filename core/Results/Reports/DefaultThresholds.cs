@@ -9,14 +9,10 @@ namespace Hyperscale.Det.Results.Reports;
 internal static class DefaultThresholds
 {
     public const string Redirects = "unexpected redirects";
+    public const string Assets = "errorRate of assets";
 
     private const string Errors = "errorRate";
     private const string ErrorsAtPeak = "errorRate at peak load";
-    private const string Assets = "errorRate of assets";
-
-    // So many errors in a row are no chance. A redirect never is.
-    private const int ErrorsAlwaysMin = 5;
-    private const int RedirectsAlwaysMin = 1;
 
     /// <param name="own">The verdicts on the job's thresholds.</param>
     public static List<ThresholdVerdict> Judge(
@@ -44,29 +40,33 @@ internal static class DefaultThresholds
                 .Select(verdict => verdict with { Threshold = verdict.Threshold with { Workflow = name } }));
         }
 
-        // Only verdicts that hold may be left out, unless one that is crossed stays.
-        return [.. verdicts.OrderBy(verdict => verdict.IsCrossed ? 0 : 1).Take(Verdict.DefaultsMax)];
+        return [.. verdicts.OrderByDescending(Weigh).Take(Verdict.DefaultsMax)];
     }
+
+    /// <summary>The share that has failed. A verdict that holds weighs least.</summary>
+    private static Int128 Weigh(ThresholdVerdict verdict) =>
+        !verdict.IsCrossed ? -1
+        : verdict.Threshold.WantsLess ? verdict.MeasuredMillionths ?? 0
+        : LoadGap.Whole;
 
     private static IEnumerable<ThresholdVerdict> JudgeWorkflow(WorkflowErrors errors, bool isSumCrossed)
     {
         if (errors.Limit is not { } limit) return [];
 
         var steps = isSumCrossed ? [] : errors.ListErrors().Select(errors.CountLoopsOnce).ToList();
-        // A long test must not hide its spike. But a job with a limit of its own may mean to overload.
-        var atPeak = errors.HasOwnLimit
-            ? []
-            : errors.EstimateAtPeak(steps.Where(step => !step.Exceeds(limit, ErrorsAlwaysMin)));
+        var alwaysMin = errors.HasOnlyFailed ? 1 : StepErrors.CountBeyondChance(limit);
+        // A long test must not hide its spike.
+        var atPeak = errors.EstimateAtPeak(steps.Where(step => !step.Exceeds(limit, alwaysMin)));
         var pages = errors.ListAssets().ToList();
         var assets = JudgeSum(Assets, limit, pages);
         if (assets is [{ IsCrossed: true }]) pages.Clear();
         return
         [
-            .. JudgeEach(Errors, limit, steps, ErrorsAlwaysMin),
-            .. JudgeEach(ErrorsAtPeak, limit, atPeak, ErrorsAlwaysMin),
-            .. JudgeEach(Redirects, limit, errors.ListRedirects(), RedirectsAlwaysMin),
+            .. JudgeEach(Errors, limit, steps, alwaysMin),
+            .. JudgeEach(ErrorsAtPeak, limit, atPeak, alwaysMin: int.MaxValue),
+            .. JudgeEach(Redirects, limit, errors.ListRedirects(), alwaysMin: 1),
             .. assets,
-            .. JudgeEach(Assets, limit, pages, ErrorsAlwaysMin),
+            .. JudgeEach(Assets, limit, pages, alwaysMin),
         ];
     }
 
@@ -83,8 +83,7 @@ internal static class DefaultThresholds
     private static IEnumerable<ThresholdVerdict> JudgeEach(
         string metric, long limit, IEnumerable<StepErrors> steps, int alwaysMin) => steps
         .Where(step => step.Exceeds(limit, alwaysMin))
-        .Select(step => CreateVerdict(metric, StepErrors.Widen(limit), step, isCrossed: true))
-        .OrderByDescending(verdict => verdict.MeasuredMillionths);
+        .Select(step => CreateVerdict(metric, StepErrors.Widen(limit), step, isCrossed: true));
 
     /// <summary>What has failed although the job has completed.</summary>
     private static IEnumerable<ThresholdVerdict> JudgeEnd(JobStatus job)
@@ -97,13 +96,13 @@ internal static class DefaultThresholds
                 && !ToolRules.IsOfSignal(code))
             .Select(result => job.Spec.Workflows[result.Workflow].Name);
         foreach (var name in failed.Distinct())
-            yield return CreateFailure("no run of a command fails", workflow: name, check: null);
+            yield return CreateFailure("commands must succeed", workflow: name, check: null);
 
         if (job.After is not { } after) yield break;
         var check = after.Stats?.Checks.FirstOrDefault(counted => counted.Failed > 0
             && !job.Spec.Thresholds.Any(threshold => threshold.Check == counted.Name));
         if (check is not null || after.State != BeforeAfterState.Completed)
-            yield return CreateFailure("the after steps succeed", workflow: null, check?.Name);
+            yield return CreateFailure("the after steps must succeed", workflow: null, check?.Name);
     }
 
     private static ThresholdVerdict CreateVerdict(string metric, long limit, StepErrors step, bool isCrossed)

@@ -55,7 +55,7 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         return CreateGap(lost, text, atPeak);
     }
 
-    /// <summary>A high percentile can hold although most requests were slower for most of the time, because
+    /// <summary>A high percentile can hold although most requests were slower for much of the time, because
     /// the users then sent few.</summary>
     private LoadGap FindCollapse(List<Timeline> timelines)
     {
@@ -66,8 +66,8 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
         var all = timelines.Sum(timeline => timeline.Intervals.Sum(interval => interval.UserMilliseconds));
         var afterEnd = Math.Max(0, all - _userTime);
         var slow = timelines.Sum(timeline => SumSlowTime(timeline, limit)) - afterEnd;
-        var text = $"most requests were slower than {limit} for most of the time, and so users sent few";
-        return CreateGap(2 * slow > _userTime ? slow : 0, text, atPeak: 0);
+        var text = $"most requests were slower than {limit} for much of the time, and so users sent few";
+        return CreateGap(3 * slow > _userTime ? slow : 0, text, atPeak: 0);
     }
 
     private static bool IsOnTail(Threshold threshold) =>

@@ -40,12 +40,15 @@ internal sealed class WorkflowErrors
     /// <summary>Whether a threshold on its iterations holds, also without the other workflows.</summary>
     public bool JudgesIterations { get; }
 
+    /// <summary>Whether each of its iterations has failed.</summary>
+    public bool HasOnlyFailed => Begun > 0 && Runs.Sum(run => run.Stats.Iterations?.Failed ?? 0) >= Begun;
+
     /// <summary>The errors of each step that has no limit of its own.</summary>
     public IEnumerable<StepErrors> ListErrors() =>
         Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step));
 
     public IEnumerable<StepErrors> ListRedirects() =>
-        Count(counts => counts.Traffic?.UnexpectedRedirects ?? 0);
+        Count(counts => counts.Traffic?.UnexpectedRedirects ?? (counts as StepStats)?.LateRedirects ?? 0);
 
     /// <summary>For each page whose assets have no limit of their own.</summary>
     public IEnumerable<StepErrors> ListAssets() => Runs
@@ -73,8 +76,10 @@ internal sealed class WorkflowErrors
         var peak = ProvenLoad.ListPeakIntervals(Workflow, Runs);
         var ofRequests = LoadGap.Share(peak.Sum(one => one.Requests), Runs.Sum(run => run.Stats.Requests));
         var ofErrors = LoadGap.Share(peak.Sum(one => one.Errors), Runs.Sum(run => run.Stats.Errors));
-        return steps.Select(step =>
-            new StepErrors(step.Step, Scale(step.Requests, ofRequests), Scale(step.Failed, ofErrors)));
+        return
+            from step in steps
+            let requests = Scale(step.Requests, ofRequests)
+            select new StepErrors(step.Step, requests, Math.Min(requests, Scale(step.Failed, ofErrors)));
 
         static long Scale(long count, int share) => (long)((Int128)count * share / LoadGap.Whole);
     }
@@ -86,14 +91,20 @@ internal sealed class WorkflowErrors
     public long CountLimitedErrors() =>
         Count(counts => counts.Errors).Where(step => HasLimit(step.Step)).Sum(step => step.Failed);
 
-    /// <summary>How many failed iterations these errors explain. Any loop of a script may poll, so each of
-    /// its steps counts once an iteration.</summary>
+    /// <summary>How many failed iterations these errors explain. Polls must not dilute them, and any step of
+    /// a script may poll.</summary>
     public long CountLimitedIterations()
     {
-        if (Workflow.Tool is null || Limit is not { } limit) return CountLimitedErrors();
-        var allowed = StepErrors.CountAllowed(Begun, limit);
-        return Count(counts => counts.Errors)
-            .Sum(step => HasOwnThreshold(step.Step) ? step.Failed : Math.Min(step.Failed, allowed));
+        if (Limit is not { } limit) return CountLimitedErrors();
+
+        var steps = Count(counts => counts.Errors).Select(CountLoopsOnce).ToList();
+        var inScript = StepErrors.CountAllowed(Begun, StepErrors.Widen(limit));
+        var inLoop = StepErrors.CountAllowed(steps.Sum(step => step.Requests), limit);
+        return steps.Sum(step =>
+            HasOwnThreshold(step.Step) ? step.Failed
+            : Workflow.Tool is not null ? Math.Min(step.Failed, inScript)
+            : FindStep(step.Step)?.Poll is not null ? Math.Min(step.Failed, inLoop)
+            : step.Failed);
     }
 
     private long Begun => Runs.Sum(run => run.Stats.Iterations?.Begun ?? 0);

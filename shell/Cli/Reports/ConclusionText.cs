@@ -88,6 +88,7 @@ internal static class ConclusionText
             ResultTroubleKind.MissingLoad => MissingLoadNews.List(report)[0].Text,
             ResultTroubleKind.Drops => $"{Figures.Counted(trouble.Count, "request")} could not be sent",
             ResultTroubleKind.Assets => $"{some} assets failed",
+            ResultTroubleKind.Images => $"pages lack an image or icon ({some} assets)",
         };
     }
 

@@ -53,7 +53,11 @@ internal static class MarkdownReport
         : Table(new Sheet(
             [new("threshold"), new("measured", true), new("verdict")],
             thresholds.Select(IReadOnlyList<string> (one) =>
-                [one.Described(), ThresholdLines.Measured(one), ThresholdLines.Verdict(one)])));
+            [
+                one.Described() + (one.IsDefault ? " (default)" : ""),
+                ThresholdLines.Measured(one),
+                ThresholdLines.Verdict(one),
+            ])));
 
     private static string? Section(string title, params string?[] blocks) => blocks.All(one => one is null)
         ? null

@@ -58,7 +58,11 @@ internal sealed class LocustReader(bool isShared) : ResultReader
         var origin = results.OriginOf(line.Origin);
         foreach (var milliseconds in line.Ms ?? [])
         {
-            results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes) { Origin = origin });
+            results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes)
+            {
+                Origin = origin,
+                IsRedirected = line.IsRedirected,
+            });
             bytes = 0;
         }
 
@@ -92,7 +96,8 @@ internal sealed record LocustLine(
     double? TaskMs = null,
     long Count = 0,
     double SilentMs = 0,
-    string? Origin = null);
+    string? Origin = null,
+    bool IsRedirected = false);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LocustLine))]

@@ -74,7 +74,12 @@ internal static partial class JobGens
         from requests in Gen.Long[succeeded.Count + failed.Count, 1L << 40]
         from errors in Gen.Long[0, requests]
         from bytes in Gen.Long[0, JobLimits.BytesReceivedMax]
-        select new StepStats(name, requests, errors, bytes, succeeded, failed) { Held = errors };
+        select new StepStats(name, requests, errors, bytes, succeeded, failed)
+        {
+            Held = errors,
+            BrokenAssets = errors / 2,
+            LateRedirects = requests - errors,
+        };
 
     private static readonly Gen<CheckCount> Check = Gen.Select(
         Text, Text, Gen.Long[0, 1L << 40], Gen.Long[0, 1L << 40],

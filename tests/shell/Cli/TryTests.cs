@@ -40,6 +40,8 @@ public sealed class TryTests : IDisposable
 
     [Theory]
     [InlineData("<img src=/a.png><img src=/gone-1.png>", 0, "passed: no step failed")]
+    [InlineData("<img src=/a.png><script src=/gone-1?v=3></script>", 6, "failed: 1 step failed")]
+    [InlineData("<link rel=stylesheet href=/gone-1.php>", 6, "failed: 1 step failed")]
     [InlineData("<img src=/gone-1.png><img src=/gone-2.png>", 6, "failed: 1 step failed")]
     public async Task A_page_may_lack_one_asset(string page, int expected, string conclusion)
     {
@@ -54,7 +56,21 @@ public sealed class TryTests : IDisposable
             """);
 
         Assert.Equal((expected, conclusion), (code, lines[^1]));
-        Assert.Equal(expected == 6, lines.Contains("step 'home' failed: 2 of its assets failed"));
+        Assert.Equal(expected == 6, lines.Any(line => line.EndsWith(" of its assets failed")));
+    }
+
+    [Theory]
+    [InlineData("", 6)]
+    [InlineData(", expect: [302]", 0)]
+    [InlineData(", method: POST", 0)]
+    public async Task A_redirect_that_fails_a_load_fails_its_step(string fields, int expected)
+    {
+        using var target = new ScriptedTarget(
+            _ => new("HTTP/1.1 302 Found\r\nLocation: /login\r\nContent-Length: 0\r\n\r\n"));
+
+        var (code, _) = await TryAsync(target, $$"""steps: [{ url: "${TARGET}/"{{fields}} }]""");
+
+        Assert.Equal(expected, code);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public interface IResponseQueries
     /// <summary>Adds the URLs of the images, scripts and styles of an HTML page, as they are written.
     /// </summary>
     /// <returns>The URL of its base element; null without one.</returns>
-    string? FindAssets(ReadOnlySpan<byte> page, List<string> found);
+    string? FindAssets(ReadOnlySpan<byte> page, List<NamedAsset> found);
 }
 
 public enum QueryLanguage : byte { JsonPath, Css, XPath }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Kernel;
 
@@ -7,7 +8,11 @@ namespace Hyperscale.Det.Jobs.Scenarios.Pages;
 /// <param name="Key">Its place in the cache.</param>
 /// <param name="Known">What the cache has of it and cannot use without asking; null if nothing.</param>
 /// <param name="Redirects">How many have led to it.</param>
-internal sealed record WantedAsset(PageUrl Url, string Key, CachedAsset? Known, int Redirects);
+internal sealed record WantedAsset(PageUrl Url, string Key, CachedAsset? Known, int Redirects)
+{
+    /// <inheritdoc cref="NamedAsset.IsCode"/>
+    public bool IsCode { get; init; }
+}
 
 /// <summary>Decides which assets of one page are requested: each once, from an allowed host, and unless the
 /// cache has it.</summary>
@@ -31,10 +36,14 @@ internal sealed class PageAssets(
     /// <summary>The assets that the page names, in its order.</summary>
     public List<WantedAsset> FindAll(ReadOnlySpan<byte> body, ResponseParts parts, Instant now)
     {
-        var (named, wanted) = (new List<string>(), new List<WantedAsset>());
+        var (named, wanted) = (new List<NamedAsset>(), new List<WantedAsset>());
         var from = page.WithBase(parts.FindAssets(body, named));
-        foreach (var reference in named)
-            if (from.Resolve(reference) is { } url && Want(url, 0, now) is { } asset) wanted.Add(asset);
+        foreach (var (reference, isCode) in named)
+        {
+            if (from.Resolve(reference) is { } url && Want(url, 0, now) is { } asset)
+                wanted.Add(asset with { IsCode = isCode });
+        }
+
         return wanted;
     }
 

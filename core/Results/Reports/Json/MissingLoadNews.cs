@@ -13,7 +13,8 @@ public static class MissingLoadNews
     private static bool IsNews(MissingLoadJson missing, ReportJson report)
     {
         // The result has the numbers of errors and drops already. They need more words only if they decide.
-        if (missing.Cause == MissingCause.FailedRuns && report.Totals.Errors > 0)
+        var failed = report.Totals.Iterations?.Failed ?? 0;
+        if (missing.Cause == MissingCause.FailedRuns && report.Totals.Errors >= Math.Max(1, failed))
             return !missing.IsTolerated && report.Conclusion == JobConclusion.Inconclusive;
         if (!missing.IsTolerated) return true;
 

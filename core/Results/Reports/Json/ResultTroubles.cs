@@ -1,6 +1,18 @@
 namespace Hyperscale.Det.Results.Reports.Json;
 
-public enum ResultTroubleKind : byte { Datacenters, Errors, Checks, Refusals, MissingLoad, Drops, Assets }
+public enum ResultTroubleKind : byte
+{
+    Datacenters,
+    Errors,
+    Checks,
+    Refusals,
+    MissingLoad,
+    Drops,
+    Assets,
+
+    /// <summary>The only assets that failed are those that a page may lack.</summary>
+    Images,
+}
 
 /// <summary>Something that went wrong in a run, although its conclusion may allow it.</summary>
 /// <param name="Share">How much of its kind it concerns, from 0 to 1.</param>
@@ -29,12 +41,12 @@ public static class ResultTroubles
             FindRefusals(report),
             FindMissingLoad(report),
             Create(ResultTroubleKind.Drops, totals.Dropped, totals.Dropped + totals.Requests),
-            Create(ResultTroubleKind.Assets, failedAssets, assets.Sum(page => page.Requests)),
+            Create(ClassifyAssets(report), failedAssets, assets.Sum(page => page.Requests)),
         ];
         return
         [
             .. all.OfType<ResultTrouble>()
-                .OrderBy(trouble => trouble.Kind == ResultTroubleKind.Assets ? 1 : 0)
+                .OrderBy(trouble => trouble.Kind >= ResultTroubleKind.Assets ? 1 : 0)
                 .ThenByDescending(trouble => trouble.Share),
         ];
     }
@@ -48,8 +60,17 @@ public static class ResultTroubles
         return refused > totals.Errors ? Create(ResultTroubleKind.Refusals, refused, totals.Requests) : null;
     }
 
+    private static ResultTroubleKind ClassifyAssets(ReportJson report)
+    {
+        var verdicts = report.Thresholds
+            .Where(verdict => verdict.Text.StartsWith(DefaultThresholds.Assets, StringComparison.Ordinal))
+            .ToList();
+        var areExcused = verdicts.Count > 0 && verdicts.TrueForAll(verdict => verdict.Value == 0);
+        return areExcused ? ResultTroubleKind.Images : ResultTroubleKind.Assets;
+    }
+
     private static ResultTrouble? FindMissingLoad(ReportJson report) =>
-        report.ThresholdsPassed && MissingLoadNews.List(report) is [var worst, ..]
+        MissingLoadNews.List(report) is [var worst, ..]
             ? new ResultTrouble(ResultTroubleKind.MissingLoad, Count: 0, All: 0, worst.Share)
             : null;
 

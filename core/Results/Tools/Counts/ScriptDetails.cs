@@ -15,6 +15,9 @@ public readonly record struct ToolRequest(
     /// <summary>False in the <c>setup</c> and <c>teardown</c> of a script.</summary>
     public bool IsLoad { get; init; } = true;
 
+    /// <summary>Whether it got a redirect, followed or not; false if the tool does not tell.</summary>
+    public bool IsRedirected { get; init; }
+
     /// <summary>Its scheme, host and port; null if the tool does not tell.</summary>
     public string? Origin { get; init; }
 }
@@ -87,6 +90,7 @@ public sealed class ScriptDetails(WallTime started)
         if (request.Origin is { } origin) step.Origin = (step.Origin ?? origin) == origin ? origin : "";
         step.Bytes = ToolResults.Sum(step.Bytes, request.Bytes, JobLimits.BytesReceivedMax);
         if (isError) step.Errors++;
+        if (request.IsLoad) step.SeeResponse(request.IsRedirected);
         if (latency is not null) (isError ? step.Failed : step.Succeeded).Record(latency.Value);
         step.Timeline.Request(at, isError, kind: null, latency);
         _timeline.Request(at, isError, request.Error, latency);
@@ -143,6 +147,8 @@ public sealed class ScriptDetails(WallTime started)
 
     private sealed class Step
     {
+        private RedirectOnset _onset;
+
         public string? Origin { get; set; }
         public long Requests { get; set; }
         public long Errors { get; set; }
@@ -151,10 +157,15 @@ public sealed class ScriptDetails(WallTime started)
         public HistogramRecorder Failed { get; } = new();
         public StampedTimeline Timeline { get; } = new(StepStats.IntervalsMax);
 
+        public void SeeResponse(bool isRedirect) => _onset.See(isRedirect);
+
         public StepStats ToStats(string name) =>
             new(name, Requests, Errors, Bytes, Succeeded.ToHistogram(), Failed.ToHistogram())
             {
                 Timeline = Timeline.ToTimeline(),
+                // A script may poll until it gets a redirect, and so only lasting ones count.
+                LateRedirects =
+                    _onset.IsLasting && _onset.HasBegunLate(areFollowed: false) ? _onset.Redirects : 0,
             };
     }
 

@@ -9,7 +9,8 @@ public static class K6Output
     /// <param name="isExpected">Null if the script leaves it to us to judge the status.</param>
     public static ToolRequest JudgeHttp(ToolRequest request, string status, string error, bool? isExpected)
     {
-        if (isExpected ?? (status == "" || HttpStatus.ErrorOf(status) is null)) return request;
+        if (isExpected ?? (status == "" || HttpStatus.ErrorOf(status) is null))
+            return request with { IsRedirected = status is ['3', _, _] and not "304" };
         if (status is not ("" or "0")) return request with { Error = $"status {status}" };
 
         // The time of a request begins when it has a connection.

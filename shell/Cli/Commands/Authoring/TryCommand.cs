@@ -146,7 +146,7 @@ internal static class TryCommand
             var stats = await iteration.RunAsync(stopping.Token);
             if (interrupted.IsCancellationRequested)
                 throw new CliException(ExitCode.JobCancelled, "interrupted");
-            var failed = view.End(stats) + TellBrokenPages(stats, context);
+            var failed = view.End(stats) + TellBrokenPages(stats, context) + TellRedirects(stats, context);
             if (failed > 0 || before?.FaultOf(stats) is not { } refused) return failed;
             context.WriteError(refused);
             return 1;
@@ -174,6 +174,18 @@ internal static class TryCommand
         }
 
         return broken.Count;
+    }
+
+    /// <returns>How many steps got a redirect that would fail a load.</returns>
+    private static int TellRedirects(AttemptStats stats, CliContext context)
+    {
+        IEnumerable<RequestCounts> steps = stats.Steps is [] ? [stats] : stats.Steps;
+        var count = steps.Count(step => step.Traffic?.UnexpectedRedirects > 0);
+        if (count > 0)
+            context.Out.WriteLine(
+                "a GET got a redirect in place of its page; if that is right, name its status in expect, or "
+                + "follow it with redirects");
+        return count;
     }
 
     // Nothing follows the pause after the last step. Polling needs its pauses.

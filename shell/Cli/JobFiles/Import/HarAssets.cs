@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Shell.Load.Generator.Queries;
 
@@ -22,9 +23,9 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
         if (!entry.IsPage) return;
         _lists.Clear();
 
-        var (page, references) = (UrlOf(entry), new List<string>());
+        var (page, references) = (UrlOf(entry), new List<NamedAsset>());
         var from = page.WithBase(_queries.FindAssets(Encoding.UTF8.GetBytes(entry.Body), references));
-        var named = references.Select(from.Resolve).OfType<PageUrl>()
+        var named = references.Select(asset => from.Resolve(asset.Reference)).OfType<PageUrl>()
             .Where(url => url.Host == page.Host || IsKept(url)).ToList();
         if (named is []) return;
 

@@ -5,12 +5,13 @@ using AngleSharp.Html;
 using AngleSharp.Html.Parser;
 using AngleSharp.Html.Parser.Tokens.Struct;
 using AngleSharp.Text;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 
 /// <summary>Finds the images, scripts and styles that a page names. Like the preload scanner of a browser, it
 /// reads only the tags, which is several times faster than to build the tree.</summary>
-internal sealed class AssetFinder(List<string> found)
+internal sealed class AssetFinder(List<NamedAsset> found)
 {
     private string? _base;
 
@@ -20,8 +21,8 @@ internal sealed class AssetFinder(List<string> found)
     // Null outside of a picture. Else whether one of its sources was taken, in place of its image.
     private bool? _hasPictureSource;
 
-    /// <inheritdoc cref="Jobs.Scenarios.Bodies.IResponseQueries.FindAssets"/>
-    public static string? Find(ReadOnlySpan<byte> page, List<string> found)
+    /// <inheritdoc cref="IResponseQueries.FindAssets"/>
+    public static string? Find(ReadOnlySpan<byte> page, List<NamedAsset> found)
     {
         var text = ArrayPool<char>.Shared.Rent(page.Length);
         var finder = new AssetFinder(found);
@@ -60,6 +61,11 @@ internal sealed class AssetFinder(List<string> found)
     private static bool LoadsLink(ref StructHtmlToken tag) => Attribute(ref tag, "disabled") is null
         && (Text(ref tag, "rel") ?? "").ToLowerInvariant().Split(CssQueries.Blanks)
             .Any(kind => kind is "stylesheet" or "icon" or "preload" or "modulepreload");
+
+    private static bool IsCode(ref StructHtmlToken tag) => tag.Name.Memory.Span is "script"
+        || Text(ref tag, "as") is "script" or "style"
+        || (Text(ref tag, "rel") ?? "").ToLowerInvariant().Split(CssQueries.Blanks)
+            .Any(kind => kind is "stylesheet" or "modulepreload");
 
     // There is no screen to choose by, so it is the first.
     private static string? FirstOf(string? candidates) =>
@@ -100,7 +106,7 @@ internal sealed class AssetFinder(List<string> found)
             if (!token.IsSelfClosing || name is "script") tokens.State = ModeAfter(name);
             if (name is "template") _templates++;
             if (_templates == 0 && UrlOf(ref token) is { } url && !string.IsNullOrWhiteSpace(url))
-                found.Add(url);
+                found.Add(new NamedAsset(url, IsCode(ref token)));
         }
     }
 

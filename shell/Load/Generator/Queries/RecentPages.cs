@@ -1,4 +1,5 @@
 using System.Buffers;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 
@@ -12,8 +13,8 @@ internal sealed class RecentPages
     // The last one used comes last.
     private readonly List<Page> _pages = [];
 
-    /// <inheritdoc cref="Jobs.Scenarios.Bodies.IResponseQueries.FindAssets"/>
-    public string? FindAssets(ReadOnlySpan<byte> body, List<string> found)
+    /// <inheritdoc cref="IResponseQueries.FindAssets"/>
+    public string? FindAssets(ReadOnlySpan<byte> body, List<NamedAsset> found)
     {
         if (body.Length > BytesMax) return AssetFinder.Find(body, found);
         var page = TakeEqual(body) ?? Read(body);
@@ -50,7 +51,7 @@ internal sealed class RecentPages
     {
         public ArrayBufferWriter<byte> Body { get; } = new();
 
-        public List<string> Assets { get; } = [];
+        public List<NamedAsset> Assets { get; } = [];
 
         public string? Base { get; set; }
     }

@@ -58,7 +58,7 @@ public sealed class ResponseQueries : IResponseQueries
         QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault) =>
         Of(language).Parse(body, type, out fault);
 
-    public string? FindAssets(ReadOnlySpan<byte> page, List<string> found) =>
+    public string? FindAssets(ReadOnlySpan<byte> page, List<NamedAsset> found) =>
         (_pages ??= new RecentPages()).FindAssets(page, found);
 
     private void Rehearse(QueryLanguage language, ReadOnlySpan<byte> body, string matching, TextTemplate own)

@@ -19,6 +19,7 @@ from locust.user.task import LOCUST_STATE_STOPPING, TaskSet
 
 INTERVAL_SECONDS = 0.5
 LATENCIES_PER_LINE = 100
+REDIRECTS = (301, 302, 303, 307, 308)
 MESSAGE_LENGTH = 200
 PIPE_BYTES = 4096
 VUS = int(os.environ.get("HYPERSCALE_VUS", 0))
@@ -50,18 +51,18 @@ def tell_users(count, wanted=None):
 
 
 class Requests:
-    """Those with the same name, host and error that ended in the same second."""
+    """Those with the same name, host and outcome that ended in the same second."""
 
     def __init__(self):
         self.at = 0
         self.bytes = 0
         self.latencies = []
 
-    def lines(self, name, origin, error):
+    def lines(self, name, origin, error, is_redirected):
         for first in range(0, len(self.latencies), LATENCIES_PER_LINE):
             yield as_json(
                 at=self.at, name=name, origin=origin, error=error, bytes=0 if first else self.bytes,
-                ms=self.latencies[first:first + LATENCIES_PER_LINE])
+                isRedirected=is_redirected, ms=self.latencies[first:first + LATENCIES_PER_LINE])
 
 
 class Results:
@@ -75,9 +76,9 @@ class Results:
         self.counts = Counter()
         self.tasks = Counter()
 
-    def add(self, name, origin, milliseconds, length, error):
+    def add(self, name, origin, milliseconds, length, error, is_redirected):
         at = int(time.time() * 1000)
-        same = self.requests[at // 1000, name, origin, error]
+        same = self.requests[at // 1000, name, origin, error, is_redirected]
         same.at = at
         same.bytes += length
         same.latencies.append(milliseconds)
@@ -165,7 +166,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
     is_timed = response_time is not None and (not exception or status > 0 or is_timeout(exception))
     milliseconds = round(min(max(0.0, float(response_time)), 1e9), 3) if is_timed else None
     length = max(0, int(response_length or 0))
-    results.add(name_of(url=url, **others), origin_of(url), milliseconds, length, error)
+    is_redirected = bool(getattr(response, "history", None)) or status in REDIRECTS
+    results.add(name_of(url=url, **others), origin_of(url), milliseconds, length, error, is_redirected)
     if TARGET and not Load.has_target and isinstance(url, str) and "://" in url:
         Load.has_target = urlsplit(url).netloc.lower() == TARGET
         Load.has_other_target = True

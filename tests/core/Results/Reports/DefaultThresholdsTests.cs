@@ -94,12 +94,14 @@ public sealed class DefaultThresholdsTests
         Assert.Equal(end, actual);
     }
 
-    [Fact]
-    public void A_large_workflow_does_not_excuse_a_small_one()
+    [Theory]
+    [InlineData(10)]
+    [InlineData(1)]
+    public void A_large_workflow_does_not_excuse_a_small_one(int iterations)
     {
-        const string small = $"'vus': 1, 'iterations': 10, 'steps': [{B}]";
+        var small = $"'vus': 1, 'iterations': {iterations}, 'steps': [{B}]";
         var requests = 0;
-        var failing = Result(small, (_, _) => (++requests % 2 == 0 ? 500 : 200, 9)) with { Workflow = 1 };
+        var failing = Result(small, (_, _) => (requests++ % 2 == 0 ? 500 : 200, 9)) with { Workflow = 1 };
 
         var job = End(
             $"{Users} }}, {{ 'name': 'x', 'kind': 'http', {small}", "", Result(Users, Hang(0, 0)), failing);
@@ -110,7 +112,8 @@ public sealed class DefaultThresholdsTests
 
     [Theory]
     [InlineData("", ThresholdCrossed)]
-    [InlineData("'errorRate < 0.01'", Passed)]
+    [InlineData("'errorRate < 0.01'", ThresholdCrossed)]
+    [InlineData("'errorRate < 0.1'", Passed)]
     public void A_long_test_does_not_hide_the_errors_of_its_spike(string thresholds, JobConclusion conclusion)
     {
         const string spike = $$"""

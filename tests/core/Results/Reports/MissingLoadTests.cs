@@ -64,6 +64,14 @@ public sealed class MissingLoadTests
     }
 
     [Fact]
+    public void Causes_add_up_against_the_tolerance()
+    {
+        var stats = Sent(92) with { Dropped = 4, Unsent = new UnsentLoad(Runs: 4) };
+
+        Assert.Equal(JobConclusion.Inconclusive, Report(Latency, Rate, stats).Conclusion);
+    }
+
+    [Fact]
     public void The_text_has_the_largest_cause_with_its_share_and_a_note_has_the_others()
     {
         var stats = Sent(50) with { Dropped = 30, Unsent = new UnsentLoad(Runs: 20) };

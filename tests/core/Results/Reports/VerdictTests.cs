@@ -104,9 +104,9 @@ public sealed class VerdictTests
         int until, JobConclusion conclusion) => Assert.Equal(conclusion, Conclude(Users, "", Hang(5, until)));
 
     [Theory]
-    [InlineData(6, JobConclusion.Inconclusive)]
-    [InlineData(20, JobConclusion.Passed)]
-    public void A_percentile_does_not_hide_that_the_target_was_slower_for_most_of_the_time(
+    [InlineData(16, JobConclusion.Inconclusive)]
+    [InlineData(22, JobConclusion.Passed)]
+    public void A_percentile_does_not_hide_that_the_target_was_slower_for_a_third_of_the_time(
         int slowFrom, JobConclusion conclusion) => Assert.Equal(
         conclusion, Conclude(Users, "'p95Ms < 300'", (_, now) => (200, now < slowFrom * 1000 ? 10 : 1500)));
 

@@ -29,6 +29,23 @@ public sealed class ToolOutputTests
         Assert.Equal((error, hasLatency), (judged.Error, judged.Milliseconds is not null));
     }
 
+    [Theory]
+    [InlineData(20, "302", 1, 30)]
+    [InlineData(0, "302", 1, 0)]
+    [InlineData(20, "304", 1, 0)]
+    [InlineData(200, "303", 3, 0)]
+    public void Redirects_of_a_script_count_if_they_begin_during_the_load_and_last(
+        int before, string status, int oneIn, int counted)
+    {
+        var results = new ToolResults { Details = new ScriptDetails(started: default) };
+        var later = Enumerable.Range(0, 30).Select(index => index % oneIn == 0 ? status : "200");
+
+        foreach (var answer in Enumerable.Repeat("200", before).Concat(later))
+            results.Add(K6Output.JudgeHttp(Request, answer, error: "", isExpected: true));
+
+        Assert.Equal(counted, Assert.Single(results.ToStats(ran: default).Steps).LateRedirects);
+    }
+
     [Fact]
     public void Each_protocol_of_k6_has_its_own_good_status()
     {

@@ -152,7 +152,7 @@ public sealed class ResponseRuleTests
 
         public void Begin() => QueryClock.Begin();
 
-        public string? FindAssets(ReadOnlySpan<byte> page, List<string> found) => null;
+        public string? FindAssets(ReadOnlySpan<byte> page, List<NamedAsset> found) => null;
 
         public bool IsOverdue() => QueryClock.IsOverdue();
 
