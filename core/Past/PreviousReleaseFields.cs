@@ -1,5 +1,7 @@
 using Hyperscale.Det.Kernel.Wire;
 
+#pragma warning disable CA1822 // The codec reads only properties of an instance.
+
 namespace Hyperscale.Det.Protocol;
 
 // Nodes of 0.11.1 take a peer without these fields for an older one. So they are always sent, and never read.

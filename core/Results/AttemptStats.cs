@@ -1,5 +1,4 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;

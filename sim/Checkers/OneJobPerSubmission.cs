@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 
 namespace Hyperscale.Det.Sim.Load.Answers;

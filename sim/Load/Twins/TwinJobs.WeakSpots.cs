@@ -54,6 +54,8 @@ internal enum WeakSpot : byte
 /// <content>The jobs that aim at a <see cref="WeakSpot"/>.</content>
 internal static partial class TwinJobs
 {
+    private const string BlindCheck = """{ "is JSON": { "header": "Content-Type", "contains": "json" } }""";
+
     public static LoadJob For(WeakSpot spot, Rng rng)
     {
         var (home, pay) = (NewStep(TwinSite.Home, ("think", "400ms")), NewStep(TwinSite.Pay));
@@ -64,8 +66,7 @@ internal static partial class TwinJobs
         switch (spot)
         {
             case WeakSpot.Images:
-                foreach (var n in Enumerable.Range(1, (int)rng.Between(20, 25)))
-                    workflow["steps"]!.AsArray().Insert(n, NewStep($"{TwinSite.Image}-{n}"));
+                AddImages(workflow["steps"]!.AsArray(), (int)rng.Between(20, 25));
                 home["think"] = "3s";
                 break;
             case WeakSpot.OtherWorkflow:
@@ -73,8 +74,7 @@ internal static partial class TwinJobs
                 job["workflows"]!.AsArray().Add(NewBrowsing(rate: 20));
                 break;
             case WeakSpot.BlindChecks:
-                pay["check"] =
-                    JsonNode.Parse("""{ "is JSON": { "header": "Content-Type", "contains": "json" } }""");
+                pay["check"] = JsonNode.Parse(BlindCheck);
                 job["thresholds"]![1] = "checkRate > 0.97";
                 break;
             case WeakSpot.ShortTimeouts:
@@ -98,10 +98,20 @@ internal static partial class TwinJobs
                 job["thresholds"]![0] = "p90Ms < 500";
                 break;
             case WeakSpot.LostSessions: home.Remove("check"); break;
-            default: AimAtDefaults(spot, job, rng); break;
+            case WeakSpot.NoThresholds or WeakSpot.Assets or WeakSpot.QuietCloses or WeakSpot.AfterSteps
+                or WeakSpot.FollowedRedirects or WeakSpot.LongSessions:
+                AimAtDefaults(spot, job, rng);
+                break;
+            default: throw new UnreachableException($"unhandled {spot}");
         }
 
         return Write(job);
+    }
+
+    private static void AddImages(JsonArray steps, int count)
+    {
+        for (var number = 1; number <= count; number++)
+            steps.Insert(number, NewStep($"{TwinSite.Image}-{number}"));
     }
 
     /// <summary>These jobs say nothing about errors, so only the default limits judge them.</summary>
@@ -110,26 +120,23 @@ internal static partial class TwinJobs
         job["thresholds"] = rng.Chance(1, 2) ? [] : new JsonArray("p95Ms < 1000");
         var steps = job["workflows"]![0]!["steps"]!.AsArray();
         var home = steps[0]!.AsObject();
-        switch (spot)
+        if (spot == WeakSpot.Assets) steps.Insert(1, NewStep(TwinSite.Gallery, ("assets", true)));
+        if (spot == WeakSpot.QuietCloses) steps.Add(NewChat("3s"));
+        if (spot == WeakSpot.AfterSteps) job["after"] = new JsonArray(NewStep(TwinSite.Books));
+        if (spot == WeakSpot.LongSessions) (home["think"], home["repeat"]) = ("50ms", 60);
+        if (spot == WeakSpot.NoThresholds)
         {
-            case WeakSpot.NoThresholds:
-                job.Remove("thresholds");
-                home["think"] = "10ms";
-                break;
-            case WeakSpot.Assets: steps.Insert(1, NewStep(TwinSite.Gallery, ("assets", true))); break;
-            case WeakSpot.QuietCloses: steps.Add(NewChat("3s")); break;
-            case WeakSpot.AfterSteps: job["after"] = new JsonArray(NewStep(TwinSite.Books)); break;
-            case WeakSpot.FollowedRedirects:
-                var login = NewStep(TwinSite.Login, ("method", "POST"));
-                login.Remove("check");
-                steps.Insert(0, login);
-                home.Remove("check");
-                home["redirects"] = 3;
-                break;
-            case WeakSpot.LongSessions:
-                (home["think"], home["repeat"]) = ("50ms", 60);
-                break;
-            default: throw new UnreachableException($"unhandled {spot}");
+            job.Remove("thresholds");
+            home["think"] = "10ms";
+        }
+
+        if (spot == WeakSpot.FollowedRedirects)
+        {
+            var login = NewStep(TwinSite.Login, ("method", "POST"));
+            login.Remove("check");
+            steps.Insert(0, login);
+            home.Remove("check");
+            home["redirects"] = 3;
         }
     }
 

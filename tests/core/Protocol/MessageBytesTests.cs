@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;

@@ -1,5 +1,4 @@
 using CsCheck;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;

@@ -1,6 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;

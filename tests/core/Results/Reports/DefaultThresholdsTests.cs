@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;

@@ -1,9 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
-using Hyperscale.Det.Tests.Core.Nodes.Gates;
 
 namespace Hyperscale.Det.Tests.Core.Results.Reports;
 
