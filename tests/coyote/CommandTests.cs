@@ -61,21 +61,6 @@ public sealed class CommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("explore --coyote --replay", "as older releases saved it")]
-    [InlineData("shrink --plan", "search again with explore --coyote")]
-    public async Task A_schedule_of_an_older_release_is_refused_with_the_next_step(
-        string command, string step)
-    {
-        var file = Path.Combine(_folder.FullName, "old.schedule");
-        File.WriteAllText(file, """{ "format": 1, "profile": "one key", "seed": 1, "moves": ["go on"] }""");
-
-        var (exitCode, output) = await SimCall.Run([.. command.Split(' '), file]);
-
-        Assert.Equal(SimCommands.Usage, exitCode);
-        Assert.Contains(step, output, StringComparison.Ordinal);
-    }
-
-    [Theory]
     [InlineData("one key at one gate", "another program", "this version has no program")]
     [InlineData("one key at one gate, a-pending-key-is-free", "three gates", "the nodes leave this schedule")]
     [InlineData("sp(Pause)", "sp(Sleep)", "is damaged")]

@@ -103,6 +103,7 @@ public sealed class InstalledK6Tests : IAsyncLifetime
         var job = Path.Combine(_directory, "job.yaml");
         await File.WriteAllTextAsync(job, """
             name: pay
+            thresholds: [errorRate < 0.05]
             workflows:
               - { name: w, kind: k6, duration: 30s, workers: 2, tool: { script: pay.js, url: "${TARGET}" } }
             """, Cancellation);
