@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>A submission without a key starts at most one job, however often nodes repeat it. Plans give each
 /// submission a unique name.</summary>
 /// <remarks>A job that no datacenter takes is withdrawn, and a repeat may then make another one.</remarks>
-public sealed class OneJobPerSubmission() : Checker("one-job-per-submission", CheckerViews.Effects)
+public sealed class OneJobPerSubmission()
+    : Checker("one-job-per-submission", CheckerViews.Effects | CheckerViews.Sent)
 {
     private readonly SortedMap<JobId, string> _names = [];
     private readonly SortedMap<string, JobId> _started = [];
@@ -24,7 +25,11 @@ public sealed class OneJobPerSubmission() : Checker("one-job-per-submission", Ch
     {
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted })
             _names[accepted.Job] = accepted.Name;
-        if (effect is not NodeEffect.Send { Message: Message.StartSlot { Slot.Job: var job } }) return;
+    }
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is not Message.StartSlot { Slot.Job: var job }) return;
         if (!_names.TryGetValue(job, out var name) || NamesWithKey.Contains(name)) return;
 
         _started.TryAdd(name, job);

@@ -1,6 +1,8 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Load.Answers;
 
 namespace Hyperscale.Det.Sim.Checkers.Answers;
@@ -28,9 +30,19 @@ internal static class LoggedLateness
             .SelectMany(datacenter => world.Processes.Of(job.Id, datacenter))
             .Where(process => process.Workflow.Name == name && process.Machine is not null).ToList();
         if (processes.Count == 0) return 0;
-        // If all parts have started again, the plan begins anew.
-        var began = processes.Where(one => workflow.RestartsOnRetry && one.ExitCode == 0)
-            .Min(one => (Instant?)one.StartedAt) ?? processes.Min(one => one.StartedAt);
+
+        // If all parts have started again, the plan begins anew. A part that has reported nothing does so
+        // even if it would resume.
+        var first = processes.Min(one => one.StartedAt);
+        var anew = processes.Where(one => one.ExitCode == 0).Min(one => (Instant?)one.StartedAt) ?? first;
+        var sinceAnew = MeasureSince(anew, job, workflow, processes);
+        if (workflow.RestartsOnRetry) return sinceAnew;
+        return Math.Min(sinceAnew, MeasureSince(first, job, workflow, processes));
+    }
+
+    private static double MeasureSince(
+        Instant began, JobStatus job, WorkflowSpec workflow, List<SimProcess> processes)
+    {
         var times = processes.SelectMany(one => one.Machine!.Runs).Where(run => run.At >= began)
             .Select(run => (run.At - began).Milliseconds)
             .Order().ToList();

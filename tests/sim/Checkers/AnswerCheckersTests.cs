@@ -63,7 +63,7 @@ public sealed class AnswerCheckersTests
             var start = new Message.StartSlot(new SlotKey(job, 0, 1), Fence: 1);
             var manager = bench.Host(CheckerBench.Manager).Id;
             bench.Checker.OnEffect(gate, new NodeEffect.Emit(new TelemetryEvent.JobAccepted(job, "job")));
-            bench.Checker.OnEffect(gate, new NodeEffect.Send(manager, start, default));
+            bench.Checker.OnSent(gate, manager, start);
         }
     }
 
