@@ -14,8 +14,9 @@ internal static class LoggedLateness
     private const long WindowMs = 20_000;
     private const long PeakMs = 3000;
 
-    // Workers begin at different times.
-    private const double Slack = 0.015;
+    // Workers begin at different times, and the manual lets a part be two seconds late.
+    private const double SlackMin = 0.015;
+    private const double AllowedDelayMs = 2000;
 
     /// <summary>The share of the whole load or of its busiest seconds, whichever is larger. Two halves of a
     /// spike are no spike.</summary>
@@ -53,7 +54,8 @@ internal static class LoggedLateness
         var busiest = times.Index()
             .Select(first => times.Skip(first.Index).TakeWhile(at => at < first.Item + PeakMs).Count())
             .DefaultIfEmpty().Max();
-        return Math.Max(1 - (inTime / (plan.All * copies)) - Slack, 0.95 - ((busiest + 1) / peak));
+        var slack = Math.Max(SlackMin, AllowedDelayMs / plan.End);
+        return Math.Max(1 - (inTime / (plan.All * copies)) - slack, 0.95 - ((busiest + 1) / peak));
 
         double CountDue(long from, long length) => copies * plan.Between(from, from + length);
     }

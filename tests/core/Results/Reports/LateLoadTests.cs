@@ -63,6 +63,25 @@ public sealed class LateLoadTests
     public void Silence_counts_once_with_the_load_that_was_due_in_it(string load, int seconds, int missing) =>
         Assert.Equal(missing, ReportOf(load, Duration.FromSeconds(seconds)).Missing.Single().Millionths);
 
+    [Theory]
+    [InlineData(0, 90_000)]
+    [InlineData(1, 10_000)]
+    public void Unknown_time_weighs_as_much_as_the_share_of_its_datacenter(int silent, int missing)
+    {
+        var job = TestJob.ReadValid("""
+            { "name": "j", "datacenters": { "shares": { "dc-0": "90%", "dc-1": "10%" } },
+              "workflows": [
+                { "name": "w", "kind": "http", "rate": 10, "duration": 100, "http": { "url": "http://h" } }] }
+            """);
+        var (whole, unknown) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
+        SlotStatus[] slots = [Slot(0, 0, whole), Slot(1, 0, whole)];
+        slots[silent] = Slot(silent, 0, whole - unknown, unknown);
+        var status = new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots);
+
+        var gap = Assert.Single(JobReport.Of(status).Missing);
+        Assert.Equal((MissingCause.Unknown, missing), (gap.Cause, gap.Millionths));
+    }
+
     [Fact]
     public void A_share_with_requests_is_reported_although_some_of_its_load_is_unknown()
     {
