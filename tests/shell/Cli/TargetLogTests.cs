@@ -39,7 +39,8 @@ public sealed class TargetLogTests : IDisposable
             target.Url, """ "rate": 25, "iterations": 150, "duration": "20s", "onRetry": "restart" """);
         await WaitFor.TrueAsync(() => target.Requests.Count >= 38);
         KillLoadOf(target.Url);
-        Assert.Equal(0, (await run.EndAsync()).Code);
+        // The unknown time is a large share of so short a load.
+        Assert.Equal(7, (await run.EndAsync()).Code);
 
         var report = await ReportAsync();
         // What was sent after the last report of half a second before is missing.
