@@ -38,9 +38,9 @@ public sealed partial record StepStats(
     [Field(10, Max = JobLimits.CountMax)]
     public long BrokenAssets { get; init; }
 
-    /// <summary>Only for a script, which has no traffic: redirects that began during the load.</summary>
+    /// <summary>Only for a script, which has no traffic: its unexpected redirects.</summary>
     [Field(11, Max = JobLimits.CountMax)]
-    public long LateRedirects { get; init; }
+    public long ScriptRedirects { get; init; }
 
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
@@ -53,14 +53,14 @@ public sealed partial record StepStats(
     private static StepStats Sum(StepStats a, StepStats b) => Plus(a, b) with
     {
         Held = a.Held + b.Held,
-        LateRedirects = a.LateRedirects + b.LateRedirects,
+        ScriptRedirects = a.ScriptRedirects + b.ScriptRedirects,
         BrokenAssets = a.BrokenAssets + b.BrokenAssets,
         Timeline = a.Timeline.Merge(b.Timeline, IntervalsMax),
     };
 
     private void AfterRead(ref FieldReader reader)
     {
-        if (Math.Max(Errors, LateRedirects) > Requests || BrokenAssets > Errors
+        if (Math.Max(Errors, ScriptRedirects) > Requests || BrokenAssets > Errors
             || (Int128)Succeeded.Count + Failed.Count > Requests)
             reader.Fail($"there are more errors or latencies than the {Requests} requests");
     }

@@ -48,7 +48,7 @@ internal sealed class WorkflowErrors
         Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step));
 
     public IEnumerable<StepErrors> ListRedirects() =>
-        Count(counts => counts.Traffic?.UnexpectedRedirects ?? (counts as StepStats)?.LateRedirects ?? 0);
+        Count(counts => counts.Traffic?.UnexpectedRedirects ?? (counts as StepStats)?.ScriptRedirects ?? 0);
 
     /// <summary>For each page whose assets have no limit of their own.</summary>
     public IEnumerable<StepErrors> ListAssets() => Runs

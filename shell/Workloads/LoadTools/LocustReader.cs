@@ -62,6 +62,7 @@ internal sealed class LocustReader(bool isShared) : ResultReader
             {
                 Origin = origin,
                 IsRedirected = line.IsRedirected,
+                IsFollowed = line.IsFollowed,
             });
             bytes = 0;
         }
@@ -97,7 +98,8 @@ internal sealed record LocustLine(
     long Count = 0,
     double SilentMs = 0,
     string? Origin = null,
-    bool IsRedirected = false);
+    bool IsRedirected = false,
+    bool IsFollowed = false);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LocustLine))]

@@ -78,7 +78,7 @@ internal static partial class JobGens
         {
             Held = errors,
             BrokenAssets = errors / 2,
-            LateRedirects = requests - errors,
+            ScriptRedirects = requests - errors,
         };
 
     private static readonly Gen<CheckCount> Check = Gen.Select(

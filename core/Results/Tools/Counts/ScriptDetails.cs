@@ -18,6 +18,9 @@ public readonly record struct ToolRequest(
     /// <summary>Whether it got a redirect, followed or not; false if the tool does not tell.</summary>
     public bool IsRedirected { get; init; }
 
+    /// <summary>Whether it also includes the request to which its redirect led.</summary>
+    public bool IsFollowed { get; init; }
+
     /// <summary>Its scheme, host and port; null if the tool does not tell.</summary>
     public string? Origin { get; init; }
 }
@@ -41,6 +44,7 @@ public sealed class ScriptDetails(WallTime started)
     private readonly StampedTimeline _timeline = new(Timeline.IntervalsMax);
     private (long First, long Last)? _load;
     private (long At, long Count)? _users;
+    private bool _hasPage;
     private long _now = started.UnixMilliseconds;
 
     /// <summary>When the load began; null before that.</summary>
@@ -91,6 +95,7 @@ public sealed class ScriptDetails(WallTime started)
         step.Bytes = ToolResults.Sum(step.Bytes, request.Bytes, JobLimits.BytesReceivedMax);
         if (isError) step.Errors++;
         if (request.IsLoad) step.SeeResponse(request.IsRedirected);
+        _hasPage |= request is { IsLoad: true, IsRedirected: false } or { IsLoad: true, IsFollowed: true };
         if (latency is not null) (isError ? step.Failed : step.Succeeded).Record(latency.Value);
         step.Timeline.Request(at, isError, kind: null, latency);
         _timeline.Request(at, isError, request.Error, latency);
@@ -119,7 +124,7 @@ public sealed class ScriptDetails(WallTime started)
         List<ScriptMetric> metrics = [.. _metrics.All.Select(one => one.Value.ToMetric(one.Key))];
         return stats with
         {
-            Steps = [.. _steps.All.Select(one => one.Value.ToStats(one.Key))],
+            Steps = [.. _steps.All.Select(one => one.Value.ToStats(one.Key, _hasPage))],
             Metrics = metrics,
             Timeline = timeline,
             Users = _users?.Count,
@@ -159,14 +164,18 @@ public sealed class ScriptDetails(WallTime started)
 
         public void SeeResponse(bool isRedirect) => _onset.See(isRedirect);
 
-        public StepStats ToStats(string name) =>
+        /// <param name="hasPage">Whether the script got any other response than a redirect.</param>
+        public StepStats ToStats(string name, bool hasPage) =>
             new(name, Requests, Errors, Bytes, Succeeded.ToHistogram(), Failed.ToHistogram())
             {
                 Timeline = Timeline.ToTimeline(),
-                // A script may poll until it gets a redirect, and so only lasting ones count.
-                LateRedirects =
-                    _onset.IsLasting && _onset.HasBegunLate(areFollowed: false) ? _onset.Redirects : 0,
+                ScriptRedirects = AreRedirectsUnexpected(name, hasPage) ? _onset.Redirects : 0,
             };
+
+        // A script may poll until it gets a redirect, and so only lasting ones count.
+        private bool AreRedirectsUnexpected(string name, bool hasPage) => hasPage
+            ? _onset.IsLasting && _onset.HasBegunLate(areFollowed: false)
+            : !name.StartsWith("POST ", StringComparison.Ordinal);
     }
 
     private sealed class Metric

@@ -58,11 +58,12 @@ class Requests:
         self.bytes = 0
         self.latencies = []
 
-    def lines(self, name, origin, error, is_redirected):
+    def lines(self, name, origin, error, redirect):
         for first in range(0, len(self.latencies), LATENCIES_PER_LINE):
             yield as_json(
                 at=self.at, name=name, origin=origin, error=error, bytes=0 if first else self.bytes,
-                isRedirected=is_redirected, ms=self.latencies[first:first + LATENCIES_PER_LINE])
+                isRedirected=redirect is not None, isFollowed=redirect == "followed",
+                ms=self.latencies[first:first + LATENCIES_PER_LINE])
 
 
 class Results:
@@ -76,9 +77,9 @@ class Results:
         self.counts = Counter()
         self.tasks = Counter()
 
-    def add(self, name, origin, milliseconds, length, error, is_redirected):
+    def add(self, name, origin, milliseconds, length, error, redirect):
         at = int(time.time() * 1000)
-        same = self.requests[at // 1000, name, origin, error, is_redirected]
+        same = self.requests[at // 1000, name, origin, error, redirect]
         same.at = at
         same.bytes += length
         same.latencies.append(milliseconds)
@@ -166,8 +167,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
     is_timed = response_time is not None and (not exception or status > 0 or is_timeout(exception))
     milliseconds = round(min(max(0.0, float(response_time)), 1e9), 3) if is_timed else None
     length = max(0, int(response_length or 0))
-    is_redirected = bool(getattr(response, "history", None)) or status in REDIRECTS
-    results.add(name_of(url=url, **others), origin_of(url), milliseconds, length, error, is_redirected)
+    redirect = "last" if status in REDIRECTS else "followed" if getattr(response, "history", None) else None
+    results.add(name_of(url=url, **others), origin_of(url), milliseconds, length, error, redirect)
     if TARGET and not Load.has_target and isinstance(url, str) and "://" in url:
         Load.has_target = urlsplit(url).netloc.lower() == TARGET
         Load.has_other_target = True

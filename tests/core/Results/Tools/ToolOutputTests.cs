@@ -31,10 +31,11 @@ public sealed class ToolOutputTests
 
     [Theory]
     [InlineData(20, "302", 1, 30)]
-    [InlineData(0, "302", 1, 0)]
+    [InlineData(0, "302", 1, 30)]
+    [InlineData(0, "302", 2, 0)]
     [InlineData(20, "304", 1, 0)]
     [InlineData(200, "303", 3, 0)]
-    public void Redirects_of_a_script_count_if_they_begin_during_the_load_and_last(
+    public void Redirects_of_a_script_count_if_it_gets_nothing_else_or_they_begin_late_and_last(
         int before, string status, int oneIn, int counted)
     {
         var results = new ToolResults { Details = new ScriptDetails(started: default) };
@@ -43,7 +44,7 @@ public sealed class ToolOutputTests
         foreach (var answer in Enumerable.Repeat("200", before).Concat(later))
             results.Add(K6Output.JudgeHttp(Request, answer, error: "", isExpected: true));
 
-        Assert.Equal(counted, Assert.Single(results.ToStats(ran: default).Steps).LateRedirects);
+        Assert.Equal(counted, Assert.Single(results.ToStats(ran: default).Steps).ScriptRedirects);
     }
 
     [Fact]
