@@ -11,4 +11,8 @@ internal static class HttpStatus
         && code is >= 100 and < 400
             ? null
             : $"status {status}";
+
+    public static bool IsRedirect(string status) =>
+        int.TryParse(status, NumberStyles.None, CultureInfo.InvariantCulture, out var code)
+        && StatusCount.IsRedirect(code);
 }

@@ -10,7 +10,7 @@ public static class K6Output
     public static ToolRequest JudgeHttp(ToolRequest request, string status, string error, bool? isExpected)
     {
         if (isExpected ?? (status == "" || HttpStatus.ErrorOf(status) is null))
-            return request with { IsRedirected = status is ['3', _, _] and not "304" };
+            return request with { IsRedirected = HttpStatus.IsRedirect(status) };
         if (status is not ("" or "0")) return request with { Error = $"status {status}" };
 
         // The time of a request begins when it has a connection.
