@@ -8,14 +8,22 @@ namespace Hyperscale.Det.Jobs;
 [Encoded]
 public sealed partial record GivenValue(
     [Field(1, Max = JobLimits.NameLengthMax)] string Name,
-    [Field(2, Max = GivenValue.BytesMax)] string Value,
+    [Field(2, Max = GivenValue.SealedBytesMax)] string Value,
     [Field(4, Presence.Optional)] ValueKind Kind = ValueKind.Text)
 {
     /// <summary>Limit for all values of a job together, as <see cref="Encode"/> writes them.</summary>
     public const int BytesMax = 32 * 1024;
 
+    /// <summary>The same for sealed values, which are in Base64.</summary>
+    public const int SealedBytesMax = 44 * 1024;
+
     // A shorter value is an id or a count. To mask it would garble every URL and number.
     private const int SecretLengthMin = 6;
+
+    /// <summary>Whether it stands for all values, encrypted with the job's key.</summary>
+    public bool IsSealed => Name.Length == 0;
+
+    internal static GivenValue OfSealed(string box) => new("", box);
 
     /// <summary>The names of the values that the steps extract, each once.</summary>
     public static IEnumerable<string> NamesIn(ScenarioSpec scenario) => scenario.Steps
@@ -43,7 +51,7 @@ public sealed partial record GivenValue(
     /// <summary>Null if <see cref="Encode"/> did not write the bytes, or if they are too many.</summary>
     public static IReadOnlyList<GivenValue>? Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length > BytesMax) return null;
+        if (bytes.Length > SealedBytesMax) return null;
         var reader = new FieldReader(bytes);
         var values = new List<GivenValue>();
         while (reader.Next(out var field))

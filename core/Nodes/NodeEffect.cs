@@ -40,7 +40,8 @@ public abstract record NodeEffect
     public sealed record Reply(long RequestId, ClientResponse Response, Barrier Barrier) : NodeEffect;
 
     /// <summary>Has the disk write, read or delete a file of a job: <see cref="FileEffect.WritePiece"/>,
-    /// <see cref="FileEffect.ReadPiece"/> or <see cref="FileEffect.Delete"/>.</summary>
+    /// <see cref="FileEffect.ReadPiece"/>, <see cref="FileEffect.Check"/> or <see cref="FileEffect.Delete"/>.
+    /// </summary>
     public sealed record UseFile(FileEffect Order) : NodeEffect;
 
     /// <param name="MemoryLimit">Memory limit for the process tree, enforced by the kernel if possible; null

@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Nodes;
 /// <param name="onSettled">Learns that a file is there, or why it does not come.</param>
 [Fingerprinted]
 internal sealed partial class NodeFiles(
+    NodeId self,
     FileConfig config,
     IReadOnlyList<NodeId> sources,
     Func<IEnumerable<FileId>> needed,
@@ -20,6 +21,10 @@ internal sealed partial class NodeFiles(
     /// <summary>Null at a node that sends files to no other member.</summary>
     [field: NotInFingerprint("the replicas cover it")]
     public BulkPacer? Bulk { get; init; }
+
+    /// <summary>Takes the answers to <see cref="Read"/>; null at a node that reads no files itself.</summary>
+    [field: NotInFingerprint("has no state")]
+    public Action<FileMessage>? OnRead { get; init; }
 
     public Instant NextDeadline => _store.NextDeadline;
 
@@ -42,6 +47,11 @@ internal sealed partial class NodeFiles(
     public void Want(FileId file, Turn turn, NodeId first = default) =>
         Step(new FileInput.Wanted(file, first), turn);
 
+    /// <summary>Reads the first piece of a file for this node, and fetches the file first if needed.
+    /// </summary>
+    public void Read(FileId file, Turn turn) =>
+        Step(new FileInput.Received(self, new FileMessage(FileWord.Asked, file)), turn);
+
     public NodeVerdict Receive(NodeId from, Message.OfFile message, Turn turn) =>
         Step(new FileInput.Received(from, message.Told), turn) switch
         {
@@ -61,7 +71,9 @@ internal sealed partial class NodeFiles(
         var verdict = _store.Step(input, turn.Now, outbox);
         foreach (var effect in outbox)
         {
-            if (effect is FileEffect.Send paced && Bulk is not null) Bulk.Send(paced.To, paced.Message, turn);
+            if (effect is FileEffect.Send read && read.To == self) OnRead?.Invoke(read.Message);
+            else if (effect is FileEffect.Send paced && Bulk is not null)
+                Bulk.Send(paced.To, paced.Message, turn);
             else if (effect is FileEffect.Send send) turn.Send(send.To, new Message.OfFile(send.Message));
             else if (effect is FileEffect.Settle settled) onSettled(settled, turn);
             else turn.Outbox.Emit(new NodeEffect.UseFile(effect));

@@ -79,7 +79,7 @@ internal sealed partial class NodeHistory(
     /// <summary>Whether it was made anew, and meets a member with the earlier data. Then it works with
     /// nobody, so that an operator can still keep that data.</summary>
     public bool StandsStill(Instant now) => _foreign.Count > 0 && _foreign.Any(met => IsForeign(met.Key, now)
-        && IsLater(met.Value.History) && ListAnew(met.Value.History).Contains(self));
+        && Own.IsLaterThan(met.Value.History) && ListAnew(met.Value.History).Contains(self));
 
     /// <summary>Names the two histories and the command that mends them; null if there is only one.</summary>
     public string? FindAdvice(Instant now)
@@ -94,7 +94,7 @@ internal sealed partial class NodeHistory(
         if (anew.Count * 2 < members.Count)
             return $"{made}, and the others have the earlier data. Stop what is new, and run 'hyperscale "
                 + "recover' for it";
-        var earlier = IsLater(other) ? met[0] : self;
+        var earlier = Own.IsLaterThan(other) ? met[0] : self;
         return $"{made}, and {earlier} has the earlier data. To keep that, back it up and run 'hyperscale "
             + $"restore'. To give it up, stop it and run 'hyperscale recover'";
     }
@@ -104,9 +104,6 @@ internal sealed partial class NodeHistory(
         .. ClusterHistory.Compare(Own.Members, other.Members).Where(place => place < members.Count)
             .Select(place => members[place]),
     ];
-
-    private bool IsLater(ClusterHistory other) => ClusterHistory.Compare(Own.Members, other.Members)
-        .Take(1).Any(place => Own.Members[place] > other.Members[place]);
 
     /// <summary>Whether it has no entry to lose, and too few members could ever work with it.</summary>
     private bool IsShutOut(Instant now) => replicas.Groups.All(replica => replica.Op == 0

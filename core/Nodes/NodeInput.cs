@@ -30,6 +30,10 @@ public abstract partial record NodeInput
         /// <inheritdoc cref="NodeReport.Crashes"/>
         [Field(9)]
         public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
+
+        /// <summary>Secret random bytes for the keys of jobs. No journal records them. A simulation leaves
+        /// them out, so that its keys follow from its seed.</summary>
+        public ReadOnlyMemory<byte> Entropy { get; init; }
     }
 
     public sealed record Received(

@@ -112,6 +112,11 @@ public abstract partial record ClientRequest
         /// <summary>Carried out before the cluster is looked at; null for none.</summary>
         [Field(2)]
         public DrainOrder? Drain { get; init; }
+
+        /// <summary>The datacenter whose <see cref="EarlierHosts"/> an operator has shut down; null for none.
+        /// </summary>
+        [Field(3, Max = JobLimits.NameLengthMax)]
+        public string? Dismissed { get; init; }
     }
 
     /// <summary>Brings a piece of a file for a later job. The last piece is answered once most gates have the

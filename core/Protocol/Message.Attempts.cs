@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
@@ -19,7 +20,13 @@ public abstract partial record Message
         [Field(1)] AttemptKey Attempt,
         [Field(2)] long Fence,
         [Field(3)] BootId Boot,
-        [Field(4)] WorkflowSpec Workflow) : Message;
+        [Field(4)] WorkflowSpec Workflow) : Message
+    {
+        /// <summary>Seals what <c>before</c> or <c>after</c> steps extract; null for other workflows.
+        /// </summary>
+        [Field(5)]
+        public SealKey? Key { get; init; }
+    }
 
     public sealed record StopAttempt(
         [Field(1)] AttemptKey Attempt,

@@ -7,6 +7,7 @@ using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Kernel.Wire;
@@ -38,7 +39,13 @@ public abstract partial record Message
         public ClusterHistory? History { get; init; }
     }
 
-    public sealed record StartSlot([Field(1)] SlotKey Slot, [Field(2)] long Fence) : Message, ISlotCommand;
+    public sealed record StartSlot([Field(1)] SlotKey Slot, [Field(2)] long Fence) : Message, ISlotCommand
+    {
+        /// <summary>The key to the job's secrets. Each message that lets attempts start has it, so a manager
+        /// need not store it.</summary>
+        [Field(3)]
+        public SealKey? Key { get; init; }
+    }
 
     public sealed record CancelSlot(
         [Field(1)] SlotKey Slot,
@@ -82,6 +89,10 @@ public abstract partial record Message
         /// <summary>How long until the job's other datacenters expect cores.</summary>
         [Field(6, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)]
         public Duration OthersIn { get; init; }
+
+        /// <inheritdoc cref="StartSlot.Key"/>
+        [Field(7)]
+        public SealKey? Key { get; init; }
     }
 
     /// <summary>Answers a heartbeat at once, so that the manager can measure the round trip.</summary>
@@ -308,5 +319,9 @@ public abstract partial record Message
         /// <inheritdoc cref="Replication.History"/>
         [Field(28)]
         public ClusterHistory? History { get; init; }
+
+        /// <summary>False in release 0.11.1, whose managers need a job's secrets as plain text.</summary>
+        [Field(29)]
+        public bool OpensSeals { get; init; }
     }
 }

@@ -4,7 +4,7 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 
-/// <summary>How a node is, for operators. Only its crashes decide anything.</summary>
+/// <summary>How a node is, for operators. Only its crashes and its boot decide anything.</summary>
 [Encoded]
 public sealed partial record NodeReport(
     [Field(1)] NodeId Node, [Field(2)] NodeRole Role, [Field(3)] NodeState State)
@@ -81,6 +81,14 @@ public sealed partial record NodeReport(
     /// <summary>The internal errors that have stopped it lately, oldest first.</summary>
     [Field(15, CountMax = NodeCrash.CountMax)]
     public IReadOnlyList<NodeCrash> Crashes { get; init; } = [];
+
+    /// <summary>The process of a worker; null for other nodes.</summary>
+    [Field(16)]
+    public BootId? Boot { get; init; }
+
+    /// <summary>Whether a worker still follows the managers that its datacenter had before.</summary>
+    [Field(17)]
+    public bool ObeysOthers { get; init; }
 
     /// <summary>What is left of the report when it is too old to believe.</summary>
     public NodeReport Outdated(NodeState state) => new(Node, Role, state)

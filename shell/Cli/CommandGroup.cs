@@ -87,6 +87,7 @@ internal sealed record CommandGroup(string Title, IReadOnlyList<Command> Command
         new("Maintain a cluster",
         [
             DrainCommand.Create(context),
+            DismissCommand.Create(context),
             StopLoadCommand.Create(context),
             BackupCommands.CreateBackup(context),
             BackupCommands.CreateRestore(context),

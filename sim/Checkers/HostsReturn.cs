@@ -13,6 +13,9 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>After the loss of hosts, a gate with intact data keeps its jobs, and the status names the command
 /// that is needed. Under new managers the load goes on, never twice at once, and its result is true.
 /// </summary>
+/// <remarks>The simulator cannot run two nodes with one id. So the hosts of a rebuilt datacenter die, and
+/// this rule counts their load as running until the operator dismisses them. No node can tell the difference.
+/// </remarks>
 public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples)
 {
     /// <summary>From the loss, with the restart, until the status names it.</summary>
@@ -38,6 +41,7 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
     {
         HostStory.MostManagersLost or HostStory.MostManagersMadeAnew => StruckAt + HostPlans.Delay,
         >= HostStory.MostGatesMadeAnew => Instant.Never,
+        _ when HostPlans.IsRebuilt(World.Plan) => StruckAt + HostPlans.Delay,
         _ => StruckAt,
     };
 
@@ -74,9 +78,12 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
             Require(list.List.Count >= World.Clients.Accepted.Count, $"a list has {list.List.Count} jobs");
     }
 
-    public override void OnStopped(MassCancelRun run) => Require(
-        Story is null || !run.Report.IsStopped || !_loads.Exists(load => load.IsRunning),
-        $"the stop is confirmed, and {_loads.Find(load => load.IsRunning)?.Attempt} runs");
+    public override void OnStopped(MassCancelRun run)
+    {
+        if (Story is null || !run.Report.IsStopped) return;
+        var running = _loads.Find(load => load.IsRunning || RunsUnseen(load));
+        Require(running is null, $"the stop is confirmed, and {running?.Attempt} runs");
+    }
 
     public override void OnProcessStarted(SimProcess process)
     {
@@ -84,6 +91,9 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
         var twin = _loads.Find(load => load.IsRunning && IsSameLoad(load, process));
         // A worker without a lease gives its load some time to stop.
         Require(twin is null or { IsStopped: true }, $"{process.Attempt} starts beside {twin?.Attempt}");
+        var unseen = _loads.Find(load => RunsUnseen(load) && IsSameLoad(load, process));
+        Require(
+            unseen is null, $"{process.Attempt} starts, and {unseen?.Attempt} may run on an earlier host");
         _loads.Add(process);
     }
 
@@ -115,11 +125,20 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
         && one.Workflow.LoadPart?.Index is var part
         && (part is null || (other.Workflow.LoadPart?.Index ?? part) == part);
 
+    /// <summary>A load with <c>stopWithoutGate</c> stops by itself, and so does one that may move.</summary>
+    private bool RunsUnseen(SimProcess load) => HostPlans.IsRebuilt(World.Plan) && World.Now < MendedAt
+        && World.Plan.Options.Gate.Capacity.JobStopWithoutGate is null
+        && load is { Host.Place.Datacenter: "dc-a", IsStopped: false }
+        && load.Workflow.LoadPart?.MayMove != true
+        && load.StartedAt < StruckAt && load.EndedAt >= StruckAt
+        && World.Now < load.StartedAt + load.Workflow.Duration;
+
     private void JudgeStatus(ClientResponse.Cluster told, Instant askedAt)
     {
         var problems = string.Join("; ", ClusterAnswer.Of(told, World).Problems!);
         var namesCommand = problems.Contains("'hyperscale ", StringComparison.Ordinal);
-        if (askedAt > StruckAt + NamedWithin && World.Now < MendedAt)
+        var needsCommand = !HostPlans.IsRebuilt(World.Plan) || _loads.Exists(RunsUnseen);
+        if (askedAt > StruckAt + NamedWithin && World.Now < MendedAt && needsCommand)
         {
             Require(namesCommand, $"the status names no command: {problems}");
             World.Coverage.Sometimes(Probe.TwoHistoriesNamed);
@@ -155,6 +174,10 @@ public sealed class HostsReturn() : Checker("hosts-return", CheckerViews.Samples
             && !status.Spec.Datacenters.MovesOnLoss
             && !World.Plan.Faults.OfType<PlannedFault.Restored>().Any();
         if (mayRepeat || own.Exists(load => load.Behaviour.Fate != WorkloadFate.Completes)) return;
+        // Nobody knows how much of a load was sent that could have ended before the dismissal.
+        var mayBeOver = HostPlans.IsRebuilt(World.Plan) && own.Exists(load => load.EndedAt >= StruckAt
+            && load.StartedAt < StruckAt && load.StartedAt + load.Workflow.Duration < MendedAt);
+        if (mayBeOver || World.Plan.Operations.OfType<PlannedOperation.CancelAll>().Any()) return;
         Require(status.State == JobState.Completed, $"{status.Id} is {status.State}: {status.Reason}");
         if (hit is null) return;
         var back = Instant.Later(MendedAt, StruckAt) + Duration.FromSeconds(6);

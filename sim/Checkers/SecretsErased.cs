@@ -1,4 +1,6 @@
 using System.Text;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
@@ -14,10 +16,10 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>No result and no archive file has a secret, or a value that <c>before</c> has
-/// extracted. After the end of its job, neither has any ledger or new snapshot. Other users read nothing that
-/// a workload has said.</summary>
-/// <remarks>It searches the bytes. Logs and earlier snapshots may keep a secret.</remarks>
+/// <summary>No log, snapshot, result or file has a secret, or a value that <c>before</c> has extracted. Each
+/// workload gets them. A minute after the last job, no node has a key or another file of it. Other users read
+/// nothing that a workload has said.</summary>
+/// <remarks>It searches the bytes. While a node of the previous release runs, logs may get secrets.</remarks>
 public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Effects)
 {
     private const int LookEvery = 64;
@@ -26,13 +28,17 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
     private readonly SortedMap<JobId, SortedKeys<string>> _said = [];
     private readonly FieldWriter _writer = new();
 
-    // A snapshot is written in steps, so one of them may have begun before the job's end.
-    private readonly HashSet<(SimHost, string)> _late = [];
+    private Instant _usedAt;
 
-    /// <summary>A manager keeps what <c>before</c> has extracted until a gate confirms it.</summary>
-    public override bool IsAtRest => _secrets.Count == 0
-        || (World.Scheduler.Events % LookEvery == 0 && !World.Hosts.SelectMany(LedgersOf)
-            .Any(ledger => _secrets.Any(secret => Has(ledger.Span, secret))));
+    /// <summary>A manager keeps what <c>before</c> has extracted until a gate confirms it. Only some runs
+    /// wait for the files, because that takes time.</summary>
+    public override bool IsAtRest => !(ChecksCopies && World.Now < FilesGoneAt && ListJobFiles().Any())
+        && (_secrets.Count == 0 || (World.Scheduler.Events % LookEvery == 0
+            && !World.Hosts.SelectMany(LedgersOf).Any(ledger => _secrets.Any(one => Has(ledger.Span, one)))));
+
+    /// <summary>Clocks may be slower by a tenth.</summary>
+    private Instant FilesGoneAt =>
+        Instant.Later(_usedAt, Instant.Zero + World.Plan.FaultsEnd) + Duration.FromSeconds(100);
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
@@ -47,11 +53,18 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
 
     public override void OnProcessStarted(SimProcess process)
     {
-        if (process.Workflow.IsOnce) _secrets.Add(process.Token);
+        var workflow = process.Workflow;
+        if (workflow is { IsOnce: true, Scenario: { } steps } && GivenValue.NamesIn(steps).Any())
+            _secrets.Add(process.Token);
+        var isErased = (workflow.Scenario?.Variables ?? [])
+            .Any(variable => variable.Source is VariableSource.Secret { Value: null });
+        Require(!isErased && workflow.Given.All(given => given.Name != ""),
+            $"{process.Attempt} starts without its secrets");
     }
 
     public override void OnProcessEnded(SimProcess process)
     {
+        _usedAt = World.Now;
         var requests = (process.Told ?? process.Reports.LastOrDefault(AttemptStats.None))
             .Failures.Select(sample => sample.Request);
         var job = process.Attempt.Slot.Job;
@@ -62,7 +75,10 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
+        if (request is ClientRequest.SubmitJob or ClientRequest.KeepFile or ClientRequest.FindFile)
+            _usedAt = World.Now;
         if (response is not ClientResponse.Status { Job: var job } status) return;
+        if (!job.IsTerminal) _usedAt = World.Now;
         if (_said.GetValueOrDefault(job.Id) is { } said)
         {
             var masked = status with { Job = new JobMask("a stranger").Apply(job) };
@@ -79,21 +95,15 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
-        if (effect is not NodeEffect.Snapshot snapshot) return;
-        // A snapshot also has the entries that are not committed yet.
-        var isAhead = host.Replicas.Any(replica => replica.Op > replica.Commit);
-        foreach (var secret in _secrets)
-        {
-            if (isAhead || !Has(snapshot.State.Span, secret) || Keeps(host, secret))
-                _late.Remove((host, secret));
-            else
-                Require(_late.Add((host, secret)),
-                    $"two snapshots of {host.Id} have the secret '{secret}', which its ledger has erased");
-        }
+        if (_secrets.Count == 0 || World.Plan.Build is not null) return;
+        if (effect is NodeEffect.Append append) Search(append.Record.Payload.Span, $"the log of {host.Id}");
+        if (effect is NodeEffect.Snapshot snapshot) Search(snapshot.State.Span, $"a snapshot of {host.Id}");
     }
 
     public override void OnEnd()
     {
+        if (ChecksCopies && World.Plan.Build is null && World.Now >= FilesGoneAt)
+            foreach (var (host, file) in ListJobFiles()) Require(false, $"{host} still has the file {file}");
         if (_secrets.Count == 0) return;
         foreach (var host in World.Hosts)
         {
@@ -110,11 +120,15 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
         _ => [],
     };
 
-    private static bool Keeps(SimHost host, string secret) =>
-        LedgersOf(host).Any(ledger => Has(ledger.Span, secret));
-
     private static bool Has(ReadOnlySpan<byte> bytes, string secret) =>
         bytes.IndexOf(Encoding.UTF8.GetBytes(secret)) >= 0;
+
+    private IEnumerable<(NodeId Host, FileId File)> ListJobFiles() =>
+        from host in World.Hosts
+        where host.State == HostState.Running
+        from file in host.Files.Kept
+        where !file.IsArchive
+        select (host.Id, file);
 
     private void Search(ReadOnlySpan<byte> bytes, string what)
     {

@@ -31,7 +31,7 @@ public sealed class SnapshotsWhole() : Checker("snapshots-whole", CheckerViews.S
         var fault = "";
         if (host.Node is ManagerNode { Ledger: var slots })
         {
-            var restored = DispatchLedger.Restore(slots.Encode(), out fault);
+            var restored = DispatchLedger.Restore(slots.Encode().Span, out fault);
             Same(host, slots, restored, fault);
         }
 

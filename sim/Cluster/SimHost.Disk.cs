@@ -71,23 +71,6 @@ public sealed partial class SimHost
         _hasDiskEver = true;
     }
 
-    /// <summary>Writes a new log before its first start, as <c>restore</c> and <c>resize</c> do.</summary>
-    internal void WriteLog(IEnumerable<ReadOnlyMemory<byte>> records)
-    {
-        var options = WalOptions.Default with { SegmentBytes = _world.Plan.Options.Disk.SegmentBytes };
-        var opening = WriteAheadLog.Open(options, DiskStart(), []);
-        var commands = new Outbox<DiskCommand>();
-        foreach (var command in opening.Plan) _directory.Execute(command);
-        foreach (var record in records)
-        {
-            commands.Clear();
-            opening.Log!.Append([new WalRecord(WalRecordKind.LogEntry, record)], commands);
-            foreach (var command in commands) _directory.Execute(command);
-        }
-
-        _hasDiskEver = true;
-    }
-
     internal VsrReplica[] Replicas { get; private set; } = [];
 
     /// <summary>The process ends and finds its disk empty or damaged at the next start.</summary>

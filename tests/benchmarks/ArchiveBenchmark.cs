@@ -38,7 +38,7 @@ internal sealed class ArchiveBenchmark : IBenchmark
         var file = Path.Combine(directory, "gate.json");
         var ports = FreePorts.Take(3);
         var settings = WriteSettings(file, ports);
-        NodeDisk.Init(settings);
+        NodeDisk.Init([settings]);
         var oldest = Fill(settings, goals);
         using var metrics = new MetricsRegistry();
         var topology = settings.Topology;

@@ -52,6 +52,10 @@ internal sealed class LogDirectory : IDisk
         return null;
     }
 
+    public void CheckPresence()
+    {
+    }
+
     /// <summary>The records that a crash at this moment leaves.</summary>
     public IReadOnlyList<WalRecord> SurvivingRecords()
     {

@@ -2,8 +2,9 @@ namespace Hyperscale.Det.Foundations.Durability;
 
 /// <summary>An operation on a data directory. The commands of a plan are carried out in order. After a
 /// failure, the rest is not carried out.</summary>
-/// <remarks>File names are plain names in the directory. After a crash, unsynced bytes may be partly there.
-/// Files that were created, renamed or deleted without a directory sync may be in either state.</remarks>
+/// <remarks>Names are paths below the directory, with slashes. After a crash, unsynced bytes may be partly
+/// there. Files that were created, renamed or deleted without a directory sync may be in either state.
+/// </remarks>
 public abstract record DiskCommand
 {
     private DiskCommand() { }
@@ -22,8 +23,17 @@ public abstract record DiskCommand
     /// <summary>Forces the file's bytes and length to disk.</summary>
     public sealed record SyncFile(string Name) : DiskCommand;
 
-    /// <summary>Forces the directory's names to disk.</summary>
-    public sealed record SyncDirectory : DiskCommand;
+    /// <summary>Forces the names in the directory, or in one of its folders, to disk.</summary>
+    public sealed record SyncDirectory(string Folder = "") : DiskCommand;
+
+    /// <summary>Creates a file with the content of one in the directory at <paramref name="Place"/>.
+    /// </summary>
+    public sealed record CopyFile(string Name, string Place, string Source) : DiskCommand;
+
+    public sealed record MakeFolder(string Name) : DiskCommand;
+
+    /// <summary>Deletes a folder with all that it has.</summary>
+    public sealed record DeleteFolder(string Name) : DiskCommand;
 
     /// <summary>Atomic; replaces an existing file.</summary>
     public sealed record Rename(string From, string To) : DiskCommand;
@@ -41,6 +51,7 @@ public abstract record DiskCommand
     public sealed record AnnounceSnapshot(long Lsn) : DiskCommand;
 }
 
-/// <summary>A file or subdirectory that was found at the start.</summary>
+/// <summary>A file or folder of a data directory, or one in a folder that <see cref="WalFiles.IsListed"/>
+/// names.</summary>
 /// <param name="Bytes">The content if <see cref="WalFiles.IsRead"/> asks for it, else empty.</param>
 public sealed record DiskFile(string Name, long Length, ReadOnlyMemory<byte> Bytes);

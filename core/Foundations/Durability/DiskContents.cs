@@ -32,8 +32,7 @@ internal sealed class DiskContents
     public long NextSegment => Segments.Count == 0 ? 1 : Segments[^1].Id + 1;
 
     /// <summary>The directory for files that this start sets aside.</summary>
-    public string NextDamaged =>
-        WalFiles.Damaged(Files.Select(file => WalFiles.DamagedNumber(file.Name)).DefaultIfEmpty(0).Max() + 1);
+    public string NextDamaged => WalFiles.NextDamaged(Files);
 
     public DiskLife? Life { get; private set; }
 
@@ -87,7 +86,12 @@ internal sealed class DiskContents
     {
         var before = plan.Count;
         foreach (var file in Files.OrderBy(f => f.Name, StringComparer.Ordinal))
+        {
             if (WalFiles.IsTemporary(file.Name)) plan.Emit(new DiskCommand.Delete(file.Name));
+            if (file.Name is WalFiles.RepairNew or WalFiles.RepairOld)
+                plan.Emit(new DiskCommand.DeleteFolder(file.Name));
+        }
+
         // The space is free only after the names are gone durably.
         if (plan.Count > before) plan.Emit(new DiskCommand.SyncDirectory());
     }

@@ -12,32 +12,17 @@ public static class DiskCopy
     public static IEnumerable<string> Order(IEnumerable<string> names) =>
         names.Where(WalFiles.IsRead).OrderDescending(StringComparer.Ordinal);
 
-    /// <summary>The plan that writes the files into an empty directory. Its fault says why they are not a
-    /// copy.</summary>
-    public static DiskPlan Write(IReadOnlyList<DiskFile> files)
-    {
-        if (Open(files, out var fault) is null) return new DiskPlan(fault, 0, null, []);
-        var plan = new Outbox<DiskCommand>();
-        foreach (var file in files)
-        {
-            plan.Emit(new DiskCommand.CreateFile(file.Name, file.Length));
-            plan.Emit(new DiskCommand.Write(file.Name, 0, file.Bytes));
-            plan.Emit(new DiskCommand.SyncFile(file.Name));
-        }
-
-        plan.Emit(new DiskCommand.SyncDirectory());
-        return new DiskPlan(null, 0, null, [.. plan.Effects]);
-    }
-
     /// <summary>The log in a copy, and whose it is; null, with a fault, if it is damaged.</summary>
     public static (WalIdentity Owner, RecoveredLog Log)? Open(
         IReadOnlyList<DiskFile> files, out WalFault? fault)
     {
+        fault = RepairMark.FindFault(files);
+        if (fault is not null) return null;
         fault = new WalFault(WalVerdict.NoIdentity, $"it has no valid file '{WalFiles.Identity}'");
         var identity = files.FirstOrDefault(file => file.Name == WalFiles.Identity);
         if (identity is null || IdentityFile.OwnerOf(identity) is not { } owner) return null;
-        // With a single replica, damage is a fault and never begins a new life.
-        var start = new DiskStart(owner, Nonce: 1, new WallTime(0), Replicas: 1, EmptyDisk.Unknown);
+        // Without replicas, damage is a fault and never begins a new life.
+        var start = new DiskStart(owner, Nonce: 1, new WallTime(0), Replicas: 0, EmptyDisk.Unknown);
         var opening = WriteAheadLog.Open(WalOptions.Default, start, files);
         fault = opening.Fault;
         return fault is null ? (owner, opening.Recovered) : null;

@@ -2,18 +2,16 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Foundations.Durability;
 
-/// <summary>A plan for changing a data directory.</summary>
+/// <summary>A plan that fills an empty folder with the state of a node.</summary>
 /// <param name="Fault">Why nothing can be done; null if the plan can be carried out.</param>
 /// <param name="Incarnation">The new incarnation.</param>
-/// <param name="SetAside">The directory for earlier files; null if there are none.</param>
-public sealed record DiskPlan(
-    WalFault? Fault, long Incarnation, string? SetAside, IReadOnlyList<DiskCommand> Commands)
+public sealed record DiskPlan(WalFault? Fault, long Incarnation, IReadOnlyList<DiskCommand> Commands)
 {
     internal static DiskPlan Refused(WalVerdict verdict, string message) =>
-        new(new WalFault(verdict, message), 0, null, []);
+        new(new WalFault(verdict, message), 0, []);
 }
 
-/// <summary>Prepares the disk of a stopped node: for a new node, or after data was lost.</summary>
+/// <summary>Makes the state of a stopped node: for a new node, after data was lost, or from copies.</summary>
 public static class DiskIdentity
 {
     /// <summary>Prepares an empty directory for a new node.</summary>
@@ -21,7 +19,7 @@ public static class DiskIdentity
     {
         var contents = DiskContents.Read(start.Identity, files);
         var found = contents.Findings;
-        if (contents.IsUntouchable) return new DiskPlan(found.Damage, 0, null, []);
+        if (contents.IsUntouchable) return new DiskPlan(found.Damage, 0, []);
         if (found.Life is { } old)
         {
             return DiskPlan.Refused(
@@ -37,11 +35,38 @@ public static class DiskIdentity
         }
 
         var plan = new Outbox<DiskCommand>();
-        contents.DropHalfMade(plan);
         var life = new DiskLife(IdentityFile.Next(null, start.Nonce), 1, HasLog: false);
         IdentityFile.Replace(start.Identity, life, plan);
-        return new DiskPlan(null, life.Incarnation, null, [.. plan.Effects]);
+        return new DiskPlan(null, life.Incarnation, [.. plan.Effects]);
     }
+
+    /// <summary>Makes a new node whose log has these records.</summary>
+    public static DiskPlan Rebuild(
+        DiskStart start, IEnumerable<ReadOnlyMemory<byte>> payloads, bool isRestore)
+    {
+        WalRecord[] records = [.. payloads.Select(payload => new WalRecord(WalRecordKind.LogEntry, payload))];
+        var boot = IdentityFile.Next(null, start.Nonce);
+        var life = new DiskLife(boot, 1, HasLog: true) { IsJustRestored = isRestore };
+        var options = WalOptions.Default;
+        var log = new WriteAheadLog(start.Identity, options, life, records.Length);
+        if (log.CopyBytes(records) > options.CopyBytesMax)
+        {
+            return DiskPlan.Refused(
+                WalVerdict.TooLarge,
+                $"the log of {start.Identity.Node} would have more than {options.CopyBytesMax} bytes");
+        }
+
+        // The first start copies the records into a segment of the usual length.
+        var room = new StartRoom(HasSpare: false, HasReserve: false, IsShort: true);
+        var plan = new Outbox<DiskCommand>();
+        log.StartChain(id: 1, records, snapshotLsn: null, room, plan);
+        IdentityFile.Replace(start.Identity, life, plan);
+        return new DiskPlan(null, life.Incarnation, [.. plan.Effects]);
+    }
+
+    /// <inheritdoc cref="DiskLife.IsJustRestored"/>
+    public static bool IsJustRestored(IReadOnlyList<DiskFile> files) =>
+        FindLife(files) is { IsJustRestored: true };
 
     /// <summary>Whether the directory is as <see cref="Init"/> left it: its node has never started.</summary>
     public static bool IsUnused(IReadOnlyList<DiskFile> files) =>
@@ -51,7 +76,7 @@ public static class DiskIdentity
     public static bool IsEmptied(IReadOnlyList<DiskFile> files) =>
         FindLife(files) is { Incarnation: > 1, HasLog: false };
 
-    /// <summary>Starts a new incarnation and sets all existing files aside.</summary>
+    /// <summary>Starts a new incarnation, which has no log yet.</summary>
     /// <param name="asked">The incarnation to start, if the operator knows a better number than the disk and
     /// the clock.</param>
     public static DiskPlan Recover(DiskStart start, long? asked, IReadOnlyList<DiskFile> files)
@@ -59,7 +84,7 @@ public static class DiskIdentity
         var contents = DiskContents.Read(start.Identity, files);
         var found = contents.Findings;
         if (found.Damage is { Verdict: WalVerdict.ForeignCluster or WalVerdict.ForeignNode } foreign)
-            return new DiskPlan(foreign, 0, null, []);
+            return new DiskPlan(foreign, 0, []);
         if (!start.CanLearn) return DiskPlan.Refused(WalVerdict.NoReplica, start.WhyLost);
         var newest = found.NewestLife;
         var incarnation = asked ?? StartDecision.NextLife(newest, start);
@@ -78,19 +103,9 @@ public static class DiskIdentity
         }
 
         var plan = new Outbox<DiskCommand>();
-        contents.DropHalfMade(plan);
         var life = new DiskLife(IdentityFile.Next(found.Life?.Boot, start.Nonce), incarnation, HasLog: false);
-        var setsAside = Replace(contents, start.Identity, life, plan);
-        foreach (var file in files.OrderBy(file => file.Name, StringComparer.Ordinal))
-        {
-            if (file.Name is WalFiles.Identity or WalFiles.Layout || !WalFiles.IsRead(file.Name)) continue;
-            plan.Emit(new DiskCommand.SetAside(file.Name, contents.NextDamaged));
-            setsAside = true;
-        }
-
-        if (setsAside) plan.Emit(new DiskCommand.SyncDirectory());
-        return new DiskPlan(
-            null, incarnation, setsAside ? contents.NextDamaged : null, [.. plan.Effects]);
+        IdentityFile.Replace(start.Identity, life, plan);
+        return new DiskPlan(null, incarnation, [.. plan.Effects]);
     }
 
     /// <summary>Replaces the identity file. Sets a damaged one aside first.</summary>

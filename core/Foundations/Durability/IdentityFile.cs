@@ -9,7 +9,12 @@ namespace Hyperscale.Det.Foundations.Durability;
 /// again.</param>
 /// <param name="HasLog">Whether this incarnation has a log. It gets one at the end of its first start, and
 /// promises nothing before that.</param>
-public sealed record DiskLife(BootId Boot, long Incarnation, bool HasLog);
+public sealed record DiskLife(BootId Boot, long Incarnation, bool HasLog)
+{
+    /// <summary>Whether <c>restore</c> has written the directory, and no node has started with it.</summary>
+    [field: NotInFingerprint("a start clears it")]
+    public bool IsJustRestored { get; init; }
+}
 
 /// <summary>The file <c>identity</c>: the directory's owner, its incarnation and its last boot.</summary>
 /// <remarks>A boot number has 31 random bits of the directory and a count of its starts. The count is on disk
@@ -30,6 +35,7 @@ public static class IdentityFile
 
     // Set by every release that records the layout. Older ones ignore it, and clear it at their start.
     private const ushort LayoutsFlag = 2;
+    private const ushort RestoredFlag = 4;
     private const int FileBytes = 512;
     private const int CrcAt = FileBytes - 4;
     private const int IdentityAt = 24;
@@ -41,8 +47,8 @@ public static class IdentityFile
         var target = bytes.AsSpan();
         BinaryPrimitives.WriteUInt32LittleEndian(target, Magic);
         BinaryPrimitives.WriteUInt16LittleEndian(target[4..], Version);
-        BinaryPrimitives.WriteUInt16LittleEndian(
-            target[6..], (ushort)(LayoutsFlag | (life.HasLog ? LogFlag : 0)));
+        var flags = LayoutsFlag | (life.HasLog ? LogFlag : 0) | (life.IsJustRestored ? RestoredFlag : 0);
+        BinaryPrimitives.WriteUInt16LittleEndian(target[6..], (ushort)flags);
         BinaryPrimitives.WriteUInt64LittleEndian(target[8..], life.Boot.Value);
         BinaryPrimitives.WriteInt64LittleEndian(target[16..], life.Incarnation);
         identity.Encode(target[IdentityAt..]);
@@ -73,11 +79,17 @@ public static class IdentityFile
         if (found is null || incarnation < 1) return null;
         fault = identity.Refuse(found, file.Name);
         if (fault is not null) return null;
-        return new DiskLife(
-            new BootId(BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..])),
-            incarnation,
-            (BinaryPrimitives.ReadUInt16LittleEndian(bytes[6..]) & LogFlag) != 0);
+        var boot = new BootId(BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));
+        var flags = BinaryPrimitives.ReadUInt16LittleEndian(bytes[6..]);
+        return new DiskLife(boot, incarnation, HasLog: (flags & LogFlag) != 0)
+        {
+            IsJustRestored = (flags & RestoredFlag) != 0,
+        };
     }
+
+    /// <summary>The data format that an intact file names.</summary>
+    public static int FormatOf(DiskFile file) =>
+        BinaryPrimitives.ReadUInt16LittleEndian(file.Bytes.Span[4..]) - 1;
 
     /// <summary>The node that the file names; null if it is damaged.</summary>
     public static WalIdentity? OwnerOf(DiskFile file) =>

@@ -6,11 +6,14 @@ namespace Hyperscale.Det.Foundations.Durability;
 /// <param name="Nonce">Random; makes the boot numbers of a new directory unique.</param>
 /// <param name="Wall">The wall clock at the start.</param>
 /// <param name="Replicas">How many nodes keep each ledger of this node, itself included; the lowest number of
-/// all its ledgers.</param>
+/// all its ledgers. 0 for a copy.</param>
 /// <param name="Empty">What to do with an empty directory.</param>
 public sealed record DiskStart(
     WalIdentity Identity, ulong Nonce, WallTime Wall, int Replicas, EmptyDisk Empty)
 {
+    private const string Advice = "Put back an intact copy of the directory. Or move the directory away and "
+        + "start a new cluster with 'hyperscale init', which loses all jobs";
+
     /// <summary>Free space on the disk.</summary>
     public long FreeBytes { get; init; } = long.MaxValue;
 
@@ -19,11 +22,13 @@ public sealed record DiskStart(
     public bool CanLearn => Replicas - 1 >= (Replicas / 2) + 1;
 
     /// <summary>Why lost data cannot be restored, and what to do.</summary>
-    internal string WhyLost => (Replicas == 1
-            ? $"{Identity.Node} alone keeps its ledger, so no other node can restore it"
-            : $"only {Replicas} nodes keep the ledger of {Identity.Node}, and restoring it takes 2 others")
-        + ". Put back an intact copy of the directory. Or move the directory away and start a new cluster "
-        + "with 'hyperscale init', which loses all jobs";
+    internal string WhyLost => Replicas switch
+    {
+        0 => "Use the data of the other nodes, or an earlier backup",
+        1 => $"{Identity.Node} alone keeps its ledger, so no other node can restore it. {Advice}",
+        _ => $"only {Replicas} nodes keep the ledger of {Identity.Node}, and restoring it takes 2 others. "
+            + Advice,
+    };
 }
 
 /// <summary>What an empty directory means.</summary>

@@ -16,8 +16,32 @@ public static class WalFiles
     /// <summary>Reserved space for a start on a full disk.</summary>
     public const string Reserve = "wal.reserve";
 
+    /// <summary>The process that uses the directory holds this file's lock.</summary>
+    public const string Lock = "lock";
+
+    /// <summary>The folder with the files of jobs.</summary>
+    public const string JobFiles = "files";
+
+    /// <summary>The checksums of a backup.</summary>
+    public const string Manifest = "manifest.sha256";
+
+    /// <summary>Marks a directory whose new contents are complete, and wait for those of others.</summary>
+    public const string RepairReady = "repair.ready";
+
+    /// <summary>Marks a directory whose new contents replace the old ones.</summary>
+    public const string RepairDecided = "repair.decided";
+
+    /// <summary>The folder in which a repair makes the new contents.</summary>
+    internal const string RepairNew = "repair-new";
+
+    /// <summary>The folder for old contents that nobody needs.</summary>
+    internal const string RepairOld = "repair-old";
+
+    internal const string BeforeResizePrefix = "before-resize-";
+
     private const string DamagedPrefix = "damaged-";
 
+    internal const string RepairTemporary = "repair.tmp";
     internal const string IdentityTemporary = "identity.tmp";
     internal const string LayoutTemporary = "layout.tmp";
     internal const string SegmentTemporary = "wal.tmp";
@@ -32,17 +56,28 @@ public static class WalFiles
     public static bool TryParseSnapshot(string name, out long lsn) =>
         TryParse(name, "snap-", ".snp", out lsn);
 
-    /// <summary>Whether opening needs the file's content; otherwise its name is enough.</summary>
-    public static bool IsRead(string name) =>
+    /// <summary>Whether it has a part of the node's state.</summary>
+    public static bool IsState(string name) =>
         name is Identity or Layout || TryParseSegment(name, out _) || TryParseSnapshot(name, out _);
+
+    /// <summary>Whether the file's content is needed; otherwise its name is enough.</summary>
+    public static bool IsRead(string name) =>
+        IsState(name) || name is Manifest or RepairReady or RepairDecided;
+
+    /// <summary>Whether the names in this folder are needed.</summary>
+    public static bool IsListed(string folder) => folder is RepairNew or RepairOld
+        || DamagedNumber(folder) > 0 || folder.StartsWith(BeforeResizePrefix, StringComparison.Ordinal);
 
     /// <summary>Whether a node makes files or directories of this name.</summary>
     public static bool IsOwn(string name) =>
-        IsRead(name) || IsTemporary(name) || name is Spare or Reserve || DamagedNumber(name) > 0;
+        IsState(name) || IsTemporary(name) || name is Spare or Reserve || DamagedNumber(name) > 0;
 
-    /// <summary>The directory for files that one start sets aside.</summary>
-    internal static string Damaged(int number) =>
-        string.Create(CultureInfo.InvariantCulture, $"{DamagedPrefix}{number}");
+    /// <summary>A new folder for files that are set aside.</summary>
+    internal static string NextDamaged(IReadOnlyList<DiskFile> files)
+    {
+        var last = files.Select(file => DamagedNumber(file.Name)).DefaultIfEmpty(0).Max();
+        return string.Create(CultureInfo.InvariantCulture, $"{DamagedPrefix}{last + 1}");
+    }
 
     /// <summary>The number of such a directory, also from a path into it; 0 for any other name.</summary>
     internal static int DamagedNumber(string name)
@@ -57,7 +92,8 @@ public static class WalFiles
     }
 
     internal static bool IsTemporary(string name) =>
-        name is IdentityTemporary or LayoutTemporary or SegmentTemporary or SnapshotTemporary;
+        name is IdentityTemporary or LayoutTemporary or SegmentTemporary or SnapshotTemporary
+            or RepairTemporary;
 
     private static bool TryParse(string name, string prefix, string suffix, out long number)
     {

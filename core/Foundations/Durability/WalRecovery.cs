@@ -57,6 +57,7 @@ internal sealed class WalRecovery
     public static WalOpening Open(WalOptions options, DiskStart start, IReadOnlyList<DiskFile> files)
     {
         options.CheckInvariants();
+        if (RepairMark.FindFault(files) is { } unfinished) return WalOpening.Refused(unfinished);
         var contents = DiskContents.Read(start.Identity, files);
         return StartDecision.Of(contents.Findings, start) switch
         {

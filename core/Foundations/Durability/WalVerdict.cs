@@ -35,6 +35,9 @@ public enum WalVerdict : byte
 
     /// <summary>The disk is full, and no space can be freed.</summary>
     NoSpace,
+
+    /// <summary>A command was interrupted while it replaced the directory's contents.</summary>
+    Unfinished,
 }
 
 /// <summary>A verdict and one sentence: what is wrong, where, and what to do.</summary>

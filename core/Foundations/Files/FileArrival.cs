@@ -21,6 +21,12 @@ internal sealed partial class FileArrival
     /// <summary>Who is asked, as an index.</summary>
     public int Source { get; private set; }
 
+    /// <summary>Whether the disk has had it before, and checks that it still does.</summary>
+    public bool IsChecked { get; set; }
+
+    /// <summary>How long it is kept once it is there, unless a job needs it.</summary>
+    public Duration Term { get; set; } = FileConfig.UsedTerm;
+
     public Instant GiveUpAt { get; set; }
 
     /// <summary>How long a piece may take. It grows, or a narrow link would fill with copies.</summary>
@@ -39,7 +45,7 @@ internal sealed partial class FileArrival
     public void FetchFrom(int source) => (IsFetched, Source, AskedTo) = (true, source, Next);
 
     /// <summary>Begins with the first piece again.</summary>
-    public void Restart() => (Next, IsWhole) = (0, false);
+    public void Restart() => (Next, IsWhole, IsChecked) = (0, false, false);
 
     /// <summary>When to ask again, or to give up. The disk always answers: giving up before would leave its
     /// answer for the next arrival of the same file.</summary>

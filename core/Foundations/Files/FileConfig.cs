@@ -11,9 +11,12 @@ public sealed partial record FileConfig(long StoreBytesMax)
     /// <summary>1 GiB.</summary>
     public static readonly FileConfig Default = new(1024L * 1024 * 1024);
 
-    /// <summary>How long a file without an open job is surely kept after its last use: the time from an
-    /// upload to the submission.</summary>
-    public static readonly Duration UnusedTerm = Duration.FromMinutes(1);
+    /// <summary>How long a file is kept after an upload: the time until the submission.</summary>
+    public static readonly Duration UploadTerm = Duration.FromMinutes(1);
+
+    /// <summary>How long a file is kept after a use, and at most after the end of its last job. It may be a
+    /// private key.</summary>
+    public static readonly Duration UsedTerm = Duration.FromSeconds(20);
 
     /// <summary>After this time without a piece, another node is asked.</summary>
     public static readonly Duration SilenceMax = Duration.FromSeconds(1);

@@ -46,6 +46,9 @@ public readonly partial record struct FileId(
         return file.Name == name ? file : null;
     }
 
+    public static string HashOf(ReadOnlySpan<byte> content) =>
+        Convert.ToHexStringLower(SHA256.HashData(content));
+
     public bool Matches(ReadOnlySpan<byte> content) => HashOf(content) == Sha256;
 
     public int CompareTo(FileId other)
@@ -92,9 +95,6 @@ public readonly partial record struct FileId(
         CheckSha256(ref reader, Sha256);
         reader.Require(Group == 0 || SealedOp > 0, "sealedOp");
     }
-
-    private static string HashOf(ReadOnlySpan<byte> content) =>
-        Convert.ToHexStringLower(SHA256.HashData(content));
 
     private static long NumberOf(string text, long max) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= max

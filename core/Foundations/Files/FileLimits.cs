@@ -18,8 +18,9 @@ public static class FileLimits
     /// <summary>How many pieces are asked for before the first of them arrives.</summary>
     public const int PiecesAhead = 4;
 
-    /// <summary>Files that a node keeps, however small they are.</summary>
-    public const int StoredMax = 10_000;
+    /// <summary>Files that a node keeps, however small they are. Each open job can have a key.
+    /// </summary>
+    public const int StoredMax = 30_000;
 
     /// <summary>Pieces that a node reads from its disk at the same time. It ignores further questions, which
     /// are repeated.</summary>

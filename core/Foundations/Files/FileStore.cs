@@ -4,8 +4,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Foundations.Files;
 
 /// <summary>Decides which files of jobs a node keeps, from whom it gets them, and which it drops.</summary>
-/// <remarks>A file arrives in pieces and in order. A file that an open job needs is never dropped; of the
-/// others, those go first that were unused for longest.</remarks>
+/// <remarks>A file arrives in pieces and in order. One that an open job needs is never dropped. All others
+/// go within a minute.</remarks>
 /// <param name="sources">Who is asked for a file, in this order.</param>
 /// <param name="needed">The files of open jobs.</param>
 [Fingerprinted]
@@ -13,36 +13,30 @@ public sealed partial class FileStore(
     FileConfig config, IReadOnlyList<NodeId> sources, Func<IEnumerable<FileId>> needed)
     : IMachine<FileInput, FileEffect, FileVerdict>
 {
-    // When each file was last used.
-    private readonly SortedMap<FileId, Instant> _kept = [];
+    private readonly KeptFiles _kept = new(needed);
     private readonly SortedMap<FileId, FileArrival> _arriving = [];
     private readonly DeadlineQueue<FileId> _deadlines = new();
 
     // When each node last sent a piece of any file.
     private readonly SortedMap<NodeId, Instant> _sentAt = [];
-    private long _bytes;
+    private long _arrivingBytes;
     private int _reads;
 
     /// <inheritdoc/>
-    public Instant NextDeadline => _deadlines.NextDeadline;
+    public Instant NextDeadline => Instant.Sooner(_deadlines.NextDeadline, _kept.NextDeadline);
 
     /// <summary>The files on disk.</summary>
-    public IReadOnlyCollection<FileId> Kept => _kept.Keys;
+    public IReadOnlyCollection<FileId> Kept => _kept.Files;
 
     /// <summary>Bytes of all files, also of those that arrive.</summary>
-    public long Bytes => _bytes;
+    public long Bytes => _kept.Bytes + _arrivingBytes;
 
     /// <summary>Whether the file is there. That counts as a use.</summary>
-    public bool Has(FileId file, Instant now)
-    {
-        if (!_kept.ContainsKey(file)) return false;
-        _kept[file] = now;
-        return true;
-    }
+    public bool Has(FileId file, Instant now) => TryKeep(file, FileConfig.UsedTerm, now);
 
     /// <summary>How much of a file is there.</summary>
     public long BytesOf(FileId file) =>
-        _kept.ContainsKey(file) ? file.Bytes : _arriving.GetValueOrDefault(file)?.Next ?? 0;
+        _kept.Contains(file) ? file.Bytes : _arriving.GetValueOrDefault(file)?.Next ?? 0;
 
     /// <inheritdoc/>
     public FileVerdict Step(FileInput input, Instant now, Outbox<FileEffect> outbox) => input switch
@@ -50,31 +44,35 @@ public sealed partial class FileStore(
         FileInput.Tick => OnTick(now, outbox),
         FileInput.Found found => OnFound(found, now),
         FileInput.Wanted wanted => OnWanted(wanted.File, wanted.First, now, outbox),
+        FileInput.Doubted doubted => OnDoubted(doubted, now, outbox),
+        FileInput.Promised promised => OnPromised(promised.File, now),
+        FileInput.Submitted submitted => OnSubmitted(submitted.Files, now),
         FileInput.Brought brought => OnBrought(brought, now, outbox),
         FileInput.Received received => OnReceived(received.From, received.Message, now, outbox),
         FileInput.Stored stored => OnStored(stored.File, now, outbox),
         FileInput.Lost lost => OnLost(lost, now, outbox),
-        FileInput.PieceRead read => OnPieceRead(read, outbox),
+        FileInput.PieceRead read => OnPieceRead(read, now, outbox),
         _ => throw new UnreachableException($"unhandled {input}"),
     };
 
     /// <inheritdoc/>
     public void CheckInvariants()
     {
-        Invariant.Holds(_bytes == _kept.Keys.Sum(f => f.Bytes) + _arriving.Keys.Sum(f => f.Bytes));
+        _kept.CheckInvariants();
+        Invariant.Holds(_arrivingBytes == _arriving.Keys.Sum(file => file.Bytes));
         Invariant.Holds(_deadlines.Count == _arriving.Values.Count(arrival => !arrival.IsWhole));
         Invariant.Holds(_reads is >= 0 and <= FileLimits.ReadsMax);
         foreach (var (file, arrival) in _arriving)
         {
-            Invariant.Holds(!_kept.ContainsKey(file));
+            Invariant.Holds(!_kept.Contains(file));
             Invariant.Holds(arrival.Next <= file.Bytes);
         }
     }
 
     private FileVerdict OnFound(FileInput.Found found, Instant now)
     {
-        foreach (var file in found.Files)
-            if (!file.IsArchive && _kept.TryAdd(file, now)) _bytes += file.Bytes;
+        foreach (var file in found.Files.Where(file => !file.IsArchive))
+            _kept.Keep(file, now + FileConfig.UploadTerm);
         return FileVerdict.Accepted;
     }
 
@@ -89,7 +87,7 @@ public sealed partial class FileStore(
                 return FileVerdict.Unknown;
             }
 
-            if (Expect(file, now, outbox) is not { } expected)
+            if (Expect(file, now) is not { } expected)
             {
                 outbox.Emit(new FileEffect.Settle(file, "there is no room for more files")
                 {
@@ -107,16 +105,47 @@ public sealed partial class FileStore(
         return FileVerdict.Accepted;
     }
 
+    private FileVerdict OnDoubted(FileInput.Doubted doubted, Instant now, Outbox<FileEffect> outbox)
+    {
+        var file = doubted.File;
+        if (!_kept.Remove(file)) return OnWanted(file, doubted.First, now, outbox);
+
+        var arrival = new FileArrival { Next = file.Bytes, IsWhole = true, IsChecked = true };
+        if (sources.Count > 0) arrival.FetchFrom(Math.Max(0, IndexOf(doubted.First)));
+        _arriving.Add(file, arrival);
+        _arrivingBytes += file.Bytes;
+        outbox.Emit(new FileEffect.Check(file));
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict OnPromised(FileId file, Instant now)
+    {
+        _arriving.GetValueOrDefault(file)?.Term = FileConfig.UploadTerm;
+        return TryKeep(file, FileConfig.UploadTerm, now) ? FileVerdict.Kept : FileVerdict.Unknown;
+    }
+
+    private FileVerdict OnSubmitted(IReadOnlyList<FileId> files, Instant now)
+    {
+        foreach (var file in files)
+        {
+            _arriving.GetValueOrDefault(file)?.Term = FileConfig.UsedTerm;
+            _kept.Shorten(file, now + FileConfig.UsedTerm);
+        }
+
+        return FileVerdict.Accepted;
+    }
+
     private FileVerdict OnBrought(FileInput.Brought brought, Instant now, Outbox<FileEffect> outbox)
     {
         var file = brought.File;
         if (Has(file, now)) return FileVerdict.Kept;
         // The disk failed. If the client began again by itself, it would do so until the disk has room.
         if (brought.Offset > 0 && !_arriving.ContainsKey(file)) return FileVerdict.Unknown;
-        var arrival = _arriving.GetValueOrDefault(file) ?? Expect(file, now, outbox);
-        return arrival is null
-            ? FileVerdict.Full
-            : Take(file, arrival, brought.Offset, brought.Piece, now, outbox);
+        var arrival = _arriving.GetValueOrDefault(file) ?? Expect(file, now);
+        if (arrival is null) return FileVerdict.Full;
+
+        arrival.Term = FileConfig.UploadTerm;
+        return Take(file, arrival, brought.Offset, brought.Piece, now, outbox);
     }
 
     private FileVerdict OnReceived(NodeId from, FileMessage told, Instant now, Outbox<FileEffect> outbox)
@@ -132,6 +161,7 @@ public sealed partial class FileStore(
                     outbox.Emit(new FileEffect.Send(from, new FileMessage(FileWord.Kept, file)));
                 else
                     _arriving.GetValueOrDefault(file)?.Offerers.Add(from);
+                OnPromised(file, now);
                 return FileVerdict.Accepted;
             case FileWord.Sent when _arriving.TryGetValue(file, out var arrival):
                 var verdict = Take(file, arrival, told.Offset, told.Piece, now, outbox);
@@ -188,7 +218,8 @@ public sealed partial class FileStore(
     {
         if (!_arriving.TryGetValue(file, out var arrival) || !arrival.IsWhole) return FileVerdict.Stale;
         _arriving.Remove(file);
-        _kept.Add(file, now);
+        _arrivingBytes -= file.Bytes;
+        _kept.Keep(file, now + arrival.Term);
         foreach (var node in arrival.Offerers)
             outbox.Emit(new FileEffect.Send(node, new FileMessage(FileWord.Kept, file)));
         // The others ask again.
@@ -206,6 +237,13 @@ public sealed partial class FileStore(
     {
         if (!_arriving.TryGetValue(lost.File, out var arrival)) return FileVerdict.Stale;
         if (arrival.IsFetched && lost.IsDiskFault) Drop(lost.File, lost.Reason, outbox, FileLack.NotStored);
+        else if (arrival is { IsFetched: true, IsChecked: true })
+        {
+            arrival.Restart();
+            arrival.FetchFrom(arrival.Source);
+            arrival.GiveUpAt = now + FileConfig.GiveUpAfter;
+            Ask(lost.File, arrival, now, outbox);
+        }
         else if (arrival.IsFetched)
         {
             // Another node may have it undamaged.
@@ -217,7 +255,7 @@ public sealed partial class FileStore(
         return FileVerdict.Accepted;
     }
 
-    private FileVerdict OnPieceRead(FileInput.PieceRead read, Outbox<FileEffect> outbox)
+    private FileVerdict OnPieceRead(FileInput.PieceRead read, Instant now, Outbox<FileEffect> outbox)
     {
         Invariant.Holds(_reads > 0);
         _reads--;
@@ -228,18 +266,15 @@ public sealed partial class FileStore(
             return FileVerdict.Accepted;
         }
 
-        if (_kept.Remove(read.File))
-        {
-            _bytes -= read.File.Bytes;
-            outbox.Emit(new FileEffect.Delete(read.File));
-        }
-
-        outbox.Emit(new FileEffect.Send(read.Reader, new FileMessage(FileWord.Missing, read.File)));
+        if (_kept.Remove(read.File)) outbox.Emit(new FileEffect.Delete(read.File));
+        // The reader may have no other way to the file.
+        OnAsked(read.Reader, new FileMessage(FileWord.Asked, read.File, read.Offset), now, outbox);
         return FileVerdict.Unknown;
     }
 
     private FileVerdict OnTick(Instant now, Outbox<FileEffect> outbox)
     {
+        _kept.DeleteDue(now, outbox);
         while (_deadlines.TryPop(now, out var file))
         {
             var arrival = _arriving[file];
@@ -301,36 +336,25 @@ public sealed partial class FileStore(
 
     private int IndexOf(NodeId source) => sources.ToList().IndexOf(source);
 
-    private FileArrival? Expect(FileId file, Instant now, Outbox<FileEffect> outbox)
+    private bool TryKeep(FileId file, Duration term, Instant now)
     {
-        if (!MakeRoom(file.Bytes, now, outbox)) return null;
+        if (!_kept.Contains(file)) return false;
+        _kept.Keep(file, now + term);
+        return true;
+    }
+
+    /// <summary>Null if there is no room.</summary>
+    private FileArrival? Expect(FileId file, Instant now)
+    {
+        if (Bytes + file.Bytes > config.StoreBytesMax) return null;
+        if (Kept.Count + _arriving.Count >= FileLimits.StoredMax) return null;
+
         var arrival = new FileArrival { GiveUpAt = now + FileConfig.GiveUpAfter };
         _arriving.Add(file, arrival);
         _deadlines.Set(file, arrival.NextLook(now));
-        _bytes += file.Bytes;
+        _arrivingBytes += file.Bytes;
         return arrival;
     }
-
-    private bool MakeRoom(long bytes, Instant now, Outbox<FileEffect> outbox)
-    {
-        if (HasRoom(bytes)) return true;
-        var open = new SortedKeys<FileId>(needed());
-        var unused = _kept
-            .Where(kept => kept.Value + FileConfig.UnusedTerm <= now && !open.Contains(kept.Key))
-            .OrderBy(kept => kept.Value).Select(kept => kept.Key).ToList();
-        foreach (var file in unused)
-        {
-            _kept.Remove(file);
-            _bytes -= file.Bytes;
-            outbox.Emit(new FileEffect.Delete(file));
-            if (HasRoom(bytes)) return true;
-        }
-
-        return false;
-    }
-
-    private bool HasRoom(long bytes) =>
-        _bytes + bytes <= config.StoreBytesMax && _kept.Count + _arriving.Count < FileLimits.StoredMax;
 
     /// <summary>Asks the next node, unless all have failed.</summary>
     private void TryNext(
@@ -355,7 +379,7 @@ public sealed partial class FileStore(
     {
         Invariant.Holds(_arriving.Remove(file, out var arrival));
         _deadlines.Remove(file);
-        _bytes -= file.Bytes;
+        _arrivingBytes -= file.Bytes;
         outbox.Emit(new FileEffect.Delete(file));
         foreach (var reader in arrival!.Readers.Select(reader => reader.Node).Distinct())
             outbox.Emit(new FileEffect.Send(reader, new FileMessage(FileWord.Missing, file)));

@@ -17,6 +17,16 @@ public abstract partial record FileInput
     /// <param name="First">Who is asked first; the default for the usual order.</param>
     public sealed record Wanted(FileId File, NodeId First = default) : FileInput;
 
+    /// <summary>The node is about to use a file. Others may have deleted or damaged its copy.</summary>
+    /// <param name="First">Who is asked first if they have.</param>
+    public sealed record Doubted(FileId File, NodeId First = default) : FileInput;
+
+    /// <summary>A client has learned that the file is here, and may submit a job with it.</summary>
+    public sealed record Promised(FileId File) : FileInput;
+
+    /// <summary>A job with these files was submitted, so they need not wait for one any more.</summary>
+    public sealed record Submitted(IReadOnlyList<FileId> Files) : FileInput;
+
     /// <summary>A client brought a piece of a file.</summary>
     public sealed record Brought(FileId File, long Offset, ReadOnlyMemory<byte> Piece) : FileInput;
 
@@ -59,6 +69,10 @@ public abstract record FileEffect
     /// <summary><see cref="FileInput.PieceRead"/> answers.</summary>
     public sealed record ReadPiece(NodeId Reader, FileId File, long Offset) : FileEffect;
 
+    /// <summary>Compares a file with its SHA-256. The disk answers with <see cref="FileInput.Stored"/> or
+    /// <see cref="FileInput.Lost"/>.</summary>
+    public sealed record Check(FileId File) : FileEffect;
+
     /// <summary>Deletes a file, also an incomplete one.</summary>
     public sealed record Delete(FileId File) : FileEffect;
 
@@ -92,7 +106,7 @@ public enum FileVerdict : byte
     /// <summary>Not the next piece, or nothing that is waited for.</summary>
     Stale,
 
-    /// <summary>There is no room, and no file that may be dropped.</summary>
+    /// <summary>There is no room.</summary>
     Full,
 
     /// <summary>The file is not there and does not come.</summary>

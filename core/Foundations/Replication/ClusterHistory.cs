@@ -27,6 +27,10 @@ public sealed partial record ClusterHistory(
     public bool Contradicts(ClusterHistory? other) =>
         other is not null && !Equals(other) && Compare(Members, other.Members).Any();
 
+    /// <summary>Whether it contradicts the other one, and its first mark that differs is newer.</summary>
+    public bool IsLaterThan(ClusterHistory other) =>
+        Compare(Members, other.Members).Take(1).Any(place => Members[place] > other.Members[place]);
+
     /// <summary>Adds the marks that only the other one has.</summary>
     public ClusterHistory Merge(ClusterHistory? other) =>
         other is null || Equals(other) ? this : new(Merge(Members, other.Members), Merge(Gates, other.Gates));

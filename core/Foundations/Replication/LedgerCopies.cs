@@ -15,6 +15,8 @@ public sealed class LedgerCopies
     /// <summary>The groups that have any data.</summary>
     public IReadOnlyCollection<int> Groups => _newest.Keys;
 
+    public bool HasLostGroup => _lost.Any(IsLost);
+
     /// <summary>Whether the copies have the group only from nodes that had lost it.</summary>
     public bool IsLost(int group) => _lost.Contains(group) && !_newest.ContainsKey(group);
 
@@ -22,6 +24,13 @@ public sealed class LedgerCopies
     public bool TryAdd(ReadOnlyMemory<byte> snapshot, IEnumerable<ReadOnlyMemory<byte>> records)
     {
         if (Read(snapshot, records) is not { } replicas) return false;
+        Add(replicas);
+        return true;
+    }
+
+    /// <summary>Adds the replicas of a node's log.</summary>
+    internal void Add(SortedMap<int, VsrDurable> replicas)
+    {
         foreach (var (group, replica) in replicas)
         {
             // It has not learned again what its lost disk held.
@@ -33,8 +42,15 @@ public sealed class LedgerCopies
 
             if (!_newest.TryGetValue(group, out var best) || IsNewer(replica, best)) _newest[group] = replica;
         }
+    }
 
-        return true;
+    /// <summary>What a restored group will have: a state, and the entries after it.</summary>
+    internal (ReadOnlyMemory<byte> State, IReadOnlyList<VsrEntry> Entries) GetLog(int group)
+    {
+        var replica = _newest[group];
+        var log = replica.Log;
+        var state = log.Base == LogPosition.Start ? default : replica.State;
+        return (state, log.After(log.Base.Op, int.MaxValue, int.MaxValue));
     }
 
     /// <summary>Adds a command to the log of a group. The entry follows from the copies alone, so every

@@ -40,10 +40,11 @@ internal sealed partial class SnapshotDraft(long lsn)
 
     /// <summary>Encodes whole groups until it has so many more bytes. Returns the snapshot once it is
     /// complete.</summary>
-    public byte[]? Continue(long bytes, FieldWriter writer)
+    public ReadOnlyMemory<byte>? Continue(long bytes, FieldWriter writer)
     {
         while (bytes > 0 && !IsTooLarge && _frozen.TryDequeue(out var group)) bytes -= Encode(group, writer);
         if (IsTooLarge || _frozen.Count > 0) return null;
+        if (_whole is null && _encoded.Count == 1) return _encoded.Dequeue();
         _whole ??= new byte[_bytes];
         while (bytes > 0 && _encoded.TryDequeue(out var part))
         {
@@ -52,7 +53,8 @@ internal sealed partial class SnapshotDraft(long lsn)
             bytes -= part.Length / CopiedPerEncoded;
         }
 
-        return _encoded.Count == 0 ? _whole : null;
+        if (_encoded.Count > 0) return null;
+        return _whole;
     }
 
     private int Encode(Frozen group, FieldWriter writer)
@@ -61,10 +63,12 @@ internal sealed partial class SnapshotDraft(long lsn)
         StateBytes += state.Length;
         if (IsTooLarge) return 0;
         writer.Clear();
+        writer.Reserve(state.Length + (state.Length / 8));
         ReplicaSnapshot.WriteGroup(writer, group.Number, group.Head, state.Span, group.Tail);
-        _encoded.Enqueue(writer.ToArray());
-        _bytes += writer.Length;
-        return writer.Length;
+        var encoded = writer.Take();
+        _encoded.Enqueue(encoded);
+        _bytes += encoded.Length;
+        return encoded.Length;
     }
 
     private sealed record Frozen(int Number, VsrSnapshotHead Head, FrozenState State, VsrEntry[] Tail);

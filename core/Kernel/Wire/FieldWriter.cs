@@ -29,6 +29,18 @@ public sealed class FieldWriter
     /// <summary>A copy of the written bytes.</summary>
     public byte[] ToArray() => Written.ToArray();
 
+    /// <summary>The written bytes, after which the writer is empty. A large buffer is handed over, not
+    /// copied.</summary>
+    public ReadOnlyMemory<byte> Take()
+    {
+        var taken = _buffer.Length > KeptBytesMax ? _buffer.AsMemory(0, _length) : ToArray();
+        Clear();
+        return taken;
+    }
+
+    /// <summary>Makes room at once. To grow step by step takes up to three times the memory.</summary>
+    public void Reserve(long bytes) => Room((int)Math.Min(bytes, Array.MaxLength - _length));
+
     public void Clear()
     {
         _length = 0;

@@ -16,18 +16,29 @@ internal sealed partial class GateFiles
     private readonly Topology _topology;
     private readonly NodeFiles _kept;
 
+    [NotInFingerprint("the gate covers it")]
+    private readonly JobLedger _ledger;
+
+    [NotInFingerprint("the gate covers it")]
+    private readonly NodeReplicas _replicas;
+
     public GateFiles(
-        NodeId id, Topology topology, GateConfig config, JobLedger ledger, GateLoad load, BulkPacer bulk)
+        NodeId id, Topology topology, GateConfig config, JobLedger ledger, GateLoad load,
+        NodeReplicas replicas)
     {
-        _topology = topology;
+        (_topology, _ledger, _replicas) = (topology, ledger, replicas);
         _kept = new NodeFiles(
-            config.Files, [.. topology.Gates.Where(gate => gate != id)], () => ledger.LiveFiles, OnSettled)
+            id, config.Files, [.. topology.Gates.Where(gate => gate != id)], ListNeeded, OnSettled)
         {
-            Bulk = bulk,
+            Bulk = replicas.Bulk,
+            OnRead = OnRead,
         };
-        Uploads = new FileUploads(id, topology, config, load, _kept);
-        OfJobs = new SubmissionFiles(config, ledger, load, _kept);
+        Keys = new SealKeys(config, _kept);
+        Uploads = new FileUploads(id, topology, config, load, _kept, OnSpread);
+        OfJobs = new SubmissionFiles(config, ledger, load, _kept, Keys, Uploads.Spread);
     }
+
+    public SealKeys Keys { get; }
 
     public FileUploads Uploads { get; }
 
@@ -39,7 +50,11 @@ internal sealed partial class GateFiles
     /// <summary>Callers that wait for an answer.</summary>
     public int Waiters => Uploads.Waiters + OfJobs.Waiting;
 
-    public void Start(NodeInput.Started started, Turn turn) => _kept.Start(started, turn);
+    public void Start(NodeInput.Started started, Turn turn)
+    {
+        Keys.Start(started);
+        _kept.Start(started, turn);
+    }
 
     public void Tick(Turn turn) => _kept.Tick(turn);
 
@@ -74,6 +89,23 @@ internal sealed partial class GateFiles
         Uploads.CheckInvariants();
         OfJobs.CheckInvariants();
     }
+
+    /// <summary>A gate without a quorum has not applied its whole log, and may have the last copy.</summary>
+    private IEnumerable<FileId> ListNeeded()
+    {
+        var unapplied =
+            from replica in _replicas.Groups
+            let applied = Math.Max(_ledger.AppliedOp(replica.Group), replica.Log.Base.Op)
+            from entry in replica.Log.After(applied, int.MaxValue, int.MaxValue)
+            where !entry.IsNoop
+            select JobCommandCodec.Decode(entry.Command.Span, out _, _ledger.Specs);
+        var ofNewJobs = unapplied.OfType<JobCommand.JobCreated>().SelectMany(job => job.Stored?.Files ?? []);
+        return _ledger.LiveFiles.Concat(ofNewJobs);
+    }
+
+    private void OnRead(FileMessage told) => Keys.OnRead(told);
+
+    private void OnSpread(FileId file, string? fault) => OfJobs.OnSpread(file, fault);
 
     private void OnSettled(FileEffect.Settle settled, Turn turn)
     {

@@ -124,7 +124,7 @@ internal sealed class GateLedger(
         // The proposer relies on the verdict: after a refusal it goes on as if nothing had been proposed.
         Invariant.Holds(verdict is JobVerdict.Applied or JobVerdict.Late || !applied.HasChanged);
 
-        if (command is JobCommand.JobCreated created) submissions.WantFilesOf(created.Spec, turn.Now);
+        if (command is JobCommand.JobCreated && after is not null) submissions.OnCreated(after, turn);
         Follow(entry, applied, turn);
         // The entry may also have made or changed the job's child, or changed its parent.
         if (relative?.Id == id) relative = null;

@@ -11,10 +11,6 @@ public sealed record LedgerMove(
     DataLayout From, DataLayout To, IReadOnlyList<StoppedNode> Sources, LedgerCopies Copies)
 {
     public IReadOnlyList<NodeId> Members => To.Managers.Count > 0 ? To.Managers : To.Gates;
-
-    /// <summary>The groups that a member keeps from now on.</summary>
-    public IReadOnlyList<int> GroupsOf(NodeId member) =>
-        [.. Enumerable.Range(0, To.LedgerGroups).Where(group => To.ReplicasOf(group).Contains(member))];
 }
 
 /// <summary>Decides whether the directories of a stopped cluster are enough to give it other gates or
@@ -82,6 +78,7 @@ public sealed record ResizeDecision(string? Refusal, IReadOnlyList<LedgerMove> M
         if (own.Find(node => !node.IsUnused && !move.Sources.Contains(node)) is { } early)
             return $"{early.Place} has data of the new topology already, but {first.Place} has not. Move the "
                 + "directory away that does not have the cluster's jobs";
+        if (StoppedNode.FindStrangers(move.Sources) is { } strangers) return strangers;
         var odd = move.Sources.FirstOrDefault(one => GetRecord(one).Layout.ChangesTo(move.From).Count > 0);
         if (odd is not null)
             return $"{odd.Place} and {first.Place} were made for different topologies; move the outdated one "

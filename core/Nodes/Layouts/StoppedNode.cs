@@ -7,16 +7,22 @@ namespace Hyperscale.Det.Nodes.Layouts;
 /// <summary>What the data directory of a stopped gate or manager holds.</summary>
 public sealed class StoppedNode
 {
-    private readonly RecoveredLog _log;
+    private readonly long? _newLife;
     private readonly SortedMap<int, VsrDurable>? _replicas;
 
     private StoppedNode(string place, WalIdentity owner, IReadOnlyList<DiskFile> files)
     {
         (Place, Owner, Record) = (place, owner, LayoutFile.In(files));
         IsUnused = DiskIdentity.IsUnused(files);
-        var opened = DiskCopy.Open(files, out _);
-        _log = opened?.Log ?? RecoveredLog.Nothing;
-        _replicas = opened is null ? null : LedgerCopies.Read(_log.Snapshot, Payloads);
+        if (DiskCopy.Open(files, out var fault) is not var (_, log))
+        {
+            Damage = fault?.Message;
+            return;
+        }
+
+        _newLife = log.NewLife;
+        _replicas = LedgerCopies.Read(log.Snapshot, log.Records.Select(record => record.Payload));
+        if (_replicas is null) Damage = "this release cannot read its log";
     }
 
     /// <summary>The directory's path.</summary>
@@ -30,9 +36,31 @@ public sealed class StoppedNode
     /// <summary>Whether the node has never started.</summary>
     public bool IsUnused { get; }
 
+    /// <summary>Why its log cannot be used; null if it can.</summary>
+    public string? Damage { get; }
+
     public bool IsDamaged => _replicas is null;
 
-    private IEnumerable<ReadOnlyMemory<byte>> Payloads => _log.Records.Select(record => record.Payload);
+    private ClusterHistory History =>
+        _replicas?.Values.Select(replica => replica.History).OfType<ClusterHistory>().FirstOrDefault()
+        ?? ClusterHistory.None;
+
+    /// <summary>Why the logs of these nodes must not be joined; null if they may. The empty log of a node
+    /// that was made anew can have a higher view than the log with the jobs.</summary>
+    public static string? FindStrangers(IReadOnlyList<StoppedNode> nodes)
+    {
+        foreach (var node in nodes)
+        {
+            var anew = nodes.Where(other => other.History.IsLaterThan(node.History)).ToList();
+            if (anew.Count == 0) continue;
+            return $"{node.Place} has the earlier data, and 'init' has made "
+                + $"{string.Join(", ", anew.Select(other => other.Owner.Node))} anew since. Their jobs "
+                + "cannot be joined. To keep the earlier ones, leave out "
+                + string.Join(", ", anew.Select(other => other.Place));
+        }
+
+        return null;
+    }
 
     /// <summary>Null if the directory belongs to no node.</summary>
     public static StoppedNode? Of(string place, IReadOnlyList<DiskFile> files) =>
@@ -46,13 +74,12 @@ public sealed class StoppedNode
     public bool Remembers(int group)
     {
         if (_replicas is null) return false;
-        if (!_replicas.TryGetValue(group, out var replica)) return _log.NewLife is null;
-        return !replica.IsDiskLost && replica.DiskLife >= (_log.NewLife ?? 0);
+        if (!_replicas.TryGetValue(group, out var replica)) return _newLife is null;
+        return !replica.IsDiskLost && replica.DiskLife >= (_newLife ?? 0);
     }
 
     internal void AddTo(LedgerCopies copies)
     {
-        var isAdded = IsDamaged || copies.TryAdd(_log.Snapshot, Payloads);
-        Invariant.Holds(isAdded);
+        if (_replicas is not null) copies.Add(_replicas);
     }
 }

@@ -44,7 +44,7 @@ internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId
         _sentAt = turn.Now;
         _boot = message.Boot;
         (_toldFree, _tellFreeFrom) = (FreeIn(message), turn.Now + FreeCoresInterval);
-        message = message with { Version = ++_version, Coordinate = _vivaldi.Own };
+        message = message with { Version = ++_version, Coordinate = _vivaldi.Own, OpensSeals = true };
         foreach (var gate in gates)
         {
             Duration? rtt = _rtts.TryGetValue(gate, out var known) ? known : null;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
@@ -38,6 +39,9 @@ internal sealed partial class SlotContacts(
     private readonly SortedMap<SlotKey, SlotContact> _contacts = [];
     private readonly DeadlineQueue<SlotKey> _askAt = new();
 
+    // Only in memory. The next primary gets them with the answers to its questions.
+    private readonly SortedMap<SlotKey, SealKey> _keys = [];
+
     // When each started slot with a limit has been without a gate for too long.
     private readonly DeadlineQueue<SlotKey> _stopAt = new();
 
@@ -59,6 +63,14 @@ internal sealed partial class SlotContacts(
         _contacts.TryGetValue(slot, out var contact) && contact.IsWanted(context.Now)
             ? contact.WantedUntil
             : null;
+
+    /// <summary>The key to the secrets of the slot's job; null if no gate has sent one.</summary>
+    public SealKey? FindKey(SlotKey slot) => _keys.GetValueOrDefault(slot);
+
+    public void TakeKey(SlotKey slot, SealKey? key)
+    {
+        if (key is not null && _contacts.ContainsKey(slot)) _keys[slot] = key;
+    }
 
     /// <summary>Since when a ready workflow waits for a gate.</summary>
     public WallTime WithoutContactSince(SlotKey slot, WallTime ready)
@@ -114,6 +126,7 @@ internal sealed partial class SlotContacts(
     public void End(SlotKey slot)
     {
         _contacts.Remove(slot);
+        _keys.Remove(slot);
         _askAt.Remove(slot);
         _stopAt.Remove(slot);
         placement.Follow(slot, wantedUntil: null);
@@ -154,6 +167,7 @@ internal sealed partial class SlotContacts(
     public NodeVerdict OnWanted(Message.SlotWanted wanted)
     {
         if (!_contacts.TryGetValue(wanted.Slot, out var contact)) return NodeVerdict.Unknown;
+        TakeKey(wanted.Slot, wanted.Key);
         var reserved = context.Ledger.Find(wanted.Slot) is { IsReserved: true } slot ? slot : null;
         // This needs no question.
         if (reserved is not null)

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
@@ -21,7 +22,9 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
     private readonly SortedMap<NodeId, (NodeReport Report, Instant At)> _heard = [];
     private Instant _listAt = Instant.Zero;
 
-    public void OnHeartbeat(NodeId worker, Message.WorkerHeartbeat heartbeat, Instant now)
+    /// <param name="history">Of this manager.</param>
+    public void OnHeartbeat(
+        NodeId worker, Message.WorkerHeartbeat heartbeat, ClusterHistory history, Instant now)
     {
         var isKnown = _heard.TryGetValue(worker, out var known);
         if (!isKnown && _heard.Count >= config.WorkersMax) return;
@@ -35,9 +38,11 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
             CpuPermille = used is null ? null : HealthRecord.Permille(used.CpuPressure),
             MemoryPermille = used is null ? null : HealthRecord.Permille(used.MemoryPressure),
             Note = heartbeat.Draining ?? used?.OverBudget,
+            Boot = heartbeat.Boot,
+            ObeysOthers = history.Contradicts(heartbeat.History),
         };
         if (!isKnown || IsSilent(known.At, now) || known.Report.State != report.State) _listAt = now;
-        else if (report.Crashes.Count > 0) _listAt = now;
+        else if (report.Crashes.Count > 0 || known.Report.ObeysOthers != report.ObeysOthers) _listAt = now;
         _heard[worker] = (report, now);
     }
 

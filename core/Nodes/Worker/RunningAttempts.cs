@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
@@ -51,8 +52,9 @@ internal sealed partial class RunningAttempts(
 
     /// <summary>Starts a workload, or fetches its files first.</summary>
     /// <param name="manager">Who is asked for them first.</param>
-    public void Start(AttemptKey attempt, WorkflowSpec workflow, NodeFiles files, NodeId manager, Turn turn)
+    public void Start(Message.StartAttempt start, NodeFiles files, NodeId manager, Turn turn)
     {
+        var (attempt, workflow) = (start.Attempt, start.Workflow);
         if (workflow.IsDone)
         {
             const string reason = "it had completed before its part moved";
@@ -61,7 +63,7 @@ internal sealed partial class RunningAttempts(
             return;
         }
 
-        if (config.Commands.FindRefusal(workflow) is { } refusal)
+        if (FindRefusal(workflow) is { } refusal)
         {
             var refused = new AttemptOutcome(
                 AttemptState.Failed, JobLimits.Clip(refusal), null, AttemptStats.None, default)
@@ -72,11 +74,11 @@ internal sealed partial class RunningAttempts(
             return;
         }
 
-        var missing = new SortedKeys<FileId>(
-            workflow.Files.Select(file => file.Id).Where(file => !files.Has(file, turn.Now)));
+        var missing = new SortedKeys<FileId>(workflow.Files.Select(file => file.Id));
         var workload = new Workload(attempt, workflow, config, _memoryBytes, _stopAt, turn.Now)
         {
             MissingFiles = missing,
+            Key = start.Key,
         };
         _workloads.Add(attempt, workload);
         CoresUsed += workflow.Cores;
@@ -84,8 +86,8 @@ internal sealed partial class RunningAttempts(
         _stopAt.Set(attempt, turn.Now + FilesTerm);
         RunIfReady(workload, turn);
         HurryForTerms(turn.Now);
-        // A file that cannot come is settled at once.
-        foreach (var file in missing.ToList()) files.Want(file, turn, manager);
+        // Many hosts clean their temporary folder. A file that cannot come is settled at once.
+        foreach (var file in missing.ToList()) files.Step(new FileInput.Doubted(file, manager), turn);
     }
 
     public void OnFileSettled(FileEffect.Settle settled, Turn turn)
@@ -231,6 +233,10 @@ internal sealed partial class RunningAttempts(
             workload.CheckInvariants();
         }
     }
+
+    private string? FindRefusal(WorkflowSpec workflow) => JobSeals.LacksValues(workflow)
+        ? "the job's secrets did not arrive: the gates have lost their key"
+        : config.Commands.FindRefusal(workflow);
 
     private void RunIfReady(Workload workload, Turn turn)
     {

@@ -45,7 +45,7 @@ public sealed partial class WorkerNode : INode, IServingNode
         _finished = new FinishedAttempts(id, config, _lease);
         _running = new RunningAttempts(id, config, _lease, _finished);
         _files = new NodeFiles(
-            config.Files, _datacenter.Managers, () => _running.NeededFiles, _running.OnFileSettled);
+            id, config.Files, _datacenter.Managers, () => _running.NeededFiles, _running.OnFileSettled);
     }
 
     public NodeId Id { get; }
@@ -201,7 +201,7 @@ public sealed partial class WorkerNode : INode, IServingNode
 
         _lease.Fence = start.Fence;
         Invariant.Holds(start.Boot == _lease.Boot && _lease.Until > turn.Now);
-        _running.Start(attempt, start.Workflow, _files, from, turn);
+        _running.Start(start, _files, from, turn);
         turn.Send(from, new Message.AttemptAccepted(attempt));
         return NodeVerdict.Accepted;
     }

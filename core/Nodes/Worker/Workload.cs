@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Protocol;
@@ -43,6 +44,9 @@ internal sealed partial class Workload(
     public Instant NextReportAt { get; private set; } = Instant.Zero;
 
     public required SortedKeys<FileId> MissingFiles { get; init; }
+
+    /// <inheritdoc cref="Message.StartAttempt.Key"/>
+    public SealKey? Key { get; init; }
 
     /// <summary>Null while it waits for its files, or for the gates.</summary>
     public Instant? StartedAt { get; private set; }
@@ -276,7 +280,7 @@ internal sealed partial class Workload(
         };
         var isFinal = state == AttemptState.Failed && HasMadeLoad(exited);
         if (isFinal && judgement is null) reason += "; its load is not repeated";
-        var output = exited.Output;
+        var output = Key is null ? exited.Output : JobSeals.SealOutput(exited.Output, Key);
         if (output.Length > JobLimits.OutputBytesMax) output = output[^JobLimits.OutputBytesMax..];
         return new AttemptOutcome(state, JobLimits.Clip(reason), exited.ExitCode, Stats, output)
         {

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Security;
@@ -12,7 +14,11 @@ namespace Hyperscale.Det.Shell.Cli.Bundles;
 /// <param name="Step">How far the authority is replaced in these bundles.</param>
 internal sealed record BundleChanges(
     IReadOnlyList<string> Added, IReadOnlyList<string> Changed, IReadOnlyList<string> Revoked,
-    IReadOnlyList<JoinToken> JoinTokens, AuthorityStep Step, DateTimeOffset? AuthorityEndsSoon);
+    IReadOnlyList<JoinToken> JoinTokens, AuthorityStep Step, DateTimeOffset? AuthorityEndsSoon)
+{
+    /// <summary>The nodes whose data directories no longer fit their files.</summary>
+    public IReadOnlyList<NodeId> Resized { get; init; } = [];
+}
 
 /// <summary>Makes the bundles of hosts and clients from a cluster file.</summary>
 /// <remarks>It deletes only files that it has made itself, because nodes may keep their data in the
@@ -66,8 +72,28 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
         foreach (var pods in cluster.Pods) _files[HelmValues.FileOf(pods)] = (values.TextOf(pods), true);
         _files[Origin] = ($"{cluster.Name}\n{source}", false);
         var revoked = secrets.Revoke(cluster);
+        List<NodeId> resized = [.. cluster.Nodes.Where(IsResized).Select(node => node.Settings.Id)];
         var (added, changed) = Store();
-        return new BundleChanges(added, changed, revoked, known, step, secrets.AuthorityEndsSoon);
+        return new BundleChanges(added, changed, revoked, known, step, secrets.AuthorityEndsSoon)
+        {
+            Resized = resized,
+        };
+    }
+
+    private bool IsResized(PlannedNode node)
+    {
+        var (settings, file) = (node.Settings, PathOf($"{FolderOf(node.Host)}/{node.Name}.json"));
+        if (settings.Role == NodeRole.Worker || !File.Exists(file)) return false;
+        try
+        {
+            var earlier = DataLayout.Of(NodeSettingsReader.Read(file).Topology, settings.Id);
+            return earlier.ChangesTo(DataLayout.Of(settings.Topology, settings.Id)).Count > 0;
+        }
+        // No node has run with such a file, and this run replaces it.
+        catch (ConfigException)
+        {
+            return false;
+        }
     }
 
     private void AddNode(PlannedNode node, ClusterSecrets secrets, IReadOnlyList<JoinToken> joinTokens)

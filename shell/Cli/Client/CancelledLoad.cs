@@ -11,7 +11,7 @@ internal sealed class CancelledLoad(GateClient client, TimeProvider time)
 {
     public const string WithoutGates =
         "to stop a datacenter's load without the gates, run 'hyperscale stop-load --all' on a manager's host "
-        + "there, or on its workers' hosts";
+        + "there, or on its workers' hosts. If it was rebuilt, see 'hyperscale dismiss --help'";
 
     /// <summary>How long after steps get to find a worker, so that the status tells what became of them.
     /// </summary>

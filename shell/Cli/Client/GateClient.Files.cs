@@ -8,23 +8,39 @@ namespace Hyperscale.Det.Shell.Cli.Client;
 /// <content>Files that travel with jobs.</content>
 internal sealed partial class GateClient
 {
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(15);
+
     /// <summary>Sends the files that the cluster does not have.</summary>
     /// <exception cref="CliException">A file has changed since the job was read, or no gate takes
     /// it.</exception>
     public async Task SendFilesAsync(IReadOnlyList<LocalFile> files, CancellationToken cancellation)
     {
+        var sent = new List<string>();
+        using var renewals = new PeriodicTimer(RenewalInterval);
+        var due = renewals.WaitForNextTickAsync(CancellationToken.None).AsTask();
         foreach (var (file, path) in files.DistinctBy(file => file.Description.Sha256))
         {
             var url = $"v1/files/{file.Sha256}";
-            if (await HasAsync(url, cancellation)) continue;
-            var bytes = await ReadAsync(path, cancellation);
-            await AskAsync(
-                () => new HttpRequestMessage(HttpMethod.Put, url)
-                {
-                    Content = new ReadOnlyMemoryContent(bytes),
-                },
-                ApiJson.Compact.FileJson, cancellation);
+            var sending = SendAsync(url, path, cancellation);
+            // A gate deletes a file that nobody has asked for within a minute, and the next one may be large.
+            while (await Task.WhenAny(sending, due) != sending)
+            {
+                foreach (var earlier in sent) await HasAsync(earlier, cancellation);
+                due = renewals.WaitForNextTickAsync(CancellationToken.None).AsTask();
+            }
+
+            await sending;
+            sent.Add(url);
         }
+    }
+
+    private async Task SendAsync(string url, string path, CancellationToken cancellation)
+    {
+        if (await HasAsync(url, cancellation)) return;
+        var bytes = await ReadAsync(path, cancellation);
+        await AskAsync(
+            () => new HttpRequestMessage(HttpMethod.Put, url) { Content = new ReadOnlyMemoryContent(bytes) },
+            ApiJson.Compact.FileJson, cancellation);
     }
 
     // Whatever else a gate says shows when the file is sent.

@@ -150,6 +150,12 @@ internal sealed partial class GateClient : IDisposable
                 $"v1/drain?node={Uri.EscapeDataString(node.Name)}"),
             ApiJson.Compact.ClusterJson, cancellation, isPatient: true);
 
+    /// <summary>Says that the earlier hosts of a rebuilt datacenter are off.</summary>
+    public Task<ClusterJson> DismissAsync(string datacenter, CancellationToken cancellation) => AskAsync(
+        () => new HttpRequestMessage(
+            HttpMethod.Put, $"v1/dismiss?datacenter={Uri.EscapeDataString(datacenter)}"),
+        ApiJson.Compact.ClusterJson, cancellation, isPatient: true);
+
     /// <summary>Cancels a job; one that has ended stays as it is.</summary>
     public Task<StatusJson> CancelAsync(JobId job, CancellationToken cancellation, bool isPatient = false) =>
         AskAsync(

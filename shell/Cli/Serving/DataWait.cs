@@ -49,8 +49,8 @@ internal static partial class DataWait
         try
         {
             // The command that made the directory may still write to it.
-            DataDirectory.Open(directory).Dispose();
-            return null;
+            using var data = DataDirectory.Open(directory);
+            return RepairMark.FindFault(data.Read()) is { } fault ? $"{directory}: {fault.Message}" : null;
         }
         catch (DataDirectoryException e)
         {

@@ -8,6 +8,7 @@ using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Security;
 using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Platform;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Shell.Cli.Serving;
@@ -57,20 +58,7 @@ internal static class HostChecks
         var path = Path.Combine(directory, $".hyperscale-doctor-{Environment.ProcessId}");
         try
         {
-            var times = new List<double>();
-            using (var file = File.OpenHandle(
-                path, FileMode.CreateNew, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose))
-            {
-                for (var i = 0; i < Syncs; i++)
-                {
-                    var began = Stopwatch.GetTimestamp();
-                    RandomAccess.Write(file, new byte[4096], i * 4096L);
-                    RandomAccess.FlushToDisk(file);
-                    times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
-                }
-            }
-
-            var usual = times.Order().ElementAt(Syncs / 2);
+            var usual = TimeSyncs(path).Order().ElementAt(Syncs / 2);
             return Of(
                 "fsync", string.Create(CultureInfo.InvariantCulture, $"{usual:0.0} ms for a write to disk"),
                 usual > SyncMillisecondsMax
@@ -79,7 +67,34 @@ internal static class HostChecks
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return Fail("fsync", $"cannot write to {directory}: {e.Message}", "let this user write there");
+            return Fail(
+                "fsync", $"cannot write to {directory}: {e.Message}",
+                "let this user write there, and check the disk");
+        }
+    }
+
+    /// <returns>In milliseconds.</returns>
+    private static List<double> TimeSyncs(string path)
+    {
+        var times = new List<double>();
+        var block = new byte[4096];
+        var file = Os.Files.CreateFile(path);
+        try
+        {
+            for (var i = 0; i < Syncs; i++)
+            {
+                var began = Stopwatch.GetTimestamp();
+                Os.Files.Write(file, path, (long)i * block.Length, block);
+                Os.Files.SyncData(file, path);
+                times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+            }
+
+            return times;
+        }
+        finally
+        {
+            Os.Files.Close(file, path);
+            Os.Files.Delete(path);
         }
     }
 

@@ -16,6 +16,8 @@ internal static class NodeLogging
             {
                 console.FormatterName = NodeLogLines.FormatterName;
                 console.LogToStandardErrorThreshold = LogLevel.Trace;
+                // A reader that hangs must not stop the node. The log says later how many lines it lacks.
+                console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
             })
             .Services.AddSingleton<ConsoleFormatter>(new NodeLogLines(isVerbose, LogLine.IsJson)));
 }

@@ -91,6 +91,7 @@ internal sealed class ServedNode : IAsyncDisposable
                         Tokens = tokens,
                         IsOpen = settings.IsOpen,
                         AllowedTargets = settings.AllowedTargets,
+                        DataDirectory = settings.DataDirectory,
                     },
                     settings.Role == NodeRole.Gate
                         ? new HostedGate(node, settings.Topology, metrics)
@@ -126,6 +127,7 @@ internal sealed class ServedNode : IAsyncDisposable
         new(endpoint)
         {
             PendingWithin = TimeSpan.FromMilliseconds(idempotency.PendingWaitTimeout.Milliseconds),
+            StatusInterval = TimeSpan.FromSeconds(15),
         };
 
     /// <summary>Has the node end its work and hand over what it leads, for a limited time. Clients are still

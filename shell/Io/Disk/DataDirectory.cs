@@ -10,13 +10,15 @@ public interface IDisk
     /// <summary>Null once the command is carried out. Where the disk has no room for a new file, what is
     /// missing: nothing was done, and the same command may be tried again.</summary>
     DiskShortage? Execute(DiskCommand command);
+
+    /// <summary>Throws if the next start would not find what is written now. The system lets a process write
+    /// to deleted files without an error.</summary>
+    void CheckPresence();
 }
 
 /// <summary>A directory on the real disk, locked for this process alone.</summary>
 public sealed class DataDirectory : IDisk, IDisposable
 {
-    internal const string LockFile = "lock";
-
     /// <summary>The folder with the node's crash reports.</summary>
     internal const string Crashes = "crashes";
 
@@ -30,6 +32,9 @@ public sealed class DataDirectory : IDisk, IDisposable
     private readonly int _lock;
     private readonly int _directory;
     private readonly Dictionary<string, int> _open = [];
+
+    // The files that the next start needs.
+    private readonly HashSet<string> _state = [];
     private bool _isDisposed;
 
     private DataDirectory(string path, int lockDescriptor, int directory)
@@ -44,33 +49,8 @@ public sealed class DataDirectory : IDisk, IDisposable
     /// </exception>
     public static DataDirectory Open(string path)
     {
-        var directory = Lock(path);
-        if (!ResizeSwap.IsBegunIn(path)) return directory;
-        directory.Dispose();
-        throw new DataDirectoryException(
-            $"'hyperscale resize' has not finished with the directory {path}; run the same command again");
-    }
-
-    /// <summary>Whether a process has the directory open.</summary>
-    public static bool IsInUse(string path)
-    {
-        try
-        {
-            Lock(path).Dispose();
-            return false;
-        }
-        // Also if this user may only read it.
-        catch (DataDirectoryException)
-        {
-            return true;
-        }
-    }
-
-    /// <summary>Opens a directory also in the middle of a resize.</summary>
-    internal static DataDirectory Lock(string path)
-    {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        var lockPath = Path.Combine(path, LockFile);
+        var lockPath = Path.Combine(path, WalFiles.Lock);
         try
         {
             MakeDurably(path, isPrivate: true);
@@ -87,6 +67,21 @@ public sealed class DataDirectory : IDisk, IDisposable
         throw new DataDirectoryException(
             $"the data directory {path} is in use by another process, which has locked {lockPath}; stop "
             + "that process, or use another directory for each node");
+    }
+
+    /// <summary>Whether a process has the directory open.</summary>
+    public static bool IsInUse(string path)
+    {
+        try
+        {
+            Open(path).Dispose();
+            return false;
+        }
+        // Also if this user may only read it.
+        catch (DataDirectoryException)
+        {
+            return true;
+        }
     }
 
     /// <summary>What this user may still write to the disk.</summary>
@@ -110,6 +105,10 @@ public sealed class DataDirectory : IDisk, IDisposable
             var file = entry as FileInfo;
             var bytes = file is not null && WalFiles.IsRead(file.Name) ? ReadFile(file.FullName) : [];
             files.Add(new DiskFile(entry.Name, file?.Length ?? 0, bytes));
+            Remember(entry.Name);
+            if (entry is not DirectoryInfo folder || !WalFiles.IsListed(folder.Name)) continue;
+            foreach (var inner in folder.EnumerateFileSystemInfos())
+                files.Add(new DiskFile($"{folder.Name}/{inner.Name}", 0, default));
         }
 
         return files;
@@ -166,17 +165,29 @@ public sealed class DataDirectory : IDisk, IDisposable
             case DiskCommand.SyncFile sync:
                 Os.Files.SyncData(Descriptor(sync.Name), PathOf(sync.Name));
                 break;
-            case DiskCommand.SyncDirectory:
+            case DiskCommand.SyncDirectory { Folder: "" }:
                 Os.Files.Sync(_directory, _path);
                 break;
+            case DiskCommand.SyncDirectory sync:
+                Os.Files.SyncNames(PathOf(sync.Folder));
+                break;
+            case DiskCommand.CopyFile copy:
+                Copy(copy);
+                break;
+            case DiskCommand.MakeFolder folder:
+                Os.Files.MakeDirectory(PathOf(folder.Name));
+                break;
+            case DiskCommand.DeleteFolder folder:
+                CloseFiles();
+                Directory.Delete(PathOf(folder.Name), recursive: true);
+                break;
             case DiskCommand.Rename rename:
-                CloseFile(rename.From);
-                CloseFile(rename.To);
-                Os.Files.Rename(PathOf(rename.From), PathOf(rename.To));
+                Rename(rename.From, rename.To);
                 break;
             case DiskCommand.Delete delete:
                 CloseFile(delete.Name);
                 Os.Files.Delete(PathOf(delete.Name));
+                _state.Remove(delete.Name);
                 break;
             case DiskCommand.SetAside aside:
                 SetAside(aside);
@@ -190,13 +201,24 @@ public sealed class DataDirectory : IDisk, IDisposable
         return null;
     }
 
+    public void CheckPresence()
+    {
+        var lost = _state.FirstOrDefault(name => !File.Exists(PathOf(name)))
+            ?? _open.FirstOrDefault(open => !Os.Files.IsAt(open.Value, PathOf(open.Key))).Key;
+        if (lost is null) return;
+        throw new DiskFailureException(
+            PathOf(lost), "use",
+            "it was deleted, moved or replaced while the node ran. If the node does not start again, run "
+            + "'hyperscale recover'");
+    }
+
     public void Dispose()
     {
         if (_isDisposed) return;
         _isDisposed = true;
-        foreach (var name in _open.Keys.ToArray()) CloseFile(name);
+        CloseFiles();
         Os.Files.Close(_directory, _path);
-        Os.Files.Unlock(_lock, PathOf(LockFile));
+        Os.Files.Unlock(_lock, PathOf(WalFiles.Lock));
     }
 
     /// <summary>Makes the directory and those above it, each with its name on disk.</summary>
@@ -230,6 +252,20 @@ public sealed class DataDirectory : IDisk, IDisposable
         }
     }
 
+    private void Remember(string name)
+    {
+        if (WalFiles.IsState(name)) _state.Add(name);
+    }
+
+    private void Rename(string from, string to)
+    {
+        CloseFile(from);
+        CloseFile(to);
+        Os.Files.Rename(PathOf(from), PathOf(to));
+        _state.Remove(from);
+        Remember(to);
+    }
+
     private void SetAside(DiskCommand.SetAside aside)
     {
         CloseFile(aside.Name);
@@ -237,6 +273,16 @@ public sealed class DataDirectory : IDisk, IDisposable
         Os.Files.MakeDirectory(into);
         Os.Files.Rename(PathOf(aside.Name), Path.Combine(into, aside.Name));
         Os.Files.SyncNames(into);
+        _state.Remove(aside.Name);
+    }
+
+    private void Copy(DiskCommand.CopyFile copy)
+    {
+        var bytes = ReadFile(Path.Combine(copy.Place, copy.Source));
+        _open.Add(copy.Name, Os.Files.CreateFile(PathOf(copy.Name)));
+        Write(new DiskCommand.Write(copy.Name, 0, bytes));
+        // Scripts can be executed.
+        Os.Files.MakeReadOnly(PathOf(copy.Name));
     }
 
     private DiskShortage? Create(DiskCommand.CreateFile create)
@@ -301,6 +347,12 @@ public sealed class DataDirectory : IDisk, IDisposable
         descriptor = Os.Files.OpenFile(PathOf(name));
         _open.Add(name, descriptor);
         return descriptor;
+    }
+
+    /// <summary>A repair writes thousands of files, and needs none of them after its sync.</summary>
+    internal void CloseFiles()
+    {
+        foreach (var name in _open.Keys.ToArray()) CloseFile(name);
     }
 
     private void CloseFile(string name)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Layouts;
@@ -19,7 +18,7 @@ public sealed record DiskOwner(
     /// <summary>One start on the directory.</summary>
     public DiskStart NewStart() => new(
         new WalIdentity(ClusterId, Node),
-        BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
+        RepairHost.DrawNonce(),
         new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()),
         Replicas,
         Empty);

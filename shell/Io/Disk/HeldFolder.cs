@@ -9,7 +9,7 @@ internal sealed class HeldFolder
     private const string LockFile = "lock";
 
     // A folder of another process may not be locked yet.
-    private static readonly TimeSpan YouthMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan YouthMax = TimeSpan.FromSeconds(10);
 
     private readonly string _path;
     private int? _lock;
@@ -19,9 +19,23 @@ internal sealed class HeldFolder
     public HeldFolder(string path, string prefix)
     {
         (_path, _lock) = (path, Os.Files.TryLock(Path.Combine(path, LockFile)));
+        DeleteLeft(path, prefix);
+    }
+
+    /// <summary>Deletes the folders of killed processes that are beside this path.</summary>
+    public static void DeleteLeft(string path, string prefix)
+    {
         var readable = new EnumerationOptions { AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var left in Directory.GetDirectories(Path.GetDirectoryName(path)!, $"{prefix}*", readable))
-            if (left != path) DeleteIfLeft(left);
+        try
+        {
+            var parent = Path.GetDirectoryName(path)!;
+            foreach (var left in Directory.GetDirectories(parent, $"{prefix}*", readable))
+                if (left != path) DeleteIfLeft(left);
+        }
+        // The temporary folder is gone or cannot be listed, so nothing can be found in it.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+        }
     }
 
     public void Delete()
@@ -36,8 +50,7 @@ internal sealed class HeldFolder
     private static void DeleteIfLeft(string folder)
     {
         var lockPath = Path.Combine(folder, LockFile);
-        if (!File.Exists(lockPath) || DateTime.UtcNow - Directory.GetLastWriteTimeUtc(folder) < YouthMax)
-            return;
+        if (!File.Exists(lockPath) || DateTime.UtcNow - File.GetLastWriteTimeUtc(lockPath) < YouthMax) return;
         try
         {
             if (Os.Files.TryLock(lockPath) is not { } held) return;

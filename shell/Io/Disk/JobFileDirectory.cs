@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Platform;
@@ -11,9 +12,6 @@ namespace Hyperscale.Det.Shell.Io.Disk;
 /// <param name="isTemporary">Whether it ends with the node.</param>
 public sealed class JobFileDirectory(string path, bool isTemporary)
 {
-    /// <summary>Its name in a data directory.</summary>
-    internal const string Name = "files";
-
     private const string TemporaryPrefix = "hyperscale-files-";
     private const string Partial = ".part";
 
@@ -26,7 +24,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
 
     /// <summary>For a node with a data directory.</summary>
     public static JobFileDirectory In(string dataDirectory) =>
-        new(Path.Combine(dataDirectory, Name), isTemporary: false);
+        new(Path.Combine(dataDirectory, WalFiles.JobFiles), isTemporary: false);
 
     /// <summary>On the disk of a data directory; null if it does not tell.</summary>
     public long? FreeBytes =>
@@ -52,10 +50,24 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         return found;
     }
 
-    /// <summary>The complete files. Changes nothing, so another process may use the directory.</summary>
-    public IReadOnlyList<FileId> Kept() => Directory.Exists(path)
-        ? [.. new DirectoryInfo(path).EnumerateFiles().Select(IdOf).OfType<FileId>()]
+    /// <summary>The files whose content fits their name. Changes nothing, so another process may use the
+    /// directory.</summary>
+    public IEnumerable<FileId> ListIntact() => Directory.Exists(path)
+        ? new DirectoryInfo(path).GetFiles().Select(IdOf).OfType<FileId>().Where(IsIntact)
         : [];
+
+    /// <summary>False also if the file is gone, or if the disk cannot read it.</summary>
+    public bool IsIntact(FileId file)
+    {
+        try
+        {
+            return file.Matches(File.ReadAllBytes(PathOf(file)));
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Makes the directory unless it is there.</summary>
     public void Make()
@@ -63,13 +75,18 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         lock (_making)
         {
             if (Directory.Exists(path)) return;
-            Os.Files.MakePrivateDirectory(path);
+            var parent = Path.GetDirectoryName(path)!;
             if (!isTemporary)
             {
-                Os.Files.SyncNames(Path.GetDirectoryName(path)!);
+                Os.Files.MakePrivateDirectory(path);
+                Os.Files.SyncNames(parent);
                 return;
             }
 
+            // A cleaner may have deleted it, and its parent too.
+            _held?.Delete();
+            Directory.CreateDirectory(parent);
+            Os.Files.MakePrivateDirectory(path);
             _held = new HeldFolder(path, TemporaryPrefix);
         }
     }
@@ -125,11 +142,17 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         }
     }
 
+    /// <summary>Deletes the files of killed workers, because they can hold keys and passwords.</summary>
+    public void DeleteLeft()
+    {
+        if (isTemporary) HeldFolder.DeleteLeft(path, TemporaryPrefix);
+    }
+
     /// <summary>The node has ended.</summary>
     public void Close() => _held?.Delete();
 
     private static FileId? IdOf(FileInfo file) =>
-        FileId.IsSha256(file.Name) && file.Length <= FileLimits.BytesMax
+        FileId.IsSha256(file.Name) && file.Exists && file.Length <= FileLimits.BytesMax
             ? new FileId(file.Name, file.Length)
             : FileId.OfArchive(file.Name);
 

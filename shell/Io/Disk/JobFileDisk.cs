@@ -10,8 +10,11 @@ namespace Hyperscale.Det.Shell.Io.Disk;
 /// <param name="tell">Takes the answers; may be called from any thread and does not block.</param>
 public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> tell) : IAsyncDisposable
 {
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(20);
+
     private readonly object _lock = new();
     private readonly Dictionary<FileId, Writing> _writing = [];
+    private readonly Timer _sweeps = new(_ => directory.DeleteLeft(), null, TimeSpan.Zero, SweepInterval);
     private Task _last = Task.CompletedTask;
     private bool _isStopped;
 
@@ -33,6 +36,7 @@ public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> te
     public async ValueTask DisposeAsync()
     {
         lock (_lock) _isStopped = true;
+        await _sweeps.DisposeAsync();
         await _last;
         foreach (var writing in _writing.Values) writing.Dispose();
         directory.Close();
@@ -48,9 +52,14 @@ public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> te
             case FileEffect.ReadPiece read:
                 tell(new FileInput.PieceRead(read.Reader, read.File, read.Offset, Read(read)));
                 break;
+            case FileEffect.Check check:
+                tell(directory.IsIntact(check.File)
+                    ? new FileInput.Stored(check.File)
+                    : new FileInput.Lost(check.File, "it is gone or damaged"));
+                break;
             case FileEffect.Delete delete:
                 Forget(delete.File);
-                File.Delete(directory.PathOf(delete.File));
+                if (File.Exists(directory.PathOf(delete.File))) File.Delete(directory.PathOf(delete.File));
                 break;
             default:
                 throw new UnreachableException($"unhandled {order}");

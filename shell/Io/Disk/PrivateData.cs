@@ -34,7 +34,7 @@ internal static class PrivateData
 
     private static bool IsOfNode(FileSystemInfo entry) =>
         WalFiles.IsOwn(entry.Name)
-        || entry.Name is DataDirectory.LockFile or JobFileDirectory.Name or DataDirectory.Crashes;
+        || entry.Name is WalFiles.Lock or WalFiles.JobFiles or DataDirectory.Crashes;
 
     /// <summary>Null, or why it failed.</summary>
     private static string? Close(FileSystemInfo entry, bool isDeep)

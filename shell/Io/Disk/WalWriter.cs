@@ -20,6 +20,7 @@ public sealed class WalWriter(
     Action<DiskShortage?>? onSpaceChanged = null)
 {
     private static readonly TimeSpan SpaceRetry = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleCheck = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();
     private readonly Outbox<DiskCommand> _plan = new();
@@ -29,7 +30,7 @@ public sealed class WalWriter(
     private bool _isStopping;
     private bool _hasFailed;
 
-    private enum Work : byte { Batch, Snapshot, SnapshotPiece, Seal, Stop }
+    private enum Work : byte { Batch, Snapshot, SnapshotPiece, Seal, Check, Stop }
 
     /// <summary>What is appended and not yet taken by the writing thread.</summary>
     public int Pending
@@ -87,6 +88,9 @@ public sealed class WalWriter(
                     case Work.SnapshotPiece:
                         log.ContinueSnapshot(_plan);
                         break;
+                    case Work.Check:
+                        disk.CheckPresence();
+                        break;
                     case Work.Seal:
                     case Work.Stop:
                         log.Seal(_plan);
@@ -138,6 +142,7 @@ public sealed class WalWriter(
             switch (command)
             {
                 case DiskCommand.AnnounceDurable durable:
+                    disk.CheckPresence();
                     onDurable(durable.Lsn);
                     break;
                 case DiskCommand.AnnounceSnapshot snapshot:
@@ -183,7 +188,7 @@ public sealed class WalWriter(
             {
                 if (log.HasOpenSnapshot) return Work.SnapshotPiece;
                 if (_isStopping) return Work.Stop;
-                if (!WaitForWork()) return Work.Seal;
+                if (WaitForWork() is { } idleWork) return idleWork;
             }
 
             while (_queue.TryPeek(out var head) && head.Record is not null)
@@ -200,12 +205,12 @@ public sealed class WalWriter(
         }
     }
 
-    /// <summary>False when the log was idle long enough to be sealed.</summary>
-    private bool WaitForWork()
+    /// <summary>What to do because the log was idle; null if it was not.</summary>
+    private Work? WaitForWork()
     {
         if (log.NeedsSeal && sealAfter > Duration.Zero)
-            return Monitor.Wait(_gate, (int)Math.Max(1, sealAfter.Milliseconds));
-        return Monitor.Wait(_gate);
+            return Monitor.Wait(_gate, (int)Math.Max(1, sealAfter.Milliseconds)) ? null : Work.Seal;
+        return Monitor.Wait(_gate, IdleCheck) ? null : Work.Check;
     }
 
     /// <summary>A record, or else a snapshot.</summary>

@@ -1,7 +1,10 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Journals;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Io.Telemetry;
 
 namespace Hyperscale.Det.Shell.Io.Journals;
@@ -46,7 +49,8 @@ internal sealed class JournalWriter(Stream file, long bytesMax, NodeId node, ILo
             var payload = Encode(entry);
             var fits = file.Position + JournalFrames.HeaderBytes + payload.Length + FilledBytes <= bytesMax;
             // Without the value of a secret, the replay would differ from here on.
-            var end = payload.IndexOf(JobSecrets.Mark) >= 0 ? "the node has a job with a secret"
+            var hasSecret = payload.IndexOf(JobSecrets.Mark) >= 0 || DrawsKey(entry);
+            var end = hasSecret ? "the node has a job with a secret"
                 : entry is JournalEntry.Given given && given.Now > EndsAt ? "its time is over"
                 : fits ? null
                 : EndsAt == Instant.Never ? "it reached the size of --journal-max" : "it is full";
@@ -62,6 +66,17 @@ internal sealed class JournalWriter(Stream file, long bytesMax, NodeId node, ILo
     }
 
     public void Dispose() => file.Dispose();
+
+    private static bool DrawsKey(JournalEntry entry)
+    {
+        var request = (entry as JournalEntry.Given)?.Input switch
+        {
+            NodeInput.ClientRequested asked => asked.Request,
+            NodeInput.Received { Message: Message.ClientCall call } => call.Request,
+            _ => null,
+        };
+        return request is ClientRequest.SubmitJob submit && JobSeals.NeedsKey(submit.Spec);
+    }
 
     private ReadOnlySpan<byte> Encode(JournalEntry entry)
     {

@@ -8,6 +8,9 @@ public interface IMailbox<T>
     /// its peers and clients. False when the mailbox is closed: the item was not taken.</summary>
     ValueTask<bool> PostAsync(T item, CancellationToken cancellation);
 
+    /// <summary>The same for an item that takes much memory. Far fewer of those may wait.</summary>
+    ValueTask<bool> PostLargeAsync(T item, CancellationToken cancellation) => PostAsync(item, cancellation);
+
     /// <summary>Adds an item whatever the bound, for events that cannot wait without a deadlock and whose
     /// number is bounded where they arise (disk, timer, workloads). False when the mailbox is
     /// closed.</summary>

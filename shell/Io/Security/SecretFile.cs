@@ -58,21 +58,32 @@ internal static class SecretFile
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = mode;
         try
         {
-            using (var file = new FileStream(draft, options))
-            {
-                if (keepsMode && !OperatingSystem.IsWindows())
-                    File.SetUnixFileMode(draft, File.GetUnixFileMode(path));
-                Os.Files.KeepOwner(draft, path);
-                file.Write(Encoding.UTF8.GetBytes(text));
-                file.Flush(flushToDisk: true);
-            }
-
+            new FileStream(draft, options).Dispose();
+            Fill(draft, text, keepsMode ? path : null);
+            Os.Files.KeepOwner(draft, path);
             File.Move(draft, path, mayReplace);
             SyncFolderOf(path);
         }
         finally
         {
             if (File.Exists(draft)) File.Delete(draft);
+        }
+    }
+
+    /// <param name="like">The file whose permissions it gets; null to keep its own.</param>
+    private static void Fill(string draft, string text, string? like)
+    {
+        var file = Os.Files.OpenFile(draft);
+        try
+        {
+            if (like is not null && !OperatingSystem.IsWindows())
+                File.SetUnixFileMode(draft, File.GetUnixFileMode(like));
+            Os.Files.Write(file, draft, 0, Encoding.UTF8.GetBytes(text));
+            Os.Files.Sync(file, draft);
+        }
+        finally
+        {
+            Os.Files.Close(file, draft);
         }
     }
 

@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 internal sealed class PeerSession(
     PeerConnection connection, FrameReader frames, Hello peer, TransportContext context)
 {
+    private const int LargeBytes = 16 * 1024;
+
     // So much is given to the system at a time that a slow peer still shows progress.
     private const int ChunkBytes = 256 * 1024;
 
@@ -54,7 +56,10 @@ internal sealed class PeerSession(
                 if (!MessageCodec.TryDecode(payload.Span, out var message, out var fault))
                     return $"the peer sent a message that cannot be read: {fault}";
                 var input = new NodeInput.Received(peer.Node, message);
-                _isDeaf = !await context.Mailbox.PostAsync(input, cancellation);
+                var posting = payload.Length >= LargeBytes
+                    ? context.Mailbox.PostLargeAsync(input, cancellation)
+                    : context.Mailbox.PostAsync(input, cancellation);
+                _isDeaf = !await posting;
                 Count();
             }
 

@@ -151,14 +151,8 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         if (_options.EndsOnSignals) EndOnSignals();
         _directory.InitOnce(
             $"{_options.Gates} gates and {_options.Datacenters} datacenters of {_options.Managers} managers",
-            InitDisks);
+            () => NodeDisk.Init(_plan.Nodes.Select(node => node.Settings), keepsUsed: true));
         await Task.WhenAll(_plan.Nodes.Select(node => Task.Run(() => Start(node))).ToArray());
-    }
-
-    private void InitDisks()
-    {
-        foreach (var node in _plan.Nodes)
-            if (node.Settings.DataDirectory.Length > 0) NodeDisk.Init(node.Settings, ExistingDisk.Keep);
     }
 
     private void Start(PlannedNode planned)

@@ -7,31 +7,25 @@ namespace Hyperscale.Det.Shell.Node.Hosting;
 /// <param name="bound">Number of posted items that may wait at once; at least 1.</param>
 public sealed class ChannelMailbox<T>(int bound) : IMailbox<T>, IDisposable
 {
+    private const int LargeMax = 32;
+
     private readonly Channel<Entry> _channel = Channel.CreateUnbounded<Entry>(
         new UnboundedChannelOptions { SingleReader = true });
 
     private readonly SemaphoreSlim _room = new(bound, bound);
+    private readonly SemaphoreSlim _largeRoom = new(LargeMax, LargeMax);
     private readonly CancellationTokenSource _closed = new();
 
     /// <inheritdoc/>
-    public async ValueTask<bool> PostAsync(T item, CancellationToken cancellation)
-    {
-        try
-        {
-            if (!_room.Wait(0, CancellationToken.None) && !await WaitForRoom(cancellation)) return false;
-            if (_channel.Writer.TryWrite(new Entry(item, TookRoom: true))) return true;
-            _room.Release();
-            return false;
-        }
-        catch (ObjectDisposedException)
-        {
-            // Whoever reads has ended since the caller looked: it is closed, no more and no less.
-            return false;
-        }
-    }
+    public ValueTask<bool> PostAsync(T item, CancellationToken cancellation) =>
+        PostAsync(item, _room, cancellation);
 
     /// <inheritdoc/>
-    public bool Signal(T item) => _channel.Writer.TryWrite(new Entry(item, TookRoom: false));
+    public ValueTask<bool> PostLargeAsync(T item, CancellationToken cancellation) =>
+        PostAsync(item, _largeRoom, cancellation);
+
+    /// <inheritdoc/>
+    public bool Signal(T item) => _channel.Writer.TryWrite(new Entry(item, Room: null));
 
     /// <inheritdoc/>
     public ValueTask<bool> WaitAsync() => _channel.Reader.WaitToReadAsync();
@@ -39,14 +33,16 @@ public sealed class ChannelMailbox<T>(int bound) : IMailbox<T>, IDisposable
     /// <inheritdoc/>
     public void Drain(List<T> batch, int max)
     {
-        var freed = 0;
+        var (freed, largeFreed) = (0, 0);
         for (var taken = 0; taken < max && _channel.Reader.TryRead(out var entry); taken++)
         {
             batch.Add(entry.Item);
-            if (entry.TookRoom) freed++;
+            if (entry.Room == _room) freed++;
+            else if (entry.Room == _largeRoom) largeFreed++;
         }
 
         if (freed > 0) _room.Release(freed);
+        if (largeFreed > 0) _largeRoom.Release(largeFreed);
     }
 
     /// <inheritdoc/>
@@ -60,14 +56,31 @@ public sealed class ChannelMailbox<T>(int bound) : IMailbox<T>, IDisposable
         Close();
         _closed.Dispose();
         _room.Dispose();
+        _largeRoom.Dispose();
     }
 
-    private async ValueTask<bool> WaitForRoom(CancellationToken cancellation)
+    private async ValueTask<bool> PostAsync(T item, SemaphoreSlim room, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!room.Wait(0, CancellationToken.None) && !await WaitForRoom(room, cancellation)) return false;
+            if (_channel.Writer.TryWrite(new Entry(item, room))) return true;
+            room.Release();
+            return false;
+        }
+        catch (ObjectDisposedException)
+        {
+            // Whoever reads has ended since the caller looked: it is closed, no more and no less.
+            return false;
+        }
+    }
+
+    private async ValueTask<bool> WaitForRoom(SemaphoreSlim room, CancellationToken cancellation)
     {
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _closed.Token);
-            await _room.WaitAsync(either.Token);
+            await room.WaitAsync(either.Token);
             return true;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -76,5 +89,5 @@ public sealed class ChannelMailbox<T>(int bound) : IMailbox<T>, IDisposable
         }
     }
 
-    private readonly record struct Entry(T Item, bool TookRoom);
+    private readonly record struct Entry(T Item, SemaphoreSlim? Room);
 }

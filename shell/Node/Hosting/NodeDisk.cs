@@ -1,15 +1,12 @@
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Layouts;
-using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Nodes.Repairs;
 using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Disk;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Node.Hosting;
-
-/// <summary>What <c>init</c> does with a directory that belongs to the node already.</summary>
-public enum ExistingDisk : byte { Refuse, KeepIfUnused, Keep }
 
 /// <summary>What is done to a node's disk while the node does not run.</summary>
 public static class NodeDisk
@@ -21,42 +18,34 @@ public static class NodeDisk
         Layout = LayoutOf(settings),
     };
 
-    /// <summary>Makes the directory that of a new node of a new cluster.</summary>
-    /// <returns>False if it kept an existing directory.</returns>
-    /// <exception cref="DataDirectoryException">There is a node, or what is left of one.</exception>
-    /// <exception cref="DiskFailureException">The disk failed.</exception>
-    public static bool Init(NodeSettings settings, ExistingDisk existing = ExistingDisk.Refuse)
+    /// <summary>Makes the directories of a new cluster's nodes.</summary>
+    /// <param name="keepsUsed">Whether a directory with which its node has already run is no fault.</param>
+    /// <returns>The nodes that had no directory.</returns>
+    /// <exception cref="DataDirectoryException">There is a node, or a directory cannot be written.
+    /// </exception>
+    public static IReadOnlyList<NodeId> Init(IEnumerable<NodeSettings> nodes, bool keepsUsed = false)
     {
-        using var directory = DataDirectory.Open(settings.DataDirectory);
-        var files = directory.Read();
-        var plan = DiskIdentity.Init(OwnerOf(settings).NewStart(), files);
-        if (plan.Fault is { Verdict: WalVerdict.HasIdentity })
-        {
-            Refuse(LayoutDecision.Of(settings.Id, LayoutOf(settings), files).Refusal, settings);
-            if (existing == ExistingDisk.Keep) return false;
-            if (existing == ExistingDisk.KeepIfUnused && DiskIdentity.IsUnused(files)) return false;
-        }
-
-        Refuse(plan.Fault?.Message, settings);
-        CarryOut(plan, LayoutOrigin.New, settings, directory);
-        return true;
+        var withDisk = nodes.Where(node => node.DataDirectory.Length > 0);
+        var plan = new InitPlan([.. withDisk.Select(CreateTarget)], keepsUsed);
+        RepairHost.Run(plan);
+        return plan.Created;
     }
 
     /// <summary>Begins a life of a node whose disk is lost.</summary>
     /// <param name="incarnation">The life's number; null for one above all that are known.</param>
-    /// <exception cref="DataDirectoryException">The directory is another node's, the node is running, or
-    /// nobody else keeps what it kept.</exception>
-    /// <exception cref="DiskFailureException">The disk failed.</exception>
-    public static DiskPlan Recover(NodeSettings settings, long? incarnation)
+    /// <exception cref="DataDirectoryException">The directory is another node's or cannot be written, the
+    /// node is running, or nobody else keeps what it kept.</exception>
+    public static RecoverPlan Recover(NodeSettings settings, long? incarnation)
     {
-        using var directory = DataDirectory.Open(settings.DataDirectory);
-        var files = directory.Read();
-        var plan = DiskIdentity.Recover(OwnerOf(settings).NewStart(), incarnation, files);
-        Refuse(
-            plan.Fault?.Message ?? LayoutDecision.Of(settings.Id, LayoutOf(settings), files).Refusal,
-            settings);
-        CarryOut(plan, LayoutOrigin.Unknown, settings, directory);
+        var plan = new RecoverPlan(CreateTarget(settings), incarnation);
+        RepairHost.Run(plan);
         return plan;
+    }
+
+    internal static RepairTarget CreateTarget(NodeSettings node)
+    {
+        var now = new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        return new RepairTarget(node.Id, node.Topology, node.DataDirectory, RepairHost.DrawNonce(), now);
     }
 
     /// <summary>Why the node would not start with this topology. Null if it would, or if this host has no
@@ -78,23 +67,4 @@ public static class NodeDisk
 
     private static DataLayout LayoutOf(NodeSettings settings) =>
         DataLayout.Of(settings.Topology, settings.Id);
-
-    private static void Refuse(string? refusal, NodeSettings settings)
-    {
-        if (refusal is null) return;
-        throw new DataDirectoryException(
-            $"did not change the data directory {settings.DataDirectory}: {refusal}");
-    }
-
-    private static void CarryOut(
-        DiskPlan plan, LayoutOrigin origin, NodeSettings settings, DataDirectory directory)
-    {
-        var path = settings.DataDirectory;
-        directory.ExecuteAll([.. plan.Commands, .. new LayoutFile(LayoutOf(settings), origin).Write()]);
-        // What stays open is named by the node when it starts.
-        PrivateData.Close(path);
-        // Root may do this for the user of a service, who could not read root's private files.
-        string?[] made = [WalFiles.Identity, WalFiles.Layout, DataDirectory.LockFile, plan.SetAside];
-        foreach (var name in made.OfType<string>()) Os.Files.CopyOwner(path, Path.Combine(path, name));
-    }
 }

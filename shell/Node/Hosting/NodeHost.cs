@@ -24,6 +24,8 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
 {
     private const long TimerMilliseconds = 3_600_000;
 
+    private static readonly Duration StuckAfter = Duration.FromSeconds(20);
+
     private readonly NodeHostParts _parts;
     private readonly INode _node;
     private readonly Outbox<NodeEffect> _outbox = new();
@@ -46,6 +48,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private readonly NodeProcess _process;
     private Instant? _armed;
     private bool _appended;
+    private long _busySince = long.MaxValue;
     private volatile bool _isServing;
     private volatile bool _isStopping;
     private volatile bool _isDraining;
@@ -83,6 +86,10 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     /// <summary>Whether the node has recovered and takes requests.</summary>
     public bool IsServing => _isServing;
 
+    /// <summary>Whether the node has been in one batch for so long that it cannot take a cancellation.
+    /// </summary>
+    public bool IsStuck => Now().Nanoseconds - Volatile.Read(ref _busySince) > StuckAfter.Nanoseconds;
+
     /// <summary>Whether the node was asked to stop and still works.</summary>
     public bool IsDraining => _isDraining;
 
@@ -93,11 +100,11 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     public static NodeHost Start(NodeHostParts parts)
     {
         var host = new NodeHost(parts);
-        Span<byte> seed = stackalloc byte[sizeof(ulong)];
-        RandomNumberGenerator.Fill(seed);
+        var seed = RandomNumberGenerator.GetBytes(sizeof(ulong));
         parts.Mailbox.Signal(new NodeInput.Started(
             host._log.Recovered, BitConverter.ToUInt64(seed), host._log.Boot, host.Wall())
         {
+            Entropy = RandomNumberGenerator.GetBytes(32),
             Files = host._files?.Found ?? [],
             Crashes = parts.Crashes?.Recent ?? [],
         });
@@ -203,6 +210,8 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private void RunBatch()
     {
         _parts.Mailbox.Drain(_batch, _parts.Options.BatchMax);
+        // To read a long log at the start may take any time.
+        if (_isServing) Volatile.Write(ref _busySince, Now().Nanoseconds);
         try
         {
             foreach (var input in _batch)
@@ -219,6 +228,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
             // Also when a step threw: those before it were right.
             _batch.Clear();
             if (_failure is null) _sends.Flush();
+            Volatile.Write(ref _busySince, long.MaxValue);
         }
 
         ArmTimer();

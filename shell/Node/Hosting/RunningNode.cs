@@ -58,6 +58,9 @@ public sealed class RunningNode : IAsyncDisposable
     /// <summary>Whether the node has recovered and takes requests.</summary>
     public bool IsServing => _host.IsServing;
 
+    /// <inheritdoc cref="NodeHost.IsStuck"/>
+    public bool IsStuck => _host.IsStuck;
+
     /// <summary>Whether the node was asked to stop and still works.</summary>
     public bool IsDraining => _host.IsDraining;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Io.Telemetry;
 
 namespace Hyperscale.Det.Shell.Node.Http;
@@ -13,8 +14,10 @@ internal sealed class ApiMetrics : IDisposable
     private readonly Counter<double> _seconds;
     private readonly INodeApi _node;
     private int _streams;
+    private Measurement<int>[] _problems = [];
 
-    public ApiMetrics(INodeApi node)
+    /// <param name="directory">The gate's data; null if nobody is to back it up.</param>
+    public ApiMetrics(INodeApi node, string? directory)
     {
         _node = node;
         var meter = _registry.Meter;
@@ -34,8 +37,18 @@ internal sealed class ApiMetrics : IDisposable
         meter.CreateObservableGauge(
             "hyperscale.http.event.streams", () => Of(Volatile.Read(ref _streams)), null,
             "Clients that follow a job's events");
+        meter.CreateObservableGauge(
+            "hyperscale.cluster.problems", () => Volatile.Read(ref _problems), null,
+            "Problems that status --cluster shows at this gate, counted every 15 s");
         new GateMetrics(gate).AddTo(meter);
+        if (directory is null) return;
+        meter.CreateObservableGauge(
+            "hyperscale.backup.age",
+            () => new Measurement<double>(BackupStamp.GetAge(directory).TotalSeconds, Node), "s",
+            "Time since the gate's last backup, or since its data directory was made");
     }
+
+    public void OnStatus(int problems) => Volatile.Write(ref _problems, [Of(problems)]);
 
     /// <summary>Everything of the node and of its API in the Prometheus text format.</summary>
     public string Write() => _node.Metrics.Write() + _registry.Write();

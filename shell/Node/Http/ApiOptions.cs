@@ -41,13 +41,20 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
     /// <summary>By which the limits of tokens count.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>The gate's data, whose backups are watched; null if nobody is to back it up.</summary>
+    public string? DataDirectory { get; init; }
+
+    /// <summary>How often a gate counts the cluster's problems for its metrics; null for never.</summary>
+    public TimeSpan? StatusInterval { get; init; }
+
     /// <summary>Longest job file.</summary>
     public int BodyBytesMax { get; init; } = JobLimits.SpecBytesMax;
 
     /// <summary>Job files of all requests together that are in memory at once.</summary>
     public long BodyBytesTotalMax { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>Open connections, each with one request at a time; more are closed at once.</summary>
+    /// <summary>Open connections, each with one request at a time. At the bound, an old one is closed for
+    /// each new one.</summary>
     public int ConnectionsMax { get; init; } = 2048;
 
     /// <summary>Submissions that may wait for the gate. Further ones are refused unread, which costs

@@ -22,11 +22,14 @@ public sealed class ApiServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly ApiMetrics _metrics;
     private readonly ApiOptions _options;
+    private readonly ApiConnections _connections;
+    private Task _counting = Task.CompletedTask;
 
     private ApiServer(ApiOptions options, INodeApi node, ILogger logger)
     {
         _options = options;
-        _metrics = new ApiMetrics(node);
+        _metrics = new ApiMetrics(node, options.DataDirectory);
+        _connections = new ApiConnections(node.Id, options.ConnectionsMax, logger);
         // An empty builder ignores settings for other web servers in files and variables, and starts faster.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, options));
@@ -39,6 +42,7 @@ public sealed class ApiServer : IAsyncDisposable
         var routes = node is IGateApi gate
             ? OpenApiDocument.AddTo([.. RoutesOf(gate, logger), .. probes.Routes])
             : probes.Routes;
+        _app.Use(_connections.ServeAsync);
         if (options.Drops is { } drops)
             _app.Use((context, next) =>
             {
@@ -72,6 +76,8 @@ public sealed class ApiServer : IAsyncDisposable
         server.Url = server._app.Services.GetRequiredService<IServer>()
             .Features.GetRequiredFeature<IServerAddressesFeature>().Addresses.Single();
         ShellLog.ApiStarted(logger, node.Id, server.Url);
+        if (node is IGateApi gate && options.StatusInterval is { } interval)
+            server._counting = server.CountProblemsAsync(gate, interval);
         return server;
     }
 
@@ -81,8 +87,30 @@ public sealed class ApiServer : IAsyncDisposable
     {
         using var late = new CancellationTokenSource(_options.StopWithin);
         await _app.StopAsync(late.Token);
+        await _counting;
         await _app.DisposeAsync();
         _metrics.Dispose();
+    }
+
+    /// <summary>Asks between scrapes, because the status waits for silent gates, and a scrape must not.
+    /// </summary>
+    private async Task CountProblemsAsync(IGateApi gate, TimeSpan interval)
+    {
+        var calls = new GateCalls(gate, _options);
+        var stopping = _app.Lifetime.ApplicationStopping;
+        using var timer = new PeriodicTimer(interval);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stopping))
+            {
+                var answer = await calls.AskAsync(ClusterStatus.Request, stopping);
+                _metrics.OnStatus(ClusterStatus.Create(gate, answer).Problems.Count);
+            }
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // The server stops.
+        }
     }
 
     private IReadOnlyList<ApiRoute> RoutesOf(IGateApi gate, ILogger logger)
@@ -99,10 +127,9 @@ public sealed class ApiServer : IAsyncDisposable
         ];
     }
 
-    private static void Configure(KestrelServerOptions kestrel, ApiOptions options)
+    private void Configure(KestrelServerOptions kestrel, ApiOptions options)
     {
         kestrel.AddServerHeader = false;
-        kestrel.Limits.MaxConcurrentConnections = options.ConnectionsMax;
         kestrel.Limits.MaxRequestBodySize = DiscardedBytesMax;
         kestrel.Limits.MaxRequestBufferSize = ConnectionBufferBytes;
         kestrel.Limits.MaxResponseBufferSize = ConnectionBufferBytes;
@@ -116,6 +143,7 @@ public sealed class ApiServer : IAsyncDisposable
         kestrel.Listen(options.Endpoint, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;
+            listen.Use(next => connection => _connections.ServeAsync(connection, next));
             if (options.Certificates is { } certificates)
                 ApiTls.Protect(listen, certificates, options.SendGrace);
         });

@@ -16,6 +16,9 @@ public interface INodeApi
     /// <summary>Why the node is not ready, in words; null while it is.</summary>
     string? WhyNotServing { get; }
 
+    /// <inheritdoc cref="NodeHost.IsStuck"/>
+    bool IsStuck { get; }
+
     /// <summary>What the node's disk has no room for; null while it has. Meanwhile a gate takes requests and
     /// has other gates carry them out.</summary>
     DiskShortage? DiskShortage { get; }
@@ -45,6 +48,7 @@ public class HostedNode(Func<RunningNode> current, Topology topology, MetricsReg
 
     public string? WhyNotServing => Node switch
     {
+        { IsStuck: true } => $"{Id} is stuck; restart it",
         { IsServing: true, IsDraining: true, Cluster: null } => $"{Id} is about to stop",
         { IsServing: true, IsDraining: true } => $"{Id} is about to stop; use another gate",
         { IsServing: true } => Node.Condition?.WhyNotReady,
@@ -52,6 +56,8 @@ public class HostedNode(Func<RunningNode> current, Topology topology, MetricsReg
         { Completion.IsCompleted: true } => $"{Id} has stopped",
         _ => $"{Id} is starting or stopping",
     };
+
+    public bool IsStuck => Node.IsStuck;
 
     public DiskShortage? DiskShortage => Node.DiskShortage;
 

@@ -1,11 +1,7 @@
 using System.Globalization;
-using Hyperscale.Det.Decisions.ResourceGuards;
-using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Node.Hosting;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Node.Http;
@@ -35,6 +31,13 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
             Gives = ApiJson.Compact.ClusterJson,
             Change = "undrain",
         },
+        new("dismiss", "PUT", "/v1/dismiss",
+            "say that the earlier hosts of the rebuilt ?datacenter=NAME are off", DismissAsync)
+        {
+            Query = [new("datacenter", IsRequired: true)],
+            Gives = ApiJson.Compact.ClusterJson,
+            Change = "dismiss",
+        },
         new("getRouting", "GET", "/v1/routing",
             "which datacenters would run a job, and why; ?count=1&cores=1&prefer=a,b&only=c", RoutingAsync)
         {
@@ -47,7 +50,7 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
         },
     ];
 
-    private Task ClusterAsync(HttpContext context) => ClusterAsync(context, null);
+    private Task ClusterAsync(HttpContext context) => ClusterAsync(context, ClusterStatus.Request);
 
     private async Task DrainAsync(HttpContext context, bool isDraining)
     {
@@ -59,32 +62,35 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
         }
 
         RequestAccess.Tell(context, node);
-        await ClusterAsync(context, new DrainOrder(NodeId.Of(node), isDraining));
+        var order = new DrainOrder(NodeId.Of(node), isDraining);
+        await ClusterAsync(context, ClusterStatus.Request with { Drain = order });
     }
 
-    private async Task ClusterAsync(HttpContext context, DrainOrder? order)
+    private Task DismissAsync(HttpContext context)
     {
-        var gates = gate.Topology.Gates.Select(id => id.Name).ToList();
-        var answer = await calls.AskAsync(
-            new ClientRequest.GetCluster(LocalOnly: false) { Drain = order }, context.RequestAborted);
-        // If the ledger groups are not known, the answer still has the datacenters.
-        var told = answer as ClientResponse.Cluster ?? new ClientResponse.Cluster([], gates);
-        var cluster = new ClusterJson(
-            gate.Topology.ClusterId, gate.Id.Name, gates, [.. gate.Cluster.Datacenters.Select(Datacenter)],
-            ClusterReplicas.Of(told.Gates), told.Missing)
+        var name = (string?)context.Request.Query["datacenter"] ?? "";
+        if (gate.Topology.Datacenter(name) is null)
+        {
+            var all = string.Join(", ", gate.Topology.Datacenters.Select(datacenter => datacenter.Name));
+            var fault = $"the cluster has no datacenter '{name}'; it has {all}";
+            return Problems.WriteAsync(context, Problems.BadQuery("datacenter", fault));
+        }
+
+        RequestAccess.Tell(context, name);
+        return ClusterAsync(context, ClusterStatus.Request with { Dismissed = name });
+    }
+
+    private async Task ClusterAsync(HttpContext context, ClientRequest.GetCluster request)
+    {
+        var answer = await calls.AskAsync(request, context.RequestAborted);
+        var cluster = ClusterStatus.Create(gate, answer) with
         {
             AllowedTargets = options.AllowedTargets?.Written,
-            Draining =
-            [
-                .. told.Draining.Select(node =>
-                    new DrainingJson(node.Node.Name, node.Rest) { IsIrreplaceable = node.IsIrreplaceable }),
-            ],
-            Nodes = NodeJson.ListOf(told.Nodes),
         };
-        if (order is not null && told.Draining.Any(node => node.Node == order.Node) != order.IsDraining)
+        if (request.Drain is { } order
+            && cluster.Draining.Any(node => node.Node == order.Node.Name) != order.IsDraining)
             RequestAccess.TellOutcome(context, isConfirmed: false);
-        await _json.WriteAsync(
-            context, ClusterProblems.Add(cluster, told.Findings), ApiJson.Compact.ClusterJson);
+        await _json.WriteAsync(context, cluster, ApiJson.Compact.ClusterJson);
     }
 
     private async Task RoutingAsync(HttpContext context)
@@ -138,28 +144,4 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
         fault = Problems.BadQuery(name, $"has the unknown datacenter '{unknown}'; use {all}");
         return false;
     }
-
-    private DatacenterJson Datacenter(DatacenterStatus seen) => new(
-        seen.Name,
-        [.. gate.Topology.Datacenter(seen.Name)?.Managers.Select(id => id.Name) ?? []],
-        seen.Heartbeat is not { } heartbeat
-            ? null
-            : new CapacityJson(
-                Duration.FromMilliseconds((long)seen.Age.TotalMilliseconds),
-                heartbeat.Workers,
-                heartbeat.CoresTotal,
-                heartbeat.CoresFree,
-                heartbeat.LargestWorkerCores,
-                heartbeat.QueuedWorkflows),
-        seen.Latencies is { } latencies ? LatenciesJson.Of(latencies, seen.Name) : null)
-    {
-        Health = seen.Signals is { } signals ? HealthJson.Of(signals) : null,
-        CpuPressure = PressureOf(seen, resources => resources.CpuPressure),
-        MemoryPressure = PressureOf(seen, resources => resources.MemoryPressure),
-    };
-
-    private static decimal? PressureOf(DatacenterStatus seen, Func<ClusterResources, double> share) =>
-        seen is { IsSilent: false, Heartbeat.Resources: { } resources }
-            ? HealthRecord.Permille(share(resources)) / 1000m
-            : null;
 }

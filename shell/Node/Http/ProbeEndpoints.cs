@@ -6,7 +6,7 @@ internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
 {
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("checkAlive", "GET", "/livez", "200 if the process is alive", LivezAsync)
+        new("checkAlive", "GET", "/livez", "200 unless this node is stuck", LivezAsync)
         {
             Gives = ApiBody.Text,
             Needs = null,
@@ -22,7 +22,8 @@ internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
         },
     ];
 
-    private Task LivezAsync(HttpContext context) => TextResponse.WriteAsync(context, "alive\n");
+    private Task LivezAsync(HttpContext context) =>
+        node.IsStuck ? ReadyzAsync(context) : TextResponse.WriteAsync(context, "alive\n");
 
     private Task ReadyzAsync(HttpContext context) => node.WhyNotServing is { } reason
         ? Problems.WriteAsync(

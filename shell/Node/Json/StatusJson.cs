@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports.Json;
 
@@ -104,7 +105,9 @@ public sealed record SlotJson(
     public ShareJson? Share { get; init; }
 
     /// <inheritdoc cref="SilenceText"/>
-    internal string? Silence(JobState job) => SilenceText.Of(Datacenter, SilentSeconds, LoadUntil, job);
+    internal string? Silence(JobState job) => Reason == EarlierHosts.DescribeDoubt(Datacenter)
+        ? Reason
+        : SilenceText.Of(Datacenter, SilentSeconds, LoadUntil, job);
 }
 
 /// <summary>One workflow in one slot: live numbers while it runs, then the final ones.</summary>

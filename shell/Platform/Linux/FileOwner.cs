@@ -14,6 +14,10 @@ internal static unsafe partial class FileOwner
     private const int StatBytes = 256;
     private const int UserAt = 20;
     private const int GroupAt = 24;
+    private const int EmptyPath = 0x1000;
+    private const uint Inode = 0x100;
+    private const int InodeAt = 32;
+    private const int DeviceAt = 136;
 
     public static void Copy(string like, string file)
     {
@@ -27,6 +31,16 @@ internal static unsafe partial class FileOwner
         var stat = stackalloc byte[StatBytes];
         return Stat(WorkingDirectory, path, NoFollow, UserAndGroup, stat) == 0
             && *(uint*)(stat + UserAt) == GetUser();
+    }
+
+    public static bool IsAt(int descriptor, string path)
+    {
+        var open = stackalloc byte[StatBytes];
+        var named = stackalloc byte[StatBytes];
+        return Stat(descriptor, "", EmptyPath, Inode, open) == 0
+            && Stat(WorkingDirectory, path, 0, Inode, named) == 0
+            && *(ulong*)(open + InodeAt) == *(ulong*)(named + InodeAt)
+            && *(ulong*)(open + DeviceAt) == *(ulong*)(named + DeviceAt);
     }
 
     [LibraryImport("libc", EntryPoint = "geteuid")]

@@ -5,7 +5,7 @@ using Hyperscale.Det.Shell.Platform.Ports;
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The few system calls that durability rests on, with their errors.</summary>
-/// <remarks>.NET's own flush returns normally on EROFS, EINVAL and ENOTSUP, and never syncs a directory;
+/// <remarks>On Linux, .NET's own flush returns normally after any error, and it never syncs a directory;
 /// hence these. Only EINTR is retried. The flag values are Linux's, equal on x86-64 and arm64.</remarks>
 [SupportedOSPlatform("linux")]
 internal sealed partial class NativeDisk : IFiles
@@ -141,6 +141,8 @@ internal sealed partial class NativeDisk : IFiles
         CopyOwner(File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!, draft);
 
     public bool IsOwn(string path) => FileOwner.IsOwn(path);
+
+    public bool IsAt(int descriptor, string path) => FileOwner.IsAt(descriptor, path);
 
     public void CopyOwner(string like, string file) => FileOwner.Copy(like, file);
 

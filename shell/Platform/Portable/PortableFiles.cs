@@ -110,6 +110,9 @@ internal sealed class PortableFiles : IFiles
     // Windows and macOS give each user a temporary folder of their own.
     public bool IsOwn(string path) => true;
 
+    // .NET cannot tell a file from one that has replaced it.
+    public bool IsAt(int descriptor, string path) => File.Exists(path);
+
     public void CopyOwner(string like, string file)
     {
     }

@@ -66,6 +66,9 @@ internal interface IFiles
     /// <summary>Whether the user of this process has made it. A link is not followed.</summary>
     bool IsOwn(string path);
 
+    /// <summary>Whether the path still leads to this open file.</summary>
+    bool IsAt(int descriptor, string path);
+
     /// <summary>Gives a file or directory to the user.</summary>
     void GiveTo(ProcessUser user, string path);
 }

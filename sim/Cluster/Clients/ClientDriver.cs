@@ -231,6 +231,10 @@ public sealed class ClientDriver
                 var order = new DrainOrder(_world.HostOf(drain.Node).Id, drain.IsDraining);
                 Ask(host, new ClientRequest.GetCluster(false) { Drain = order }, Purpose.Other, index);
                 break;
+            case PlannedOperation.Dismiss dismiss:
+                var dismissal = new ClientRequest.GetCluster(false) { Dismissed = dismiss.Datacenter };
+                Ask(host, dismissal, Purpose.Other, index);
+                break;
             case PlannedOperation.Cancel or PlannedOperation.Get:
                 break;
             case PlannedOperation.ClusterStatus:

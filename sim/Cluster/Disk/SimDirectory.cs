@@ -9,7 +9,10 @@ public sealed partial class SimDirectory
 {
     private readonly SortedMap<string, SimFile> _names = [];
     private readonly SortedMap<string, SimFile> _safeNames = [];
-    private readonly List<(string Name, SimFile? File)[]> _unsyncedNames = [];
+    private readonly List<NameChange> _unsyncedNames = [];
+
+    // The folders that a command has made. A crash that loses one loses its files.
+    private readonly SortedKeys<string> _folders = [];
 
     // Only these can have unsynced bytes. A long log has hundreds of others.
     private readonly List<SimFile> _written = [];
@@ -65,19 +68,24 @@ public sealed partial class SimDirectory
                 _names[sync.Name].Sync();
                 _written.RemoveAll(file => !file.HasUnsynced);
                 break;
-            case DiskCommand.SyncDirectory:
-                foreach (var change in _unsyncedNames) Apply(_safeNames, change);
-                _unsyncedNames.Clear();
+            case DiskCommand.SyncDirectory sync:
+                SyncNames(sync.Folder);
                 break;
             case DiskCommand.Rename rename:
-                Rename((rename.From, null), (rename.To, _names[rename.From]));
+                Move(rename.From, rename.To);
+                break;
+            case DiskCommand.MakeFolder folder:
+                MakeFolder(folder.Name);
+                break;
+            case DiskCommand.DeleteFolder folder:
+                DeleteFolder(folder.Name);
                 break;
             case DiskCommand.Delete delete:
                 _written.Remove(_names[delete.Name]);
                 Rename((delete.Name, null));
                 break;
             case DiskCommand.SetAside aside:
-                Rename((aside.Name, null), ($"{aside.Into}/{aside.Name}", _names[aside.Name]));
+                Change([""], (aside.Name, null), ($"{aside.Into}/{aside.Name}", _names[aside.Name]));
                 break;
             case DiskCommand.AnnounceDurable or DiskCommand.AnnounceSnapshot:
                 break;
@@ -142,13 +150,15 @@ public sealed partial class SimDirectory
         var lostRename = false;
         foreach (var change in _unsyncedNames)
         {
-            if (rng.Chance(1, 2)) Apply(names, change);
-            else (lostSome, lostRename) = (true, lostRename || change.Length == 2);
+            if (rng.Chance(1, 2)) Apply(names, change.Names);
+            else (lostSome, lostRename) = (true, lostRename || change.Names.Length == 2);
         }
 
         var survivor = new SimDirectory { HasLostRename = lostRename };
+        survivor._folders.UnionWith(_folders);
         foreach (var (name, file) in names)
         {
+            if (_folders.Any(folder => IsIn(name, folder) && !names.ContainsKey(folder))) continue;
             var left = file.Crash(rng, out var lostOfFile);
             lostSome |= lostOfFile;
             survivor._names.Add(name, left);
@@ -158,26 +168,10 @@ public sealed partial class SimDirectory
         return survivor;
     }
 
-    private static void Apply(
-        SortedMap<string, SimFile> names, (string Name, SimFile? File)[] change)
-    {
-        foreach (var (name, file) in change)
-        {
-            if (file is null) names.Remove(name);
-            else names[name] = file;
-        }
-    }
-
     private SimFile Written(string name)
     {
         var file = _names[name];
         if (!_written.Contains(file)) _written.Add(file);
         return file;
-    }
-
-    private void Rename(params (string Name, SimFile? File)[] change)
-    {
-        Apply(_names, change);
-        _unsyncedNames.Add(change);
     }
 }

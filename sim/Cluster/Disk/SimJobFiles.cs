@@ -29,6 +29,10 @@ public sealed class SimJobFiles
                 return Write(write, isDiskFull);
             case FileEffect.ReadPiece read:
                 return new FileInput.PieceRead(read.Reader, read.File, read.Offset, Read(read));
+            case FileEffect.Check check:
+                return IsWhole(check.File)
+                    ? new FileInput.Stored(check.File)
+                    : new FileInput.Lost(check.File, "it is gone or damaged");
             case FileEffect.Delete delete:
                 _kept.Remove(delete.File);
                 _partial.Remove(delete.File);
@@ -83,12 +87,8 @@ public sealed class SimJobFiles
 
     private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    /// <summary>Takes the whole files of another disk.</summary>
-    internal void CopyFrom(SimJobFiles other)
-    {
-        foreach (var (file, bytes) in other._kept)
-            if (other.IsWhole(file)) _kept[file] = [.. bytes];
-    }
+    /// <summary>A repair has written the file.</summary>
+    internal void Put(FileId file, byte[] bytes) => _kept[file] = [.. bytes];
 
     /// <summary>Some disks report a read error, and others return wrong bytes.</summary>
     internal static FileInput Spoil(FileInput.PieceRead read, bool isReported) =>

@@ -68,6 +68,11 @@ internal static class HostPlans
     /// <summary>Two thirds of the worlds have no other faults, so that times can be judged.</summary>
     public static bool IsQuiet(ulong seed) => seed / (ulong)Stories.Length % 3 != 2;
 
+    /// <summary>Whether the workers are replaced with their managers. The earlier hosts may then only be cut
+    /// off, and go on until the operator shuts them down.</summary>
+    public static bool IsRebuilt(Plan plan) =>
+        plan.Story == HostStory.AllManagersMadeAnew && Rng.Draw(plan.Seed, "rebuilt") % 2 == 0;
+
     public static Plan AddTo(Plan plan)
     {
         var (rng, story) = (Rng.Stream(plan.Seed, Name), Stories[plan.Seed % (ulong)Stories.Length]);
@@ -114,6 +119,12 @@ internal static class HostPlans
             HostStory.SecondProcess => [new PlannedFault.Cloned(at, survivor)],
             HostStory.NoWorkers => ListWorkers(plan).Select(worker => new PlannedFault.Crash(
                 at, worker, CrashPoint.Anywhere, CrashExtent.Machine, rng.Between(Delay, Delay * 9 / 8))),
+            HostStory.AllManagersMadeAnew when IsRebuilt(plan) =>
+            [
+                .. Anew(nodes),
+                .. ListWorkers(plan).Select(worker =>
+                    new PlannedFault.Crash(at, worker, CrashPoint.Anywhere, CrashExtent.Machine, Second)),
+            ],
             HostStory.MostManagersMadeAnew when rng.Chance(1, 2) =>
                 [.. Anew(most), new PlannedFault.Restored(at + Delay, survivor)],
             HostStory.MostManagersMadeAnew =>
@@ -152,6 +163,7 @@ internal static class HostPlans
                 + "'duration':'5s','cores':3,'exec':{'command':['run']}}]}"));
         }
 
+        foreach (var operation in IsRebuilt(plan) ? ListAfterRebuild(plan, at) : []) yield return operation;
         if (plan.Story < HostStory.MostGatesMadeAnew)
         {
             yield return Submit(at + Delay + (Second * 15), "late", CreateJob(plan, dice));
@@ -171,6 +183,16 @@ internal static class HostPlans
             };
             return new PlannedOperation.Submit(when, Client: 0, planned, Watches: true, Key: name);
         }
+    }
+
+    private static IEnumerable<PlannedOperation> ListAfterRebuild(Plan plan, Duration at)
+    {
+        if (Rng.Draw(plan.Seed, "stop after a rebuild") % 3 == 0)
+            yield return new PlannedOperation.CancelAll(
+                at + (Second * 12), Client: 0, Target: null, Owner: null);
+        // The command repeats itself until the gates have stored the dismissal.
+        for (var time = at + Delay; time < at + Delay + (Second * 8); time += Second * 2)
+            yield return new PlannedOperation.Dismiss(time, Client: 0, "dc-a");
     }
 
     private static JsonNode CreateJob(Plan plan, Dice dice)

@@ -18,6 +18,7 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 [JsonDerivedType(typeof(CancelAll), "cancelAll")]
 [JsonDerivedType(typeof(Get), "get")]
 [JsonDerivedType(typeof(Drain), "drain")]
+[JsonDerivedType(typeof(Dismiss), "dismiss")]
 [JsonDerivedType(typeof(Replace), "replace")]
 [JsonDerivedType(typeof(List), "list")]
 [JsonDerivedType(typeof(ClusterStatus), "clusterStatus")]
@@ -66,6 +67,9 @@ public abstract record PlannedOperation(Duration At, int Client)
     /// <summary>Asks what <c>drain</c> asks, or <c>drain --undo</c>.</summary>
     public sealed record Drain(Duration At, int Client, string Node, bool IsDraining)
         : PlannedOperation(At, Client);
+
+    /// <summary>An operator has shut down the earlier hosts of a rebuilt datacenter, and says so.</summary>
+    public sealed record Dismiss(Duration At, int Client, string Datacenter) : PlannedOperation(At, Client);
 
     /// <summary>Wipes the disks of these nodes in turn, each at the moment when the cluster allows it.
     /// </summary>

@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cluster.Disk;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
@@ -22,6 +24,7 @@ internal sealed class DayWorld : StudyCluster
     // Longer than any queue of the day.
     private static readonly Duration Overtime = Duration.FromMinutes(120);
 
+    private readonly SortedMap<NodeId, SimJobFiles> _files = [];
     private readonly DayWorkers _machines;
     private readonly DayTeams _teams;
     private readonly DayJudge _judge;
@@ -68,10 +71,19 @@ internal sealed class DayWorld : StudyCluster
                 _machines.Find(attempt)?.Quota = order?.CpuPercent;
                 break;
             case NodeEffect.HoldRamp: break;
+            case NodeEffect.UseFile use: UseFile(host, use.Order); break;
             case NodeEffect.AllowStop: At(Now, () => Restart(host)); break;
             case NodeEffect.Emit emit: OnTold(host, emit.Event); break;
             default: throw new UnreachableException($"unhandled {effect}");
         }
+    }
+
+    /// <summary>Gates keep the keys of jobs in files.</summary>
+    private void UseFile(LightHost host, FileEffect order)
+    {
+        _files.TryAdd(host.Id, new SimJobFiles());
+        if (_files[host.Id].Execute(order, isDiskFull: false) is { } told)
+            host.After(UsualSync, () => host.Step(new NodeInput.FileUsed(told)));
     }
 
     protected override long? FindRttMs(LightHost from, LightHost to, Message message) =>

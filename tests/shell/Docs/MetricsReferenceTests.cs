@@ -72,7 +72,8 @@ public sealed partial class MetricsReferenceTests
     private static SortedDictionary<string, string> EveryMetric()
     {
         using var gate = new ScriptedGate { Slo = ScriptedGate.Slow };
-        using var api = new ApiMetrics(gate);
+        using var api = new ApiMetrics(gate, Path.GetTempPath());
+        api.OnStatus(problems: 0);
         gate.Hears("dc-a", workers: 1, coresTotal: 1, coresFree: 1);
         api.OnAnswered("GET /", status: 200, TimeSpan.FromSeconds(1));
         gate.Metrics.Loads.Add(() => LoadSamples.Shown("shop"), NullLogger.Instance);

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Disk;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Search.Profiles;
@@ -42,7 +43,7 @@ public sealed class MutantTests
     {
         var names = AllCheckers.Create().Select(checker => checker.Name).Concat(LoadCheckers.Names)
             .Concat(SmallProfile.All.SelectMany(profile => profile.Counted))
-            .Concat(["no-exception", ClusterRebuild.Rule]).ToList();
+            .Concat(["no-exception", ClusterRebuild.Rule, StruckRepair.Rule]).ToList();
 
         Assert.All(
             MutantShelf.All,

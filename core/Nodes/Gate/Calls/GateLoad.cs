@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Calls;
 
@@ -15,10 +16,22 @@ internal sealed class GateLoad(
     /// <summary>Whether one more caller may wait.</summary>
     public bool HasRoom => waiters() < config.WaitersMax;
 
+    private long WaitersWithStopsMax => 2L * config.WaitersMax;
+
     private int LiveJobs => jobs.LiveCount + proposedJobs();
 
-    /// <summary>Whether so many more calls to other gates may be open.</summary>
-    public bool HasRoomFor(int calls) => calls == 0 || waiters() + calls <= config.WaitersMax;
+    /// <summary>An empty ledger. Its limits must be equal on every replica, or their ledgers would differ.
+    /// </summary>
+    public static JobLedger CreateLedger(GateConfig config, int groups) =>
+        new(Math.Max(1, config.EndedJobsMax / groups), EndedBytesMax / groups);
+
+    /// <summary>Whether the request may wait, or make so many calls to other gates. Other clients cannot take
+    /// the room of a stop.</summary>
+    public bool HasRoomFor(ClientRequest request, int calls = 1)
+    {
+        var isStop = request is ClientRequest.CancelJob or ClientRequest.ListJobs { Filter.IsOpen: true };
+        return calls == 0 || waiters() + calls <= (isStop ? WaitersWithStopsMax : config.WaitersMax);
+    }
 
     /// <summary>Why the group can accept no further job; null if it can.</summary>
     public string? WhyFull(int group)
@@ -35,7 +48,7 @@ internal sealed class GateLoad(
 
     public void CheckInvariants()
     {
-        Invariant.Holds(waiters() <= config.WaitersMax);
+        Invariant.Holds(waiters() <= WaitersWithStopsMax);
         Invariant.Holds(proposedJobs() <= config.LiveJobsMax);
     }
 }

@@ -54,7 +54,7 @@ internal sealed partial class RequestForwarding(
         if (leader == self) return Postpone(asked, turn);
         if (asked.Hops >= HopsMax)
             return turn.TurnAway(asked, $"{asked.Hops} gates passed it on and none could answer");
-        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(asked.Request)) return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         Call(asked, leader, null, turn);
         return NodeVerdict.Misdirected;
@@ -63,7 +63,7 @@ internal sealed partial class RequestForwarding(
     /// <summary>Waits until a gate is known that can answer.</summary>
     public NodeVerdict Postpone(Asked asked, Turn turn)
     {
-        if (!load.HasRoom) return turn.TurnAway(asked, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(asked.Request)) return turn.TurnAway(asked, Refusals.TooManyRequests);
         _postponed.Add(asked, turn.Now);
         return NodeVerdict.Accepted;
     }

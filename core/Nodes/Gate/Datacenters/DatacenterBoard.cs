@@ -40,6 +40,10 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     // The managers whose last heartbeat named gates of another history.
     private readonly SortedKeys<NodeId> _foreign = [];
 
+    // What each manager's last heartbeat said.
+    private readonly SortedMap<NodeId, bool> _opensSeals = [];
+
+    private readonly SortedMap<string, EarlierWorkers> _earlier = [];
     private readonly DatacenterNodes _nodes = new(topology);
 
     private Instant _startedAt;
@@ -71,12 +75,24 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     public Message.ManagerHeartbeat? FindLeaderWord(string name, Duration silenceMax, Instant now) =>
         _heard.TryGetValue(name, out var heard) && now - heard.At <= silenceMax ? heard.Heartbeat : null;
 
+    /// <inheritdoc cref="EarlierWorkers.HaveStopped"/>
+    public bool HaveEarlierWorkersStopped(string name, Instant since) =>
+        _earlier.GetValueOrDefault(name)?.HaveStopped(since) == true;
+
     /// <summary>The managers and workers that drain.</summary>
     public IEnumerable<DrainingNode> Draining(Instant now) =>
         _draining.Where(told => now - _aliveAt[told.Key] <= staleness).SelectMany(told => told.Value);
 
     /// <summary>Whether any manager of the datacenter was ever heard.</summary>
     public bool Knows(DatacenterTopology datacenter) => datacenter.Managers.Any(_aliveAt.ContainsKey);
+
+    public bool HasHeartbeat(DatacenterTopology datacenter) =>
+        datacenter.Managers.Any(_opensSeals.ContainsKey);
+
+    /// <summary>Whether none of its managers needs secrets as plain text. One that is down does not count.
+    /// </summary>
+    public bool OpensSeals(DatacenterTopology datacenter) =>
+        datacenter.Managers.All(manager => !_opensSeals.TryGetValue(manager, out var opens) || opens);
 
     /// <summary>How many managers of the datacenter were heard lately.</summary>
     public int AliveManagers(DatacenterTopology datacenter, Instant now) => datacenter.Managers.Count(
@@ -108,6 +124,7 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         var datacenter = topology.Datacenter(heartbeat.Datacenter);
         if (datacenter is null || !datacenter.Managers.Contains(from)) return NodeVerdict.Unknown;
         _aliveAt[from] = now;
+        _opensSeals[from] = heartbeat.OpensSeals;
         _foreign.Remove(from);
         _nodes.OnManagerHeard(from, heartbeat, now);
         if (heartbeat.Draining.Count > 0) _draining[from] = heartbeat.Draining;
@@ -116,8 +133,8 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         if (!heartbeat.IsPrimary) return NodeVerdict.Accepted;
         var heard = HeardOf(datacenter);
         // A new manager tells its mark only once that is on disk.
-        if (heartbeat.History is { Members: [] })
-            heartbeat = heartbeat with { History = heard.Heartbeat?.History };
+        var hasMark = heartbeat.History is not { Members: [] };
+        if (!hasMark) heartbeat = heartbeat with { History = heard.Heartbeat?.History };
         // New managers count their views anew. Restored ones keep their history, so a process that has
         // fallen silent outranks no other one either.
         if (heard.Heartbeat is { } last && last.Boot != heartbeat.Boot
@@ -130,6 +147,8 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         heard.HasMoreRoom = heard.Room?.HasAllOf(heartbeat) != true;
         (heard.At, heard.Heartbeat, heard.Room) = (now, heartbeat, null);
         _nodes.OnLeaderHeard(heartbeat, now);
+        _earlier.TryAdd(datacenter.Name, new EarlierWorkers(now));
+        if (hasMark) _earlier[datacenter.Name].OnLeaderHeard(heartbeat.History, heartbeat.Report, now);
         return NodeVerdict.Accepted;
     }
 

@@ -29,6 +29,7 @@ internal sealed class ClusterRequests(
     OwnReport report,
     SharedTargets targets,
     LoadEnds loadEnds,
+    SlotLosses losses,
     Discrepancies discrepancies)
 {
     /// <summary>Longer than a search pauses between two trials.</summary>
@@ -49,7 +50,8 @@ internal sealed class ClusterRequests(
                 UnsearchedUntil = list.Filter is null ? null : jobs.UnlistedUntil(replicas.Led),
             };
         var others = list.LocalOnly ? [] : forwarding.OtherMembers;
-        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(asked.Request, others.Count))
+            return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         var part = list with { Limit = limit, LocalOnly = true };
         var gather = new ListGather(asked, own, others, part, list.LocalOnly ? 0 : topology.LedgerGroups);
@@ -96,9 +98,11 @@ internal sealed class ClusterRequests(
     public NodeVerdict OnGetCluster(Asked asked, ClientRequest.GetCluster cluster, Turn turn)
     {
         List<NodeId> others = cluster.LocalOnly ? [] : [.. topology.Gates.Where(gate => gate != self)];
-        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(asked.Request, others.Count))
+            return turn.TurnAway(asked, Refusals.TooManyRequests);
 
         if (cluster.Drain is { } order) Carry(asked, order, cluster.LocalOnly, turn);
+        if (cluster.Dismissed is { } datacenter) losses.OnDismissed(datacenter, turn.Now);
         if (!cluster.LocalOnly) AskForNews(turn);
         var own = new GateReplicas(self, [.. replicas.Groups.Select(replica => StateOf(replica, turn.Now))]);
         var known = new ClientResponse.Cluster([own], [])
@@ -112,11 +116,8 @@ internal sealed class ClusterRequests(
                 .. cluster.LocalOnly ? [] : HeardNodes(turn.Now),
             ],
         };
-        return forwarding.Ask(
-            others,
-            new ClientRequest.GetCluster(LocalOnly: true) { Drain = cluster.Drain },
-            new ClusterGather(asked, known, others),
-            turn);
+        var gather = new ClusterGather(asked, known, others);
+        return forwarding.Ask(others, cluster with { LocalOnly = true }, gather, turn);
     }
 
     /// <summary>A gate that is cut off from a datacenter cannot tell whether its managers are well.</summary>
@@ -168,7 +169,8 @@ internal sealed class ClusterRequests(
         }
 
         var others = forwarding.OtherMembers;
-        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked, Refusals.TooManyRequests);
+        if (!load.HasRoomFor(asked.Request, others.Count))
+            return turn.TurnAway(asked, Refusals.TooManyRequests);
         return forwarding.Ask(
             others, preview with { LocalOnly = true }, new RouteGather(asked, routed, others), turn);
     }

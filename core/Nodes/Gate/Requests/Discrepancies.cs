@@ -3,6 +3,7 @@ using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Requests;
@@ -11,7 +12,7 @@ namespace Hyperscale.Det.Nodes.Gate.Requests;
 /// it leads.</summary>
 internal sealed class Discrepancies(
     Topology topology, JobLedger jobs, NodeReplicas replicas, DatacenterBoard board,
-    DatacenterRouting routing, JobWorks works, GateArchive archive)
+    DatacenterRouting routing, JobWorks works, SlotLosses losses, GateArchive archive)
 {
     /// <summary>For the status of the cluster.</summary>
     public IEnumerable<string> ListProblems(Instant now)
@@ -23,7 +24,8 @@ internal sealed class Discrepancies(
         foreach (var datacenter in topology.Datacenters.Select(one => one.Name))
         {
             if (FindUnknownJobs(datacenter, now) is { } unknown) yield return unknown;
-            if (IsHeard(datacenter, now) && OtherJob.Merge([], silent[datacenter]) is [_, ..] forgotten)
+            if (FindEarlierLoad(datacenter) is { } earlier) yield return earlier;
+            else if (IsHeard(datacenter, now) && OtherJob.Merge([], silent[datacenter]) is [_, ..] forgotten)
                 yield return $"{datacenter} answers, but not about {OtherJob.Describe(forgotten)}";
         }
     }
@@ -45,6 +47,14 @@ internal sealed class Discrepancies(
         var running = told.Loads.Select(load => load.Job).Concat(told.JobsWithoutHost);
         return OtherJob.Merge([], running.Where(job => IsUnknown(job, now))) is [_, ..] unknown
             ? $"{datacenter} runs {OtherJob.Describe(unknown)}, which the gates do not know"
+            : null;
+    }
+
+    private string? FindEarlierLoad(string datacenter)
+    {
+        var roots = losses.ListForgotten(datacenter).Select(slot => jobs.RootOf(slot.Job));
+        return OtherJob.Merge([], roots.Select(job => new OtherJob(job.Id, job.Spec.Name))) is [_, ..] doubted
+            ? $"{EarlierHosts.DescribeDoubt(datacenter)}. It concerns {OtherJob.Describe(doubted)}"
             : null;
     }
 

@@ -8,13 +8,17 @@ namespace Hyperscale.Det.Nodes.Gate.Requests;
 
 /// <summary>Takes files from clients. A client gets its answer once most gates have the file on
 /// disk.</summary>
+/// <param name="onSpread">Learns that most gates have a file of <see cref="Spread"/>, or why not.</param>
 [Fingerprinted]
 internal sealed partial class FileUploads(
-    NodeId self, Topology topology, GateConfig config, GateLoad load, NodeFiles files)
+    NodeId self, Topology topology, GateConfig config, GateLoad load, NodeFiles files,
+    Action<FileId, string?> onSpread)
 {
     /// <summary>How long an upload waits for the other gates, in units of the interval between two
     /// offers.</summary>
     private const int OffersMax = 20;
+
+    private const string NoRoom = "this gate has no room for more files of jobs";
 
     private readonly SortedMap<FileId, Upload> _uploads = [];
     private readonly DeadlineQueue<FileId> _offerAt = new();
@@ -34,14 +38,27 @@ internal sealed partial class FileUploads(
     {
         var file = keep.File;
         var verdict = files.Step(new FileInput.Brought(file, keep.Offset, keep.Piece), turn);
-        if (verdict == FileVerdict.Full)
-            return turn.TurnAway(caller, "this gate has no room for more files of jobs");
+        if (verdict == FileVerdict.Full) return turn.TurnAway(caller, NoRoom);
         if (verdict == FileVerdict.Unknown)
             return turn.TurnAway(caller, "this gate lost the beginning of the file; send it again");
         var held = files.BytesOf(file);
         if (held == file.Bytes) return Await(caller, file, turn);
         turn.Answer(caller, new ClientResponse.FileHeld(held, IsKept: false));
         return NodeVerdict.Accepted;
+    }
+
+    /// <summary>Uploads a file of one piece that this gate has made.</summary>
+    public void Spread(FileId file, ReadOnlyMemory<byte> content, Turn turn)
+    {
+        if (_uploads.ContainsKey(file)) return;
+        if (files.Step(new FileInput.Brought(file, Offset: 0, content), turn) == FileVerdict.Full)
+        {
+            onSpread(file, NoRoom);
+            return;
+        }
+
+        _uploads.Add(file, new Upload());
+        if (files.Has(file, turn.Now)) Offer(file, turn);
     }
 
     public NodeVerdict OnFind(Caller caller, ClientRequest.FindFile find, Turn turn)
@@ -82,18 +99,15 @@ internal sealed partial class FileUploads(
             End(file, new ClientResponse.Unavailable(Refusals.Stopping, Refusals.RetryAfter), turn);
     }
 
-    public void CheckInvariants()
-    {
-        Invariant.Holds(_offerAt.Count <= _uploads.Count);
-        Invariant.Holds(_uploads.Values.All(upload => upload.Callers.Count > 0));
-    }
+    public void CheckInvariants() => Invariant.Holds(_offerAt.Count <= _uploads.Count);
 
     private NodeVerdict Await(Caller caller, FileId file, Turn turn)
     {
         if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
         var isNew = _uploads.TryAdd(file, new Upload());
         _uploads[file].Callers.Add(caller);
-        if (isNew && files.Has(file, turn.Now)) Offer(file, turn);
+        var isThere = files.Step(new FileInput.Promised(file), turn) == FileVerdict.Kept;
+        if (isNew && isThere) Offer(file, turn);
         return NodeVerdict.Accepted;
     }
 
@@ -126,6 +140,7 @@ internal sealed partial class FileUploads(
         _uploads.Remove(file);
         _offerAt.Remove(file);
         foreach (var caller in upload.Callers) turn.Answer(caller, response);
+        onSpread(file, (response as ClientResponse.Unavailable)?.Reason);
     }
 
     private sealed class Upload

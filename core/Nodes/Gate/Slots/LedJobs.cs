@@ -48,6 +48,7 @@ internal sealed class LedJobs(
         if (!jobs.TryGet(id, out _)) slots.ForEach(works.Timers.Remove);
         if (work.Proposed + retries.ProposedFor(id) > 0 || deadlines.IsExpiring(id)) return;
         if (withdrawals.IsWithdrawing(id) || slots.Exists(works.Timers.Has)) return;
+        if (jobs.TryGet(id, out _) && work.Slots.Any(life => life.IsForgotten)) return;
 
         LeaveMachines(id, now);
         works.Remove(id);

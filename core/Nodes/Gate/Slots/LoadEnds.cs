@@ -68,7 +68,8 @@ internal sealed partial class LoadEnds(NodeReplicas replicas, BestEffortManager 
     public bool MayStillRun(LedgerJob ended, Instant now) =>
         ended.Slots.Any(slot => GetTimeLeft(ended, slot, life: null, now) is not null);
 
-    private Instant EstimateEnd(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
+    /// <summary>When the load of a started slot has ended, unless a gate confirms it again.</summary>
+    public Instant EstimateEnd(LedgerJob job, LedgerSlot slot, SlotLife? life, Instant now)
     {
         // Until a start is confirmed, the gate keeps sending it, and any copy may arrive.
         var contact = life is { Phase: LifePhase.Running } ? life.HeardAt

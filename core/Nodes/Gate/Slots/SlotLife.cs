@@ -50,8 +50,14 @@ public sealed partial class SlotLife
     /// move.</summary>
     public Instant? StoppedAt { get; private set; }
 
-    /// <summary>Whether it may have run, and its datacenter has new managers that do not know it.</summary>
-    public bool IsForgotten { get; private set; }
+    /// <summary>When its datacenter's new managers said that they do not know it; null unless it may have run
+    /// under earlier ones.</summary>
+    public Instant? ForgottenAt { get; private set; }
+
+    public bool IsForgotten => ForgottenAt is not null;
+
+    /// <summary>Whether the hosts of its earlier managers are known to send no load.</summary>
+    public bool AreEarlierHostsStopped { get; private set; }
 
     /// <summary>The entry that moves its part; null unless its datacenter has stopped it for that.</summary>
     public JobCommand.SlotLost? Loss { get; private set; }
@@ -196,11 +202,19 @@ public sealed partial class SlotLife
     /// <summary>Its datacenter may have new managers.</summary>
     public void OnDoubted() => _isDoubted = true;
 
-    /// <param name="stoppedAt">When the leases of the earlier managers have ended.</param>
-    public void OnForgotten(Instant stoppedAt)
+    /// <param name="stoppedAt">When its load has ended, also if the earlier hosts go on.</param>
+    public void OnForgotten(Instant stoppedAt, Instant now)
     {
         Invariant.Holds(MayRun);
-        IsForgotten = true;
+        ForgottenAt ??= now;
+        StoppedAt = Instant.Sooner(StoppedAt ?? stoppedAt, stoppedAt);
+    }
+
+    /// <summary>Its earlier workers follow the new managers, or an operator has dismissed them.</summary>
+    public void OnEarlierHostsStopped(Instant stoppedAt)
+    {
+        Invariant.Holds(IsForgotten);
+        AreEarlierHostsStopped = true;
         StoppedAt = Instant.Sooner(StoppedAt ?? stoppedAt, stoppedAt);
     }
 
@@ -310,7 +324,8 @@ public sealed partial class SlotLife
         Phase = next;
         if (MayRun) return;
 
-        IsForgotten = false;
+        ForgottenAt = null;
+        AreEarlierHostsStopped = false;
         StoppedAt = null;
         Loss = null;
         _postponed = null;

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
@@ -7,7 +8,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <summary>Answers a manager that asks whether its slot is still wanted.</summary>
 internal sealed class SlotQuestions(
     NodeReplicas replicas, SlotLookup lookup, JobDeadlines deadlines, JobRetries retries, SlotLosses losses,
-    SlotStarts starts, SlotDriver driver)
+    SlotStarts starts, SlotDriver driver, SealKeys keys)
 {
     public NodeVerdict OnSlotHeld(NodeId from, Message.SlotHeld held, Turn turn)
     {
@@ -21,6 +22,7 @@ internal sealed class SlotQuestions(
         // Another gate may lead the group by now, and may have ended the job.
         if (!replicas.HasLease(slot.Group, turn.Now)) return NodeVerdict.Stale;
         if (retries.OnHeld(from, held.Lack, slot, turn) == BudgetVerdict.Moving) return NodeVerdict.Unready;
+        if (!keys.TryGet(slot.Job, turn, out var key)) return NodeVerdict.Unready;
         if (!losses.TryConfirm(new SlotQuestion(from, held), slot, turn)) return NodeVerdict.Unready;
 
         var start = starts.EstimateStart(slot, turn.Now);
@@ -29,6 +31,7 @@ internal sealed class SlotQuestions(
         {
             IsStuck = start == Instant.Never,
             OthersIn = start == Instant.Never ? Duration.Zero : start - turn.Now,
+            Key = key,
         });
         // The end of a wait has a message of its own.
         if (slot.Life.IsReserved && held.Cores is { Wait.Nanoseconds: > 0 } wait)

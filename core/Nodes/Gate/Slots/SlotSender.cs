@@ -1,7 +1,9 @@
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
+using Hyperscale.Det.Jobs.Seals;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
@@ -11,7 +13,7 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <summary>Tells datacenters to reserve, start and cancel slots, until they answer.</summary>
 internal sealed class SlotSender(
     Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works,
-    JobDeadlines deadlines, DatacenterBoard board, DatacenterRouting routing)
+    JobDeadlines deadlines, DatacenterBoard board, DatacenterRouting routing, SealKeys keys)
 {
     /// <summary>Why a datacenter is told to cancel a slot of the job.</summary>
     public static string DescribeCancellation(LedgerJob job)
@@ -81,6 +83,15 @@ internal sealed class SlotSender(
             slot.Life.OnDoubted();
             works.Timers.Wait(slot.Id, askAt);
         }
+
+        // The gate has stopped asking for these, and their load may still run.
+        var unconfirmed =
+            from job in replicas.Led.SelectMany(jobs.In)
+            where job.IsEnded && works.Find(job.Id) is null
+            from slot in job.Slots
+            where slot.Datacenter == datacenter && slot.Stage == SlotStage.Starting
+            select new SlotId(job.Id, slot.Slot);
+        foreach (var slot in unconfirmed) works.Timers.Wait(slot, askAt);
     }
 
     /// <summary>The asked manager does not lead. True if it has named a leader that is new to this gate.
@@ -113,6 +124,13 @@ internal sealed class SlotSender(
             return;
         }
 
+        SealKey? key = null;
+        if (!isCancel && !TryGetKey(slot, datacenter, turn, out key))
+        {
+            works.Timers.Wait(slot.Id, turn.Now + config.ResendInterval);
+            return;
+        }
+
         var silences = slot.Life.CountUnanswered(command);
         var manager = board.ManagerFor(datacenter, silences);
         // The answer to a cancellation is the result, which comes only when all workloads have ended.
@@ -124,12 +142,17 @@ internal sealed class SlotSender(
         var fence = replicas.FenceOf(slot.Group);
         turn.Send(manager, command switch
         {
-            SlotCommand.Reserve => CreateReservation(slot.Job, slot.Stored, fence),
-            SlotCommand.Start => new Message.StartSlot(slot.Key, fence),
+            SlotCommand.Reserve =>
+                CreateReservation(slot.Job, slot.Stored, fence, board.OpensSeals(datacenter) ? null : key),
+            SlotCommand.Start => new Message.StartSlot(slot.Key, fence) { Key = key },
             SlotCommand.Cancel => new Message.CancelSlot(slot.Key, fence, DescribeCancellation(slot.Job)),
         });
         works.Timers.Ask(slot.Id, manager, turn.Now + config.ResendAfter(slot.Life.Sent));
     }
+
+    /// <summary>Only a manager's heartbeat tells whether the datacenter can open a sealed job.</summary>
+    private bool TryGetKey(LedSlot slot, DatacenterTopology datacenter, Turn turn, out SealKey? key) =>
+        keys.TryGet(slot.Job, turn, out key) && (key is null || board.HasHeartbeat(datacenter));
 
     private SlotDispatch CreateDispatch(LedgerJob job, LedgerSlot slot, Instant now)
     {
@@ -139,13 +162,16 @@ internal sealed class SlotSender(
         return new SlotDispatch(job.Id, slot.Slot, needs.CoresAtPeak, deadlines.GetEnd(job, now));
     }
 
-    private Message.ReserveSlot CreateReservation(LedgerJob job, LedgerSlot slot, long fence)
+    /// <param name="opening">The job's key if the datacenter needs the secrets as plain text.</param>
+    private Message.ReserveSlot CreateReservation(
+        LedgerJob job, LedgerSlot slot, long fence, SealKey? opening)
     {
+        var spec = opening is null ? CreateSpec(job, slot) : JobSeals.Open(CreateSpec(job, slot), opening);
         var terms = job.Terms;
         RetryShare? share = terms.RetryBudget == 0
             ? null
             : new RetryShare(terms.RetryBudget, terms.RetryBudgetPerWorkflow, job.Retries.ShareOf(slot.Slot));
-        return new Message.ReserveSlot(slot.KeyIn(job.Id), fence, CreateSpec(job, slot), job.Key, share)
+        return new Message.ReserveSlot(slot.KeyIn(job.Id), fence, spec, job.Key, share)
         {
             Submitted = jobs.RootOf(job).Submitted,
             History = replicas.History.Own,

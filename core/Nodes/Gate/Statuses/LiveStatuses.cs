@@ -5,6 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Statuses;
@@ -144,7 +145,7 @@ internal sealed class LiveStatuses(
             LostContact = life is { Phase: LifePhase.Running } && life.IsSilent(now)
                 ? GetLostContact(new LedSlot(job, slot, life), now)
                 : null,
-            Blocker = slot.IsOpen ? routing.FindBlocker(slot.Datacenter, now) : null,
+            Blocker = slot.IsOpen ? FindBlocker(slot.Datacenter, life, now) : null,
             IsDatacenterSilent = routing.IsSilent(slot.Datacenter, now),
             HasNoWorkers = view.HasNoWorkers,
             IsInherited = deadlines.FindClock(slot.KeyIn(job.Id)) is not { IsOwn: true },
@@ -152,6 +153,11 @@ internal sealed class LiveStatuses(
             LoadUntil = loadEnds.GetWallEnd(job, slot, life, now),
         };
     }
+
+    private string? FindBlocker(string datacenter, SlotLife? life, Instant now) =>
+        life is { IsForgotten: true, AreEarlierHostsStopped: false }
+            ? EarlierHosts.DescribeDoubt(datacenter)
+            : routing.FindBlocker(datacenter, now);
 
     private QueuePlace GetQueuePlace(JobDemand demand, LifePhase.Queued queued, Instant now)
     {

@@ -13,15 +13,22 @@ internal sealed partial class ClusterVersion(
 {
     private readonly SortedKeys<NodeId> _upgraded = [self];
     private readonly SortedKeys<int> _proposed = [];
+    private bool _isNewCluster;
 
     public int Proposed => _proposed.Count;
 
-    /// <summary>A gate that was never heard counts as older.</summary>
-    public bool IsUpgradeOver(int group) => topology.ReplicasOfGroup(group).All(_upgraded.Contains);
+    /// <summary>A gate that was never heard counts as older, unless this release has made the cluster.
+    /// </summary>
+    public bool IsUpgradeOver(int group) =>
+        _isNewCluster || topology.ReplicasOfGroup(group).All(_upgraded.Contains);
+
+    public void Start(NodeInput.Started started) =>
+        _isNewCluster = started.Recovered is { LastLsn: 0, NewLife: null };
 
     public void OnHeartbeat(NodeId gate, int minor, Turn turn)
     {
         if (minor >= ProtocolVersion.Current.Minor) _upgraded.Add(gate);
+        else _isNewCluster = false;
         foreach (var group in replicas.Led) Raise(group, turn);
     }
 

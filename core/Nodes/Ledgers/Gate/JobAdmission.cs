@@ -56,9 +56,10 @@ internal sealed class JobAdmission(
         var (id, spec) = (entry.NewJob, job.Spec);
         var steps = job.AwaitsBefore ? spec.Before : spec.After;
         Invariant.Holds(steps is not null);
-        var stored = specs.Store(new JobSpec(
+        var child = new JobSpec(
             spec.Name, spec.Datacenters.AnyOne(), spec.RetryBudget, spec.RetryBudgetPerWorkflow,
-            BestEffort: null, Slo: null, [], [steps]));
+            BestEffort: null, Slo: null, [], [steps]);
+        var stored = specs.Store(child with { KeyFile = spec.KeyFile });
         var terms = sharedTerms.Of(job.Terms with { MinDcs = 1, Deadline = null });
         entry.Group.Put(new LedgerJob(
             id, stored, entry.Stamp, JobState.Accepted, JobReasons.Unplaced, null, null, entry.Op,

@@ -60,9 +60,9 @@ internal static class SlotStatuses
         if (job.IsHeld) return "held after a restore";
         if (job.AwaitsBefore) return "waiting for the job's before steps";
         if (job.AwaitsAfter && !slot.IsOpen) return "its load will not start";
-        if (job.IsCancelling && slot.IsOpen) return $"waiting for {slot.Datacenter} to stop";
         var known = live.Slots[slot.Slot];
         if (slot.IsOpen && known.Blocker is not null) return known.Blocker;
+        if (job.IsCancelling && slot.IsOpen) return $"waiting for {slot.Datacenter} to stop";
         if (known.LostContact is var (_, obstacle))
             return $"{slot.Datacenter} does not answer; {DescribeOutlook(job, obstacle)}";
 

@@ -64,7 +64,8 @@ public sealed class SpecCache
         FileId[] files = spec.AllWorkflows.Any(workflow => workflow.Files.Count > 0)
             ? [.. spec.AllWorkflows.SelectMany(workflow => workflow.Files).Select(file => file.Id)]
             : [];
-        var stored = new StoredSpec(this, bytes.ToArray(), digest, files);
+        if (spec.KeyFile is { } key) files = [.. files, key];
+        var stored = new StoredSpec(this, bytes.ToArray(), digest, files) { KeyFile = spec.KeyFile };
         Keep(stored, spec);
         return stored;
     }

@@ -21,6 +21,10 @@ public sealed class StoredSpec
     [field: NotInFingerprint("follows from Bytes")]
     internal FileId[] Files { get; }
 
+    /// <inheritdoc cref="JobSpec.KeyFile"/>
+    [field: NotInFingerprint("follows from Bytes")]
+    internal FileId? KeyFile { get; init; }
+
     internal JobSpec Spec => Decoded ?? _cache.Decode(this);
 
     /// <summary>Null unless the spec is in the cache.</summary>

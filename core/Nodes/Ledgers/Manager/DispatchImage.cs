@@ -14,7 +14,17 @@ namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 internal sealed partial record DispatchImage(
     [Field(1)] long Sequence,
     [Field(2, CountMax = int.MaxValue)] IReadOnlyList<DispatchedJobImage> Jobs,
-    [Field(3)] ManagerIdempotencyLedger? Keys);
+    [Field(3)] ManagerIdempotencyLedger? Keys)
+{
+    /// <param name="contentBytes">The size of its specs and outcomes, which are most of it.</param>
+    public ReadOnlyMemory<byte> Encode(long contentBytes)
+    {
+        var writer = new FieldWriter();
+        writer.Reserve(contentBytes + (contentBytes / 8));
+        Write(writer, this);
+        return writer.Take();
+    }
+}
 
 [Encoded]
 internal sealed partial record DispatchedJobImage(

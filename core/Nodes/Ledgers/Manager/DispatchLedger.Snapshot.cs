@@ -7,13 +7,11 @@ namespace Hyperscale.Det.Nodes.Ledgers.Manager;
 public sealed partial class DispatchLedger
 {
     /// <summary>Encodes the whole state, without what can be computed from the rest.</summary>
-    public byte[] Encode()
+    public ReadOnlyMemory<byte> Encode()
     {
         // Slots are written with their places, so one without a place would be lost with the log.
         Invariant.Holds(_slots.Values.All(slot => PlaceOf(slot.Key)?.Held == slot));
-        var writer = new FieldWriter();
-        DispatchImage.Write(writer, new DispatchImage(_sequence, [.. _jobs.Select(ImageOf)], _keys));
-        return writer.ToArray();
+        return new DispatchImage(_sequence, [.. _jobs.Select(ImageOf)], _keys).Encode(Bytes);
     }
 
     /// <summary>Restores a ledger from <see cref="Encode"/>. Null, with the fault, if the bytes are

@@ -30,9 +30,7 @@ internal static class DiskCommands
         {
             config, keep,
         };
-        command.SetAction(parsed => Init(
-            parsed.GetRequiredValue(config),
-            parsed.GetValue(keep) ? ExistingDisk.Keep : ExistingDisk.KeepIfUnused, context));
+        command.SetAction(parsed => Init(parsed.GetRequiredValue(config), parsed.GetValue(keep), context));
         return command;
     }
 
@@ -75,10 +73,10 @@ internal static class DiskCommands
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private static int Init(IReadOnlyList<string> files, ExistingDisk existing, CliContext context)
+    private static int Init(IReadOnlyList<string> files, bool keepsUsed, CliContext context)
     {
-        // All of them are read before any disk is touched.
         List<NodeSettings> nodes = [.. files.Select(NodeSettingsReader.Read)];
+        var created = NodeDisk.Init(nodes, keepsUsed);
         foreach (var node in nodes)
         {
             if (node.DataDirectory.Length == 0)
@@ -87,7 +85,7 @@ internal static class DiskCommands
                 continue;
             }
 
-            context.Out.WriteLine(NodeDisk.Init(node, existing)
+            context.Out.WriteLine(created.Contains(node.Id)
                 ? $"{node.Id}: created {node.DataDirectory}"
                 : $"{node.Id}: kept {node.DataDirectory}; it belongs to this node already");
         }
@@ -105,7 +103,7 @@ internal static class DiskCommands
         context.Out.WriteLine(
             $"{node.Id}: prepared {node.DataDirectory} with incarnation {plan.Incarnation}; "
             + "now start the node");
-        if (plan.SetAside is { } aside)
+        if (plan.Aside is { } aside)
             context.Out.WriteLine($"moved the old files to {Path.Combine(node.DataDirectory, aside)}");
         return (int)ExitCode.Ok;
     }

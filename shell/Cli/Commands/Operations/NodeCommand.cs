@@ -56,9 +56,14 @@ internal static class NodeCommand
         return command;
     }
 
-    public static void TellReady(NodeSettings settings, ServedNode node, CliContext context) =>
-        context.WriteNews(
-            $"{settings.Id}: ready{(node.Url is { } url ? $", serving {url}" : "")}", settings.Id.Name);
+    /// <summary>Waits only a moment for the line's reader. One that hangs must not keep the node from taking
+    /// a signal.</summary>
+    public static Task TellReadyAsync(NodeSettings settings, ServedNode node, CliContext context)
+    {
+        var line = $"{settings.Id}: ready{(node.Url is { } url ? $", serving {url}" : "")}";
+        var telling = Task.Run(() => context.WriteNews(line, settings.Id.Name));
+        return Task.WhenAny(telling, Task.Delay(TimeSpan.FromSeconds(1)));
+    }
 
     private static string More(NodeRole role, string name) => $$"""
         Runs until SIGINT or SIGTERM. Then it takes no new work, ends its work for at most the time of
@@ -119,7 +124,7 @@ internal static class NodeCommand
             ? JournalWriter.Open(path, run.JournalMibMax * 1024L * 1024, settings.Id, run.Logger)
             : null;
         await using var node = await ServedNode.StartAsync(settings, run.Logger, writer);
-        TellReady(settings, node, run.Context);
+        await TellReadyAsync(settings, node, run.Context);
         var renewal = renew?.Invoke(node);
         await ServiceNotifier.ReportUntilAsync(
             Task.WhenAny(run.Interrupts.UntilAskedAsync(), node.Completion, renewal ?? node.Completion),

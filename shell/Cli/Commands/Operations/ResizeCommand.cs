@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using Hyperscale.Det.Nodes.Layouts;
+using Hyperscale.Det.Nodes.Repairs;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Node.Hosting;
-using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
@@ -64,23 +65,12 @@ internal static class ResizeCommand
                 .Concat(folder is null ? [] : Directory.GetDirectories(folder))
                 .Except(nodes.Select(node => node.DataDirectory));
             await RefuseRunningAsync(nodes);
-            Tell(Run(nodes, [.. others]), context);
+            var plan = new ResizePlan(nodes.ConvertAll(NodeDisk.CreateTarget), [.. others]);
+            var isResumed = RepairHost.Run(plan);
+            Tell(plan, isResumed, context);
             return (int)ExitCode.Ok;
         });
         return command;
-    }
-
-    private static Resized Run(List<NodeSettings> nodes, List<string> removed)
-    {
-        try
-        {
-            return new NodeResize(nodes, removed).Run();
-        }
-        catch (Exception e) when (e is UnauthorizedAccessException
-            or (IOException and not (DataDirectoryException or DiskFailureException)))
-        {
-            throw Usage($"{e.Message.TrimEnd('.')}. Mend that, and run the same command again");
-        }
     }
 
     private static List<NodeSettings> Read(IEnumerable<string> files, string? folder)
@@ -132,20 +122,20 @@ internal static class ResizeCommand
         }
     }
 
-    private static void Tell(Resized resized, CliContext context)
+    private static void Tell(ResizePlan plan, bool isResumed, CliContext context)
     {
-        if (resized.IsResumed) context.Out.WriteLine("finished the interrupted resize");
-        foreach (var move in resized.Moves)
+        if (isResumed) context.Out.WriteLine("finished the interrupted resize");
+        foreach (var move in plan.Moves)
         {
             foreach (var source in move.Sources.Where(source => source.IsDamaged))
                 context.WriteError($"warning: {source.Place} is damaged; the other copies were enough");
             context.Out.WriteLine($"{WhoOf(move)}: wrote {string.Join(", ", move.Members)}");
         }
 
-        if (resized.Aside is { } aside)
+        if (plan.Moves.Count > 0)
             context.Out.WriteLine(
-                $"start all nodes with the new files. When they work, delete {aside} in each directory");
-        else if (!resized.IsResumed)
+                $"start all nodes with the new files. When they work, delete {plan.Aside} in each directory");
+        else if (!isResumed)
             context.Out.WriteLine("nothing to change: the directories fit the files");
     }
 

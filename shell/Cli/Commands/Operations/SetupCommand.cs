@@ -23,7 +23,8 @@ internal static class SetupCommand
         bundles/clients/NAME/env. Keep bundles/private safe, and off the nodes.
 
         Run it again after each change. It keeps the certificate authority (CA), all keys and all tokens,
-        renews certificates that end within 90 days, and says which bundles changed.
+        renews certificates that end within 90 days, and says which bundles changed. The number of gates,
+        or of a datacenter's managers, changes only while they are stopped, with 'hyperscale resize'.
 
         --replace-authority replaces the CA in three rounds, while jobs go on. Each call does one round
         and says what to do next. It first asks the gates whether all nodes have the last round.
@@ -101,17 +102,26 @@ internal static class SetupCommand
         foreach (var name in changes.Revoked)
             context.Out.WriteLine($"token {name}: is revoked once the gates have their new bundles");
         context.Out.WriteLine($"keep {Shown(BundleWriter.Private)} safe, and off the nodes");
+        if (changes.Resized.Count > 0)
+            context.Out.WriteLine(
+                "The gates or managers have changed, and that works only while they are stopped. "
+                + $"{string.Join(", ", changes.Resized)} will not start with the new files until 'hyperscale "
+                + "resize' has moved their data. See 'hyperscale resize --help'");
 
         string Shown(string path) => Path.Combine(folder, path);
     }
 
     private static string StateOf(string host, BundleChanges changes)
     {
+        var isResized = changes.Resized.Count > 0;
         if (changes.Added.Contains($"{host}/{Bundle.Nodes}"))
-            return "new; copy it to the host, and run 'hyperscale up' there";
+            return isResized
+                ? "new; copy it to the host, and run 'hyperscale up' there after the resize"
+                : "new; copy it to the host, and run 'hyperscale up' there";
         var touched = changes.Added.Concat(changes.Changed)
             .Where(file => file.StartsWith($"{host}/", StringComparison.Ordinal)).ToList();
         if (touched.Count == 0) return "unchanged";
+        if (isResized) return "changed; copy it to the host as a step of the resize";
         // Running nodes read certificates, tokens and addresses again, but not the rest of their files.
         return touched.Any(file => Path.GetDirectoryName(file) == host)
             ? "changed; copy it to the host, and restart its nodes unless only a peer's address changed"

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Bundles;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Serving;
@@ -43,8 +42,7 @@ internal static class UpCommand
         using var logs = NodeLogging.Create(isVerbose, LogLevel.Information);
         var logger = logs.CreateLogger("hyperscale");
         foreach (var (settings, file) in all.Zip(files)) Exposure.Check(settings, file);
-        foreach (var settings in all.Where(node => isNew && node.Role != NodeRole.Worker))
-            NodeDisk.Init(settings, ExistingDisk.KeepIfUnused);
+        if (isNew) NodeDisk.Init(all);
         var nodes = new List<ServedNode>();
         var watches = all.Zip(files, (settings, file) => new AddressWatch(file, settings, logger)).ToList();
         try
@@ -52,7 +50,7 @@ internal static class UpCommand
             foreach (var settings in watches.Select(watch => watch.Settings))
             {
                 nodes.Add(await ServedNode.StartAsync(settings, logger));
-                NodeCommand.TellReady(settings, nodes[^1], context);
+                await NodeCommand.TellReadyAsync(settings, nodes[^1], context);
             }
 
             var stop = Task.WhenAny([interrupts.UntilAskedAsync(), .. nodes.Select(node => node.Completion)]);

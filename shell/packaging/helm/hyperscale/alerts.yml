@@ -6,6 +6,16 @@ groups:
         expr: sum(increase(hyperscale_jobs_ended_total{state="Failed"}[5m])) > 0
         labels: { severity: warning }
         annotations: { summary: "A job has failed. 'hyperscale jobs' says why." }
+      - alert: HyperscaleClusterProblem
+        expr: max(hyperscale_cluster_problems) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations: { summary: "The cluster has a problem. 'hyperscale status --cluster' names it." }
+      # Two days, so that one daily backup may be late.
+      - alert: HyperscaleBackupOld
+        expr: hyperscale_backup_age_seconds > 2 * 86400
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.node }} has had no backup for two days. Run 'hyperscale backup'." }
       - alert: HyperscaleNodeNotReady
         expr: hyperscale_node_ready == 0
         for: 2m

@@ -17,10 +17,9 @@ public sealed class DiskCopyTests
     public void A_copy_has_the_owner_and_the_records_of_its_node()
     {
         var history = Filled();
-        var copy = new CrashableDisk();
-        foreach (var command in DiskCopy.Write(Files(history)).Commands) copy.Execute(command);
 
-        var opened = DiskCopy.Open(copy.Read(), out var fault);
+        var opened = DiskCopy.Open(Files(history), out var fault);
+
         Assert.Null(fault);
         Assert.Equal((LogHistory.Start().Identity, 3L), (opened!.Value.Owner, opened.Value.Log.LastLsn));
     }
@@ -30,8 +29,8 @@ public sealed class DiskCopyTests
     {
         var history = Filled();
         var files = Files(history).Where(file => !WalFiles.TryParseSegment(file.Name, out _)).ToList();
-        Assert.NotNull(DiskCopy.Write(files).Fault);
-        Assert.NotNull(DiskCopy.Write([]).Fault);
+        Assert.Null(DiskCopy.Open(files, out _));
+        Assert.Null(DiskCopy.Open([], out _));
     }
 
     private static LogHistory Filled()

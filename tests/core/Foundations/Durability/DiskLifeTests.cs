@@ -109,13 +109,13 @@ public sealed class DiskLifeTests
     {
         var history = Filled(batches: 3);
         var plan = DiskIdentity.Recover(LogHistory.Start(Replicas), null, history.Disk.Read());
-        Assert.Equal((2, "damaged-1"), (plan.Incarnation, plan.SetAside));
+        Assert.Equal(2, plan.Incarnation);
         history.Do(plan.Commands);
 
         var opening = LogHistory.Opening(history.Disk.Read(), Replicas);
         Assert.Equal((0, 2L), (opening.Recovered.LastLsn, opening.Recovered.NewLife));
         Assert.False(opening.BeginsLife);
-        Assert.Contains($"damaged-1/{WalFiles.Segment(1)}", history.Disk.Names);
+        Assert.Contains(new DiskCommand.SetAside(WalFiles.Segment(1), "damaged-1"), opening.Plan);
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class DiskLifeTests
         var above = DiskIdentity.Recover(LogHistory.Start(Replicas), 41, history.Disk.Read());
         Assert.Equal(41, above.Incarnation);
         var empty = DiskIdentity.Recover(LogHistory.Start(Replicas), null, []);
-        Assert.Equal((1_800_000_000L << 20, null), (empty.Incarnation, empty.SetAside));
+        Assert.Equal(1_800_000_000L << 20, empty.Incarnation);
     }
 
     [Fact]

@@ -173,32 +173,65 @@ public sealed class FileStoreTests
     }
 
     [Fact]
-    public void Room_is_made_by_what_was_unused_for_longest_and_no_open_job_needs()
+    public void A_full_store_refuses_a_file()
     {
-        _store = StoreOf(new FileConfig(3000), First);
-        var (needed, older, newer) = (FileOf('1', 1000), FileOf('2', 1000), FileOf('3', 1000));
-        _needed.Add(needed);
-        When(new FileInput.Found([needed, older, newer]));
-        _now += FileConfig.UnusedTerm;
-        Assert.True(_store.Has(newer, _now));
+        _store = StoreOf(new FileConfig(1999), First);
+        When(new FileInput.Found([FileOf('1', 1000)]));
 
-        Assert.Equal(
-            [new FileEffect.Delete(older), Asks(First, Small, 0)], When(new FileInput.Wanted(Small)));
-        var refusal = new FileEffect.Settle(FileOf('4', 1000), "there is no room for more files");
-        Assert.Equal(
-            [refusal with { Lack = FileLack.NoRoom }], When(new FileInput.Wanted(FileOf('4', 1000))));
+        var refusal = new FileEffect.Settle(Small, "there is no room for more files");
+        Assert.Equal([refusal with { Lack = FileLack.NoRoom }], When(new FileInput.Wanted(Small)));
     }
 
     [Fact]
-    public void A_file_that_cannot_be_read_is_not_there_any_more()
+    public void An_upload_waits_a_minute_for_its_job()
+    {
+        When(new FileInput.Brought(Small, 0, _piece));
+        When(new FileInput.Stored(Small));
+
+        Assert.Equal(_now + Duration.FromMinutes(1), _store.NextDeadline);
+        _now = _store.NextDeadline;
+        Assert.Equal([new FileEffect.Delete(Small)], When(new FileInput.Tick()));
+    }
+
+    [Fact]
+    public void A_file_stays_while_its_job_is_open_and_goes_within_20_seconds_after_it()
+    {
+        When(new FileInput.Found([Small]));
+        _needed.Add(Small);
+        When(new FileInput.Submitted([Small]));
+
+        _now += Duration.FromSeconds(20);
+        Assert.Empty(When(new FileInput.Tick()));
+        _needed.Clear();
+        _now += Duration.FromSeconds(20);
+
+        Assert.Equal([new FileEffect.Delete(Small)], When(new FileInput.Tick()));
+        Assert.Equal(Instant.Never, _store.NextDeadline);
+    }
+
+    [Fact]
+    public void A_file_that_is_gone_from_the_disk_is_fetched_again_before_its_use()
+    {
+        _store = StoreOf(FileConfig.Default, First);
+        When(new FileInput.Found([Small]));
+
+        Assert.Equal([new FileEffect.Check(Small)], When(new FileInput.Doubted(Small)));
+        Assert.Equal([Asks(First, Small, 0)], When(new FileInput.Lost(Small, "it is gone")));
+        Receive(First, Small, 0, 1000);
+        Assert.Equal([new FileEffect.Settle(Small, null)], When(new FileInput.Stored(Small)));
+    }
+
+    [Fact]
+    public void A_file_that_cannot_be_read_is_fetched_again_for_its_reader()
     {
         When(new FileInput.Found([Small]));
         Tell(Worker, FileWord.Asked);
 
         Assert.Equal(
-            [new FileEffect.Delete(Small), Sends(Worker, new FileMessage(FileWord.Missing, Small))],
+            [new FileEffect.Delete(Small), Asks(First, Small, 0)],
             When(new FileInput.PieceRead(Worker, Small, 0, null)));
-        Assert.False(_store.Has(Small, _now));
+        Receive(First, Small, 0, 1000);
+        Assert.Contains(new FileEffect.ReadPiece(Worker, Small, 0), When(new FileInput.Stored(Small)));
     }
 
     private readonly ReadOnlyMemory<byte> _piece = new byte[1000];

@@ -26,6 +26,10 @@ internal sealed class MemoryFiles
                     ? content.Skip((int)read.Offset).Take(FileLimits.PieceBytes).ToArray()
                     : null;
                 return new FileInput.PieceRead(read.Reader, read.File, read.Offset, piece);
+            case FileEffect.Check check:
+                return Kept.TryGetValue(check.File, out var kept) && check.File.Matches(kept)
+                    ? new FileInput.Stored(check.File)
+                    : new FileInput.Lost(check.File, "it is gone or damaged");
             case FileEffect.Delete delete:
                 Kept.Remove(delete.File);
                 _partial.Remove(delete.File);

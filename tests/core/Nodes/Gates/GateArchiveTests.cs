@@ -4,8 +4,8 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Repairs;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
@@ -173,7 +173,8 @@ public sealed class GateArchiveTests
             Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(one => one.Payload)));
             Assert.Equal(
                 Orders.OfType<FileEffect.WritePiece>().Select(write => write.File),
-                CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+                CopiedJobs.ReadGates(copies, groups: 1)?.Files);
+            Assert.Equal(new JobCount(files, files), CopiedJobs.ReadGates(copies, groups: 1)?.Count([]));
         }
 
         Assert.NotEqual(0, _bench.Snapshots);
@@ -198,7 +199,7 @@ public sealed class GateArchiveTests
 
         copies.Append(0, new byte[] { 255 });
 
-        Assert.Null(CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+        Assert.Null(CopiedJobs.ReadGates(copies, groups: 1));
     }
 
     [Fact]
@@ -209,7 +210,7 @@ public sealed class GateArchiveTests
         GroupRecord.Write(writer, new GroupRecord(0, installed));
         Assert.True(copies.TryAdd(default, [writer.ToArray()]));
 
-        Assert.Null(CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+        Assert.Null(CopiedJobs.ReadGates(copies, groups: 1));
     }
 
     [Fact]

@@ -208,7 +208,6 @@ public sealed class GateClientTests
         foreach (var request in new ClientRequest[]
         {
             new ClientRequest.WatchJob(key.Job, revision),
-            new ClientRequest.CancelJob(key.Job),
             new ClientRequest.SubmitJob(Specs.Job()),
             new ClientRequest.ListJobs(1, LocalOnly: false),
             new ClientRequest.GetJob(new JobId(elsewhere, 1)),
@@ -218,7 +217,9 @@ public sealed class GateClientTests
             Assert.Equal(NodeVerdict.Overloaded, bench.Verdict);
         }
 
-        Assert.Equal(5, bench.Replies.Count(reply => reply is ClientResponse.Unavailable));
+        Assert.Equal(4, bench.Replies.Count(reply => reply is ClientResponse.Unavailable));
+        bench.Ask(new ClientRequest.CancelJob(key.Job), requestId: 4);
+        Assert.Equal(NodeVerdict.Accepted, bench.Verdict);
         // What is answered at once waits for nothing.
         bench.Status(key.Job);
         bench.Ask(new ClientRequest.ListJobs(1, LocalOnly: true));

@@ -91,7 +91,8 @@ public sealed class ResizeDecisionTests
     {
         var decision = Decide(Of(1, 3), [.. NodesOf(Of(1, 1)).Select(node => Stopped(Of(1, 1), node))]);
 
-        Assert.Equal([0], decision.Moves[0].GroupsOf(NodeId.Of("manager-2")));
+        Assert.Equal(3, decision.Moves[0].To.ReplicasOf(group: 0).Count);
+        Assert.Empty(decision.Moves[0].To.ReplicasOf(group: 1));
     }
 
     [Fact]

@@ -31,13 +31,13 @@ public sealed class SecretErasureTests
         var (ledger, gate) = (new DispatchLedger(), NodeId.Of("gate-1"));
         var slot = new SlotKey(new JobId(0, 1), 0, 1);
         ledger.Apply(new WallTime(1), new DispatchCommand.SlotReserved(slot, 1, gate, Job));
-        Assert.True(HasSecret(ledger.Encode()));
+        Assert.True(HasSecret(ledger.Encode().Span));
 
         ledger.Apply(new WallTime(2), new DispatchCommand.SlotCancelled(slot, 1, gate, "cancelled"));
 
         ledger.CheckInvariants();
-        Assert.False(HasSecret(ledger.Encode()));
-        Assert.Equal(ledger.Bytes, DispatchLedger.Restore(ledger.Encode(), out _)!.Bytes);
+        Assert.False(HasSecret(ledger.Encode().Span));
+        Assert.Equal(ledger.Bytes, DispatchLedger.Restore(ledger.Encode().Span, out _)!.Bytes);
         Assert.NotNull(ledger.Find(slot)!.Outcome);
     }
 

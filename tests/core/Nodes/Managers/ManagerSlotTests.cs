@@ -296,14 +296,15 @@ public sealed class ManagerSlotTests
     }
 
     [Fact]
-    public void A_slot_that_still_runs_is_not_forgotten()
+    public void A_slot_that_still_runs_when_the_gates_have_its_result_is_stopped_and_not_forgotten()
     {
         _bench.Join(Worker1);
         _bench.Run(Job());
 
         Assert.Equal(
             NodeVerdict.Refused, _bench.Receive(Gate, new Message.SlotResultCommitted(Slot(), 1)));
-        Assert.NotNull(_bench.Node.Ledger.Find(Slot()));
+        Assert.True(_bench.Node.Ledger.Find(Slot())?.IsCancelling);
+        Assert.Single(_bench.SentTo<Message.StopAttempt>(Worker1));
     }
 
     [Fact]
@@ -339,7 +340,10 @@ public sealed class ManagerSlotTests
         var heartbeat = Assert.Single(bench.SentTo<Message.ManagerHeartbeat>(Gate)) with { History = null };
         Expect.Messages(
             [heartbeat with { Coordinate = null, Report = null, MissesEcho = false }],
-            new Message.ManagerHeartbeat(Datacenter, new BootId(1), 2, IsPrimary: false, 0, 0, 0, 0, 0, 0));
+            new Message.ManagerHeartbeat(Datacenter, new BootId(1), 2, IsPrimary: false, 0, 0, 0, 0, 0, 0)
+            {
+                OpensSeals = true,
+            });
     }
 
     [Fact]
@@ -357,6 +361,7 @@ public sealed class ManagerSlotTests
             Datacenter, new BootId(1), 4, IsPrimary: true, 1, 2, 6, 3, 4, QueuedWorkflows: 1)
         {
             MissesEcho = true,
+            OpensSeals = true,
             History = _bench.Node.History,
             JobsWithoutHost = [new OtherJob(new JobId(0, 1), Job(Workflow()).Name)],
             Sizes = CoresByWorker.Of([4, 2]),

@@ -28,7 +28,10 @@ public sealed class WorkerFilesTests
         _bench.When(new NodeInput.FileUsed(new FileInput.Stored(Users.Id)));
         Assert.Equal(
             Attempt(), Assert.IsType<NodeEffect.StartWorkload>(Assert.Single(_bench.Workloads)).Attempt);
+        // The file may have been deleted since, so the disk is asked again.
         _bench.Start(Attempt(2), Reader);
+        Assert.Single(_bench.Workloads);
+        _bench.When(new NodeInput.FileUsed(new FileInput.Stored(Users.Id)));
         Assert.Equal(2, _bench.Workloads.Count());
     }
 

@@ -133,6 +133,16 @@ public sealed class LateLoadTests
         Assert.Equal(20, RepeatJson.Of(ReportRetry(secondOfRetry, attempts: attempts).Runs[1]).GapSeconds);
 
     /// <summary>The manager starts a retry 20 s after the load has stopped. The job takes 130 s.</summary>
+    [Fact]
+    public void A_load_that_goes_on_under_new_managers_is_one_load()
+    {
+        var report = JobReport.Of(EndUnderNewManagers());
+
+        Assert.Equal(5_000_000, report.Totals.RateMillionths);
+        // Its second half came 5 s late, of which 2 s are tolerated.
+        Assert.Equal(150_000, Assert.Single(report.Missing).Millionths);
+    }
+
     private static JobReport ReportRetry(
         int secondOfRetry, Duration hung = default, Duration? warmUp = null, int attempts = 2)
     {
@@ -159,6 +169,22 @@ public sealed class LateLoadTests
         {
             MaxMissingLoad = 50_000,
         });
+    }
+
+    private static JobStatus EndUnderNewManagers()
+    {
+        var job = TestJob.ReadValid("""
+            { "name": "j", "workflows": [
+              { "name": "w", "kind": "http", "rate": 5, "duration": "20s", "http": { "url": "http://h/" } }] }
+            """);
+        var half = Duration.FromSeconds(10);
+        var moved = new MovedPart(0, 0, [new(ResumePoint.Start with { Place = half }, false, 50)]);
+        SlotStatus[] slots =
+            [Slot(0, 0, half), Slot(1, 15, half) with { Datacenter = "dc-0", Moved = moved }];
+        return new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
+        {
+            MaxMissingLoad = 50_000,
+        };
     }
 
     private static JobReport ReportOf(string load, Duration silence) => JobReport.Of(EndJob(load, silence));

@@ -38,6 +38,22 @@ public sealed class DiskCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_is_checked_without_a_restore()
+    {
+        var (config, copy) = (Config("gate-1"), Path.Combine(_directory, "copy"));
+        await CliCall.RunAsync("init", "--config", config);
+        var copied = await CliCall.RunAsync("backup", "--config", config, copy);
+
+        var whole = await CliCall.RunAsync("backup", "--check", copy);
+        File.Delete(Path.Combine(copy, "layout"));
+        var damaged = await CliCall.RunAsync("backup", "--check", copy);
+
+        Assert.Equal((0, 0, 2), (copied.Code, whole.Code, damaged.Code));
+        Assert.StartsWith($"{copy} is whole: 0 jobs and 0 results", whole.Out, StringComparison.Ordinal);
+        Assert.Contains("layout", damaged.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_directory_that_was_used_is_kept_only_on_request()
     {
         var config = Config("gate-1");
@@ -96,7 +112,9 @@ public sealed class DiskCommandTests : IDisposable
         {
             var begun = await CliCall.RunAsync("recover", "--config", config);
             Assert.Equal((0, ""), (begun.Code, begun.Error));
-            Assert.Equal($"gate-1: prepared {Data} with incarnation {life}; now start the node\n", begun.Out);
+            Assert.Equal(
+                $"gate-1: prepared {Data} with incarnation {life}; now start the node",
+                begun.Out.Split('\n')[0]);
         }
 
         var below = await CliCall.RunAsync("recover", "--config", config, "--incarnation", "3");

@@ -74,6 +74,24 @@ public sealed class LostHostTests : IAsyncLifetime
     }
 
     [Fact(Explicit = true)]
+    public async Task A_rebuilt_datacenter_sends_no_load_until_its_earlier_hosts_are_dismissed()
+    {
+        foreach (var worker in Workers) await _cluster.KillAsync(worker);
+        await RebuildAsync("init", Managers);
+        foreach (var worker in Workers) _cluster.Launch(worker);
+        await UntilAdvisedAsync("'hyperscale dismiss dc-a'");
+        var sent = _target.Log.Count;
+        await Task.Delay(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        Assert.Equal(sent, _target.Log.Count);
+
+        var dismissed = await SucceedAsync("dismiss", "dc-a", "--gate", _cluster.Url);
+
+        Assert.StartsWith("the earlier hosts of dc-a are dismissed", dismissed, StringComparison.Ordinal);
+        await UntilLoadResumesAsync();
+        await EndAsync();
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_surviving_manager_joins_the_new_ones_after_recover()
     {
         await RebuildAsync("init", Managers[1..]);

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Hyperscale.Det.Shell.Cli.Bundles;
-using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Node.Hosting;
 using Hyperscale.Det.Tests.Shell.Cli.Bundles;
@@ -27,7 +26,7 @@ public sealed class ResizeTests : IDisposable
         await InitAsync(from: 1, to: 3);
 
         using (DataDirectory.Open(Path.Combine(Data, "gate-1")))
-            await IsRefusedAsync("stop all nodes first", Files);
+            await IsRefusedAsync("is in use by another process", Files);
         using var gate = new TcpListener(IPAddress.Loopback, _folder.Node("gate-1").Listen!.Port);
         gate.Start();
         await IsRefusedAsync("still take connections: gate-1", Files);
@@ -65,11 +64,11 @@ public sealed class ResizeTests : IDisposable
 
     [Fact(Explicit = true)]
     [Trait("journey", "short")]
-    public Task Jobs_reports_and_keys_stay_from_1_to_3_nodes_also_after_interruptions() =>
+    public Task Jobs_reports_and_keys_stay_from_1_to_3_nodes() =>
         ResizeAsync(sizes: [1, 3], jobsEach: 3);
 
     [Fact(Explicit = true)]
-    public Task Jobs_reports_and_keys_stay_from_3_to_5_to_3_nodes_also_after_interruptions() =>
+    public Task Jobs_reports_and_keys_stay_from_3_to_5_to_3_nodes() =>
         ResizeAsync(sizes: [3, 5, 3], jobsEach: 12);
 
     private async Task ResizeAsync(int[] sizes, int jobsEach)
@@ -79,7 +78,7 @@ public sealed class ResizeTests : IDisposable
         foreach (var size in sizes)
         {
             await _folder.SetUpAsync(_folder.Local(size, size, 1) + "settings: { DRAIN_TIMEOUT_SECONDS: 1 }");
-            if (jobs.Count > 0) await ResizeWithStopsAsync();
+            if (jobs.Count > 0) await ResizeTwiceAsync();
             await using var host = CliProcess.Start(["up", _folder.Host, .. jobs.Count > 0 ? [] : Init]);
             await host.LineAsync("worker-1: ready");
             if (jobs.Count > 0)
@@ -117,34 +116,14 @@ public sealed class ResizeTests : IDisposable
         return string.Concat(reports);
     }
 
-    /// <summary>Each run gets further than the one before, until one has decided. The command then
-    /// finishes.</summary>
-    private async Task ResizeWithStopsAsync()
+    private async Task ResizeTwiceAsync()
     {
-        List<NodeSettings> nodes =
-            [.. Files.Select(NodeSettingsReader.Read).Where(node => node.DataDirectory != "")];
-        var removed = Directory.GetDirectories(Data).Except(nodes.Select(one => one.DataDirectory)).ToList();
-        for (var steps = 1; !IsDecided(nodes[0]); steps += 7)
-        {
-            var left = steps;
-            Assert.Throws<ArgumentOutOfRangeException>(new NodeResize(nodes, removed)
-            {
-                BeforeStep = () => ArgumentOutOfRangeException.ThrowIfNegative(--left),
-            }.Run);
-        }
-
-        var refused = await CliProcess.RunAsync("up", _folder.Host);
-        Assert.Contains("'hyperscale resize' has not finished", refused.Error, StringComparison.Ordinal);
         string[] command = ["resize", "--data", Data, "--config", .. Files];
         Assert.StartsWith(
-            "finished", SetupFolder.Passed(await CliCall.RunAsync(command)), StringComparison.Ordinal);
+            "gates: wrote", SetupFolder.Passed(await CliCall.RunAsync(command)), StringComparison.Ordinal);
         Assert.StartsWith(
             "nothing", SetupFolder.Passed(await CliCall.RunAsync(command)), StringComparison.Ordinal);
     }
-
-    private static bool IsDecided(NodeSettings node) =>
-        ResizeSwap.IsBegunIn(node.DataDirectory)
-        && File.ReadLines(Path.Combine(node.DataDirectory, "resize")).First() != "ready";
 
     private async Task InitAsync(int from, int to)
     {

@@ -17,7 +17,7 @@ public sealed class DataLockTests : IDisposable
     public void A_closed_directory_opens_again_while_a_child_has_a_copy_of_its_lock()
     {
         var first = DataDirectory.Open(_folder);
-        var held = DescriptorOf(Path.Combine(_folder, DataDirectory.LockFile));
+        var held = DescriptorOf(Path.Combine(_folder, "lock"));
         // Between fork and exec, every child has such a copy. This one keeps it.
         var child = Spawn.Start(["sleep", "60"], [], [held], NativeProcess.SetGroup, out var error);
         Assert.Equal(0, error);

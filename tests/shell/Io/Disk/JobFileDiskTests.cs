@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Io.Disk;
 
@@ -54,6 +55,30 @@ public sealed class JobFileDiskTests : IDisposable
 
         Assert.Equal(new FileInput.Lost(File, "its content does not have this SHA-256"), await NextAsync());
         Assert.Empty(Directory.GetFiles(Place));
+    }
+
+    [Fact]
+    public async Task A_worker_that_needs_no_file_deletes_those_of_a_killed_one()
+    {
+        var left = Directory.CreateDirectory(Path.Combine(_path, "hyperscale-files-killed")).FullName;
+        var itsLock = new FileInfo(Path.Combine(left, "lock"));
+        await itsLock.Create().DisposeAsync();
+        itsLock.LastWriteTimeUtc = DateTime.UtcNow.AddSeconds(-11);
+
+        await using var disk = new JobFileDisk(JobFileDirectory.Temporary(_path), _ => { });
+
+        await WaitFor.TrueAsync(() => !Directory.Exists(left));
+    }
+
+    [Fact]
+    public async Task A_temporary_folder_that_is_gone_is_made_again()
+    {
+        var directory = JobFileDirectory.Temporary(Path.Combine(_path, "gone"));
+        await using var disk = new JobFileDisk(directory, told => _told.Writer.TryWrite(told));
+
+        Write(disk, Content);
+
+        Assert.Equal(new FileInput.Stored(File), await NextAsync());
     }
 
     [Theory]

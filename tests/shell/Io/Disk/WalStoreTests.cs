@@ -25,6 +25,41 @@ public sealed class WalStoreTests : IDisposable
 
     public void Dispose() => Directory.Delete(_path, recursive: true);
 
+    [Theory]
+    [InlineData("identity", false)]
+    [InlineData("wal-*.seg", false)]
+    [InlineData("wal-*.seg", true)]
+    public void Nothing_is_durable_in_a_file_that_was_deleted_or_replaced(string pattern, bool isReplaced)
+    {
+        using var store = Open();
+        store.Append(Record(1));
+        store.Flush();
+        WaitFor(() => Volatile.Read(ref _durable) == 1);
+        var file = Assert.Single(Directory.GetFiles(_path, pattern));
+        var bytes = File.ReadAllBytes(file);
+        File.Delete(file);
+        if (isReplaced) File.WriteAllBytes(file, bytes);
+
+        store.Append(Record(2));
+        store.Flush();
+        store.Stop();
+
+        Assert.Equal(1, _durable);
+        var failure = Assert.Single(_failures);
+        Assert.Contains("deleted, moved or replaced", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_idle_log_notices_that_its_directory_is_gone()
+    {
+        using var store = Open();
+
+        foreach (var file in Directory.GetFiles(_path)) File.Delete(file);
+
+        WaitFor(() => _failures.Count > 0);
+        Assert.IsType<DiskFailureException>(Assert.Single(_failures));
+    }
+
     [Fact]
     public void What_was_durable_is_there_after_a_restart_and_the_boot_is_a_new_one()
     {

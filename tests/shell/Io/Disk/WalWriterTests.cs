@@ -225,6 +225,10 @@ public sealed class WalWriterTests : IDisposable
 
         public int Syncs => Commands.OfType<DiskCommand.SyncFile>().Count();
 
+        public void CheckPresence()
+        {
+        }
+
         public void Hold() => _open.Reset();
 
         public void Release() => _open.Set();

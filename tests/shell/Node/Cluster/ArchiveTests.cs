@@ -62,7 +62,7 @@ public sealed class ArchiveTests : IDisposable
         var (ofBackup, ofRestore) = Restore(Renamed(gates));
         Assert.Empty(Restore(gates).OfBackup);
 
-        Assert.Equal([$"files/{Path.GetFileName(files[0])} is damaged"], ofBackup);
+        Assert.Equal([Path.GetFileName(files[0])], ofBackup);
         Assert.Empty(ofRestore);
         Assert.All(files, file => Assert.True(IsWhole(file)));
         await using var second = await TestCluster.StartAsync(options);
@@ -74,7 +74,7 @@ public sealed class ArchiveTests : IDisposable
     {
         var options = Options with { DataDirectory = Path.Combine(_folder, "data") };
         var (gates, job, files) = await ArchiveAndStopAsync(options);
-        var missing = $"files/{Path.GetFileName(files[0])} is missing";
+        var missing = Path.GetFileName(files[0]);
 
         foreach (var file in files) File.Delete(file);
 
@@ -109,18 +109,18 @@ public sealed class ArchiveTests : IDisposable
     private static List<NodeSettings> Renamed(List<NodeSettings> gates) =>
         gates.ConvertAll(gate => gate with { Topology = gate.Topology with { ClusterId = "b" } });
 
-    /// <summary>Gives the faults that each step found.</summary>
+    /// <summary>Gives the files that each step has missed.</summary>
     private (List<string> OfBackup, IReadOnlyList<string> OfRestore) Restore(List<NodeSettings> gates)
     {
         var copies = gates.ConvertAll(gate => Path.Combine(_folder, gate.Topology.ClusterId, gate.Id.Name));
         var faults = new List<string>();
         foreach (var (gate, copy) in gates.Zip(copies))
         {
-            faults.AddRange(NodeBackup.Copy(gate, copy));
+            faults.AddRange(NodeBackup.Copy(gate, copy).Missing.Select(file => file.Name));
             Directory.Delete(gate.DataDirectory, recursive: true);
         }
 
-        return (faults, NodeBackup.Restore(gates, copies));
+        return (faults, [.. NodeBackup.Restore(gates, copies).Missing.Select(file => file.Name)]);
     }
 
     private static async Task<(List<NodeSettings>, JobStatus, string[])> ArchiveAndStopAsync(
@@ -173,7 +173,8 @@ public sealed class ArchiveTests : IDisposable
     private static byte[] BytesOf(JobStatus job)
     {
         var writer = new FieldWriter();
-        JobFields.Write(writer, job);
+        // The verdict is stored a moment after the end.
+        JobFields.Write(writer, job with { Verdict = null });
         return writer.ToArray();
     }
 

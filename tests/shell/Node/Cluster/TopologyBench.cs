@@ -47,7 +47,7 @@ internal sealed class TopologyBench : IAsyncDisposable
         foreach (var member in topology.Members.Append(worker))
         {
             var settings = SettingsOf(member, topology) with { Addresses = addresses };
-            if (member != worker && !Directory.Exists(settings.DataDirectory)) NodeDisk.Init(settings);
+            if (member != worker && !Directory.Exists(settings.DataDirectory)) NodeDisk.Init([settings]);
             try
             {
                 _running.Add(RunningNode.Start(settings, services, listeners.GetValueOrDefault(member.Node)));
@@ -106,11 +106,11 @@ internal sealed class TopologyBench : IAsyncDisposable
         var copies = GatesOf(earlier).ConvertAll(gate =>
         {
             var copy = Path.Combine(_folder, "copies", gate.Id.Name);
-            Assert.Empty(NodeBackup.Copy(gate, copy));
+            Assert.Empty(NodeBackup.Copy(gate, copy).Missing);
             return copy;
         });
         Directory.Move(Data, Path.Combine(_folder, "away"));
-        Assert.Empty(NodeBackup.Restore(GatesOf(next), copies));
+        Assert.Empty(NodeBackup.Restore(GatesOf(next), copies).Missing);
     }
 
     public void MoveAway(IEnumerable<NodeId> nodes)

@@ -28,6 +28,19 @@ public class ChannelMailboxTests
     }
 
     [Fact]
+    public async Task Few_large_items_may_wait_and_they_hold_up_no_small_one()
+    {
+        using var mailbox = new ChannelMailbox<int>(bound: 4096);
+        for (var i = 0; i < 32; i++) await mailbox.PostLargeAsync(i, Cancellation);
+        var large = mailbox.PostLargeAsync(32, Cancellation).AsTask();
+
+        Assert.True(await mailbox.PostAsync(33, Cancellation));
+        Assert.False(large.IsCompleted);
+        Assert.Equal([0], Drain(mailbox, max: 1));
+        Assert.True(await large);
+    }
+
+    [Fact]
     public async Task A_post_beyond_the_bound_waits_until_an_item_is_taken()
     {
         using var mailbox = new ChannelMailbox<int>(bound: 2);

@@ -122,13 +122,60 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task Connections_beyond_the_bound_are_closed()
+    public async Task At_the_bound_an_idle_connection_makes_room_and_a_waiting_request_stays()
     {
-        await using var api = await Api.StartAsync(Api.Options with { ConnectionsMax = 1 });
-        using (await api.SendAsync("GET", "/livez"))
+        var log = new CollectedLog();
+        await using var api = await Api.StartAsync(Api.Options with { ConnectionsMax = 2 }, logger: log);
+        var asked = new TaskCompletionSource();
+        var answer = new TaskCompletionSource<ClientResponse>();
+        api.Gate.Answer = (_, _) =>
         {
-            using var second = await RawClient.ConnectAsync(api);
-            Assert.Equal("", await second.ReadToEndAsync());
+            asked.SetResult();
+            return answer.Task;
+        };
+        var waiting = api.SendAsync("GET", JobPath);
+        await asked.Task;
+        using var idle = await RawClient.ConnectAsync(api);
+
+        using var probe = await api.SendAsync("GET", "/livez");
+        answer.SetResult(new ClientResponse.Status(JobSamples.Status(JobState.Running, 1)));
+        using var waited = await waiting;
+
+        Assert.Equal(HttpStatusCode.OK, probe.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, waited.StatusCode);
+        Assert.Equal("", await idle.ReadToEndAsync());
+        Assert.Contains(log.Lines, line => line.Contains("all 2 connections", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_node_that_is_stuck_is_not_alive()
+    {
+        await using var api = await Api.StartAsync();
+        (api.Gate.IsStuck, api.Gate.WhyNotServing) = (true, "gate-1 is stuck; restart it");
+
+        using var response = await api.SendAsync("GET", "/livez");
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task The_metrics_count_the_problems_of_the_status()
+    {
+        var options = Api.Options with { StatusInterval = TimeSpan.FromMilliseconds(10) };
+        await using var api = await Api.StartAsync(options);
+        var told = new ClientResponse.Cluster([], []) { Findings = ["one problem", "another problem"] };
+        api.Gate.Answer = (_, _) => Task.FromResult<ClientResponse>(told);
+        var problems = ClusterStatus.Create(api.Gate, told).Problems;
+        var expected = $"hyperscale_cluster_problems{{node=\"{api.Gate.Id}\"}} {problems.Count}\n";
+
+        Assert.Contains("another problem", problems);
+        while (!(await ReadMetricsAsync()).Contains(expected, StringComparison.Ordinal))
+            await Task.Delay(10, Api.Cancellation);
+
+        async Task<string> ReadMetricsAsync()
+        {
+            using var response = await api.SendAsync("GET", "/metrics");
+            return await response.Content.ReadAsStringAsync(Api.Cancellation);
         }
     }
 

@@ -57,6 +57,7 @@ public sealed class OpenApiTests
             var query =
                 method == "POST" ? $"?target={target.Url}" : path == "/v1/drain" ? "?node=gate-3" : "";
             if (method == "DELETE" && path == "/v1/jobs") query = "?all=true";
+            if (path == "/v1/dismiss") query = "?datacenter=dc-a";
             using var request =
                 new HttpRequestMessage(new(method), path + query) { Content = Api.Json(body) };
             using var response = await gate.SendAsync(request, Api.Cancellation);

@@ -34,6 +34,7 @@ public sealed class RequestAccessTests : IDisposable
         ["DELETE /v1/jobs/{id}/hold"] = AccessRole.Operate,
         ["PUT /v1/drain"] = AccessRole.Operate,
         ["DELETE /v1/drain"] = AccessRole.Operate,
+        ["PUT /v1/dismiss"] = AccessRole.Operate,
     };
 
     private readonly TokenSamples _samples = new();

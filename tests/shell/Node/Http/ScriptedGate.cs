@@ -49,6 +49,8 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public string? WhyNotServing { get; set; }
 
+    public bool IsStuck { get; set; }
+
     public DiskShortage? DiskShortage { get; set; }
 
     public bool DiskHangs { get; set; }

@@ -1,7 +1,6 @@
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes.Gate;
-using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Nodes.Repairs;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
@@ -70,11 +69,12 @@ public sealed class GateHoldTests
     {
         var copies = new LedgerCopies();
         Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(record => record.Payload)));
-        var held = CopiedJobs.Hold(
-            copies, () => new GateNode(_bench.Id, _bench.Topology, _bench.Config).Ledger)!.Value.Held;
+        var jobs = CopiedJobs.ReadGates(copies, _bench.Topology.LedgerGroups);
+        Assert.NotNull(jobs);
+        jobs.Hold(copies);
         _bench.Forget();
         _bench.Restore(copies.RecordsOf(copies.Groups), Week);
         _bench.Heartbeat("east", GateBench.East);
-        return held;
+        return jobs.Open;
     }
 }

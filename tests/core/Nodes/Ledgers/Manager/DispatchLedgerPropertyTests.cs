@@ -214,7 +214,7 @@ public sealed class DispatchLedgerPropertyTests
     private static DispatchLedger Restored(
         DispatchLedger ledger, int closedMax = DispatchLedger.ClosedMaxDefault)
     {
-        var restored = DispatchLedger.Restore(ledger.Encode(), out var fault, closedMax);
+        var restored = DispatchLedger.Restore(ledger.Encode().Span, out var fault, closedMax);
         Assert.Equal("", fault);
         return restored!;
     }

@@ -346,7 +346,7 @@ public sealed class DispatchLedgerTests
     {
         Start(First, [[], [0]]);
         Give(0);
-        var bytes = _ledger.Encode();
+        var bytes = _ledger.Encode().ToArray();
 
         Assert.NotNull(DispatchLedger.Restore(bytes, out _));
         Assert.Null(DispatchLedger.Restore(bytes.AsSpan(0, bytes.Length - 3), out var fault));
