@@ -43,9 +43,7 @@ internal sealed partial class NodeFiles(
     public void Tick(Turn turn) => Step(new FileInput.Tick(), turn);
 
     /// <summary>Fetches a file unless it is there.</summary>
-    /// <param name="first">Who is asked first.</param>
-    public void Want(FileId file, Turn turn, NodeId first = default) =>
-        Step(new FileInput.Wanted(file, first), turn);
+    public void Want(FileId file, Turn turn) => Step(new FileInput.Wanted(file), turn);
 
     /// <summary>Reads the first piece of a file for this node, and fetches the file first if needed.
     /// </summary>

@@ -43,7 +43,7 @@ public sealed partial class FileStore(
     {
         FileInput.Tick => OnTick(now, outbox),
         FileInput.Found found => OnFound(found, now),
-        FileInput.Wanted wanted => OnWanted(wanted.File, wanted.First, now, outbox),
+        FileInput.Wanted wanted => OnWanted(wanted.File, first: default, now, outbox),
         FileInput.Doubted doubted => OnDoubted(doubted, now, outbox),
         FileInput.Promised promised => OnPromised(promised.File, now),
         FileInput.Submitted submitted => OnSubmitted(submitted.Files, now),

@@ -14,8 +14,7 @@ public abstract partial record FileInput
     public sealed record Found(IReadOnlyList<FileId> Files) : FileInput;
 
     /// <summary>The node needs a file.</summary>
-    /// <param name="First">Who is asked first; the default for the usual order.</param>
-    public sealed record Wanted(FileId File, NodeId First = default) : FileInput;
+    public sealed record Wanted(FileId File) : FileInput;
 
     /// <summary>The node is about to use a file. Others may have deleted or damaged its copy.</summary>
     /// <param name="First">Who is asked first if they have.</param>

@@ -13,7 +13,7 @@ internal sealed partial class ApiConnections(NodeId node, int bound, ILogger log
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _gate = new();
+    private readonly object _gate = new();
     private readonly HashSet<OpenConnection> _open = [];
     private long? _loggedAt;
 

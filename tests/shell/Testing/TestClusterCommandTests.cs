@@ -49,7 +49,7 @@ public sealed class TestClusterCommandTests : IDisposable
         var folder = _folder.CreateSubdirectory($"hyperscale-embedded-{name}");
         var path = Path.Combine(folder.FullName, "lock");
         File.WriteAllText(path, "");
-        folder.LastWriteTimeUtc = DateTime.UtcNow.AddHours(-1);
+        File.SetLastWriteTimeUtc(path, DateTime.UtcNow.AddHours(-1));
         return path;
     }
 }
