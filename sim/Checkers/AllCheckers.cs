@@ -57,7 +57,6 @@ public static class AllCheckers
         new Liveness(),
         new GoodputReturns(),
         new Convergence(),
-        new LinearizableKeys(),
         .. OfCoverage(),
     ];
 

@@ -16,6 +16,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
 {
     private readonly SortedMap<IdempotencyKey, KeyHistory> _histories = [];
     private readonly SortedMap<int, List<KeyHistory>> _ofGroup = [];
+    private readonly HashSet<(IdempotencyKey Key, PayloadFingerprint Payload)> _offered = [];
     private bool _hasForgottenEarly;
 
     private IdempotencyConfig Config => World.Plan.Options.Gate.Idempotency;
@@ -24,8 +25,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
-        if (request is not ClientRequest.SubmitJob { Key: { } bare, Owner: var owner }) return;
+        if (request is not ClientRequest.SubmitJob { Key: { } bare, Owner: var owner } submit) return;
         var key = World.Topology.ScopeKey(bare, owner);
+        _offered.Add((key, PayloadOf(submit.Spec)));
         if (_histories.ContainsKey(key)) return;
         var group = World.Topology.GroupOfKey(key);
         var history = new KeyHistory(key) { FirstAskedAt = World.Now, Bare = bare, Owner = owner };
@@ -53,16 +55,13 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
                 OnRejected(history, given, rejected, isLater);
                 break;
             case ClientResponse.KeyReused reused:
-                World.Coverage.Sometimes(Probe.KeyReusedForAnother);
-                Require(reused.Given == given && reused.Stored != given,
-                    $"{key} of payload {given} is answered {reused}");
-                // Before the first answer, another submission may have had the key and lost it again.
-                Require(!isLater || IsForgettable(history) || reused.Stored == history.Answer!.Payload,
-                    $"{key} was answered at {history.Answer!.At} for payload {history.Answer.Payload}; asked "
-                    + $"again at {askedAt} it is said to be of {reused.Stored}");
+                OnReused(history, given, reused, isLater);
                 break;
-            case ClientResponse.KeyExpired:
+            case ClientResponse.KeyExpired expired:
                 World.Coverage.Sometimes(Probe.KeyExpired);
+                Require(!isLater || expired.Job is null || expired.Job == history.Answer!.Job
+                        || IsForgettable(history),
+                    $"{key} is said to be expired with job {expired.Job}; {history.Answer} was before");
                 Require(MayBeExpired(history),
                     $"{key} is said to be expired before its time: {history}; "
                     + $"{string.Join("; ", _histories.Values.Where(one => one.EndedAt < Instant.Never))}");
@@ -149,6 +148,20 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         Require(accepted.WasDuplicate || !history.WasFirstTold,
             $"{history.Key} is accepted for the first time twice; {answer}");
         history.WasFirstTold |= !accepted.WasDuplicate;
+    }
+
+    private void OnReused(
+        KeyHistory history, PayloadFingerprint given, ClientResponse.KeyReused reused, bool isLater)
+    {
+        World.Coverage.Sometimes(Probe.KeyReusedForAnother);
+        Require(reused.Given == given && reused.Stored != given,
+            $"{history.Key} of payload {given} is answered {reused}");
+        Require(_offered.Contains((history.Key, reused.Stored)),
+            $"{history.Key} is said to be of payload {reused.Stored}, which nobody has sent");
+        // Before the first answer, another submission may have had the key and lost it again.
+        if (!isLater || history.Answer is not { } answer || IsForgettable(history)) return;
+        Require(reused.Stored == answer.Payload && reused.Job == answer.Job,
+            $"{history.Key} is answered {reused}; {answer} was before");
     }
 
     private void OnRejected(

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Diagnostics;
+using System.Globalization;
 using Hyperscale.Det.Sim.Search.Exhaustive;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -43,11 +45,26 @@ internal static class ExploreCommand
             var bounds = new ExplorationBounds(
                 parsed.GetValue(replicas), parsed.GetValue(views), parsed.GetValue(entries),
                 parsed.GetValue(crashes), parsed.GetValue(ticks));
-            var model = new GroupModel(bounds);
-            return SearchReport.Run(
-                model, parsed.GetValue(states), "replicas",
-                () => $"{model.Committing} of them with a client's entry committed");
+            return Search(new GroupModel(bounds), parsed.GetValue(states));
         });
         return command;
+    }
+
+    private static int Search(GroupModel model, int statesMax)
+    {
+        var watch = Stopwatch.StartNew();
+        var result = new StateSearch<GroupState>(model).Run(statesMax);
+        var seconds = watch.Elapsed.TotalSeconds;
+        foreach (var step in result.Way) Console.WriteLine($"    {step}");
+        var end = result.Violation is not null ? $"broken: {result.Violation}"
+            : result.IsComplete ? "exhausted: every state within the bounds"
+            : "bounded: there are more states";
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{result.States} states, {model.Committing} of them with a client's entry committed; "
+            + $"{result.LocalStates} states of single replicas; {result.Transitions} transitions; "
+            + $"depth {result.Depth}; {seconds:F1} s, {result.States / seconds:F0} states/s"));
+        Console.WriteLine(end);
+        return result.Violation is null ? SimCommands.Ok : SimCommands.Failed;
     }
 }

@@ -33,7 +33,6 @@ public static class SimCommands
             MutantsCommand.Create(),
             CoverageCommand.Create(),
             ExploreCommand.Create(active),
-            ExhaustCommand.Create(active),
             StudyCommand.Create(),
             CostsCommand.Create(),
             CrowdCommand.Create(),

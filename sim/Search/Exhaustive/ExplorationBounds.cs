@@ -45,15 +45,8 @@ internal enum EventKind : byte
 
     /// <summary>All deadlines of the replica pass.</summary>
     Ticked,
-
-    /// <summary>The first leader of the gates sends the heartbeats that give it a lease.</summary>
-    Woken,
-
-    /// <summary>The start of the gates is over.</summary>
-    Opened,
 }
 
 /// <summary>An event of one replica.</summary>
 /// <param name="Argument">Number of the letter, the kept records or the proposal.</param>
-/// <param name="Lost">How many letters are lost that were ahead of this one on its connection.</param>
-internal readonly record struct WorldEvent(EventKind Kind, int Replica, int Argument = 0, byte Lost = 0);
+internal readonly record struct WorldEvent(EventKind Kind, int Replica, int Argument = 0);

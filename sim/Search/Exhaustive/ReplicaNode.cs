@@ -72,8 +72,6 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
                 Step(new VsrInput.Tick());
                 break;
             case EventKind.Crashed:
-            case EventKind.Woken:
-            case EventKind.Opened:
             default:
                 throw new UnreachableException($"unhandled {next}");
         }

@@ -3,7 +3,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
 
-namespace Hyperscale.Det.Sim.Studies;
+namespace Hyperscale.Det.Sim.Studies.Day;
 
 /// <summary>Real gates, managers and workers in virtual time. A study adds its distances, users and
 /// workloads.</summary>
@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Sim.Studies;
 internal abstract class StudyCluster(ulong seed)
 {
     /// <summary>By how much a message may exceed half the round trip.</summary>
-    public const int JitterPercent = 15;
+    private const int JitterPercent = 15;
 
     private const long WallOrigin = 1_700_000_000_000;
 
