@@ -61,10 +61,18 @@ public static class SimCommands
     internal static int OnMutant(ParseResult parsed, string name)
     {
         if (MutantShelf.Named(name) is not { } mutant) return NoMutant(name);
-        if (MutatedSimulator.Load(mutant, out var fault) is { } simulator)
-            return simulator.Invoke([.. parsed.Tokens.Select(token => token.Value)], name);
-        Console.Error.WriteLine(fault);
-        return Usage;
+        if ((CompiledMutants.OfProgram.Find(name) ?? Compile(mutant)) is not { } image) return Usage;
+        return new MutatedSimulator([image]).Invoke([.. parsed.Tokens.Select(token => token.Value)], name);
+    }
+
+    private static byte[]? Compile(Mutant mutant)
+    {
+        Console.Error.WriteLine($"compiling {mutant.Name}; this takes up to a minute, once for each build");
+        var image = MutantCompiler.Compile(mutant, out var fault);
+        if (image is null) Console.Error.WriteLine(fault);
+        else if (CompiledMutants.OfProgram.Keep(mutant.Name, image) is { } reason)
+            Console.Error.WriteLine($"the next run must compile it again: {reason}");
+        return image;
     }
 
     internal static int NoMutant(string name)

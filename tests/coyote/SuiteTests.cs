@@ -2,6 +2,7 @@ using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Search.Coyote;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Coyote.Suites;
+using Hyperscale.Det.Tests.Sim;
 using Microsoft.Coyote;
 
 namespace Hyperscale.Det.Tests.Exploration;
@@ -32,7 +33,8 @@ public abstract class SuiteTests(ITestOutputHelper output)
     private protected void SampleHolds(TestProgram program, Configuration configuration) =>
         Passes(report => report.OfSample(Name, new Batch(program, configuration).Run()));
 
-    /// <summary>The bug's monitor fails, and it fails in the same way on the saved trace.</summary>
+    /// <summary>The bug's monitor fails, and it fails in the same way on the saved trace. That has a
+    /// page.</summary>
     private protected void MonitorFinds(PlantedBug bug)
     {
         var found = SuiteRunner.Run(SuiteRunner.Hunt(bug, schedules: 500, seed: 1), jobs: 1);
@@ -41,6 +43,12 @@ public abstract class SuiteTests(ITestOutputHelper output)
         var saved = TestMethods.Read(TestMethods.Write(found.Broken!)!, out var fault);
         Assert.True(saved is not null, fault);
         Assert.Equal(found.Failure!.Message, saved.Replay(new())?.Message);
+
+        var (trace, page) = (Path.Combine(Folder, $"{Name}.json"), Path.Combine(Folder, $"{Name}.html"));
+        File.WriteAllText(trace, found.Broken!.Write());
+        string[] replay = ["explore", "--coyote", "--replay", trace, "--html", page, "--html-steps", "2000"];
+        Assert.Equal(SimCommands.Failed, SimCall.Run(replay).GetAwaiter().GetResult().ExitCode);
+        Assert.EndsWith("</html>", File.ReadAllText(page).TrimEnd(), StringComparison.Ordinal);
     }
 
     private void Passes(Func<CoyoteReport, bool> search)

@@ -166,7 +166,7 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         _found.Subject = $"{CreateKey(attempt)}, {state} on {worker},";
         var (past, process) = (GetHistory(attempt), FindProcess(attempt));
         if (!IsPossible(state, attempt, _world.HostOf(worker)))
-            _found.Add($"cannot have ended so; its process: {process?.ExitCode} {process?.Fault}");
+            _found.Add(DescribeEnd(attempt, _world.HostOf(worker), process));
         if (process is null)
         {
             _found.Compare("requests without a process", told.Requests, 0);
@@ -230,6 +230,19 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         var least = isUntold ? (MeasureLoadSeconds(process) * 900) - ran.Milliseconds : 0;
         _found.Compare(
             "unknown time", unknown.Milliseconds, new Interval(least, Math.Max(0, most.Milliseconds)));
+    }
+
+    private string DescribeEnd(int attempt, SimHost worker, SimProcess? process)
+    {
+        var right = Enum.GetValues<AttemptState>().Where(state => IsPossible(state, attempt, worker));
+        var truth = process switch
+        {
+            null => "never started",
+            { ExitCode: { } code } => $"exited with {code} {process.Fault}".TrimEnd(),
+            _ => process.Fault is { } fault ? $"ended: {fault}" : "has not exited",
+        };
+        var expected = string.Join(" or ", right.Select(state => $"{state}").DefaultIfEmpty("no end"));
+        return $"has the wrong state; right is {expected}. Its process {truth}";
     }
 
     private bool IsPossible(AttemptState state, int attempt, SimHost worker)

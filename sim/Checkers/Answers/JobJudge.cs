@@ -164,7 +164,14 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         var mayBeStopped = IsBroken || rule.HasLoadStop(slot.Datacenter)
             || (job.Spec.StopWithoutGate ?? World.Plan.Options.Gate.Capacity.JobStopWithoutGate) is not null
             || job.Spec.Datacenters.MovesOnLoss;
-        var isPossible = state switch
+        if (IsPossible(state)) return;
+
+        var right = Enum.GetValues<SlotState>().Where(IsPossible).Select(one => $"{one}");
+        var expected = string.Join(" or ", right.DefaultIfEmpty("that it goes on, with a retry if needed"));
+        Found.Add(
+            $"has the wrong state; right is {expected}. {completed} of {models.Count} workflows completed");
+
+        bool IsPossible(SlotState end) => end switch
         {
             SlotState.Completed => completed == models.Count,
             SlotState.Failed => completed < models.Count && (results.Any(EndsForGood)
@@ -174,7 +181,6 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
             SlotState.Cancelled => mayBeStopped || slot.IsLate || job.State == JobState.Cancelled
                 || History is { IsCancelAsked: true, IsCancelPromised: false },
         };
-        if (!isPossible) Found.Add("cannot have ended so");
 
         bool EndsForGood(WorkflowResult result) =>
             result.Outcome.State is not (AttemptState.Completed or AttemptState.Cancelled)

@@ -1,7 +1,9 @@
 using System.Collections;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
@@ -16,6 +18,8 @@ namespace Hyperscale.Det.Sim.Search.Records;
 /// <param name="onTime">Called for each time that is new in its cell.</param>
 internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null)
 {
+    private static readonly Assembly Simulator = typeof(WatchedValue).Assembly;
+
     private readonly HashSet<object> _owned = new(ReferenceEqualityComparer.Instance);
     private readonly List<(Cell Cell, object Value)> _waiting = [];
     private readonly Stack<object> _claims = new();
@@ -100,7 +104,7 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
         var first = _waiting.Count;
         for (var i = 0; i < layout.Fields.Length; i++)
         {
-            if (layout.Fields[i].GetValue(value) is not { } part) continue;
+            if (layout.Fields[i].GetValue(value) is not { } part || IsViewOfWorld(layout, part)) continue;
             if (!layout.MayBeShared[i] || Claim(part) || TypeLayout.Of(part.GetType()).IsLeaf)
                 _waiting.Add((cell.Fields[i], part));
         }
@@ -108,6 +112,11 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
         for (var i = first; i < _waiting.Count; i++) ReadChild(cell, _waiting[i].Cell, _waiting[i].Value);
         _waiting.RemoveRange(first, _waiting.Count - first);
     }
+
+    /// <summary>A small world gives a machine a view of itself. That is no state of the machine, and it leads
+    /// back to the machine.</summary>
+    private static bool IsViewOfWorld(TypeLayout owner, object part) =>
+        part.GetType().Assembly == Simulator && owner.Type.Assembly == typeof(INode).Assembly;
 
     private void ReadElements(Cell cell, IEnumerable elements)
     {

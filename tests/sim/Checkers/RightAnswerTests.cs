@@ -57,7 +57,8 @@ public sealed class RightAnswerTests
     [InlineData(AttemptState.KilledByGuard)]
     public void An_attempt_cannot_have_ended_otherwise_than_its_process(AttemptState state) =>
         AssertWrong(
-            "cannot have ended so", With(Result with { Outcome = Result.Outcome with { State = state } }));
+            "has the wrong state; right is Completed. Its process exited with 0",
+            With(Result with { Outcome = Result.Outcome with { State = state } }));
 
     [Fact]
     public void A_doubt_about_complete_numbers_is_wrong() => AssertWrong(

@@ -16,6 +16,10 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
 
     private static readonly Plan Calm = CalmPlan.Smallest with { FaultsEnd = Duration.FromSeconds(8) };
 
+    // The other two take minutes, and differ only in size.
+    public static TheoryData<string> ClusterProfiles =>
+        [.. Profile.All.Select(profile => profile.Name).Except(["large", "performance"])];
+
     public void Dispose() => Assert.Empty(page.Errors);
 
     [Fact]
@@ -113,6 +117,15 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
             await page.TextAsync(".chain"));
     }
 
+    [Theory]
+    [InlineData("keys")]
+    [InlineData("completion")]
+    public Task A_small_world_has_a_page(string profile) => AssertPageOpensAsync(profile);
+
+    [Theory(Explicit = true)]
+    [MemberData(nameof(ClusterProfiles))]
+    public Task Every_profile_of_clusters_has_a_page(string profile) => AssertPageOpensAsync(profile);
+
     [Theory(Explicit = true)]
     [InlineData("a-share-is-the-whole-budget", "RetriesKeepBudget")]
     [InlineData("a-grant-is-not-sent", "GrantedRetryStarts")]
@@ -175,6 +188,12 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
 
         Assert.Matches("of 50,000 steps", await page.TextAsync("#count"));
         Assert.InRange(page.Bytes, 0, 3_500_000);
+    }
+
+    private async Task AssertPageOpensAsync(string profile)
+    {
+        Assert.Equal(0, await page.ReplayAsync("--seed", "1", "--profile", profile, "--html-steps", "2000"));
+        Assert.InRange(await page.ValueAsync<int>("view.run.steps.length"), 1, 2000);
     }
 
     private sealed class Commits : ITrace
