@@ -77,7 +77,7 @@ internal static class TotalPlans
     public static LoadJob Smallest(int datacenters) => new(
         $$"""
         { "name": "total", "datacenters": { "count": {{datacenters}}, "load": "total", "onLoss": "move" },
-          "variables": { "serial": { "counter": 1 } },
+          "retryBudget": 2, "retryBudgetPerWorkflow": 2, "variables": { "serial": { "counter": 1 } },
           "workflows": [ { "name": "load", "kind": "http", "rate": 2, "duration": "40s",
             "http": { "url": "${TARGET}/${serial}" } } ] }
         """, new Dictionary<string, string>());

@@ -34,6 +34,7 @@ internal sealed class GrantedRetryStarts : Promise
     [Start]
     [Cold]
     [OnEventDoAction(typeof(Granted), nameof(OnGranted))]
+    [IgnoreEvents(typeof(Settled))]
     private sealed class AllStarted : State;
 
     [Hot]

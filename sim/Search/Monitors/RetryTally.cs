@@ -9,14 +9,7 @@ namespace Hyperscale.Det.Sim.Search.Monitors;
 public sealed class RetryTally(int total, int cap)
 {
     private readonly SortedMap<(int Slot, int Workflow), int> _used = [];
-
-    /// <summary>The attempt after a handover is free, so it keeps the number.</summary>
-    public static AttemptKey WithoutHandovers(AttemptKey attempt, SortedKeys<AttemptKey> handedOver) =>
-        attempt with
-        {
-            Attempt = attempt.Attempt - Enumerable.Range(1, attempt.Attempt - 1)
-                .Count(earlier => handedOver.Contains(attempt with { Attempt = earlier })),
-        };
+    private readonly SortedKeys<SlotKey> _moved = [];
 
     /// <summary>Returns the limit that is exceeded, or null. A repeat counts nothing.</summary>
     /// <param name="attempt">Numbered without its handovers.</param>
@@ -28,8 +21,17 @@ public sealed class RetryTally(int total, int cap)
         if (ofWorkflow > cap)
             return $"with {attempt} its workflow has used {ofWorkflow} retries over all datacenters; "
                 + $"{cap} are allowed";
-        return _used.Values.Sum() is var ofJob && ofJob > total
-            ? $"with {attempt} {attempt.Slot.Job} has used {ofJob} retries; {total} are allowed"
-            : null;
+        return FindExcess($"{attempt}");
     }
+
+    /// <summary>The same for a part that leaves this slot. No workflow pays for that.</summary>
+    public string? CountMove(SlotKey from)
+    {
+        _moved.Add(from);
+        return FindExcess($"the move from {from}");
+    }
+
+    private string? FindExcess(string cause) => _used.Values.Sum() + _moved.Count is var used && used > total
+        ? $"with {cause} its job has used {used} retries; {total} are allowed"
+        : null;
 }

@@ -13,6 +13,9 @@ public sealed class LostDatacentersTests(ITestOutputHelper output) : SuiteTests(
     public void A_job_ends_without_a_silent_datacenter_in_every_order() => EveryScheduleHolds(Silence);
 
     [Fact]
+    public void A_move_and_a_retry_share_the_budget_in_every_order() => EveryScheduleHolds(Move);
+
+    [Fact]
     public void A_real_total_moves_and_is_never_exceeded() => SampleHolds(Total, Pct(schedules: 4));
 
     [Fact]

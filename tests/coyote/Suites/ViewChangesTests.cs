@@ -46,6 +46,9 @@ public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(outp
         UsualOrderHolds(LastRetryAtManagers);
 
     [Fact]
+    public void A_job_completes_when_its_worker_dies_with_its_primary() => UsualOrderHolds(WorkerWithPrimary);
+
+    [Fact]
     public void A_job_completes_without_a_silent_datacenter() =>
         UsualOrderHolds(EnoughResults);
 

@@ -36,6 +36,11 @@ internal sealed record Departure(string Name, Func<Place, bool> Fits, Func<Place
         Both(Of(Fault.Delay, LongMs, IsMessage), Of(Fault.SenderCrashes, ShortMs, IsMessage)),
     ];
 
+    /// <summary>Nobody who lives knows whether the workload has started.</summary>
+    public static readonly Departure WorkerDiesWithPrimary = Both(
+        Of(Fault.SenderCrashes, LongMs, at => at.Has<Message.AttemptAccepted>()),
+        Of(Fault.ReceiverCrashes, LongMs, at => Place.IsPrimary(at.Receiver, NodeRole.Manager)));
+
     /// <summary>The primary fails before each of its inputs, and before each of its messages leaves.
     /// </summary>
     public static Departure[] OfPrimary(NodeRole role)

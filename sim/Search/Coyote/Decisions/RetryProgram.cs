@@ -25,25 +25,43 @@ internal sealed record RetryProgram(string Name, RetrySettings Job, int Failures
     {
         var world = new RetryWorld(Job, stage.Rules);
         var actors = new DecisionActors(world, stage, () => StartAttempts(world));
-        foreach (var (number, dc) in world.Datacenters.Index())
-        {
-            var name = $"datacenter {number}";
-            actors.Add<WorkloadActor>(
-                $"an attempt fails in {name}", () => dc.CanEnd, () => dc.Fail(Fixed),
-                new Limit($"failed attempts in {name}", Failures));
-            actors.AddConnection(dc.Questions);
-            actors.AddConnection(dc.Answers);
-            actors.AddLog(name, dc.Log, () => dc.Commit(isLed: true));
-            if (ChangesManager) actors.AddNewLeaders(name, dc.Log, dc.ChangeLeader);
-        }
+        for (var part = 0; part < Job.Datacenters; part++) AddPart(world, actors, part);
 
-        string[] links = [.. world.Datacenters.SelectMany(dc => new[] { dc.Questions, dc.Answers })];
+        // Each move takes a retry, and makes a slot.
+        var slots = Job.Datacenters + (Job.MovesOnLoss ? Job.Total : 0);
+        string[] links = [.. Enumerable.Range(0, slots).SelectMany(RetryingDatacenter.ListLinks)];
+        foreach (var link in links) actors.AddConnection(link);
         if (LosesMessages) actors.AddLosses(links);
         if (RepeatsMessages) actors.AddCopies(links);
         actors.AddLog("the gates", world.Log, () => world.Commit(isLed: true));
         actors.AddTimers(Timers);
         if (ChangesGate) actors.AddNewLeaders("the gates", world.Log, kept => world.ChangeLeader(kept, true));
         return actors;
+    }
+
+    private void AddPart(RetryWorld world, DecisionActors actors, int part)
+    {
+        var name = $"datacenter {part}";
+        actors.Add<WorkloadActor>(
+            $"an attempt fails in {name}", () => Dc().CanEnd, () => Dc().Fail(Fixed),
+            new Limit($"failed attempts in {name}", Failures));
+        if (ChangesManager)
+        {
+            actors.AddLog(name, Dc().Log, () => Dc().Commit(isLed: true));
+            actors.AddNewLeaders(name, Dc().Log, Dc().ChangeLeader);
+        }
+
+        if (!Job.HasLosses) return;
+        actors.Add<FailureActor>(
+            $"a worker of {name} dies", () => Dc().CanEnd, () => Dc().Lose(Fixed),
+            new Limit($"lost workers in {name}", 1));
+        actors.Add<FailureActor>(
+            $"the gates give {name} up", () => world.CanGiveUp(Dc()), () => world.GiveUp(Dc()),
+            new Limit($"silences of {name}", 1));
+        actors.Add<ConnectionActor>($"{name} reports", () => world.CanReport(Dc()), () => world.Report(Dc()));
+
+        // It is another one after a move.
+        RetryingDatacenter Dc() => world.Datacenters[part];
     }
 
     private void StartAttempts(RetryWorld world)

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
-using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -14,13 +14,14 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 
 /// <summary>Tells Coyote's monitors what clients and targets see of a cluster. It judges nothing.</summary>
 internal sealed class PromiseWatcher(Promises promises)
-    : Checker("promises", CheckerViews.Sent | CheckerViews.Effects)
+    : Checker("promises", CheckerViews.Steps | CheckerViews.Sent | CheckerViews.Effects)
 {
     private readonly Dictionary<JobId, Message.ReserveSlot> _jobs = [];
     private readonly Dictionary<ClientRequest, string> _requests = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _submitted = [];
     private readonly HashSet<string> _answered = [];
-    private readonly SortedKeys<AttemptKey> _handedOver = [];
+    private readonly Dictionary<string, JobSpec> _files = [];
+    private readonly RetryWatcher _retries = new(promises);
     private readonly Dictionary<AttemptKey, bool> _isStartOwed = [];
     private readonly HashSet<JobId> _cancelled = [];
 
@@ -28,7 +29,8 @@ internal sealed class PromiseWatcher(Promises promises)
     {
         if (request is ClientRequest.CancelJob cancel && _cancelled.Add(cancel.Job))
             SettleRetries(attempt => attempt.Slot.Job == cancel.Job, "is cancelled");
-        if (request is not ClientRequest.SubmitJob { Spec.Name: var name }) return;
+        if (request is not ClientRequest.SubmitJob { Spec.Name: var name } submit) return;
+        _files[name] = submit.Spec;
         // Each request needs some answer, and its key a final one.
         promises.Tell(new SubmissionIsAnswered.Submitted(_requests[request] = $"request {requestId}"));
         if (_submitted.Add(KeyOf(name))) promises.Tell(new SubmissionIsAnswered.Submitted(KeyOf(name)));
@@ -42,6 +44,12 @@ internal sealed class PromiseWatcher(Promises promises)
             OnJobEnded(job.Id, job.State, job.Reason);
     }
 
+    public override void OnStep(
+        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+        if (input is NodeInput.StopAsked) _retries.OnStopAsked(host);
+    }
+
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (message is Message.ReserveSlot reserve) _jobs[reserve.Slot.Job] = reserve;
@@ -51,8 +59,6 @@ internal sealed class PromiseWatcher(Promises promises)
             _isStartOwed[started] = false;
         }
 
-        if (message is Message.AttemptFinished { Outcome.IsHandedOver: true } finished)
-            _handedOver.Add(finished.Attempt);
         if (message is Message.SlotFinished { Outcome.State: SlotState.Failed } failed)
             SettleRetries(attempt => attempt.Slot == failed.Slot, "ends with its slot");
     }
@@ -68,13 +74,12 @@ internal sealed class PromiseWatcher(Promises promises)
 
     public override void OnProcessStarted(SimProcess process)
     {
-        var (attempt, job) = (process.Attempt, _jobs[process.Attempt.Slot.Job]);
         // The steps before and after a load are jobs of their own.
-        if (!process.Workflow.IsOnce && IsRemembered(job.Spec.Name))
-            promises.Tell(new KeyHasOneJob.Started(KeyOf(job.Spec.Name), job.Slot.Job));
-        if (attempt.Attempt == 1 || job.Retries is not RetryShare(var total, var cap, _)) return;
-        promises.Tell(
-            new RetriesKeepBudget.Started(RetryTally.WithoutHandovers(attempt, _handedOver), total, cap));
+        if (process.Workflow.IsOnce) return;
+        var job = process.Attempt.Slot.Job;
+        var name = _jobs[job].Spec.Name;
+        if (IsRemembered(name)) promises.Tell(new KeyHasOneJob.Started(KeyOf(name), job));
+        _retries.OnStarted(process, _files[name]);
     }
 
     public override void OnProcessEnded(SimProcess process)

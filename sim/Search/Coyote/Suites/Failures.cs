@@ -27,6 +27,15 @@ internal static class Failures
     public static readonly RetryProgram RepeatedNews =
         LastRetry with { Name = "news of a retry comes twice", ChangesGate = false, RepeatsMessages = true };
 
+    public static readonly RetryProgram SecondRetry =
+        new("news of a second retry comes twice", new(1, 1, Total: 2, Cap: 2), Failures: 2, Timers: 2)
+        {
+            RepeatsMessages = true,
+        };
+
+    public static readonly RetryProgram SharedCap =
+        new("two datacenters want second retries", new(2, 1, Total: 3, Cap: 2), Failures: 2, Timers: 2);
+
     public static readonly GuardProgram Guard = new("a workload leaks", Samples: 4);
 
     public static readonly ClusterProgram AnyNode = new("any node fails", Gates: 1, Managers: [1], OfAnyNode)
@@ -86,7 +95,7 @@ internal static class Failures
         effect => effect is GuardEffect.Kill ? null : effect);
 
     public static readonly Suite Suite = new(
-        "failures", [LastRetry, LostNews, RepeatedNews, Guard],
+        "failures", [LastRetry, LostNews, RepeatedNews, SecondRetry, SharedCap, Guard],
         [AnyNode, Workers, Retries, Deadline, OnceSteps],
         [GreedyManager, MuteGate, HopefulClient, HarshGuard, MildGuard],
         [

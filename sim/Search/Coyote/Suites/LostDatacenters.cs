@@ -29,6 +29,13 @@ internal static class LostDatacenters
         ChangesLeader = true,
     };
 
+    public static readonly RetryProgram Move = new(
+        "a move races with a retry", new(1, 1, Total: 2, Cap: 2) { HasLosses = true, MovesOnLoss = true },
+        Failures: 1, Timers: 1)
+    {
+        ChangesGate = true,
+    };
+
     public static readonly ClusterProgram Total = new(
         "a total moves", Gates: 1, Managers: [1, 1],
         [DatacenterCutOff, DatacenterCutOff, SenderCrashes, Stop])
@@ -48,7 +55,7 @@ internal static class LostDatacenters
         effect => effect is DeadlineEffect.ProposeDeadline ? null : effect);
 
     public static readonly Suite Suite = new(
-        "lost-datacenters", [LateResult, Silence], [Total], [StubbornDatacenter, PatientGate],
+        "lost-datacenters", [LateResult, Silence, Move], [Total], [StubbornDatacenter, PatientGate],
         [Probe.PartMoved, Probe.LateNumbersOfMovedPart])
     {
         // Each lasts a minute of virtual time.

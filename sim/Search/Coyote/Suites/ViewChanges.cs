@@ -101,6 +101,16 @@ internal static class ViewChanges
         Departures = Departure.OfPrimary(NodeRole.Manager),
     };
 
+    /// <summary>The workload is lost, and its retry completes.</summary>
+    public static readonly BoundedProgram WorkerWithPrimary = new(
+        new("a worker dies with its primary", Gates: 1, Managers: [3], []),
+        Cue.First<Message.AttemptAccepted>(), Departure.OfMessages)
+    {
+        UsualFault = Departure.WorkerDiesWithPrimary,
+        Lasts = Duration.FromSeconds(5),
+        Workloads = 2,
+    };
+
     /// <summary>One datacenter is cut off, and the job waits a moment for it after the other's result.
     /// </summary>
     public static readonly BoundedProgram EnoughResults = new(
@@ -146,7 +156,7 @@ internal static class ViewChanges
             Probe.JobSurvivedCrashOfItsGate, Probe.SlotSurvivedCrashOfItsManager,
         ])
     {
-        Searches = [LastRetryAtGates, LastRetryAtManagers, EnoughResults, Deadline],
+        Searches = [LastRetryAtGates, LastRetryAtManagers, WorkerWithPrimary, EnoughResults, Deadline],
         SchedulesInCi = 175,
     };
 }

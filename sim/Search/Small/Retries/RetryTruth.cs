@@ -40,7 +40,11 @@ internal sealed class RetryTruth(int total, int cap, Rules rules)
     public bool TryMove(SlotKey slot, bool isFree)
     {
         if (Left == 0 || !_closed.Add(slot)) return false;
-        if (!isFree) _paidMoves++;
+        foreach (var granted in _counted.Where(next => next.Slot == slot))
+            rules.Promises?.Tell(new GrantedRetryStarts.Settled(granted, "moves with its part"));
+        if (isFree) return true;
+        _paidMoves++;
+        rules.Promises?.Tell(new RetriesKeepBudget.Moved(slot, total, cap));
         return true;
     }
 

@@ -194,9 +194,7 @@ internal sealed class RetryWorld : LedgerWorld
         Offer($"{i} asks to go on", 5, () => Dc().IsRunning, _ => Dc().AskToGoOn(), i);
         Offer($"{i} reaches no gate", 1, IsAnswerDue, _ => Dc().Stop(CancelCause.NoGate));
         Offer($"{i} reports", 20, () => CanReport(Dc()), _ => Report(Dc()), i);
-        Offer(
-            $"the gate gives {i} up", 1, () => MayMove && NextOn(Dc().Questions) is not null && IsIdle(Dc()),
-            _ => Propose(new JobCommand.SlotLost(Dc().Key, new SlotOutcome(SlotState.Failed, "lost", []))));
+        Offer($"the gate gives {i} up", 1, () => CanGiveUp(Dc()), _ => GiveUp(Dc()));
 
         RetryingDatacenter Dc() => Datacenters[i];
         bool IsAnswerDue() => NextOn(Dc().Answers) is not null;
@@ -232,9 +230,14 @@ internal sealed class RetryWorld : LedgerWorld
     private bool IsIdle(RetryingDatacenter dc) => Log.HasRoom && Truth.IsRunning(dc.Key)
         && !Log.Proposed.Any(one => one is not JobCommand.RetryCounted && ((IAboutSlot)one).Slot == dc.Key);
 
-    private bool CanReport(RetryingDatacenter dc) => _settings.HasLosses && dc.HasEnded && IsIdle(dc);
+    public bool CanGiveUp(RetryingDatacenter dc) => MayMove && NextOn(dc.Questions) is not null && IsIdle(dc);
 
-    private void Report(RetryingDatacenter dc)
+    public void GiveUp(RetryingDatacenter dc) =>
+        Propose(new JobCommand.SlotLost(dc.Key, new SlotOutcome(SlotState.Failed, "lost", [])));
+
+    public bool CanReport(RetryingDatacenter dc) => _settings.HasLosses && dc.HasEnded && IsIdle(dc);
+
+    public void Report(RetryingDatacenter dc)
     {
         var outcome = dc.Result!;
         var workflows = outcome.Workflows

@@ -44,10 +44,10 @@ internal sealed class RetryingDatacenter
     public ModelLog<DispatchCommand> Log { get; }
 
     /// <summary>The connection to the leading gate.</summary>
-    public string Questions => $"datacenter {Key.Slot} > gates";
+    public string Questions => ListLinks(Key.Slot)[0];
 
     /// <summary>The connection from the leading gate.</summary>
-    public string Answers => $"gates > datacenter {Key.Slot}";
+    public string Answers => ListLinks(Key.Slot)[1];
 
     public bool HasEnded => Slot.Outcome is not null;
 
@@ -58,6 +58,9 @@ internal sealed class RetryingDatacenter
     private SlotRecord Slot => _ledger.Find(Key)!;
 
     private SpecTrace Spec => _world.Rules.Spec;
+
+    public static string[] ListLinks(int slot) =>
+        [$"datacenter {slot} > gates", $"gates > datacenter {slot}"];
 
     public void Start(Rng dice)
     {
