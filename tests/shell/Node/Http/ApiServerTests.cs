@@ -4,6 +4,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Cli;
 using Hyperscale.Det.Tests.Shell.Node.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -169,14 +170,12 @@ public sealed class ApiServerTests
         var expected = $"hyperscale_cluster_problems{{node=\"{api.Gate.Id}\"}} {problems.Count}\n";
 
         Assert.Contains("another problem", problems);
-        while (!(await ReadMetricsAsync()).Contains(expected, StringComparison.Ordinal))
-            await Task.Delay(10, Api.Cancellation);
-
-        async Task<string> ReadMetricsAsync()
+        await WaitFor.TrueAsync(async () =>
         {
             using var response = await api.SendAsync("GET", "/metrics");
-            return await response.Content.ReadAsStringAsync(Api.Cancellation);
-        }
+            var metrics = await response.Content.ReadAsStringAsync(Api.Cancellation);
+            return metrics.Contains(expected, StringComparison.Ordinal);
+        });
     }
 
     [Fact]
