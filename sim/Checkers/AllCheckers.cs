@@ -69,14 +69,12 @@ public static class AllCheckers
     ];
 
     /// <summary>Most rules take a ledger for one history. They are left out if the plan ends one.</summary>
-    /// <param name="checkers">Null for all.</param>
-    internal static IReadOnlyList<Checker> Fit(IReadOnlyList<Checker>? checkers, Plan plan)
+    internal static IReadOnlyList<Checker> Fit(IReadOnlyList<Checker> checkers, Plan plan)
     {
-        checkers ??= Create();
         if (plan.Story is not >= HostStory.AllManagersMadeAnew) return checkers;
         var leftOut = Create().Where(one => one is not (HostsReturn or AttemptOnce or ValuesOnce or LeasedWork
             or OneDatacenter or SnapshotsWhole or MessagesWhole or BoundedQueues or OneAnswer
-            or NodeInvariants or Liveness)).Select(one => one.Name).ToHashSet();
+            or NodeInvariants or Liveness or OneJobPerKey)).Select(one => one.Name).ToHashSet();
         // Gates that were all made anew give the same job ids again.
         if (plan.Story == HostStory.AllGatesMadeAnew)
             leftOut.UnionWith([new AttemptOnce().Name, new OneDatacenter().Name]);

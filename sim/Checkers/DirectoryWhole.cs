@@ -15,6 +15,8 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
 
     private readonly SortedMap<int, Life> _lives = [];
 
+    public override bool IsThinnedOut => !ChecksCopies;
+
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
         if (!host.Place.HasDisk) return;

@@ -63,7 +63,7 @@ public sealed class ErrorContained() : Checker("error-contained", CheckerViews.N
     {
         foreach (var node in cluster.Nodes)
         {
-            var crashes = World.HostOf(node.Node.Name).Errors.Crashes.Count;
+            var crashes = World.HostOf(node.Node.Name).Errors.ReadReports().Count;
             var mayLag = !IsOnlyFault || askedAt < LastCrash + Within;
             Require(node.Crashes.Count == crashes || (mayLag && node.Crashes.Count < crashes),
                 $"{node.Node} has had {crashes} internal errors, and is shown with {node.Crashes.Count}");

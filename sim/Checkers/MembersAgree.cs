@@ -9,8 +9,8 @@ using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A node's view of a member only moves forward, and only to claims that the member made. In a
-/// healed world, all running members agree on who is alive.</summary>
+/// <summary>A node's view of a member only moves forward, and only to claims that the member made. Its log
+/// tells of each change. In a healed world, all running members agree on who is alive.</summary>
 /// <param name="swimOf">The membership of a node; null if it has none.</param>
 public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
     : HealedAgreement("members-agree", CheckerViews.Steps, Bound)
@@ -53,9 +53,23 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
                 $"{host.Id} thought {before} of {member} and goes back to {view}");
             Require(view.Incarnation.Number <= _claimed.GetValueOrDefault(member.Name),
                 $"{host.Id} thinks {view} of {member}, which did not claim that");
-            if (view != before) views[member.Name] = view;
+            if (view == before) continue;
+            views[member.Name] = view;
+            var isNews = (view.State, view.Incarnation.Boot) != (before.State, before.Incarnation.Boot);
+            if (isNews && input is not NodeInput.Started && host.Node is GateNode or ManagerNode)
+                Require(effects.Effects.Any(effect => FindTold(effect) == (member, state)),
+                    $"{host.Id} now thinks {view} of {member}; it must tell that, and does not");
         }
     }
+
+    private static (NodeId Member, MemberState State)? FindTold(NodeEffect effect) => effect switch
+    {
+        NodeEffect.Emit(TelemetryEvent.MemberJoined(var member, _)) => (member, MemberState.Alive),
+        NodeEffect.Emit(TelemetryEvent.MemberReturned(var member)) => (member, MemberState.Alive),
+        NodeEffect.Emit(TelemetryEvent.MemberSuspected(var member)) => (member, MemberState.Suspect),
+        NodeEffect.Emit(TelemetryEvent.MemberDied(var member)) => (member, MemberState.Dead),
+        _ => null,
+    };
 
     protected override string? Disagreement()
     {

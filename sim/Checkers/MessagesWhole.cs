@@ -14,6 +14,8 @@ public sealed class MessagesWhole() : Checker("messages-whole", CheckerViews.Sen
     private readonly Dictionary<(Type, object?), long> _counts = [];
     private readonly FieldWriter _writer = new();
 
+    public override bool IsThinnedOut => !ChecksCopies;
+
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (!ChecksCopies) return;

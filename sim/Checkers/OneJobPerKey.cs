@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -7,6 +8,7 @@ using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -19,12 +21,26 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     private readonly HashSet<(IdempotencyKey Key, PayloadFingerprint Payload)> _offered = [];
     private bool _hasForgottenEarly;
 
+    // Each submission without a key gets one that is drawn.
+    private int _drawnKeys;
+
+    // The fewest keys that a gate's settings have allowed in one group.
+    private int _room = int.MaxValue;
+
     private IdempotencyConfig Config => World.Plan.Options.Gate.Idempotency;
 
     private Duration TtlMin => ByFastestGate(Duration.Shorter(Config.CommittedTtl, Config.RejectedTtl));
 
+    public override void OnStarted(SimHost host, RecoveredLog recovered)
+    {
+        if (host.Place.Role != NodeRole.Gate) return;
+        var settings = World.OptionsOf(host.Place).Gate.Idempotency;
+        _room = Math.Min(_room, settings.RetentionOf(World.Plan.Topology.LedgerGroups).EntriesMax);
+    }
+
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
+        if (request is ClientRequest.SubmitJob { Key: null }) _drawnKeys++;
         if (request is not ClientRequest.SubmitJob { Key: { } bare, Owner: var owner } submit) return;
         var key = World.Topology.ScopeKey(bare, owner);
         _offered.Add((key, PayloadOf(submit.Spec)));
@@ -76,6 +92,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         if (host.Node is not GateNode gate || !_ofGroup.TryGetValue(replica.Group, out var histories)) return;
         if (gate.Ledger.KeysOf(replica.Group) is not { } keys) return;
         _hasForgottenEarly |= keys.EvictedEarly + keys.ForgottenEarly > 0;
+        // A gate that only says that its index was full must not excuse itself.
+        Require(!_hasForgottenEarly || _histories.Count + _drawnKeys >= _room,
+            $"{host.Id} has room for {_room} keys, and has dropped one of {_histories.Count + _drawnKeys}");
         foreach (var history in histories)
         {
             var found = Look(gate.Ledger, keys, history);
@@ -126,6 +145,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     {
         if (entry.Status == IdempotencyStatus.Committed) history.Job ??= job;
         if (history.Job is not { } first) return;
+        // Gates that a script has made anew can reserve the key. No datacenter may take that job.
+        var hasOtherHistory = World.Plan.Story == HostStory.MostGatesMadeAnew && host.DiskLosses > 0;
+        if (hasOtherHistory && entry.Status == IdempotencyStatus.Pending) return;
         Require(job.Op <= first.Op || IsForgettable(history),
             $"the ledger of {host.Id} has {entry.Status} {job} of {history.Key}, whose job is {first}");
         Require(job == first || entry.Status == IdempotencyStatus.Pending || IsForgettable(history),

@@ -30,6 +30,8 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
 
     private Instant _usedAt;
 
+    public override bool IsThinnedOut => !ChecksCopies;
+
     /// <summary>A manager keeps what <c>before</c> has extracted until a gate confirms it. Only some runs
     /// wait for the files, because that takes time.</summary>
     public override bool IsAtRest => !(ChecksCopies && World.Now < FilesGoneAt && ListJobFiles().Any())

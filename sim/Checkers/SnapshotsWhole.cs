@@ -15,12 +15,17 @@ public sealed class SnapshotsWhole() : Checker("snapshots-whole", CheckerViews.S
     // Each look waits so much longer than the one before, because ledgers grow.
     private static readonly Duration Growth = Duration.FromMilliseconds(500);
 
+    // Such ledgers are compared quickly, so they are in every run.
+    private const int FewOperations = 4;
+
     private Instant _nextAt = Instant.Zero;
     private int _looks;
 
+    public override bool IsThinnedOut => !ChecksCopies && World.Plan.Operations.Count > FewOperations;
+
     public override void OnSample()
     {
-        if (!ChecksCopies || World.Now < _nextAt) return;
+        if (IsThinnedOut || World.Now < _nextAt) return;
         _nextAt = World.Now + (Growth * ++_looks);
         var keepers = World.Hosts.Where(host => host.Node is IReplicaNode).ToLookup(host => host.Place.Role);
         foreach (var role in keepers) Compare(role.ElementAt(_looks % role.Count()));

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -34,7 +35,9 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.Steps)
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
-        if (verdict != NodeVerdict.Overloaded) return;
+        // With the usual limits, these few jobs fill no log.
+        var mayBeFull = World.Plan.Options.Manager.ReplicaLimits != ReplicaLimits.Default;
+        if (verdict != NodeVerdict.Overloaded || !mayBeFull) return;
         if (input is NodeInput.Received { Message: Message.AttemptFinished finished })
             _endedLate.Add(finished.Attempt.Slot.Job);
     }

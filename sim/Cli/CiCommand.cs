@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Search.Census;
 using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 using Hyperscale.Det.Sim.Search.Coyote.Suites;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;
@@ -97,6 +98,8 @@ internal static class CiCommand
         var clusters = reports.Select(report => report.Tally).OfType<ClusterTally>();
         foreach (var row in ClusterTally.ListExcuses(clusters))
             Console.WriteLine($"    {row[0]} excuses {row[2]} of {row[1]} jobs");
+        foreach (var row in ClusterTally.ListSkips(clusters))
+            Console.WriteLine($"    in {row[1]} seeds, {row[0]}");
         return IsAllUsed(reports.SelectMany(report => report.Tally.Uses)) && reports.TrueForAll(Passes);
     }
 
@@ -127,18 +130,24 @@ internal static class CiCommand
     private static bool Explore(CoyoteReport report, int jobs)
     {
         var began = Stopwatch.GetTimestamp();
-        var searched = SuiteRunner.RunEach(Suite.All.SelectMany(SuiteRunner.SearchesInCi), jobs);
-        var passes = Suite.All.SelectMany(suite => suite.Searches, (suite, program) => (suite.Name, program))
-            .Zip(searched).All(one => report.OfCompleteSearch(one.First.Name, one.First.program, one.Second));
-        var schedules = searched.Sum(one => one.Schedules);
+        // The longest ones come first, so that no thread waits for the last one.
+        var samples = Suite.All.SelectMany(SuiteRunner.SamplesInCi);
+        List<Batch> batches = [.. samples, .. Suite.All.SelectMany(SuiteRunner.SearchesInCi)];
+        var results = SuiteRunner.RunEach(batches, jobs);
+        var byProgram = batches.Zip(results).ToLookup(pair => pair.First.Program, pair => pair.Second);
+        var passes = true;
         foreach (var suite in Suite.All)
         {
-            var sampled = SuiteRunner.Run(SuiteRunner.SamplesInCi(suite), jobs);
+            // Nothing runs after a broken rule.
+            foreach (var search in suite.Searches.Where(byProgram.Contains))
+                passes &= report.OfCompleteSearch(suite.Name, search, byProgram[search].Single());
+            if (!byProgram.Contains(suite.Clusters)) continue;
+            var sampled = Explored.Sum([.. byProgram[suite.Clusters]]);
             var goals = suite.Goals.ToDictionary(goal => $"{goal}", goal => sampled.Reached($"{goal}"));
             passes &= report.OfSample(suite, sampled) && IsAllUsed(goals);
-            schedules += sampled.Schedules;
         }
 
+        var schedules = results.Sum(result => result.Schedules);
         var took = Stopwatch.GetElapsedTime(began);
         Console.WriteLine($"coyote: {schedules} schedules in {took.TotalSeconds:F0} s");
         return passes;

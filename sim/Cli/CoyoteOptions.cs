@@ -21,8 +21,8 @@ internal sealed class CoyoteOptions(string? active)
     private readonly Option<string> _strategy = new Option<string>("--strategy")
     {
         Description = "Coyote: how it chooses the next event in a cluster.",
-        DefaultValueFactory = _ => Strategy.PortfolioName,
-    }.AcceptOnlyFromAmong([Strategy.PortfolioName, .. Strategy.All.Select(strategy => strategy.Name)]);
+        DefaultValueFactory = _ => Strategy.Portfolio.Name,
+    }.AcceptOnlyFromAmong([.. Strategy.All.Select(strategy => strategy.Name)]);
 
     private readonly Option<int> _iterations = SimCommands.NumberOption(
         "--iterations", 500,
@@ -139,7 +139,7 @@ internal sealed class CoyoteOptions(string? active)
     private bool Explore(ParseResult parsed, Suite suite, CoyoteReport report, List<Explored> results)
     {
         var (count, seed) = (parsed.GetValue(_iterations), (uint)parsed.GetValue(_seed));
-        var strategy = Strategy.All.SingleOrDefault(one => one.Name == parsed.GetValue(_strategy));
+        var strategy = Strategy.All.Single(one => one.Name == parsed.GetValue(_strategy));
         if (IsGiven(parsed, _complete)) return Search(suite.Decisions, parsed.GetValue(_complete));
         if (IsGiven(parsed, _bound)) return Search(suite.Searches, parsed.GetValue(_bound));
         if (!parsed.GetValue(_planted))

@@ -51,7 +51,11 @@ public sealed class CheckBoard
         {
             _world.Coverage.Used(rule.Name, rule.Judged);
             _world.Coverage.AddExcuses(rule.Name, rule.Excused);
+            if (rule.IsThinnedOut) _world.Coverage.Skipped($"{rule.Name} is thinned out");
         }
+
+        var every = _world.Plan.Options.Host.InvariantsEvery;
+        if (every > 1) _world.Coverage.Skipped($"invariants runs every {every} steps");
     }
 
     internal void OnStarted(SimHost host, RecoveredLog recovered)

@@ -44,6 +44,9 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>Whether the run may end as far as this checker is concerned.</summary>
     public virtual bool IsAtRest => true;
 
+    /// <summary>Whether this seed skips the rule, or a part of it, to save time.</summary>
+    public virtual bool IsThinnedOut => false;
+
     /// <summary>False for a watcher that only counts situations, and never fails a run.</summary>
     public virtual bool IsRule => true;
 
@@ -62,8 +65,8 @@ public abstract class Checker(string name, CheckerViews views)
             || limits.BatchBytesMax < ReplicaLimits.Default.BatchBytesMax);
 
     /// <summary>Whether slow checks of copies run in this seed. Profiles vary with the seed's remainders by
-    /// 2, 3 and 5, so it is one in seven.</summary>
-    protected bool ChecksCopies => World.Plan.Seed % 7 == 1;
+    /// 2, 3 and 5, so it is one in seven of the thinned seeds.</summary>
+    protected bool ChecksCopies => !Plan.IsThinned(World.Plan.Seed) || World.Plan.Seed % 7 == 1;
 
     /// <inheritdoc cref="SingleFault.Of"/>
     protected PlannedFault? OnlyFault => SingleFault.Of(World.Plan);

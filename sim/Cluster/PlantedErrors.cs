@@ -12,6 +12,7 @@ namespace Hyperscale.Det.Sim.Cluster;
 internal sealed class PlantedErrors(World world, SimHost host, Outbox<NodeEffect> outbox)
 {
     private readonly List<PlantedCrash> _crashes = [];
+    private readonly List<(Instant At, JobId? Blamed)> _reports = [];
 
     /// <summary>When the planted error has stopped this node.</summary>
     public IReadOnlyList<PlantedCrash> Crashes => _crashes;
@@ -46,12 +47,15 @@ internal sealed class PlantedErrors(World world, SimHost host, Outbox<NodeEffect
     public void Record(PlantedException error)
     {
         world.Coverage.Fired(FaultFamily.Crash);
-        _crashes.Add(new PlantedCrash(world.Now, error.Job, error.Root, JobScope.FindJob(error)));
+        var blamed = JobScope.FindJob(error);
+        if (error.Fault.FollowsAnother && _reports.Count == 0) _reports.Add((world.Now, null));
+        _reports.Add((world.Now, blamed));
+        _crashes.Add(new PlantedCrash(world.Now, error.Job, error.Root, blamed));
         world.Faults.Hits.AddOutage(host.Place, host.Place, world.Now + error.Fault.Restart);
     }
 
     public List<NodeCrash> ReadReports() =>
-        _crashes.ConvertAll(crash => new NodeCrash(crash.Blamed, "a planted error", world.Now - crash.At));
+        _reports.ConvertAll(report => new NodeCrash(report.Blamed, "a planted error", world.Now - report.At));
 
     public sealed class PlantedException(PlannedFault.PlantedError fault, JobId job, JobId root) : Exception
     {

@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Tests.Exploration;
 public sealed class BoundedSearchTests
 {
     private static readonly BoundedProgram Small =
-        new(new("small", Gates: 1, Managers: [1], []), Cue.First<Message.ClientCall>(), []) { Workloads = 1 };
+        new("small", new(Gates: 1, Managers: [1]), Cue.First<Message.ClientCall>(), []) { Workloads = 1 };
 
     [Theory]
     [InlineData(0, "")]
@@ -86,7 +86,7 @@ public sealed class BoundedSearchTests
         var twice = DuplicateSubmissions.Twice;
         var program = twice with
         {
-            Cluster = twice.Cluster with { Bug = ((ClusterProgram)bug.Program).Bug },
+            Bug = ((ClusterProgram)bug.Program).Bug,
             OnlyJudge = bug.Breaks,
         };
 

@@ -61,8 +61,10 @@ public sealed class CommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("one key at one gate", "another program", "this version has no program")]
-    [InlineData("one key at one gate, a-pending-key-is-free", "three gates", "the nodes leave this schedule")]
+    [InlineData("clusters with repeated keys", "another program", "this version has no program")]
+    [InlineData(
+        "clusters with repeated keys, a-pending-key-is-free", "clusters with every trouble",
+        "the nodes leave this schedule")]
     [InlineData("sp(Pause)", "sp(Sleep)", "is damaged")]
     [InlineData("\"Settings\"", "\"Other\"", "is damaged")]
     [InlineData("next(", "nest(", "is damaged")]

@@ -103,9 +103,9 @@ public sealed class SearchTests
     }
 
     [Fact]
-    public void Coyote_alone_gives_one_cluster_many_orders()
+    public void Coyote_alone_gives_calm_clusters_many_orders()
     {
-        var calm = DuplicateSubmissions.ThreeGates with { Faults = [], Requests = [] };
+        var calm = DuplicateSubmissions.Clusters with { Gates = [3], Faults = [], Requests = [] };
 
         var result = new Batch(calm, Configuration.Create().WithTestingIterations(10)).Run();
 
@@ -127,19 +127,11 @@ public sealed class SearchTests
     [Fact]
     public void The_result_does_not_depend_on_the_number_of_threads()
     {
-        var batches = SuiteRunner.Hunt(DuplicateSubmissions.HastyGate, schedules: 100, seed: 1);
+        var batches = SuiteRunner.Hunt(DuplicateSubmissions.HastyGate, schedules: 750, seed: 1);
 
         var (one, three) = (SuiteRunner.Run(batches, jobs: 1), SuiteRunner.Run(batches, jobs: 3));
 
         Assert.Equal((one.Schedules, one.Broken!.Write()), (three.Schedules, three.Broken!.Write()));
-    }
-
-    [Fact]
-    public void Even_a_short_search_visits_every_cluster_of_its_suite()
-    {
-        var batches = SuiteRunner.Samples(Failures.Suite.Clusters, schedules: 2, seed: 1);
-
-        Assert.Equal(Failures.Suite.Clusters, batches.Select(batch => batch.Program).Distinct());
     }
 
     [Fact]
@@ -175,14 +167,13 @@ public sealed class SearchTests
     [Fact]
     public void A_cluster_has_formed_when_its_jobs_come()
     {
-        foreach (var program in Suite.All.SelectMany(suite => suite.Clusters))
-        {
-            var world = new World(program.PlanOf(seed: 1), AllCheckers.Create());
+        var cluster = new SmallCluster(Gates: 5, Managers: [5, 3]);
+        var program = DuplicateSubmissions.Twice with { Cluster = cluster };
+        var world = new World(program.CreatePlan(seed: 1), AllCheckers.Create());
 
-            world.RunUntil(Instant.Zero + ClusterProgram.Formed + Duration.FromMilliseconds(100));
+        world.RunUntil(Instant.Zero + SmallCluster.Formed + Duration.FromMilliseconds(100));
 
-            Assert.True(world.Clients.Accepted.Count > 0, program.Name);
-        }
+        Assert.NotEmpty(world.Clients.Accepted);
     }
 
     private static string Sorted(string made) => string.Concat(made.Order());

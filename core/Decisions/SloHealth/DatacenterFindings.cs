@@ -130,7 +130,7 @@ internal sealed partial class DatacenterFindings(SloConfig config)
     private void Put(RequestFinding finding)
     {
         Requests[finding.Own.Request] = finding;
-        if (Requests.Count > SloLimits.FindingsMax)
+        if (Requests.Count > config.FindingsMax)
             Requests.Remove(Requests.MinBy(one => (one.Value.Better is not null, one.Value.Own.Until)).Key);
     }
 

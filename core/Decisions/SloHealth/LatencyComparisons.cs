@@ -68,7 +68,7 @@ public sealed partial class LatencyComparisons(SloConfig config)
             where finding.Holds(now)
             orderby finding.Better is null, finding.Own.Until descending
             select new SharedFinding(known.Key, finding.Own.GetLatency(now)) { Better = finding.Better })
-        .Take(SloLimits.FindingsMax),
+        .Take(config.FindingsMax),
     ];
 
     /// <inheritdoc cref="WorkRuns.Share"/>
@@ -94,7 +94,7 @@ public sealed partial class LatencyComparisons(SloConfig config)
         Invariant.Holds(_runs.Count <= SloLimits.WorksMax);
         foreach (var known in _known.Values)
         {
-            Invariant.Holds(known.Requests.Count <= SloLimits.FindingsMax);
+            Invariant.Holds(known.Requests.Count <= config.FindingsMax);
             Invariant.Holds(known.Batches.Count <= SloLimits.RequestsMax);
         }
     }

@@ -70,6 +70,10 @@ public sealed partial record SloConfig(
         Min = 1, Max = SloLimits.RatioMax)]
     public double UnhealthyP99Ratio { get; init; } = 5;
 
+    /// <summary>How many requests of a datacenter a gate keeps findings for, and how many findings it tells.
+    /// At most <see cref="SloLimits.FindingsMax"/>, which a message can carry.</summary>
+    public int FindingsMax { get; init; } = SloLimits.FindingsMax;
+
     public SustainedTimes Sustained { get; init; } = SustainedTimes.Default;
 
     public PredictionConfig Prediction { get; init; } = PredictionConfig.Default;

@@ -99,9 +99,15 @@ internal sealed class EndModel
         var settings = _judge.World.Plan.Options.Gate;
         var waitsUntil = _judge.AskedAt + (_job.Spec.MaxWait ?? settings.Capacity.JobMaxWait);
         // It also waits for cores after its start, whenever nothing of it runs.
-        return FindStart(slot => slot.ReservedAt) + Deadline - Rounding <= EndedAt
+        return FindStart(slot => slot.ReservedAt) + Deadline + MeasureShortestWait() - Rounding <= EndedAt
             || _job.Slots.Any(slot => waitsUntil + MeasureLongestRun(slot) - Rounding <= EndedAt);
     }
+
+    /// <summary>Without best effort, the time limit stands still while a workflow waits for cores.</summary>
+    private Duration MeasureShortestWait() => IsBestEffort
+        ? Duration.Zero
+        : _judge.History.Slots.Values.Where(slot => slot.StartedAt != Instant.Never)
+            .Where(slot => !slot.IsTaken || slot.IsLate).Select(slot => slot.Waited).DefaultIfEmpty().Min();
 
     /// <summary>A gate learns of a run with the next report of progress. A datacenter that falls silent while
     /// it waits for cores cannot tell of it at all.</summary>

@@ -86,6 +86,13 @@ internal sealed class SlotHistory
     /// was busy with an entry, that may have been the job's end.</summary>
     public List<(Instant At, long Requests, int Term, bool WasBusy)> Taken { get; } = [];
 
+    /// <summary>When a gate took the last report, if a workflow waited for cores in it; otherwise null.
+    /// </summary>
+    public Instant? WaitsSince { get; set; }
+
+    /// <summary>How long that was so before the job's end, up to the last report.</summary>
+    public Duration Waited { get; set; }
+
     /// <summary>The result that its datacenter has sent.</summary>
     public SlotOutcome? Finished { get; set; }
 

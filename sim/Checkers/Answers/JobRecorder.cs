@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -141,10 +142,20 @@ public abstract class JobRecorder(string name)
             case Message.SlotProgressed told when isTaken:
                 var requests = told.Workflows.Sum(one => one.Stats.Requests);
                 Get(told.Slot).Taken.Add((World.Now, requests, GetTerm(""), IsBusy(host)));
+                CountWait(told);
                 break;
             case Message.SlotFinished finished when isTaken: Get(finished.Slot).IsTaken = true; break;
             default: break;
         }
+    }
+
+    private void CountWait(Message.SlotProgressed told)
+    {
+        var slot = Get(told.Slot);
+        if (slot.WaitsSince is { } since && GetHistory(told.Slot.Job).EndedAt == Instant.Never)
+            slot.Waited += World.Now - since;
+        var waits = told.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Queued);
+        slot.WaitsSince = waits ? World.Now : null;
     }
 
     private static bool IsBusy(SimHost host) => host.Replicas.Any(replica => replica.Op > replica.Commit);

@@ -24,6 +24,7 @@ internal sealed class GateBeliefs(
     private readonly KnownFindings _findings = new(settings.Slo);
     private readonly Dictionary<NodeId, (long Life, long Revision)> _newestLetters = [];
     private readonly SortedMap<(JobId, int), Dispatch> _dispatches = [];
+    private readonly List<NodeId> _owedLetters = [];
     private long _dispatched;
 
     /// <summary>What the gate believes, and what is right; null while they agree.</summary>
@@ -80,7 +81,14 @@ internal sealed class GateBeliefs(
         switch (effect)
         {
             case NodeEffect.Send(var to, Message.ReserveSlot reserve, _): OnAsked(to, reserve); break;
-            case NodeEffect.Send(_, Message.DebitsTold told, _): OnWritten(told); break;
+            case NodeEffect.Send(var to, Message.DebitsTold told, _):
+                _owedLetters.Remove(to);
+                OnWritten(told);
+                break;
+            // A gate that has restarted has forgotten all that it had learned.
+            case NodeEffect.Emit(TelemetryEvent.MemberJoined(var gate, _)):
+                if (_known.Values.Any(known => known.Delays.IsWorthTelling(Now))) _owedLetters.Add(gate);
+                break;
             case NodeEffect.Emit(var told): OnTold(told); break;
             default: break;
         }
@@ -90,6 +98,8 @@ internal sealed class GateBeliefs(
     public void Compare()
     {
         AbandonEndedSteps(isStepOver: true);
+        if (_owedLetters is [var restarted, ..])
+            Error ??= $"{host.Id} must tell its delays to {restarted}, which has started, and does not";
         foreach (var (name, known) in _known.Where(one => one.Value.IsDue))
         {
             known.IsDue = false;

@@ -37,7 +37,8 @@ internal sealed class KnownCores(NodeId gate, Duration staleness)
     public (int Least, int Most) GetFree(Instant now)
     {
         if (Last is null || !IsFresh(now)) return (0, 0);
-        var sure = _debits.Where(debit => (debit.After?.Disks, debit.After?.View) == (Last.Disks, Last.View)
+        // Another gate may have heard a later leader. No earlier one can have shown its jobs.
+        var sure = _debits.Where(debit => debit.After?.Disks == Last.Disks && debit.After.View >= Last.View
             && now - debit.Sent < staleness);
         return (Subtract(_debits), Subtract(sure));
 

@@ -20,6 +20,9 @@ internal sealed class KnownDelays(AdaptiveRoutingConfig settings)
         ? new(datacenter, new Duration((long)(own.MeanMs * 1e6)), own.Samples, now - own.At)
         : null;
 
+    /// <summary>Whether the gate has a delay to tell, whichever mean is the right one.</summary>
+    public bool IsWorthTelling(Instant now) => _possible.TrueForAll(own => GetTrust(own, now) > 0);
+
     /// <param name="job">Its number rises with each dispatch.</param>
     public void OnResult((long Number, Instant Sent) job, Duration overhead, Instant now) =>
         Change(own => [Add(own, job, overhead.Nanoseconds / 1e6, now)]);

@@ -14,6 +14,9 @@ public sealed class CoverageBoard
     private readonly SortedDictionary<string, long> _uses = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, ExcusedShare> _excuses = new(StringComparer.Ordinal);
 
+    /// <summary>In how many seeds a rule did not run in full, by a sentence that says so.</summary>
+    public SortedDictionary<string, long> Skips { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The rules that have an excuse.</summary>
     public IReadOnlyDictionary<string, ExcusedShare> Excuses => _excuses;
 
@@ -21,6 +24,8 @@ public sealed class CoverageBoard
     public IReadOnlyDictionary<string, long> Uses => _uses;
 
     public void Used(string name, long times) => _uses[name] = _uses.GetValueOrDefault(name) + times;
+
+    public void Skipped(string what, long seeds = 1) => Skips[what] = Skips.GetValueOrDefault(what) + seeds;
 
     public void AddExcuses(string rule, ExcusedShare share)
     {
@@ -63,6 +68,7 @@ public sealed class CoverageBoard
         for (var i = 0; i < _probes.Length; i++) _probes[i] += other._probes[i];
         for (var i = 0; i < _faults.Length; i++) _faults[i] += other._faults[i];
         foreach (var (name, count) in other._uses) Used(name, count);
+        foreach (var (what, seeds) in other.Skips) Skipped(what, seeds);
         foreach (var (rule, share) in other._excuses) AddExcuses(rule, share);
         foreach (var (key, count) in other.Verdicts)
             _verdicts[key] = _verdicts.GetValueOrDefault(key) + count;

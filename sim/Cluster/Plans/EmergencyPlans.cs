@@ -142,7 +142,10 @@ internal static class EmergencyPlans
         // They take turns, so that a few seeds have them all.
         var deed = Deeds[plan.Seed / 2 % (ulong)Deeds.Length];
         var job = rng.Pick([.. plan.Operations.OfType<PlannedOperation.Submit>()]).Job.Name;
-        var error = new PlannedFault.PlantedError(Second, job, deed, rng.Between(Second / 10, Second * 3));
+        var error = new PlannedFault.PlantedError(Second, job, deed, rng.Between(Second / 10, Second * 3))
+        {
+            FollowsAnother = rng.Chance(1, 2),
+        };
         return plan with
         {
             Faults = [.. plan.Faults, error],

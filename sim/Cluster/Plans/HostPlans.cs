@@ -164,6 +164,10 @@ internal static class HostPlans
         }
 
         foreach (var operation in IsRebuilt(plan) ? ListAfterRebuild(plan, at) : []) yield return operation;
+        // No key makes a second job, as long as one gate has its disk.
+        if (plan.Story != HostStory.AllGatesMadeAnew)
+            foreach (var job in Enumerable.Range(0, 3))
+                yield return new PlannedOperation.Repeat(at + (Second * 15), Client: 0, job, IsOther: false);
         if (plan.Story < HostStory.MostGatesMadeAnew)
         {
             yield return Submit(at + Delay + (Second * 15), "late", CreateJob(plan, dice));

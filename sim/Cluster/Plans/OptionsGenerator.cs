@@ -301,6 +301,7 @@ internal static class OptionsGenerator
             Target = rng.Pick([LatencySlo.None, new LatencySlo(1, 1, 2), new(10, 20, 40), new(50, 200, 500)]),
             MinSampleCount = rng.Pick([1, 100]),
             SummaryTtl = rng.Pick([Duration.FromSeconds(10), standard.SummaryTtl, standard.SummaryTtl]),
+            FindingsMax = rng.Pick([1, 2, standard.FindingsMax, standard.FindingsMax]),
         };
     }
 }

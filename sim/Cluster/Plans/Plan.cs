@@ -41,6 +41,10 @@ public sealed record Plan(
     /// <summary>What happens to its hosts; null if only single faults do.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HostStory? Story { get; init; }
+
+    /// <summary>Whether slow rules may skip this seed. CI has the low seeds, and the night has high ones. It
+    /// follows from the seed, so that a replay needs no option.</summary>
+    internal static bool IsThinned(ulong seed) => seed < 1_000_000;
 }
 
 /// <summary>An operator stops all nodes, runs <c>resize</c> or <c>restore</c>, and starts a cluster with so

@@ -18,7 +18,7 @@ public static class PlanGenerator
         var options = OptionsGenerator.Generate(seed, families);
         options = options with
         {
-            Host = options.Host with { InvariantsEvery = profile.InvariantsEvery },
+            Host = options.Host with { InvariantsEvery = profile.GetInvariantsEvery(seed) },
         };
         if (!profile.HasShortLogs) options = WithUsualLogs(options);
         else if (families.Keys.Except(FaultFamilies.OfWorkloads).Any())
@@ -67,6 +67,7 @@ public static class PlanGenerator
         if (profile.Name == ReplacementPlans.Name) plan = ReplacementPlans.AddTo(plan);
         if (profile.Name == HostPlans.Name) plan = HostPlans.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
+        else if (profile.Name == Profile.Users.Name) plan = ShortAllowance.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         // Half of the worlds with typed settings keep those of the archive too.
         var keepsArchive = profile.HasWrittenJobs && Rng.Stream(plan.Seed, "typed archive").Chance(1, 2);

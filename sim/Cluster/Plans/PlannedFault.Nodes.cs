@@ -90,6 +90,10 @@ public abstract partial record PlannedFault
     public sealed record PlantedError(Duration At, string Job, string Deed, Duration Restart)
         : PlannedFault(At)
     {
+        /// <summary>Whether the node also has the report of an earlier error, outside any job.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool FollowsAnother { get; init; }
+
         protected override FaultFamily OwnFamily => FaultFamily.Crash;
     }
 

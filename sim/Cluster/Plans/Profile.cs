@@ -73,6 +73,10 @@ public sealed partial record Profile(
     /// <summary>How many steps pass between two checks of a node's invariants.</summary>
     public int InvariantsEvery { get; init; } = 128;
 
+    /// <summary>A check reads the whole node, so even the night cannot afford one after each step.</summary>
+    internal int GetInvariantsEvery(ulong seed) =>
+        Plan.IsThinned(seed) ? InvariantsEvery : Math.Max(1, InvariantsEvery / 16);
+
     /// <summary>Whether nodes may take snapshots far more often than real ones do.</summary>
     public bool HasShortLogs { get; init; } = true;
 

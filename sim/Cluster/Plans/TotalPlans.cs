@@ -74,11 +74,12 @@ internal static class TotalPlans
     }
 
     /// <summary>It goes on after a cut-off datacenter must have stopped.</summary>
-    public static LoadJob Smallest(int datacenters) => new(
+    public static LoadJob Smallest(int datacenters, int retries, Duration duration) => new(
         $$"""
         { "name": "total", "datacenters": { "count": {{datacenters}}, "load": "total", "onLoss": "move" },
-          "retryBudget": 2, "retryBudgetPerWorkflow": 2, "variables": { "serial": { "counter": 1 } },
-          "workflows": [ { "name": "load", "kind": "http", "rate": 2, "duration": "40s",
+          "retryBudget": {{retries}}, "retryBudgetPerWorkflow": {{retries}},
+          "variables": { "serial": { "counter": 1 } },
+          "workflows": [ { "name": "load", "kind": "http", "rate": 2, "duration": "{{duration}}",
             "http": { "url": "${TARGET}/${serial}" } } ] }
         """, new Dictionary<string, string>());
 

@@ -9,25 +9,19 @@ namespace Hyperscale.Det.Sim.Search.Coyote;
 /// <summary>Splits the schedules of a suite into batches, and runs them on several threads.</summary>
 internal static class SuiteRunner
 {
-    // Each batch has other settings. PCT learns from its first schedule how long the others are.
-    private const int SchedulesInBatch = 25;
+    // A batch has one aim. That needs many schedules to get to every kind of event.
+    private const int SchedulesInBatchMax = 250;
 
-    /// <summary>The programs take turns.</summary>
-    /// <param name="strategy">Null for the portfolio.</param>
+    /// <param name="strategy">Null for Coyote's portfolio.</param>
     public static IEnumerable<Batch> Samples(
-        IReadOnlyList<TestProgram> programs, int schedules, uint seed, Strategy? strategy = null)
+        DrawnProgram program, int schedules, uint seed, Strategy? strategy = null)
     {
-        // Even a short search gets to every program.
-        schedules = Math.Max(schedules, programs.Count);
-        var size = Math.Clamp(schedules / programs.Count, 1, SchedulesInBatch);
-        for (var (done, batch) = (0, 0); done < schedules; done += size, batch++)
+        for (var done = 0; done < schedules; done += SchedulesInBatchMax)
         {
-            var (round, program) = Math.DivRem(batch, programs.Count);
-            var chosen = strategy ?? Strategy.Portfolio[(round + program) % Strategy.Portfolio.Count];
-            var configuration = chosen.Apply(Configuration.Create())
-                .WithTestingIterations((uint)Math.Min(size, schedules - done))
+            var configuration = (strategy ?? Strategy.Portfolio).Apply(Configuration.Create())
+                .WithTestingIterations((uint)Math.Min(SchedulesInBatchMax, schedules - done))
                 .WithRandomGeneratorSeed(seed + (uint)done);
-            yield return new Batch(programs[program], configuration);
+            yield return new Batch(program, configuration);
         }
     }
 
@@ -40,8 +34,8 @@ internal static class SuiteRunner
     /// <summary>A program of decisions is searched to its end, and a cluster is sampled.</summary>
     public static IEnumerable<Batch> Hunt(
         PlantedBug bug, int schedules, uint seed, Strategy? strategy = null) =>
-        bug.Program is ClusterProgram
-            ? Samples([bug.Program], schedules, seed, strategy)
+        bug.Program is DrawnProgram drawn
+            ? Samples(drawn, schedules, seed, strategy)
             : [Batch.Complete(bug.Program, faults: 1)];
 
     /// <summary>The results are those of one thread: they end with the first batch that breaks a

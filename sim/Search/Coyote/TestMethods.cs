@@ -37,8 +37,9 @@ internal static partial class TestMethods
             SkippedPlaces = runtime.RandomInteger(SkippedPlacesMax),
         };
         var story = new FailureStory();
-        var stage =
-            batch.CreateStage(runtime, EngineRun.FirstGuessOfTurns, story, story.Watch(findsCauses: false));
+        var watcher = story.Watch(findsCauses: false);
+        // The tool writes the trace, so no choice can be overruled.
+        var stage = batch.CreateStage(runtime, EngineRun.FirstGuessOfTurns, story, watcher, aim: null);
         var schedule = new Schedule(runtime, stage, search: null);
         runtime.OnFailure += e =>
         {

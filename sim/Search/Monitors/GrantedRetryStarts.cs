@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel.Ids;
 
 namespace Hyperscale.Det.Sim.Search.Monitors;
 
-/// <summary>Liveness, AD-44: a retry that has used up budget also starts, unless its slot ends
+/// <summary>Liveness, AD-44: a retry that the job file grants also starts, unless its job may end
 /// first.</summary>
 internal sealed class GrantedRetryStarts : Promise
 {
@@ -20,7 +20,7 @@ internal sealed class GrantedRetryStarts : Promise
         if (_owed.Count == 0) RaiseGotoStateEvent<AllStarted>();
     }
 
-    public sealed class Granted(AttemptKey attempt) : Fact<GrantedRetryStarts>($"{attempt} is granted")
+    public sealed class Granted(AttemptKey attempt) : Fact<GrantedRetryStarts>($"{attempt} is owed")
     {
         public AttemptKey Attempt => attempt;
     }

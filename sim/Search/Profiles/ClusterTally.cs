@@ -26,6 +26,7 @@ internal sealed class ClusterTally : ITally
         [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(ITally.RowOf)],
         [["rule or request", "judged or sent"], .. _coverage.Uses.Select(ITally.RowOf)],
         [["rule", "jobs", "excused"], .. ListExcuses([this])],
+        [["not in full", "seeds"], .. ListSkips([this])],
         [["role", "input", "verdicts"], .. VerdictRows],
     ];
 
@@ -45,6 +46,11 @@ internal sealed class ClusterTally : ITally
         .AggregateBy(rule => rule.Key, default(ExcusedShare), (sum, rule) => sum.Add(rule.Value))
         .OrderBy(rule => rule.Key == "all rules").ThenByDescending(rule => rule.Value.Share)
         .Select(rule => new object[] { rule.Key, rule.Value.Jobs, $"{rule.Value.Share * 100:F0}%" });
+
+    public static IEnumerable<object[]> ListSkips(IEnumerable<ClusterTally> tallies) => tallies
+        .SelectMany(tally => tally._coverage.Skips)
+        .AggregateBy(skip => skip.Key, 0L, (seeds, skip) => seeds + skip.Value)
+        .OrderBy(skip => skip.Key, StringComparer.Ordinal).Select(ITally.RowOf);
 
     public void Add(WorldResult result)
     {

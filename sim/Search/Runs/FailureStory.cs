@@ -32,6 +32,9 @@ public sealed partial class FailureStory
     /// <summary>Gets each line at once; null if nobody reads along.</summary>
     internal Action<string>? Reader { get; init; }
 
+    /// <summary>The cluster and its jobs; empty if the command that repeats the run names them.</summary>
+    internal List<string> Setup { get; set; } = [];
+
     internal List<(Instant At, string Text)> Faults { get; } = [];
 
     public void AddStep(string step)
@@ -74,6 +77,7 @@ public sealed partial class FailureStory
         output.WriteLine($"broken: {failure.Message}");
         var frames = ListFrames(failure.Detail);
         WriteList(null, frames);
+        WriteList("the cluster:", Setup);
         WriteList(
             Faults.Count > FaultsMax ? $"the last {FaultsMax} of {Faults.Count} faults:" : "the faults:",
             [.. Faults.TakeLast(FaultsMax)

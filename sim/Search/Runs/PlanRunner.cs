@@ -18,7 +18,9 @@ public static class PlanRunner
         IReadOnlyList<Checker>? checkers = null,
         Instant? giveUpAt = null)
     {
-        var world = new World(plan, AllCheckers.Fit(checkers, plan), createNode, trace)
+        checkers ??= AllCheckers.Create();
+        var fitting = AllCheckers.Fit(checkers, plan);
+        var world = new World(plan, fitting, createNode, trace)
         {
             GiveUpAt = giveUpAt ?? Instant.Never,
         };
@@ -36,6 +38,9 @@ public static class PlanRunner
         }
 
         world.Checks.CountUses();
+        var dropped = checkers.Except(fitting).Where(rule => rule.IsRule).Select(rule => rule.Name).ToList();
+        if (dropped.Count > 0)
+            world.Coverage.Skipped($"a ledger's history ends, without {string.Join(", ", dropped)}");
         return new RunResult(
             plan,
             failure,

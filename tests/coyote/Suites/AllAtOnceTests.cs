@@ -9,7 +9,8 @@ public sealed class AllAtOnceTests(ITestOutputHelper output) : SuiteTests(output
     public void A_key_keeps_its_answer_in_every_order() => EveryScheduleHolds(Key);
 
     [Fact]
-    public void A_real_cluster_keeps_every_promise() => SampleHolds(Cluster, Pct(schedules: 10));
+    public void A_real_cluster_keeps_every_promise() =>
+        SampleHolds(Clusters, Pct(schedules: 10));
 
     // It needs many schedules of the largest cluster.
     [Fact(Explicit = true)]

@@ -12,17 +12,8 @@ public sealed class DuplicateSubmissionsTests(ITestOutputHelper output) : SuiteT
     public void A_repeat_is_answered_whenever_the_timers_fire() => EveryScheduleHolds(ImpatientRepeat);
 
     [Fact]
-    public void One_real_gate_keeps_a_key_through_repeats_and_restarts() =>
-        SampleHolds(OneGate, Pct(schedules: 10));
-
-    [Fact]
-    public void Three_real_gates_give_the_same_answer() => SampleHolds(ThreeGates, Pct(schedules: 10));
-
-    [Fact]
-    public void Two_keys_stay_apart_while_their_jobs_are_routed() => SampleHolds(TwoKeys, Pct(schedules: 10));
-
-    [Fact]
-    public void An_expired_key_makes_no_second_job() => SampleHolds(Expiry, Pct(schedules: 10));
+    public void Real_gates_give_each_key_one_answer() =>
+        SampleHolds(Clusters, Pct(schedules: 10));
 
     [Fact]
     public void A_gate_that_takes_a_pending_key_for_free_is_found() => MonitorFinds(HastyGate);

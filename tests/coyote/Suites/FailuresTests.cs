@@ -19,21 +19,8 @@ public sealed class FailuresTests(ITestOutputHelper output) : SuiteTests(output)
     public void A_guard_kills_only_a_lasting_excess_in_every_order() => EveryScheduleHolds(Guard);
 
     [Fact]
-    public void Real_jobs_end_when_any_node_fails() => SampleHolds(AnyNode, Pct(schedules: 10));
-
-    [Fact]
-    public void A_real_worker_guards_its_workloads_through_restarts() =>
-        SampleHolds(Workers, Pct(schedules: 10));
-
-    [Fact]
-    public void Two_real_datacenters_share_one_retry_budget() => SampleHolds(Retries, Pct(schedules: 10));
-
-    [Fact]
-    public void A_real_job_ends_once_when_results_race_with_its_deadline() =>
-        SampleHolds(Deadline, Pct(schedules: 10));
-
-    [Fact]
-    public void Steps_before_and_after_the_load_run_once() => SampleHolds(OnceSteps, Pct(schedules: 10));
+    public void Real_nodes_keep_the_retry_budget_when_anything_fails() =>
+        SampleHolds(Clusters, Pct(schedules: 10));
 
     [Fact]
     public void A_datacenter_that_takes_the_whole_budget_is_found() => MonitorFinds(GreedyManager);

@@ -12,11 +12,8 @@ public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(out
     public void A_gate_learns_the_newest_use_in_every_order_of_heartbeats() => EveryScheduleHolds(Heartbeats);
 
     [Fact]
-    public void Three_real_managers_agree_on_members_and_resources() =>
-        SampleHolds(Managers, Pct(schedules: 10));
-
-    [Fact]
-    public void Three_real_gates_share_the_free_cores() => SampleHolds(Gates, Pct(schedules: 10));
+    public void Real_nodes_agree_on_members_and_resources() =>
+        SampleHolds(Clusters, Pct(schedules: 10));
 
     [Fact]
     public void A_manager_that_is_silent_after_its_restart_is_found() => MonitorFinds(OldNews);

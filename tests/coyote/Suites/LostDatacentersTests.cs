@@ -16,7 +16,8 @@ public sealed class LostDatacentersTests(ITestOutputHelper output) : SuiteTests(
     public void A_move_and_a_retry_share_the_budget_in_every_order() => EveryScheduleHolds(Move);
 
     [Fact]
-    public void A_real_total_moves_and_is_never_exceeded() => SampleHolds(Total, Pct(schedules: 4));
+    public void A_real_job_ends_and_keeps_its_total() =>
+        SampleHolds(Clusters, Pct(schedules: 10));
 
     [Fact]
     public void A_deadline_that_is_never_proposed_is_found() => MonitorFinds(PatientGate);

@@ -14,28 +14,8 @@ public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(outp
     public void A_retry_outlives_its_manager_in_every_order() => EveryScheduleHolds(Retry);
 
     [Fact]
-    public void Three_real_gates_keep_a_key() => SampleHolds(Gates, Pct(schedules: 10));
-
-    [Fact]
-    public void Three_real_gates_make_one_job_of_a_submission_without_a_key() =>
-        SampleHolds(GatesWithoutKeys, Pct(schedules: 10));
-
-    [Fact]
-    public void Three_real_managers_keep_the_retry_budget() => SampleHolds(Managers, Pct(schedules: 10));
-
-    [Fact]
-    public void No_two_real_gates_hold_the_lease() => SampleHolds(GateLeases, Pct(schedules: 10));
-
-    [Fact]
-    public void No_work_runs_twice_beside_an_old_manager() => SampleHolds(WorkerLeases, Pct(schedules: 10));
-
-    [Fact]
-    public void Five_real_gates_keep_a_key() =>
-        SampleHolds(FiveGates, Pct(schedules: 3));
-
-    [Fact]
-    public void Five_real_managers_keep_the_retry_budget() =>
-        SampleHolds(FiveManagers, Pct(schedules: 3));
+    public void Real_leaders_keep_what_the_last_ones_promised() =>
+        SampleHolds(Clusters, Pct(schedules: 10));
 
     [Fact]
     public void One_datacenter_gets_the_last_retry_of_three_gates() =>

@@ -41,8 +41,8 @@ internal sealed class BoundedActors : ActorWorld
     {
         (_program, _stage, _left, _usualFault) = (program, stage, stage.Faults, program.UsualFault);
         var rules = AllCheckers.Create().Where(IsWorthItsTime);
-        _world = program.Cluster.CreateWorld(program.CreatePlan(stage.Seed), rules, stage);
-        _faultsEnd = Instant.Zero + ClusterProgram.Formed;
+        _world = SmallCluster.CreateWorld(program.CreatePlan(stage.Seed), rules, program, stage);
+        _faultsEnd = Instant.Zero + SmallCluster.Formed;
         _world.RunUntil(_faultsEnd - (WaitingEvents.Hop / 2));
         _rounds = new Rounds(
             _world, program.IsAboutGossip ? IsNews : kind => !RoutineMessages.Has(kind));
@@ -70,7 +70,7 @@ internal sealed class BoundedActors : ActorWorld
         var limit = _faultsEnd + EndsWithin;
         _world.RunUntil(Instant.Later(Now, _faultsEnd));
         while (Now < limit && !Jobs.Any(job => job.IsEnded)) _world.RunUntil(Now + LookInterval);
-        if (_program.Cluster.Bug is null) CheckEnd();
+        if (_program.Bug is null) CheckEnd();
         if (_program.IsRepeated) _world.Clients.Inject(Request.Repeat.Of(Now - Instant.Zero, 1, 0));
         _world.Faults.HealEarly();
         _world.Run();

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -12,13 +13,15 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Bounded;
 
 /// <summary>One job on real nodes. Coyote tries every schedule that departs only a few times from the usual
 /// order, around one moment.</summary>
-/// <param name="Cluster">Its name, nodes and job. Its faults and requests do not count.</param>
 /// <param name="Begins">The moment.</param>
 /// <param name="Departures">Besides <see cref="Departure.OfOrder"/>.</param>
-internal sealed record BoundedProgram(ClusterProgram Cluster, Cue Begins, IReadOnlyList<Departure> Departures)
-    : TestProgram(Cluster.Name)
+internal sealed record BoundedProgram(
+    string Name, SmallCluster Cluster, Cue Begins, IReadOnlyList<Departure> Departures) : ClusterProgram(Name)
 {
     private static readonly Duration Second = Duration.FromSeconds(1);
+
+    /// <summary>How long the job's workflow runs.</summary>
+    public Duration Work { get; init; } = Second / 5;
 
     /// <summary>How long departures can follow the moment, or the end of a fault.</summary>
     public Duration Lasts { get; init; } = Duration.FromMilliseconds(100);
@@ -49,13 +52,16 @@ internal sealed record BoundedProgram(ClusterProgram Cluster, Cue Begins, IReadO
     /// <summary>The job has one retry.</summary>
     public Plan CreatePlan(ulong seed)
     {
-        var plan = Cluster.PlanOf(seed);
-        var submit = (PlannedOperation.Submit)plan.Operations.Single();
-        var workflow = submit.Job.Workflows.Single() with { Timeout = Duration.FromMinutes(5) };
-        var job = submit.Job with { RetryBudget = 1, BestEffort = BestEffort, Workflows = [workflow] };
-        List<PlannedOperation> operations = [submit with { Job = job }];
-        if (IsRepeated) operations.Add(Request.Repeat.Of(submit.At, 1, 0));
-        return plan with { Options = WithDefaults(plan.Options), Operations = operations, Faults = Troubles };
+        var workflow = new PlannedWorkflow(WorkflowKind.Http, Cores: 1, Work, Duration.FromMinutes(5), []);
+        var job = new PlannedJob(
+            "job-0", Cluster.Managers.Count, Preferred: [], Only: [], RetryBudget: 1,
+            RetryBudgetPerWorkflow: 2, BestEffort, [workflow]);
+        var key = IdempotencyKey.Of("client-1", 1, seed).Text;
+        List<PlannedOperation> operations =
+            [new PlannedOperation.Submit(SmallCluster.Formed, Client: 0, job, Watches: true, key)];
+        if (IsRepeated) operations.Add(Request.Repeat.Of(SmallCluster.Formed, 1, 0));
+        var plan = Cluster.CreatePlan(seed, Name, operations);
+        return plan with { Options = WithDefaults(plan.Options), Faults = Troubles };
     }
 
     /// <summary>Drawn settings would change what the program is about.</summary>

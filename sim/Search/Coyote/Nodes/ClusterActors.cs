@@ -1,13 +1,14 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 
 /// <summary>A simulated cluster that has formed by itself. From there on, Coyote orders its messages, syncs,
-/// timers, requests and faults.</summary>
-/// <remarks>Timers, clients and failures could go at any time, so most strategies would take them at once.
+/// timers and requests.</summary>
+/// <remarks>Timers and clients could go at any time, so most strategies would take them at once.
 /// Therefore each sleeps first, for a number of turns that Coyote chooses.</remarks>
 internal sealed class ClusterActors : ActorWorld
 {
@@ -16,40 +17,48 @@ internal sealed class ClusterActors : ActorWorld
     // The longest turn of the timers, so that faults also strike while nothing happens.
     private static readonly Duration QuietMax = Duration.FromMilliseconds(500);
 
-    // A job that still waits then gets its end in the healed world.
-    private static readonly Duration FaultsMax = Duration.FromSeconds(20);
-
-    private readonly ClusterProgram _program;
     private readonly Stage _stage;
     private readonly World _world;
+    private readonly Strikes _strikes;
     private readonly WaitingEvents _waiting;
 
-    // Until then, a request or the end of a fault is still to come.
-    private Instant _busyUntil;
+    // Until then, a request is still to come.
+    private Instant _asksUntil;
 
     // From this turn on, timers may overtake waiting events, for this time in all.
     private (int From, Duration Left) _overtaking;
 
-    public ClusterActors(ClusterProgram program, Stage stage)
+    public ClusterActors(DrawnProgram program, Stage stage)
     {
-        (_program, _stage) = (program, stage);
-        _world = program.CreateWorld(program.PlanOf(stage.Seed), AllCheckers.Create(), stage);
+        _stage = stage;
+        var plan = program.DrawPlan(stage);
+        stage.Story?.Setup = [.. PlanWords.Describe(plan)];
+        _world = SmallCluster.CreateWorld(plan, AllCheckers.Create(), program, stage);
         _world.Faults.Hits.AreEventsHeld = true;
-        _busyUntil = Instant.Zero + ClusterProgram.Formed;
-        _world.RunUntil(_busyUntil - (WaitingEvents.Hop / 2));
-        var usual = program.Orders;
-        _waiting = new WaitingEvents(_world, this, stage.Pick([usual, usual, usual, Ordered.AlsoHeartbeats]));
+        _world.RunUntil(Instant.Zero + SmallCluster.Formed - (WaitingEvents.Hop / 2));
+        _asksUntil = Instant.Zero + plan.Operations.Max(operation => operation.At);
+
+        var usual = program.IsAboutGossip ? Ordered.AlsoGossip : Ordered.Work;
+        _strikes = new Strikes(program, stage, _world);
+        _waiting =
+            new WaitingEvents(_world, this, _strikes, stage.Happens(10) ? Ordered.AlsoHeartbeats : usual);
         ChooseOvertaking();
         Add<TimerActor>("time passes", () => stage.Turns >= _overtaking.From || !HasOtherEvents, PassTime);
-        AddFailures();
         foreach (var (number, request) in program.Requests.Index()) AddClient(number, request);
     }
 
     public override Instant Now => _world.Now;
 
     public override bool IsDone => Now - Instant.Zero > FaultsMax || _stage.Turns >= TurnsMax
-        || (Now > _busyUntil && _world.Clients.OpenCount == 0 && _world.Processes.RunningCount == 0
+        || (Now > BusyUntil && _world.Clients.OpenCount == 0 && _world.Processes.RunningCount == 0
             && _waiting.IsEmpty);
+
+    /// <summary>A job that still waits then gets its end in the healed world. A total must outlast a move.
+    /// </summary>
+    private Duration FaultsMax =>
+        Duration.FromSeconds(_world.Plan.Options.Workload.HasLoadMachines ? 45 : 15);
+
+    private Instant BusyUntil => Instant.Later(_asksUntil, _strikes.Until);
 
     private bool HasOtherEvents =>
         Sources.Any(source => source.Actor != typeof(TimerActor) && source.IsReady);
@@ -58,9 +67,18 @@ internal sealed class ClusterActors : ActorWorld
 
     public override void Finish()
     {
+        _stage.Aim?.EndSchedule(_strikes.Left);
         _waiting.Release();
-        if (_busyUntil > Now) _world.RunUntil(_busyUntil);
+        if (BusyUntil > Now) _world.RunUntil(BusyUntil);
         _world.Faults.HealEarly();
+        // What the faults have left behind shows in these answers.
+        foreach (var job in Enumerable.Range(0, _world.Plan.Operations.Count))
+        {
+            Ask(Request.Repeat, Now, client: 0, job);
+            Ask(Request.Repeat, Now, client: 1, job);
+            Ask(Request.Look, Now, client: 0, job);
+        }
+
         _world.Run();
         _stage.Meet(_world.Coverage);
     }
@@ -85,50 +103,31 @@ internal sealed class ClusterActors : ActorWorld
         if (_overtaking.Left <= Duration.Zero) ChooseOvertaking();
     }
 
-    private void AddFailures()
-    {
-        var (count, wakesAt) = (_stage.Pick([0, 1, 1, 2, 2, 3, 4, 5]), Sleep());
-        Add<FailureActor>("a fault strikes", () => count > 0 && _stage.Turns >= wakesAt, () =>
-        {
-            if (Strike()) count--;
-            wakesAt = Sleep() + 1;
-        });
-    }
-
-    /// <summary>False if no fault can strike now.</summary>
-    private bool Strike()
-    {
-        var possible = (
-            from arrival in _waiting.Messages.DefaultIfEmpty(_waiting.Last)
-            where arrival is not null
-            from fault in _program.Faults
-            let outages = fault.Outages ?? _program.Outages
-            let at = new Moment(_world, arrival, _waiting.Drop, () => Length(outages))
-            where fault.Victim?.Invoke(at) is not { } victim
-                || (victim.IsRunning && _program.Victims.Contains(victim.Place.Role))
-            select (fault, at)).ToList();
-        if (possible.Count == 0) return false;
-        var (chosen, moment) = _stage.Pick(possible);
-        _stage.Story?.AddFault(Now, $"{chosen.Name}, at {moment}");
-        chosen.Strike(moment);
-        _busyUntil = Instant.Later(_busyUntil, moment.Until);
-        return true;
-    }
-
     private void AddClient(int number, Request request)
     {
         var (wakesAt, name) = (Sleep(), $"request {number + 1}: a client {request.Name}");
         // A job that is always cancelled would show little else.
-        if (request == Request.Cancel && _stage.Below(3) > 0) return;
-        Add<ClientActor>(name, () => _stage.Turns >= wakesAt, Ask, new Limit(name, 1));
+        if (request == Request.Cancel && _stage.Happens(75)) return;
+        var times = request == Request.Cancel ? 1 : _world.Plan.Operations.Count;
+        Add<ClientActor>(name, () => _stage.Turns >= wakesAt, AskSoon, new Limit(name, times));
 
-        void Ask()
+        void AskSoon()
         {
             // A late one can find its key expired.
-            var at = Now + Length(_program.HasShortKeys ? [0, 2000, 5000] : [0, 0, 0, 0, 500, 5000]);
-            var (client, job) = (_stage.Pick([0, 1]), _stage.Pick([.. Enumerable.Range(0, _program.Jobs)]));
-            _world.Clients.Inject(request.Of(at - Instant.Zero, client, job));
-            _busyUntil = Instant.Later(_busyUntil, at);
+            var at = Now + Length([0, 0, 0, 0, 500, 2000, 5000]);
+            Ask(request, at, _stage.Below(2), _stage.Below(_world.Plan.Operations.Count));
+            wakesAt = _stage.Turns + _stage.Below(_stage.UsualTurns / times);
         }
+    }
+
+    private void Ask(Request request, Instant at, int client, int job)
+    {
+        var submit = (PlannedOperation.Submit)_world.Plan.Operations[job];
+        at = Instant.Later(at, Instant.Zero + submit.At);
+        var operation = request.Of(at - Instant.Zero, client, job);
+        // Without a key, that would be another job.
+        if (operation is PlannedOperation.Repeat && submit.Key is null) return;
+        _world.Clients.Inject(operation);
+        _asksUntil = Instant.Later(_asksUntil, at);
     }
 }

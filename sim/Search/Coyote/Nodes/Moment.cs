@@ -15,6 +15,9 @@ internal sealed class Moment(World world, SimEvent next, Func<Arrival, bool> dro
 {
     private Arrival Arrival => (Arrival)next;
 
+    /// <summary>False at a sync.</summary>
+    public bool IsMessage => next is Arrival;
+
     public Duration Time => world.Now - Instant.Zero;
 
     public IEnumerable<string> Nodes => world.Hosts.Select(host => host.Id.Name);
@@ -23,10 +26,22 @@ internal sealed class Moment(World world, SimEvent next, Func<Arrival, bool> dro
 
     public SimHost Receiver => world.Hosts[next.Lane];
 
+    /// <summary>The nodes of the receiver's role in its datacenter.</summary>
+    public IEnumerable<SimHost> Peers => world.Hosts.Where(host =>
+        (host.Place.Role, host.Place.Datacenter) == (Receiver.Place.Role, Receiver.Place.Datacenter));
+
+    /// <summary>Null if no workload runs.</summary>
+    public SimHost? BusyWorker => world.Hosts.FirstOrDefault(host =>
+        host.Place.Role == NodeRole.Worker && world.Processes.RunningOn(host.Place.Index).Any());
+
     /// <summary>When the fault is over.</summary>
     public Instant Until { get; private set; } = world.Now;
 
     public Duration Length() => length();
+
+    /// <param name="datacenter">Empty for the gates and clients.</param>
+    public IEnumerable<string> FindNodesOf(string datacenter) =>
+        world.Places.Where(place => place.Datacenter == datacenter).Select(place => place.Id.Name);
 
     /// <summary>These nodes reach only each other.</summary>
     public void CutOff(IReadOnlyList<string> inside) =>
@@ -44,8 +59,9 @@ internal sealed class Moment(World world, SimEvent next, Func<Arrival, bool> dro
     public void Repeat(Duration after)
     {
         var isCall = Arrival.Message.Kind == typeof(Message.ClientCall);
-        Until = world.Now + after;
-        world.Network.Repeat(isCall ? Arrival : new DatagramArrival(world.Network, Arrival.Message), Until);
+        var copy = isCall ? Arrival : new DatagramArrival(world.Network, Arrival.Message);
+        world.Network.Repeat(copy, world.Now + after);
+        Until = Instant.Later(Until, world.Now + after);
     }
 
     /// <summary>A stream breaks with its message.</summary>

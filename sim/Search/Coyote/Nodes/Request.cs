@@ -18,5 +18,6 @@ internal sealed record Request(string Name, Func<Duration, int, int, PlannedOper
         new("cancels", (at, client, job) => new PlannedOperation.Cancel(at, client, job));
 
     public static readonly Request Look =
-        new("asks for the job", (at, client, job) => new PlannedOperation.Get(at, client, job));
+        new("asks to explain the job", (at, client, job) =>
+            new PlannedOperation.Get(at, client, job) { Asks = JobQuestion.Explain });
 }

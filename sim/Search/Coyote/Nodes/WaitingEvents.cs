@@ -10,20 +10,13 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Nodes;
 /// <summary>Takes messages and syncs out of a cluster's queue. Each waits at its connection or disk until
 /// Coyote lets it happen.</summary>
 /// <param name="actors">Gets a source for each connection and disk that is used.</param>
-internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered ordered)
+internal sealed class WaitingEvents(World world, ActorWorld actors, Strikes strikes, Ordered ordered)
 {
     /// <summary>The time of one event. It is longer than any latency of these clusters, so no latency decides
     /// an order.</summary>
     public static readonly Duration Hop = Duration.FromMilliseconds(1);
 
     private readonly OrderedDictionary<Channel, List<SimEvent>> _queues = [];
-
-    /// <summary>The message that came last, also if it did not wait.</summary>
-    public Arrival? Last { get; private set; }
-
-    /// <summary>The next message of each connection.</summary>
-    public IEnumerable<Arrival> Messages =>
-        _queues.Values.Select(Enumerable.FirstOrDefault).OfType<Arrival>();
 
     public bool IsEmpty => _queues.Values.All(queue => queue.Count == 0);
 
@@ -43,9 +36,6 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
         world.Scheduler.PassTo(until);
     }
 
-    /// <summary>Returns whether the message was still waiting.</summary>
-    public bool Drop(Arrival message) => _queues.Values.Any(queue => queue.Remove(message));
-
     /// <summary>All that waits happens now.</summary>
     public void Release()
     {
@@ -57,8 +47,16 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
     private bool Step()
     {
         var simEvent = world.Scheduler.Take()!;
-        Last = simEvent as Arrival ?? Last;
         var (channel, isRoutine) = (Channel.Find(simEvent), IsRoutine(simEvent));
+        var mayBeStruck =
+            channel is not null && simEvent is not EndNoticed && !Channel.IsEmptySync(simEvent, world);
+        if (mayBeStruck && strikes.IsDue(simEvent))
+        {
+            QueueOf(channel!.Value).Add(simEvent);
+            strikes.Strike(simEvent, Drop);
+            return true;
+        }
+
         if (channel is null || (isRoutine && _queues.GetValueOrDefault(channel.Value) is not { Count: > 0 }))
         {
             world.Fire(simEvent);
@@ -78,6 +76,9 @@ internal sealed class WaitingEvents(World world, ActorWorld actors, Ordered orde
             || (ordered < Ordered.AlsoGossip && RoutineMessages.IsGossip(kind)),
         _ => Channel.IsEmptySync(simEvent, world),
     };
+
+    /// <summary>Returns whether the message was still waiting.</summary>
+    private bool Drop(Arrival message) => _queues.Values.Any(queue => queue.Remove(message));
 
     private List<SimEvent> QueueOf(Channel channel)
     {

@@ -34,8 +34,9 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
 
     /// <param name="usualTurns">How many turns the earlier schedules had.</param>
     /// <param name="watcher">Gets what the machines do; null if nobody reads it.</param>
+    /// <param name="aim">Null if Coyote's choices alone place the faults.</param>
     public Stage CreateStage(
-        IActorRuntime runtime, int usualTurns, FailureStory? story, StepWatcher? watcher)
+        IActorRuntime runtime, int usualTurns, FailureStory? story, StepWatcher? watcher, FaultAim? aim)
     {
         var promises = new Promises(runtime, program.OnlyJudge) { Story = story };
         var rules = new Rules
@@ -52,6 +53,7 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
             SkippedPlaces = SkippedPlaces,
             UsualTurns = usualTurns,
             Story = story,
+            Aim = aim,
         };
     }
 
@@ -59,16 +61,18 @@ internal sealed class Batch(TestProgram program, Configuration configuration)
     public Explored Run()
     {
         var (schedules, began) = (configuration.TestingIterations, Stopwatch.GetTimestamp());
-        var explored = new EngineRun(this).Run();
+        var explored = Search();
         explored.Took = Stopwatch.GetElapsedTime(began);
         explored.IsCutOff = IsComplete && explored.Schedules == schedules;
         if (explored.Failure is not null) return explored;
         // Coyote does not rewrite this code. So it sees a clock, a thread or a random number only by what
         // that changes.
         configuration.WithTestingIterations(1);
-        if (new EngineRun(this).Run().FirstState != explored.FirstState)
+        if (Search().FirstState != explored.FirstState)
             explored.Fail(RunFailure.Of(Uncontrolled.Runs()));
         configuration.WithTestingIterations(schedules);
         return explored;
     }
+
+    private Explored Search() => new EngineRun(this) { Aim = new FaultAim(Seed) }.Run();
 }

@@ -39,6 +39,9 @@ internal sealed class EngineRun(Batch batch)
     /// <summary>Gets what the machines do; null if nobody reads it.</summary>
     public StepWatcher? Watcher { get; init; }
 
+    /// <inheritdoc cref="Stage.Aim"/>
+    public FaultAim? Aim { get; init; }
+
     public Explored Run()
     {
         using var engine = TestingEngine.Create(_configuration, Begin);
@@ -62,7 +65,8 @@ internal sealed class EngineRun(Batch batch)
         _explored.Conclude(engine.TestReport, _search?.States ?? 0);
         if (engine.TestReport.BugReports.FirstOrDefault() is { } bug)
         {
-            var saved = new SavedSchedule(batch.Program, batch.Seed, batch.Faults, engine.ReproducibleTrace);
+            var saved = new SavedSchedule(batch.Program, batch.Seed, batch.Faults, engine.ReproducibleTrace)
+                .With(_schedule.Stage.Overruled);
             _explored.Fail(_schedule.Failure ?? FailureOf(bug), saved);
         }
 
@@ -87,7 +91,8 @@ internal sealed class EngineRun(Batch batch)
     private void Begin(IActorRuntime runtime)
     {
         var usualTurns = _explored.Schedules == 0 ? FirstGuessOfTurns : (int)(_turns / _explored.Schedules);
-        _schedule = new Schedule(runtime, batch.CreateStage(runtime, usualTurns, Story, Watcher), _search);
+        var stage = batch.CreateStage(runtime, usualTurns, Story, Watcher, Aim);
+        _schedule = new Schedule(runtime, stage, _search);
         _schedule.Start(batch.Program);
     }
 }

@@ -40,6 +40,16 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
         return new SavedSchedule(program, seed, int.Parse(name[3].Value, CultureInfo.InvariantCulture), text);
     }
 
+    /// <summary>The same trace with other values for some choices, by their numbers.</summary>
+    public SavedSchedule With(IReadOnlyDictionary<int, int> values)
+    {
+        var number = 0;
+        var trace = ValueForm().Replace(Trace, choice => values.TryGetValue(number++, out var value)
+            ? string.Create(CultureInfo.InvariantCulture, $",int({value})")
+            : choice.Value);
+        return this with { Trace = trace };
+    }
+
     public string Write()
     {
         var trace = JsonNode.Parse(Trace)!;
@@ -109,6 +119,9 @@ internal sealed partial record SavedSchedule(TestProgram Program, uint Seed, int
 
     [GeneratedRegex(@"^(.+); seed ([0-9]+); faults ([0-9])$")]
     private static partial Regex NameForm();
+
+    [GeneratedRegex(@",int\([0-9]+\)")]
+    private static partial Regex ValueForm();
 
     [GeneratedRegex(@"^op\([0-9]+:[0-9]+\),(sp\(\w+\),next\([0-9]+:[0-9]+\)|int\([0-9]+\))$")]
     private static partial Regex StepForm();

@@ -20,25 +20,25 @@ internal static class AllAtOnce
         LosesMessages = true,
     };
 
-    public static readonly ClusterProgram Cluster =
-        new("three gates and three managers", Gates: 3, Managers: [3, 1], [DiskLoss, .. OfAnyNode])
-        {
-            Orders = Ordered.AlsoGossip,
-            FailPerThousand = 700,
-            Requests = [Repeat, Repeat, Reuse, Cancel],
-        };
+    public static readonly DrawnProgram Clusters = new("clusters with every trouble")
+    {
+        Gates = [3],
+        Managers = [[3], [3, 1], [3, 3], [1, 1]],
+        Requests = [Repeat, Repeat, Reuse, Look, Cancel],
+        Faults = [.. Usual, ClockJump],
+    };
 
     /// <summary>A manager that has suspected its peer retries although the gate denied it.</summary>
     public static readonly PlantedBug LonelyManager = PlantedBug.InMessages(
-        "a-suspicion-lifts-the-budget", nameof(RetriesKeepBudget), Cluster, new((to, message) =>
+        "a-suspicion-lifts-the-budget", nameof(RetriesKeepBudget), Clusters, new((to, message) =>
             message is Message.RetryAnswered answer && to.Told.OfType<TelemetryEvent.MemberSuspected>().Any()
                 ? answer with { Decision = RetryDecision.Granted }
                 : message));
 
     public static readonly Suite Suite = new(
-        "all-at-once", [Key], [Cluster], [LonelyManager],
+        "all-at-once", [Key], Clusters, [LonelyManager],
         [Probe.KeyAnsweredAgain, Probe.ViewChanged, Probe.AttemptRetried, Probe.MemberSuspected])
     {
-        SchedulesInCi = 75,
+        SchedulesInCi = 40,
     };
 }

@@ -5,7 +5,6 @@ using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
-using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
@@ -19,34 +18,16 @@ internal static class DuplicateSubmissions
     public static readonly KeyProgram ImpatientRepeat =
         new("a repeat and the timers", (0, "p"), (0, "p")) { Timers = 2 };
 
-    public static readonly ClusterProgram OneGate =
-        new("one key at one gate", Gates: 1, Managers: [1], [ReceiverCrashes, .. OfMessages])
-        {
-            Requests = [Repeat, Repeat, Reuse, Cancel],
-        };
-
-    public static readonly ClusterProgram ThreeGates =
-        new("one key at three gates", Gates: 3, Managers: [1], [SenderCrashes, .. OfMessages])
-        {
-            Requests = [Repeat, Repeat, Repeat, Reuse, Cancel],
-            Victims = [NodeRole.Gate],
-        };
-
-    public static readonly ClusterProgram TwoKeys =
-        new("two keys and two datacenters", Gates: 1, Managers: [1, 1], [CutOff, .. OfMessages])
-        {
-            Workers = [1],
-            Jobs = 2,
-            IsRouted = true,
-            AnswersPending = true,
-            Requests = [Repeat, Repeat, Reuse, Cancel],
-        };
-
-    public static readonly ClusterProgram Expiry = new("two keys expire", Gates: 1, Managers: [1], OfAnyNode)
+    public static readonly DrawnProgram Clusters = new("clusters with repeated keys")
     {
-        Jobs = 2,
-        HasShortKeys = true,
-        Requests = [Repeat, Repeat, Repeat, Reuse],
+        Gates = [1, 3, 3],
+        Managers = [[1], [1], [1, 1], [3]],
+        Jobs = [1, 2, 3, 4],
+        WorkMilliseconds = [50, 200, 1500],
+        FailPerThousand = [0],
+        RoutedShare = 60,
+        ShortKeysShare = 30,
+        Requests = [Repeat, Repeat, Reuse, Cancel],
     };
 
     public static readonly KeyProgram Copy =
@@ -56,7 +37,7 @@ internal static class DuplicateSubmissions
         new("the leader's lease ends", (0, "p"), (1, "p")) { LosesLease = true };
 
     public static readonly BoundedProgram Twice = new(
-        new("a key comes twice to three gates", Gates: 3, Managers: [1], []), Cue.First<Message.ClientCall>(),
+        "a key comes twice to three gates", new(Gates: 3, Managers: [1]), Cue.First<Message.ClientCall>(),
         [.. Departure.OfPrimary(NodeRole.Gate), .. Departure.OfMessages])
     {
         IsRepeated = true,
@@ -70,15 +51,15 @@ internal static class DuplicateSubmissions
     };
 
     public static readonly PlantedBug HastyGate = PlantedBug.InMessages(
-        "a-pending-key-is-free", nameof(KeyHasOneAnswer), OneGate,
+        "a-pending-key-is-free", nameof(KeyHasOneAnswer), Clusters with { Gates = [1], Managers = [[1]] },
         MessageBug.ForgetsKey((_, entry) => entry.Status == IdempotencyStatus.Pending));
 
     public static readonly Suite Suite = new(
         "duplicate-submissions", [ThreeSubmissions, ImpatientRepeat, Copy, LostLease],
-        [OneGate, ThreeGates, TwoKeys, Expiry], [HastyGate],
+        Clusters, [HastyGate],
         [Probe.KeyAnsweredAgain, Probe.KeyPending, Probe.KeyReusedForAnother, Probe.KeyExpired])
     {
         Searches = [Twice, TwiceInViewChange],
-        SchedulesInCi = 100,
+        SchedulesInCi = 130,
     };
 }

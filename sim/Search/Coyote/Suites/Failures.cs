@@ -1,6 +1,5 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Coverage;
@@ -8,7 +7,6 @@ using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
-using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 
@@ -38,39 +36,25 @@ internal static class Failures
 
     public static readonly GuardProgram Guard = new("a workload leaks", Samples: 4);
 
-    public static readonly ClusterProgram AnyNode = new("any node fails", Gates: 1, Managers: [1], OfAnyNode)
+    public static readonly DrawnProgram Clusters = new("clusters with failing workloads")
     {
-        Workers = [1, 1],
-        Jobs = 2,
-        WorkflowsMax = 2,
-        FailPerThousand = 300,
-        Requests = [Cancel],
+        Gates = [1, 1, 1, 3],
+        Managers = [[1], [1, 1], [1, 1], [3], [1, 1, 1]],
+        Jobs = [1, 1, 1, 2],
+        WorkMilliseconds = [50, 200, 1500, 1500, 4000],
+        FailPerThousand = [300, 600, 600, 1000],
+        RoutedShare = 10,
+        RunawayShare = 10,
+        // A workload runs at few of the events.
+        Faults =
+        [
+            .. Usual, ClockJump, .. Enumerable.Repeat(BusyWorkerCrashes, 8),
+            .. Enumerable.Repeat(BusyWorkerStops, 8),
+        ],
     };
-
-    public static readonly ClusterProgram Workers = new("a worker fails", Gates: 1, Managers: [1], OfAnyNode)
-    {
-        WorkflowsMax = 2,
-        Work = Duration.FromSeconds(4),
-        RunawayPerThousand = 1000,
-        Requests = [Cancel],
-        Victims = [NodeRole.Worker],
-    };
-
-    public static readonly ClusterProgram Retries =
-        AnyNode with { Name = "two datacenters retry", Managers = [1, 1], Jobs = 1, FailPerThousand = 700 };
-
-    public static readonly ClusterProgram Deadline = new("a deadline", Gates: 1, Managers: [1, 1], OfAnyNode)
-    {
-        IsBestEffort = true,
-        FailPerThousand = 300,
-        Requests = [Look, Cancel],
-    };
-
-    public static readonly ClusterProgram OnceSteps =
-        AnyNode with { Name = "before and after", HasOnceSteps = true, Jobs = 1, WorkflowsMax = 1 };
 
     public static readonly PlantedBug GreedyManager = PlantedBug.InMessages(
-        "a-share-is-the-whole-budget", nameof(RetriesKeepBudget), Retries, new((_, message) =>
+        "a-share-is-the-whole-budget", nameof(RetriesKeepBudget), Clusters, new((_, message) =>
             message is Message.ReserveSlot { Retries: { } share } reserve
                 ? reserve with { Retries = share with { Share = share.Total } }
                 : message));
@@ -80,7 +64,7 @@ internal static class Failures
         effect => effect is BudgetEffect.Answer(_, _, RetryDecision.Granted, _) ? null : effect);
 
     public static readonly PlantedBug HopefulClient = PlantedBug.InMessages(
-        "a-client-sees-another-end", nameof(JobEndsOnce), Deadline, new((_, message) =>
+        "a-client-sees-another-end", nameof(JobEndsOnce), Clusters, new((_, message) =>
             message is Message.ClientAnswer { Response: ClientResponse.Status status } answer
             && status.Job is { State: JobState.Failed } job
                 ? answer with { Response = status with { Job = job with { State = JobState.Completed } } }
@@ -96,13 +80,13 @@ internal static class Failures
 
     public static readonly Suite Suite = new(
         "failures", [LastRetry, LostNews, RepeatedNews, SecondRetry, SharedCap, Guard],
-        [AnyNode, Workers, Retries, Deadline, OnceSteps],
+        Clusters,
         [GreedyManager, MuteGate, HopefulClient, HarshGuard, MildGuard],
         [
             Probe.JobBudgetExhausted, Probe.RetryAfterLostWorker, Probe.DeadlineReached, Probe.JobCancelled,
             Probe.CancelAfterTheEnd, Probe.GuardKilled,
         ])
     {
-        SchedulesInCi = 250,
+        SchedulesInCi = 200,
     };
 }

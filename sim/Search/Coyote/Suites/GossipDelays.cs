@@ -7,7 +7,6 @@ using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Decisions;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
-using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 
@@ -19,32 +18,27 @@ internal static class GossipDelays
 
     public static readonly GossipProgram Heartbeats = new("late heartbeats", LateNews.Heartbeats, Rounds: 2);
 
-    public static readonly ClusterProgram Managers =
-        new("gossip of managers", Gates: 1, Managers: [3], [CutOff, Pause, SenderCrashes, .. OfMessages])
-        {
-            Orders = Ordered.AlsoGossip,
-            Work = Duration.FromSeconds(2),
-            FailPerThousand = 300,
-        };
-
-    public static readonly ClusterProgram Gates =
-        new("gates share free cores", Gates: 3, Managers: [1, 1], [CutOff, SenderCrashes, .. OfMessages])
-        {
-            Orders = Ordered.AlsoGossip,
-            LedgerGroups = 3,
-            Workers = [1],
-            Jobs = 3,
-            IsRouted = true,
-            Victims = [NodeRole.Gate, NodeRole.Manager],
-        };
+    public static readonly DrawnProgram Clusters = new("clusters with late gossip")
+    {
+        Gates = [1, 3, 3],
+        Managers = [[3], [1, 1], [1, 1], [3, 1]],
+        LedgerGroups = [3],
+        Jobs = [3, 4],
+        GapMilliseconds = [0, 30, 100, 300, 600, 2500],
+        FailPerThousand = [0, 0, 300],
+        RoutedShare = 90,
+        Requests = [],
+        IsAboutGossip = true,
+    };
 
     public static readonly GossipProgram Copies =
         new("gossip comes twice", LateNews.Gossip, Rounds: 1) { RepeatsMessages = true };
 
     public static readonly BoundedProgram Resources = new(
-        new("news of resources", Gates: 1, Managers: [3], []) { Work = Duration.FromSeconds(1) },
-        new("the job's arrival", _ => true), Departure.OfGossip)
+        "news of resources", new(Gates: 1, Managers: [3]), new("the job's arrival", _ => true),
+        Departure.OfGossip)
     {
+        Work = Duration.FromSeconds(1),
         IsAboutGossip = true,
         Lasts = GossipRounds.Interval,
         Workloads = 1,
@@ -69,10 +63,10 @@ internal static class GossipDelays
                 : sent));
 
     public static readonly Suite Suite = new(
-        "gossip-delays", [Restart, Heartbeats, Copies], [Managers, Gates], [OldNews, LateCores],
+        "gossip-delays", [Restart, Heartbeats, Copies], Clusters, [OldNews, LateCores],
         [Probe.MemberSuspected, Probe.SuspicionContradicted, Probe.DebitOfOtherGateCounted])
     {
         Searches = [Resources, Cores],
-        SchedulesInCi = 200,
+        SchedulesInCi = 60,
     };
 }

@@ -36,16 +36,23 @@ internal static class LostDatacenters
         ChangesGate = true,
     };
 
-    public static readonly ClusterProgram Total = new(
-        "a total moves", Gates: 1, Managers: [1, 1],
-        [DatacenterCutOff, DatacenterCutOff, SenderCrashes, Stop])
+    public static readonly DrawnProgram Clusters = new("clusters that lose a datacenter")
     {
-        HasTotal = true,
+        Gates = [1, 3],
+        Managers = [[1, 1], [1, 1], [1, 1, 1]],
+        Jobs = [1],
+        FailPerThousand = [0, 0, 300],
+        RoutedShare = 0,
+        BestEffortShare = 100,
+        TotalShare = 50,
+        Faults =
+            [.. Enumerable.Repeat(DatacenterLost, 10), OtherDatacentersLost, OtherDatacentersLost, .. Usual],
     };
 
     /// <summary>A datacenter goes on without a gate for longer than the gates assume.</summary>
     public static readonly PlantedBug StubbornDatacenter = PlantedBug.InMessages(
-        "a-cut-off-datacenter-goes-on", nameof(LoadKeepsTotal), Total, new((_, message) =>
+        "a-cut-off-datacenter-goes-on", nameof(LoadKeepsTotal),
+        Clusters with { TotalShare = 100, Faults = [DatacenterLost] }, new((_, message) =>
             message is Message.ReserveSlot { Spec: var spec } reserve
                 ? reserve with { Spec = spec with { StopWithoutGate = spec.StopWithoutGate * 4 } }
                 : message));
@@ -55,10 +62,9 @@ internal static class LostDatacenters
         effect => effect is DeadlineEffect.ProposeDeadline ? null : effect);
 
     public static readonly Suite Suite = new(
-        "lost-datacenters", [LateResult, Silence, Move], [Total], [StubbornDatacenter, PatientGate],
+        "lost-datacenters", [LateResult, Silence, Move], Clusters, [StubbornDatacenter, PatientGate],
         [Probe.PartMoved, Probe.LateNumbersOfMovedPart])
     {
-        // Each lasts a minute of virtual time.
-        SchedulesInCi = 50,
+        SchedulesInCi = 80,
     };
 }

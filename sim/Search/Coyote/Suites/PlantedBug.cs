@@ -1,4 +1,3 @@
-using Hyperscale.Det.Sim.Search.Coyote.Bounded;
 using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Coyote.Scheduling;
 
@@ -16,9 +15,6 @@ internal sealed record PlantedBug(string Name, string Breaks, TestProgram Progra
 
     public static PlantedBug InMessages(string name, string breaks, ClusterProgram program, MessageBug bug) =>
         Of(name, breaks, program with { Bug = bug });
-
-    public static PlantedBug InMessages(string name, string breaks, BoundedProgram program, MessageBug bug) =>
-        Of(name, breaks, program with { Cluster = program.Cluster with { Bug = bug, OnlyJudge = breaks } });
 
     private static PlantedBug Of(string name, string breaks, TestProgram program) =>
         new(name, breaks, program with { Name = $"{program.Name}, {name}", OnlyJudge = breaks });

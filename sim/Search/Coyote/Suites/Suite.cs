@@ -7,12 +7,12 @@ namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 
 /// <summary>Programs with one kind of trouble.</summary>
 /// <param name="Decisions">So small that they are searched to their end.</param>
-/// <param name="Clusters">These are sampled.</param>
+/// <param name="Clusters">Coyote draws one for each schedule.</param>
 /// <param name="Goals">What schedules of its clusters have to reach, or they prove nothing.</param>
 internal sealed record Suite(
     string Name,
     IReadOnlyList<TestProgram> Decisions,
-    IReadOnlyList<ClusterProgram> Clusters,
+    DrawnProgram Clusters,
     IReadOnlyList<PlantedBug> Bugs,
     IReadOnlyList<Probe> Goals)
 {
@@ -31,7 +31,7 @@ internal sealed record Suite(
 
     /// <summary>Those with planted bugs come last.</summary>
     public IReadOnlyList<TestProgram> Programs =>
-        [.. Decisions, .. Searches, .. Clusters, .. Bugs.Select(bug => bug.Program)];
+        [.. Decisions, .. Searches, Clusters, .. Bugs.Select(bug => bug.Program)];
 
     /// <summary>Its name for <c>coyote test --method</c>.</summary>
     public string MethodName =>

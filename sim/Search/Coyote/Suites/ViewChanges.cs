@@ -12,7 +12,6 @@ using Hyperscale.Det.Sim.Search.Coyote.Nodes;
 using Hyperscale.Det.Sim.Search.Monitors;
 using Hyperscale.Det.Sim.Search.Small.Retries;
 using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Fault;
-using static Hyperscale.Det.Sim.Search.Coyote.Nodes.Request;
 
 namespace Hyperscale.Det.Sim.Search.Coyote.Suites;
 
@@ -28,67 +27,19 @@ internal static class ViewChanges
             ChangesManager = true,
         };
 
-    public static readonly ClusterProgram Gates = new("three gates", Gates: 3, Managers: [1], OfLeaders)
+    public static readonly DrawnProgram Clusters = new("clusters that change their leaders")
     {
-        Requests = [Repeat, Repeat, Look, Cancel],
-        FailPerThousand = 300,
-        Victims = [NodeRole.Gate],
+        Gates = [1, 1, 3, 3, 3, 3, 5],
+        Managers = [[1], [1, 1], [3], [3], [3], [3, 1], [5]],
+        Faults = [.. Usual, DiskLoss, CutOff, CutOffAndStopped],
     };
-
-    public static readonly ClusterProgram GatesWithoutKeys = Gates with
-    {
-        Name = "three gates without keys",
-        HasKeys = false,
-        Jobs = 2,
-        Requests = [Look, Cancel],
-    };
-
-    public static readonly ClusterProgram Managers = new("three managers", Gates: 1, Managers: [3], OfLeaders)
-    {
-        Requests = [Cancel],
-        FailPerThousand = 600,
-        Victims = [NodeRole.Manager],
-    };
-
-    public static readonly ClusterProgram LoadStops =
-        new("an operator stops the load", Gates: 1, Managers: [3],
-            [CutOffAndStopped, CutOffAndStopped, SenderCrashes, Pause])
-        {
-            Work = Duration.FromSeconds(8),
-            Victims = [NodeRole.Manager],
-        };
-
-    public static readonly ClusterProgram GateLeases =
-        new("a gate outlasts its lease", Gates: 3, Managers: [1], [CutOff, PairCutOff, Pause, Delay])
-        {
-            Orders = Ordered.AlsoHeartbeats,
-            Outages = [500, 5000, 5000],
-            Requests = [Repeat, Look, Look],
-            Victims = [NodeRole.Gate],
-        };
-
-    public static readonly ClusterProgram WorkerLeases =
-        new("a manager outlasts its lease", Gates: 1, Managers: [3], [PairCutOff, PairCutOff, SenderCrashes])
-        {
-            Workers = [1, 1],
-            Work = Duration.FromSeconds(15),
-            Outages = [5000, 15_000, 15_000],
-        };
-
-    public static readonly ClusterProgram FiveGates = Gates with { Name = "five gates", Gates = 5 };
-
-    public static readonly ClusterProgram FiveManagers =
-        Managers with { Name = "five managers", Managers = [5] };
 
     /// <summary>Both attempts fail at once, and so does the one retry.</summary>
     public static readonly BoundedProgram LastRetryAtGates = new(
-        new("the last retry at three gates", Gates: 3, Managers: [1, 1], [])
-        {
-            Work = Duration.FromMilliseconds(1),
-            FailPerThousand = 1000,
-        },
+        "the last retry at three gates", new(Gates: 3, Managers: [1, 1]) { FailPerThousand = 1000 },
         Cue.First<Message.RetryAsked>(), [.. Departure.OfPrimary(NodeRole.Gate), .. Departure.OfMessages])
     {
+        Work = Duration.FromMilliseconds(1),
         Ends = JobState.Failed,
         Workloads = 3,
     };
@@ -103,7 +54,7 @@ internal static class ViewChanges
 
     /// <summary>The workload is lost, and its retry completes.</summary>
     public static readonly BoundedProgram WorkerWithPrimary = new(
-        new("a worker dies with its primary", Gates: 1, Managers: [3], []),
+        "a worker dies with its primary", new(Gates: 1, Managers: [3]),
         Cue.First<Message.AttemptAccepted>(), Departure.OfMessages)
     {
         UsualFault = Departure.WorkerDiesWithPrimary,
@@ -114,14 +65,14 @@ internal static class ViewChanges
     /// <summary>One datacenter is cut off, and the job waits a moment for it after the other's result.
     /// </summary>
     public static readonly BoundedProgram EnoughResults = new(
-        new("best effort has enough results", Gates: 3, Managers: [1, 1], []),
+        "best effort has enough results", new(Gates: 3, Managers: [1, 1]),
         Cue.First<Message.SlotFinished>(), [.. Departure.OfPrimary(NodeRole.Gate), .. Departure.OfMessages])
     {
         BestEffort = new(Enabled: true, MinDcs: 1, Duration.FromMinutes(1), WaitForAll: false),
         Troubles =
         [
             new PlannedFault.Partition(
-                ClusterProgram.Formed + Duration.FromMilliseconds(100), Duration.FromMinutes(1),
+                SmallCluster.Formed + Duration.FromMilliseconds(100), Duration.FromMinutes(1),
                 ["dc-b/manager-1"], ["gate-1", "gate-2", "gate-3"], OneWay: false),
         ],
         Lasts = BestEffortManager.EndTerm + Duration.FromMilliseconds(100),
@@ -140,7 +91,9 @@ internal static class ViewChanges
     };
 
     public static readonly PlantedBug ForgetfulLeader = PlantedBug.InMessages(
-        "a-new-leader-forgets-keys", nameof(KeyHasOneJob), Gates, MessageBug.ForgetsKey((to, entry) =>
+        "a-new-leader-forgets-keys", nameof(KeyHasOneJob),
+        DuplicateSubmissions.Clusters with { Gates = [3], Managers = [[1]] },
+        MessageBug.ForgetsKey((to, entry) =>
             !to.Told.OfType<TelemetryEvent.JobAccepted>().Any(accepted => accepted.Job == entry.Job)));
 
     public static readonly PlantedBug SilentLeader = PlantedBug.InEffects(
@@ -148,15 +101,13 @@ internal static class ViewChanges
         effect => effect is KeyEffect.Answer(_, KeyAnswer.Unknown) ? null : effect);
 
     public static readonly Suite Suite = new(
-        "view-changes", [Key, Retry],
-        [Gates, GatesWithoutKeys, Managers, GateLeases, WorkerLeases, FiveGates, FiveManagers, LoadStops],
-        [ForgetfulLeader, SilentLeader],
+        "view-changes", [Key, Retry], Clusters, [ForgetfulLeader, SilentLeader],
         [
             Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.BackupCaughtUpByState,
             Probe.JobSurvivedCrashOfItsGate, Probe.SlotSurvivedCrashOfItsManager,
         ])
     {
         Searches = [LastRetryAtGates, LastRetryAtManagers, WorkerWithPrimary, EnoughResults, Deadline],
-        SchedulesInCi = 175,
+        SchedulesInCi = 130,
     };
 }

@@ -91,6 +91,7 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
             TrueUse, (guard.CpuMilliseconds, guard.PeakMemoryBytes) == (_cpuNanoseconds / 1_000_000, _peak),
             () => $"it says {guard.CpuMilliseconds} ms and {guard.PeakMemoryBytes} bytes");
         JudgeExcess(now);
+        JudgeDueThrottle();
         if (!AllOfLast(CalmSamples(config), one => one.Wanted.Max() <= 50 && one.CpuWants.Most <= 50)) return;
         rules.Require(
             FairThrottle, workload is { Throttle: null, IsRampHeld: false } && guard.Level == GuardLevel.None,
@@ -121,6 +122,21 @@ internal sealed class GuardTruth(GuardedWorkload workload, ResourceConfig config
         rules.Require(
             HoldsCpu, workload.Used[Cpu] is >= 80 and <= 100,
             () => $"{workload} wants more CPU than its budget: {Lately}");
+    }
+
+    /// <summary>A workload that stays near its memory or its open files is slowed down before it is killed. A
+    /// load generator starts no more users instead.</summary>
+    private void JudgeDueThrottle()
+    {
+        var isHeld = workload.GeneratesLoad ? workload.IsRampHeld : workload.Throttle is not null;
+        var near = (100 * config.ThrottleThreshold) + 2;
+        foreach (var dimension in new[] { GuardDimension.Memory, GuardDimension.FileDescriptors })
+        {
+            var isDue = AllOfLast(CalmSamples(config), sample => sample.Used[(int)dimension] >= near);
+            rules.Require(
+                FairThrottle, isHeld || !isDue,
+                () => $"{workload} must be held for its {dimension}, and is not: {Lately}");
+        }
     }
 
     private void JudgeKill(GuardDimension dimension, Instant now)

@@ -166,6 +166,13 @@ internal sealed class RouterWorld : SmallWorld
         OfferJudged(
             $"the leader of {name} ends", 3,
             dice => one.RestartLeader(staysDown: dice.Chance(1, 2), _now + (Second * dice.Below(8))));
+        OfferJudged($"one gate misses a new leader of {name}", 3, dice =>
+        {
+            dice.Pick(_gates).CutOffFrom = one;
+            one.RestartLeader(staysDown: false, gathersUntil: _now);
+            Pass(Second / 1000);
+            Send(JobOf(1, Second, null, [], [name]), DrawGate(dice), fails: false);
+        });
         OfferJudged($"{name} gets new disks", 1, _ => ReplaceDisks(one), () => one.IsSilent);
         OfferEnd("reaches its deadline", job => Remove(job).OnEndedWithout(job, isTimeout: true));
         OfferEnd("leaves", job => Leave(job, job.Start > _now ? Departure.Spilled : Departure.Lost));
