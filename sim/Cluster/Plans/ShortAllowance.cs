@@ -22,7 +22,10 @@ internal static class ShortAllowance
         var workflow = new PlannedWorkflow(WorkflowKind.Exec, cores, Second * 2, Second, []);
         var job = new PlannedJob(
             "wide", Datacenters: 1, Preferred: [], Only: [datacenter.Name], RetryBudget: 0,
-            RetryBudgetPerWorkflow: 0, BestEffort: null, [.. Enumerable.Repeat(workflow, Rounds * workers)]);
+            RetryBudgetPerWorkflow: 0, BestEffort: null, [.. Enumerable.Repeat(workflow, Rounds * workers)])
+        {
+            Target = plan.Targets[0].Host,
+        };
         var gate = plan.Options.Gate with { DefaultDeadlineAllowance = Second * 2 };
         return plan with
         {

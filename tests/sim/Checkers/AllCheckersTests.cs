@@ -11,7 +11,7 @@ public sealed class AllCheckersTests
         var checkers = typeof(Checker).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Checker)) && !type.IsAbstract)
             // These have no rule: they only record a run, for its page, planted bugs and monitors.
-            .Where(type => type.Name is not ("ToldEvents" or "PromiseWatcher"))
+            .Where(type => type.Name is not ("ToldEvents" or "PromiseWatcher" or "RetryWatcher"))
             // It only sums up what users see of a mutant.
             .Where(type => type.Name != "SeenAnswers")
             // It needs an earlier cluster.
