@@ -43,9 +43,9 @@ public sealed class AfterIsPrompt() : BeforeAfterChecker("after-is-prompt")
     {
         if (!process.Workflow.IsAfter) return;
         var asked = _askedAt[job.Id];
-        var lost = HitFor(Harm.Failures | Harm.Settings, asked, Scope.Cluster);
-        Excuses(job.Id, lost > Duration.Zero);
-        Require(World.Now - asked <= StartWithin + lost || HasOlderBuild(asked),
+        var calm = FindCalmStart(Harm.Failures | Harm.Settings, asked, Scope.Cluster);
+        Excuses(job.Id, calm > asked);
+        Require(World.Now <= calm + StartWithin || HasOlderBuild(asked),
             $"the after steps of {job.Id} begin only now; its load has ended at {asked}");
     }
 }

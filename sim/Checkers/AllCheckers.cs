@@ -1,6 +1,5 @@
 using Hyperscale.Det.Sim.Checkers.Answers;
 using Hyperscale.Det.Sim.Checkers.Beliefs;
-using Hyperscale.Det.Sim.Checkers.Coverage;
 using Hyperscale.Det.Sim.Checkers.Lasting;
 using Hyperscale.Det.Sim.Checkers.Turns;
 using Hyperscale.Det.Sim.Cluster;
@@ -8,7 +7,7 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>All checkers, and the ones that only record coverage.</summary>
+/// <summary>All checkers, and the one that only notes situations.</summary>
 public static class AllCheckers
 {
     public static IReadOnlyList<Checker> Create() =>
@@ -57,7 +56,7 @@ public static class AllCheckers
         new Liveness(),
         new GoodputReturns(),
         new Convergence(),
-        .. OfCoverage(),
+        new Situations(),
     ];
 
     /// <summary>The rules that need not have seen a ledger's first entries.</summary>
@@ -122,21 +121,11 @@ public static class AllCheckers
         new DrainHolds(), new WithinTotal(), new WholeAgain(),
     ];
 
-    private static Checker[] OfTurns() =>
-    [
-        new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait(),
-        new TrueWaits(), new KeptTurns(),
-    ];
+    private static Checker[] OfTurns() => [new JobsStart(), new SlotsTogether(), new KeptTurns()];
 
     private static Checker[] OfLastingFaults() =>
     [
         new LoadGoesOn(), new UsefulRetries(), new TrueReasons(), new HungDisks(),
         new BrokenWorkers(),
-    ];
-
-    private static Checker[] OfCoverage() =>
-    [
-        new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations(),
-        new ProfileSituations(),
     ];
 }

@@ -32,11 +32,11 @@ public sealed class Backoff() : Checker("backoff", CheckerViews.Sent | CheckerVi
         if (!_failed.TryGetValue(next, out var failed)) return;
         var limit = Duration.FromSeconds(Math.Min(60, 1L << Math.Min(6, next.Attempt - 2)));
         var wait = World.Now - failed;
-        var lost =
-            HitFor(Harm.Nodes | Harm.Settings | Harm.Clocks, failed, Scope.WayTo(host.Place.Datacenter));
-        Require(wait <= limit + Slack + lost,
+        var harm = Harm.Nodes | Harm.Settings | Harm.Clocks;
+        var calm = FindCalmStart(harm, failed, Scope.WayTo(host.Place.Datacenter));
+        Require(World.Now <= calm + limit + Slack,
             $"{host.Id} asks for {next} after {wait}; {limit} are the limit");
-        if (lost == Duration.Zero) _shares.Add((double)wait.Nanoseconds / limit.Nanoseconds);
+        if (calm == failed) _shares.Add((double)wait.Nanoseconds / limit.Nanoseconds);
     }
 
     public override void OnEnd() => Require(_shares.Count < WaitsMin || _shares.Average() >= ShareMin,

@@ -57,7 +57,6 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
         // Latencies are sent with single precision.
         Require(told.P99Ms <= slowest.Nanoseconds / 1e6 * 1.000001,
             $"{datacenter} tells of a p99 of {told.P99Ms} ms; the slowest took {slowest}");
-        if (least > 0) World.Coverage.Sometimes(Probe.LatenciesOfAJobWhole);
     }
 
     private void Hear(ManagerNode manager, Message message, NodeVerdict verdict)

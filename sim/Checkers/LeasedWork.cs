@@ -80,8 +80,6 @@ public sealed class LeasedWork() : Checker(
     {
         var running = World.Processes.RunningOn(host.Place.Index);
         if (running.Count == 0 || host.LocalNow <= lease.Until) return;
-        World.Coverage.Sometimes(
-            host.IsPaused ? Probe.WorkerPausedPastItsLease : Probe.LeaseExpiredWithWorkRunning);
         // Each process that a kill missed costs another check.
         var again = Duration.Longer(World.Plan.Options.Worker.StopGrace, ResourceConfig.VerifyInterval);
         var grace = World.Plan.Options.Worker.StopGrace + Slack

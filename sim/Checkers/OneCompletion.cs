@@ -87,12 +87,8 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
     {
         if (!_ends.TryGetValue(job, out var end))
         {
-            World.Coverage.Sometimes(state switch
-            {
-                JobState.Completed => Probe.JobCompleted,
-                JobState.Failed => Probe.JobFailed,
-                _ => Probe.JobCancelled,
-            });
+            if (state == JobState.Completed) World.Coverage.Sometimes(Probe.JobCompleted);
+            if (state == JobState.Cancelled) World.Coverage.Sometimes(Probe.JobCancelled);
             _ends.Add(job, end = new End(state, reason));
         }
 

@@ -189,7 +189,6 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     private void OnRejected(
         KeyHistory history, PayloadFingerprint given, ClientResponse.Rejected rejected, bool isLater)
     {
-        World.Coverage.Sometimes(Probe.KeyRejected);
         // The entry may have existed only between two checks.
         history.EndedAt = Instant.Sooner(history.EndedAt, World.Now);
         var answer = history.Answer ??= new Answer(World.Now, given, null, rejected.Reason);

@@ -79,7 +79,6 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
                 $"{host.Id} accepts {accepted.Attempt} although it takes no work");
         if (message is not Message.StartAttempt { Attempt: { Attempt: > 1 } attempt } start) return;
         if (lastOf(host, attempt) != AttemptState.KilledByGuard) return;
-        World.Coverage.Sometimes(Probe.KilledWorkloadRetried);
         Require(start.Workflow.Budget is { RetryKilled: true },
             $"{host.Id} starts {attempt} although the one before was killed by its guard");
     }
@@ -179,9 +178,6 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
             case TelemetryEvent.ResourceKilled killed:
                 OnKilled(killed);
                 break;
-            case TelemetryEvent.WorkerOverBudget { Reason: not null }:
-                World.Coverage.Sometimes(Probe.WorkerOverBudget);
-                break;
             case TelemetryEvent.AttemptEnded { State: AttemptState.KilledByGuard } ended:
                 NothingLives(ended.Attempt);
                 break;
@@ -218,7 +214,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     /// <summary>A load generator is only throttled for its CPU use.</summary>
     private void OnThrottled(TelemetryEvent.WorkloadThrottled throttled)
     {
-        World.Coverage.Sometimes(throttled.Order is null ? Probe.GuardResumed : Probe.GuardThrottled);
+        if (throttled.Order is not null) World.Coverage.Sometimes(Probe.GuardThrottled);
         if (throttled.Order is null || !_watched.TryGetValue(throttled.Attempt, out var watched)) return;
         Require(
             watched.Process.Workflow.Kind == WorkflowKind.Exec
@@ -228,7 +224,6 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
 
     private void OnRampHeld(TelemetryEvent.RampHeld held)
     {
-        if (held.IsHeld) World.Coverage.Sometimes(Probe.RampHeld);
         if (!_watched.TryGetValue(held.Attempt, out var watched)) return;
         Require(watched.Process.Workflow.Kind == WorkflowKind.Http,
             $"the users of {held.Attempt} are held or let go, and it has none");

@@ -50,7 +50,7 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
     public override void OnProcessEnded(SimProcess process)
     {
         if (_endedAt.TryGetValue(process.Attempt.Slot.Job, out var ended))
-            Require(World.Now <= ended + HitFor(Harm.Any, ended, Scope.Cluster) + EndsWithin,
+            Require(World.Now <= FindCalmStart(Harm.Any, ended, Scope.Cluster) + EndsWithin,
                 $"{process.Attempt} has run until now; its job ended at {ended}");
         if (process.IsDone) return;
 
@@ -58,12 +58,12 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
         var datacenter = process.Host.Place.Datacenter;
         var timeout = TimeoutOf(process);
         Require(
-            stopped <= timeout + Within + HitFor(Harm.Nodes | Harm.Clocks, timeout, Scope.WayTo(datacenter)),
+            stopped <= FindCalmStart(Harm.Nodes | Harm.Clocks, timeout, Scope.WayTo(datacenter)) + Within,
             $"{process.Attempt} is stopped at {stopped}; its time was over at {timeout}");
         if (!_cancelledAt.TryGetValue(process.Attempt.Slot.Job, out var cancelled)) return;
 
         var from = Instant.Later(cancelled, process.StartedAt);
-        Require(stopped <= from + Within + HitFor(Harm.Nodes | Harm.Settings, from, Scope.WayTo(datacenter)),
+        Require(stopped <= FindCalmStart(Harm.Nodes | Harm.Settings, from, Scope.WayTo(datacenter)) + Within,
             $"{process.Attempt} is stopped at {stopped}; its job was cancelled at {cancelled}");
     }
 
@@ -79,10 +79,9 @@ public sealed class TimelyStops() : Checker("timely-stops", CheckerViews.Sent | 
 
         var limit = job.Spec.MaxWait ?? World.Plan.Options.Gate.Capacity.JobMaxWait;
         var (waited, asked) = (job.Ended!.Value - job.Submitted, FirstAsked(job.Spec.Name));
-        Require(
-            (waited + Rounding >= limit
-                && waited <= limit + Within + HitFor(Harm.Nodes, asked, Scope.Cluster))
-                || HasOlderBuild(asked),
+        var isInTime = waited <= limit + Within
+            || World.Now <= FindCalmStart(Harm.Nodes, asked, Scope.Cluster) + limit + Within;
+        Require((waited + Rounding >= limit && isInTime) || HasOlderBuild(asked),
             $"{job.Id} gives up after {waited}; it may wait for {limit}");
     }
 }

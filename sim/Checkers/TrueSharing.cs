@@ -49,10 +49,10 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.Steps)
         var asked = FirstAsked(job.Id);
         if (Excuses(job.Id, HasOlderBuild(asked))) return;
         // While nodes are out of order, a gate can miss load, or take it for running after its end.
-        var blind = HitFor(Harm.Nodes | Harm.Settings, asked, Scope.Cluster);
+        var calm = FindCalmStart(Harm.Nodes | Harm.Settings, asked, Scope.Cluster);
         foreach (var other in job.SharedWith)
             Require(
-                Excuses(job.Id, blind > Duration.Zero)
+                Excuses(job.Id, calm > asked)
                 || ((_endedLate.Contains(job.Id) || _endedLate.Contains(other.Id))
                     && MeasureOverlap(job.Id, other.Id, Instant.Zero) is not null)
                 || MeasureOverlap(job.Id, other.Id, Instant.Zero) > Duration.Zero,
@@ -60,7 +60,7 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.Steps)
         if (job.SharedWith.Count == OtherJob.CountMax || job.Slots.Any(job.IsUnreported)) return;
         // Until a result stores it, a gate has an overlap only in its memory.
         foreach (var other in _loads.Keys.Where(id => id != job.Id).Except(job.SharedWith.Select(j => j.Id)))
-            Require(!(MeasureOverlap(job.Id, other, _gateStartedAt) >= MustTell + blind),
+            Require(!(MeasureOverlap(job.Id, other, Instant.Later(calm, _gateStartedAt)) >= MustTell),
                 $"{job.Id} does not tell of {other}");
     }
 

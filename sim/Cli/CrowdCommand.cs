@@ -59,6 +59,22 @@ internal static class CrowdCommand
             .Select(one => $"{one.Key}: {one.Value}");
         Console.WriteLine($"Moves for each slot: {run.Moves.Average():F2}. Slots by moves: "
             + string.Join(", ", slots));
+        Console.WriteLine(
+            $"Jobs that a younger one passed: {real.CountPassed()}; "
+            + $"with the ideal scheduler {ideal.CountPassed()}.");
+        PrintRatios("the user was told", run.Waits.OfManagers);
+        PrintRatios("the gate expected", run.Waits.OfGates);
+    }
+
+    private static void PrintRatios(string what, List<double> ratios)
+    {
+        if (ratios.Count == 0) return;
+        var sorted = ratios.Order().ToList();
+        Console.WriteLine(
+            $"Real wait, divided by what {what}: median {GetPercentile(50):F2}, p10 {GetPercentile(10):F2}, "
+            + $"p90 {GetPercentile(90):F2}, of {sorted.Count} jobs.");
+
+        double GetPercentile(int percent) => sorted[(sorted.Count - 1) * percent / 100];
     }
 
     private static void PrintRow(string name, CrowdFigures figures) => Console.WriteLine(

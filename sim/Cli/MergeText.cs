@@ -15,8 +15,7 @@ internal static class MergeText
                 + $"{profile.Sum(batch => (decimal)batch.Events)} events");
         }
 
-        PrintCoverage("faults", "fired", merged.Faults);
-        PrintCoverage("situations", "met", merged.Situations);
+        PrintFaults(merged.Faults);
         var failures = merged.Failures;
         foreach (var failure in failures) Console.WriteLine($"{failure.Message}\n{failure.Replay}");
         foreach (var problem in merged.MissedSubjects.Concat(problems)) Console.WriteLine(problem);
@@ -29,13 +28,13 @@ internal static class MergeText
                 + (problems.Count > 0 ? "; the results are not one whole run" : ""));
     }
 
-    private static void PrintCoverage(string what, string verb, SortedDictionary<string, Int128> counts)
+    private static void PrintFaults(SortedDictionary<string, Int128> counts)
     {
         var never = counts.Where(one => one.Value == 0).Select(one => one.Key).ToList();
         var rarest = counts.Where(one => one.Value != 0).OrderBy(one => one.Value).Take(3)
             .Select(one => $"{one.Key} {one.Value}").ToList();
-        Console.WriteLine($"{counts.Count - never.Count} of {counts.Count} {what} {verb}");
+        Console.WriteLine($"{counts.Count - never.Count} of {counts.Count} faults fired");
         if (rarest.Count > 0) Console.WriteLine($"  rarest: {string.Join(", ", rarest)}");
-        if (never.Count > 0) Console.WriteLine($"  never {verb}: {string.Join(", ", never)}");
+        if (never.Count > 0) Console.WriteLine($"  never fired: {string.Join(", ", never)}");
     }
 }

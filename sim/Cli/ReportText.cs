@@ -11,7 +11,8 @@ internal static class ReportText
     public static void Print(SeedReport report, int twice)
     {
         // A failed seed has met only a part, and the tables would hide its rule.
-        if (report.Failures.Count == 0) PrintCoverage(report.Tally);
+        if (report.Failures.Count == 0)
+            foreach (var rows in report.Tally.Tables) PrintTable([.. rows]);
         Say($"{report.Seeds} seeds of profile {report.Profile}, {Times(twice)}: {report.Events} events, "
             + report.Tally.Totals);
         Say($"{report.Took.TotalSeconds:F1} s on {report.Jobs} threads: {report.EventsPerSecond:F0} events/s "
@@ -33,13 +34,6 @@ internal static class ReportText
         Say($"{result.Events} events in {result.Simulated} of virtual time, hash {result.Hash:x16}");
         if (result.Failure is { } failure) FailureReport.Tell(plan, failure, command);
         else Say("every rule held");
-    }
-
-    private static void PrintCoverage(ITally tally)
-    {
-        foreach (var rows in tally.Tables) PrintTable([.. rows]);
-        var never = tally.NeverMet.ToList();
-        if (never.Count > 0) Say($"never met: {string.Join(", ", never)}");
     }
 
     private static void PrintTable(List<object[]> rows)

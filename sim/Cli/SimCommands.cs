@@ -31,7 +31,6 @@ public static class SimCommands
             ShrinkCommand.Create(active),
             PlanCommand.Create(),
             MutantsCommand.Create(),
-            CoverageCommand.Create(),
             ExploreCommand.Create(active),
             StudyCommand.Create(),
             CostsCommand.Create(),

@@ -122,18 +122,12 @@ public abstract class Checker(string name, CheckerViews views)
             .Any(hit => hit.Fault is not PlannedFault.Stop stop || !WorldNames.IsWorker(stop.Node))
         && Excuse(Probe.ExcusedByFault);
 
-    /// <summary>How much of the time since then such faults have taken. A rule adds it to its
-    /// bound.</summary>
-    private protected Duration HitFor(Harm harm, Instant from, Scope scope)
+    /// <summary>From when a rule may count time: from then, or from when the nodes had got over the last such
+    /// fault. While one still hits them, that is now.</summary>
+    private protected Instant FindCalmStart(Harm harm, Instant from, Scope scope)
     {
-        var time = Duration.Zero;
-        foreach (var hit in World.Faults.Hits.Between(harm, from, World.Now, scope))
-        {
-            var (start, end) = (Instant.Later(hit.At, from), Instant.Sooner(hit.Until, World.Now));
-            if (end > start) (time, from) = (time + (end - start), end);
-        }
-
-        return time;
+        var healed = World.Faults.Hits.Between(harm, from, World.Now, scope).Max(hit => (Instant?)hit.Until);
+        return healed is null ? from : Instant.Sooner(healed.Value, World.Now);
     }
 
     /// <summary>Whether these nodes have worse than one simple fault. That counts as an excuse.</summary>

@@ -21,7 +21,7 @@ internal static class Decision
         };
 
     /// <summary>The job whose last result this step proposed; null if it did not.</summary>
-    public static JobId? LastResultIn(INode node, NodeInput input, NodeVerdict verdict)
+    private static JobId? LastResultIn(INode node, NodeInput input, NodeVerdict verdict)
     {
         if (verdict != NodeVerdict.Accepted || node is not GateNode gate) return null;
         if (input is not NodeInput.Received { Message: Message.SlotFinished { Slot: var key } }) return null;

@@ -96,7 +96,6 @@ public sealed class FaultDriver
                 break;
             case PlannedFault.Partition partition:
                 _world.Coverage.Fired(fault.Family);
-                if (partition.OneWay) _world.Coverage.Sometimes(Probe.OneWayPartition);
                 ForEachWay(partition, _world.Network.Block);
                 break;
             case PlannedFault.PlantedError error:

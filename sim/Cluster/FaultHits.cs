@@ -49,8 +49,8 @@ internal sealed record Hit(
     Harm Harm, Instant At, Instant Until, List<NodePlace> From, List<NodePlace> To,
     PlannedFault? Fault = null);
 
-/// <summary>When and where the faults of a plan disturb the cluster. Rules use it to widen their bounds for
-/// the jobs that were hit, and for no others.</summary>
+/// <summary>When and where the faults of a plan disturb the cluster. Rules about time use it to excuse the
+/// jobs that were hit, and no others.</summary>
 internal sealed class FaultHits(World world)
 {
     // A lease must end. Pauses between dials, views and retries grow while faults go on.

@@ -56,11 +56,7 @@ public sealed partial class SimHost
     void ISimLogOwner.OnNoRoomToStart() => EndWithoutRoom();
 
     /// <summary>A supervisor starts the process again and again.</summary>
-    private void EndWithoutRoom()
-    {
-        Coverage.Sometimes(Probe.StartWithoutRoom);
-        End(CrashExtent.Process, Duration.FromSeconds(1));
-    }
+    private void EndWithoutRoom() => End(CrashExtent.Process, Duration.FromSeconds(1));
 
     internal SimDirectory Directory => _directory;
 

@@ -246,12 +246,8 @@ public sealed partial class SimHost
     private void Die(PlannedFault.Crash crash)
     {
         Coverage.Fired(crash.Family);
-        if (_log is { IsSyncing: true })
-        {
-            Coverage.Sometimes(
-                State == HostState.Opening ? Probe.CrashDuringOpening : Probe.CrashDuringSync);
-        }
-
+        if (_log is { IsSyncing: true } && State != HostState.Opening)
+            Coverage.Sometimes(Probe.CrashDuringSync);
         if (crash.Point == CrashPoint.BetweenEffects) Coverage.Sometimes(Probe.CrashBetweenEffects);
         if (Gate is { HeldCount: > 0 }) Coverage.Sometimes(Probe.CrashWithEffectsHeldBack);
         End(crash.Extent, crash.Restart);
@@ -293,10 +289,8 @@ public sealed partial class SimHost
         IsMachineUp = false;
         if (!Place.HasDisk || !_directory.HasUnsynced) return;
         var rng = Rng.Stream(_world.Plan.Seed, "crash", Id.Name, (ulong)Life);
-        _directory = _directory.Crash(rng, out var lostSome);
+        _directory = _directory.Crash(rng, out _);
         _directory.Fill(IsDiskFull);
-        if (lostSome) Coverage.Sometimes(Probe.UnsyncedWriteLost);
-        if (_directory.HasLostRename) Coverage.Sometimes(Probe.RenameLost);
     }
 
     private void ArmTimer()

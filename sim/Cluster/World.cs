@@ -44,7 +44,7 @@ public sealed class World : INetworkEnds
         Network = new SimNetwork(
             Scheduler, plan, [.. Places.Select(place => place.Id)], [.. Places.Select(place => place.Site)],
             this, Coverage);
-        Targets = new TargetTable(plan, Coverage);
+        Targets = new TargetTable(plan);
         Processes = new ProcessTable(this);
         _hosts = [.. Places.Select(place => new SimHost(this, place))];
         Clients = new ClientDriver(this, [.. _hosts.Where(host => host.Place.Role == NodeRole.Client)]);

@@ -78,7 +78,7 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
                 .All(one => one.Began is not null);
         if (hasTimes) return seconds.Widen(0.01 * told.Attempts);
         var onTheWay = Processes.Aggregate(
-            judge.MeasureOutages(judge.AskedAt, Scope.Inside(slot.Datacenter)),
+            judge.FindCalmStart(judge.AskedAt, Scope.Inside(slot.Datacenter)) - judge.AskedAt,
             (sum, one) => sum + (one.StartedAt - GetHistory(one.Attempt.Attempt).OfferedAt));
         return seconds.Widen((onTheWay.Nanoseconds / 1e9) + (2 * told.Attempts));
     }

@@ -116,7 +116,7 @@ internal sealed class EndModel
         var longest = _judge.World.Processes.Of(_job.Id, slot.Datacenter)
             .Where(process => process is { ExitCode: 0, IsStopped: false } && process.EndedAt < EndedAt)
             .Select(process => process.EndedAt - process.StartedAt).DefaultIfEmpty().Max();
-        var silence = _judge.MeasureOutages(_judge.AskedAt, Scope.WayTo(slot.Datacenter));
+        var silence = _judge.FindCalmStart(_judge.AskedAt, Scope.WayTo(slot.Datacenter)) - _judge.AskedAt;
         var interval = ProgressPace.IntervalOf(_job.Spec.Workflows.Count * _job.Spec.Datacenters.Count);
         return Duration.Longer(longest - silence - interval, Duration.Zero);
     }
@@ -141,6 +141,6 @@ internal sealed class EndModel
     private Instant FindLatestEnd() =>
         IsBestEffort && _job is { Spec.BestEffort.Deadline: { } own, After: null } && !_judge.HasWrongClock
         && FindStart(slot => slot.StartedAt) is { } start
-            ? start + own + EndsWithin + (_judge.MeasureOutages(start, Scope.Gates) * 2)
+            ? _judge.FindCalmStart(start, Scope.Gates) + own + EndsWithin
             : Instant.Never;
 }

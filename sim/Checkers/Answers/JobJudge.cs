@@ -46,7 +46,7 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
 
     public RetriesModel Retries => field ??= new(job.Spec, World.Plan.Options.Gate.RetryBudget, History);
 
-    public Duration MeasureOutages(Instant from, Scope scope) => rule.MeasureOutages(from, scope);
+    public Instant FindCalmStart(Instant from, Scope scope) => rule.FindCalmStart(from, scope);
 
     public bool HasHeir(SlotStatus slot) => job.Slots.Any(one => one.Moved?.From == slot.Slot);
 
@@ -196,9 +196,6 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
         var isSaid = told.Coverage.IsPartlyUnknown
             || (job.State != JobState.Completed && told.Totals.Requests > 0)
             || told.Notes.Any(note => note.Contains("missing", StringComparison.Ordinal));
-        if (_lacking > 0) World.Coverage.Sometimes(Probe.RequestsMissingFromResult);
-        if (told.Untolerated().Any(one => one.Cause == MissingCause.Unknown))
-            World.Coverage.Sometimes(Probe.MuchLoadUnknown);
         if (_lacking > 0 && !isSaid) Found.Add($"does not say so: {string.Join("; ", told.Notes)}");
         if (_lacking > 0 && told.Coverage.IsPartlyUnknown && told.Totals is { Requests: 0, IsUnknown: false })
             Found.Add("shows them as 0");

@@ -69,9 +69,9 @@ public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
             if (last.Report is not null) HasLateNumbers(last.Job);
     }
 
-    /// <summary>How much of the time since then these nodes were out of order.</summary>
-    internal Duration MeasureOutages(Instant from, Scope scope) =>
-        HitFor(Harm.Nodes | Harm.Settings, from, scope);
+    /// <summary>Since when these nodes have been in order, but not before then.</summary>
+    internal Instant FindCalmStart(Instant from, Scope scope) =>
+        FindCalmStart(Harm.Nodes | Harm.Settings, from, scope);
 
     /// <summary>Numbers that come after the end join a job that was cancelled, and a part that has moved.
     /// </summary>

@@ -212,7 +212,9 @@ internal sealed class GateBeliefs(
     {
         var known = Get(dispatch.Datacenter);
         _dispatches.Remove(dispatch.Id);
-        known.Cores.OnReleased(dispatch.Id);
+        // A gate that has lost the lead in between may not have seen the slot's end.
+        if (dispatch.IsTimed) known.Cores.OnReleased(dispatch.Id);
+        else known.Cores.OnDoubted(dispatch.Id);
         known.IsDue = true;
         return known;
     }

@@ -68,6 +68,13 @@ internal sealed class KnownCores(NodeId gate, Duration staleness)
     public void OnReleased((JobId, int) slot) =>
         _debits.RemoveAll(debit => debit.Slot == slot && debit.Gate == gate);
 
+    /// <summary>The gate may have taken its debit back, or may keep it until a heartbeat comes.</summary>
+    public void OnDoubted((JobId, int) slot)
+    {
+        var at = _debits.FindIndex(debit => debit.Slot == slot && debit.Gate == gate);
+        if (at >= 0) _debits[at] = _debits[at] with { After = null };
+    }
+
     public void OnTold(NodeId other, List<ModelDebit> debits)
     {
         _debits.RemoveAll(debit => debit.Gate == other);

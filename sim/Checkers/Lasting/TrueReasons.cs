@@ -65,7 +65,6 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
         var what = $"{job.Id} says of {slot.Datacenter}: {said}";
         if (!working.Reaches(slot.Datacenter))
         {
-            World.Coverage.Sometimes(Probe.LoadHadNoPlace);
             Require(said.Contains(Silent, StringComparison.Ordinal), $"{what}; no gate reaches it");
             return;
         }
@@ -79,7 +78,6 @@ public sealed class TrueReasons() : LastingChecker("true-reasons", CheckerViews.
         var seeming = slot.Workflows is [] ? new WorkingPart(World, hasHalfBroken: true) : working;
         if (waiting.All(one => seeming.SizesIn(slot.Datacenter).Any(size => size >= one.Cores))) return;
 
-        World.Coverage.Sometimes(Probe.LoadHadNoPlace);
         Require(said.Contains("no worker", StringComparison.Ordinal), $"{what}; no worker can take its load");
     }
 

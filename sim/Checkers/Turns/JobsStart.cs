@@ -51,7 +51,6 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     public override void OnProcessEnded(SimProcess process)
     {
-        base.OnProcessEnded(process);
         _peaks.TryAdd(process.Host.Place.Index, []);
         var peaks = _peaks[process.Host.Place.Index];
         peaks.RemoveAll(peak => World.Now - peak.At > StartWithin);

@@ -22,8 +22,6 @@ internal sealed class QueuedJob(JobId id, JobSpec spec, WallTime submitted, Inst
     /// <summary>What all its workflows need.</summary>
     public IReadOnlyList<Need> AllNeeds { get; } = Need.List(spec.Workflows);
 
-    public bool HasLater => AllNeeds.Count > 1;
-
     /// <summary>Its longest chain of planned durations and pauses.</summary>
     public Duration Length { get; } = JobShape.EndsOf(spec.Workflows, workflow => workflow.Duration).Max();
 

@@ -26,11 +26,4 @@ internal sealed class SlotStay(
     public bool IsStarted { get; set; }
 
     public bool IsWaiting => LeftAt == Instant.Never;
-
-    /// <summary>Whether it came from another datacenter. A gate may also ask the same one again.</summary>
-    public bool IsMove => Before is not null && Before.Datacenter != Datacenter;
-
-    /// <summary>Whether it came from a datacenter that could have run it. A slot that was refused has to go
-    /// somewhere, free cores or not.</summary>
-    public bool CameForCores => IsMove && Job.Places.Contains(Before!.Datacenter);
 }

@@ -22,7 +22,6 @@ public abstract class TurnChecker(string name)
     private readonly SortedKeys<JobId> _ended = [];
     private readonly SortedKeys<JobId> _children = [];
     private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
-    private readonly SortedMap<string, Instant> _freedAt = [];
     private readonly SortedMap<string, List<SimProcess>> _processes = [];
 
     /// <summary>Open jobs of which nothing has started.</summary>
@@ -55,7 +54,6 @@ public abstract class TurnChecker(string name)
         job.Slots[stay.Key.Slot] = stay;
         _queues.TryAdd(stay.Datacenter, []);
         _queues[stay.Datacenter].Add((job.Submitted, stay.Key), stay);
-        OnArrived(stay);
     }
 
     public override void OnEffect(SimHost host, NodeEffect effect)
@@ -76,26 +74,15 @@ public abstract class TurnChecker(string name)
         OnSlotStarted(stay);
     }
 
-    public override void OnProcessEnded(SimProcess process) =>
-        _freedAt[process.Host.Place.Datacenter] = World.Now;
-
     /// <summary>Whether a faulty node has disturbed the queues since then.</summary>
     /// <param name="harm">What else excuses the rule.</param>
     private protected bool IsDisturbed(
         JobId job, Harm harm, Instant from, Scope scope, Instant? until = null) =>
         Excuses(job, IsHit(Harm.Failures | harm, from, scope, until) || HasOlderBuild(from));
 
-    /// <summary>When a process last ended in a datacenter.</summary>
-    private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);
-
     /// <summary>All that have ever started there.</summary>
     private protected List<SimProcess> ProcessesIn(string datacenter) =>
         _processes.GetValueOrDefault(datacenter) ?? [];
-
-    /// <summary>A slot came to a datacenter.</summary>
-    private protected virtual void OnArrived(SlotStay stay)
-    {
-    }
 
     /// <summary>The first process of a slot started.</summary>
     private protected virtual void OnSlotStarted(SlotStay stay)
@@ -116,15 +103,6 @@ public abstract class TurnChecker(string name)
     private protected bool BeginsSlot(SimProcess process) =>
         process is { Workflow.IsFirst: true, Attempt.Attempt: 1 } && StayOf(process) is { } stay
         && process.StartedAt <= stay.LeftAt + Duration.FromMilliseconds(40);
-
-    /// <summary>Whether a job could have run in place of a started slot: on its cores, and no
-    /// longer.</summary>
-    private protected bool CouldReplace(QueuedJob job, SlotStay started) => job.Length <= started.Job.Length
-        && Need.Fit(job.Needs,
-        [
-            .. World.Processes.Of(started.Job.Id, started.Datacenter).Where(BeginsSlot)
-                .GroupBy(process => process.Host).Select(worker => worker.Sum(one => one.Workflow.Cores)),
-        ]);
 
     private QueuedJob Learn(JobId id, JobSpec spec, SimHost host)
     {

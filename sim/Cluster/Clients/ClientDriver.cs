@@ -380,8 +380,6 @@ public sealed class ClientDriver
 
     private void Mark(ClientResponse response)
     {
-        if (response is ClientResponse.OutcomeUnknown)
-            _world.Coverage.Sometimes(Probe.OutcomeUnknownToClient);
         if (response is ClientResponse.Unavailable) _world.Coverage.Sometimes(Probe.UnavailableToClient);
     }
 

@@ -74,9 +74,6 @@ public sealed class CoverageBoard
             _verdicts[key] = _verdicts.GetValueOrDefault(key) + count;
     }
 
-    public IEnumerable<Probe> NeverMet =>
-        Enum.GetValues<Probe>().Where(probe => probe < Probe.ExcusedJobFitsNowhere && Count(probe) == 0);
-
     private sealed class Counter(VerdictKey key)
     {
         public VerdictKey Key { get; } = key;

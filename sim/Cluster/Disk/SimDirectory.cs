@@ -27,9 +27,6 @@ public sealed partial class SimDirectory
     /// <summary>Whether a crash of the machine could lose anything.</summary>
     public bool HasUnsynced => _unsyncedNames.Count > 0 || _written.Exists(file => file.HasUnsynced);
 
-    /// <summary>Whether the crash that left this directory undid a rename.</summary>
-    public bool HasLostRename { get; private init; }
-
     /// <summary>All files, with the content of those that opening a log reads.</summary>
     public IReadOnlyList<DiskFile> Read() =>
     [
@@ -147,14 +144,13 @@ public sealed partial class SimDirectory
     {
         var names = new SortedMap<string, SimFile>(_safeNames);
         lostSome = false;
-        var lostRename = false;
         foreach (var change in _unsyncedNames)
         {
             if (rng.Chance(1, 2)) Apply(names, change.Names);
-            else (lostSome, lostRename) = (true, lostRename || change.Names.Length == 2);
+            else lostSome = true;
         }
 
-        var survivor = new SimDirectory { HasLostRename = lostRename };
+        var survivor = new SimDirectory();
         survivor._folders.UnionWith(_folders);
         foreach (var (name, file) in names)
         {

@@ -127,7 +127,6 @@ public sealed class SimLog(
         if (_isDead || _isBusy || since != _idleSince || !_log!.NeedsSeal) return;
         _plan.Clear();
         _log.Seal(_plan);
-        owner.Coverage.Sometimes(Probe.SegmentSealed);
         Begin();
     }
 
@@ -149,7 +148,6 @@ public sealed class SimLog(
         {
             var snapshot = _queue.Dequeue();
             _log!.Snapshot(snapshot.Lsn, snapshot.State, _plan);
-            owner.Coverage.Sometimes(Probe.SnapshotStored);
         }
 
         // The part that the snapshot interrupted was flushed, too.
@@ -190,11 +188,6 @@ public sealed class SimLog(
                     break;
                 case DiskCommand.AnnounceSnapshot snapshot:
                     owner.OnSnapshotDurable(snapshot.Lsn);
-                    break;
-                case DiskCommand.Rename rename
-                    when then is null && WalFiles.TryParseSegment(rename.To, out _):
-                    owner.Coverage.Sometimes(Probe.SegmentRolled);
-                    directory.Execute(command);
                     break;
                 case DiskCommand.CreateFile or DiskCommand.GrowFile when ShortSince is not null:
                     directory.Execute(command);

@@ -109,18 +109,13 @@ public sealed partial class SimNetwork
         link.OnDialFailed();
     }
 
-    internal void Tell(int node, NodeInput input)
-    {
-        if (input is NodeInput.SendFailed) _coverage.Sometimes(Probe.CallNeverLeft);
-        _ends.Post(node, input);
-    }
+    internal void Tell(int node, NodeInput input) => _ends.Post(node, input);
 
     internal void OnEndNoticed(Connection connection, int node, bool isBroken)
     {
         if (connection.IsOverAt(node) || connection.LifeOf(node) != _ends.Life(node)) return;
         connection.EndAt(node);
         connection.DirectionFrom(node).IsCut = true;
-        _coverage.Sometimes(Probe.ConnectionBroken);
         LinkOf(node, connection.PeerOf(node)).OnEnded(connection, isBroken);
     }
 
@@ -139,7 +134,6 @@ public sealed partial class SimNetwork
         if (!direction.IsStalled) return;
         var path = direction.Waiting[0].Path;
         if (path.Blocks > 0 || !_ends.IsMachineUp(path.To)) return;
-        _coverage.Sometimes(Probe.StalledConnectionResumed);
         direction.IsStalled = false;
         _stalled.Remove((connection, direction));
         var waiting = direction.Waiting.ToArray();
@@ -166,7 +160,6 @@ public sealed partial class SimNetwork
         if (LinkOf(to, from).Inbound is { } older)
         {
             // The listener's end of an older connection was half-open, because its peer gave it up.
-            _coverage.Sometimes(Probe.HalfOpenConnectionNoticed);
             OnEndNoticed(older, to, isBroken: true);
         }
 
@@ -208,7 +201,6 @@ public sealed partial class SimNetwork
     {
         direction.Waiting.Add(item);
         if (direction.IsStalled) return;
-        _coverage.Sometimes(Probe.ConnectionStalled);
         direction.IsStalled = true;
         direction.StalledSince = _scheduler.Now;
         _stalled.Add((connection, direction));

@@ -96,7 +96,6 @@ public sealed partial class SimNetwork
         if (Befalls(item, Fate.Loss, _options.LossPerMillion) || change?.Lose == true)
         {
             _coverage.Fired(FaultFamily.Loss);
-            _coverage.Sometimes(Probe.MessageLost);
             return;
         }
 
@@ -118,7 +117,6 @@ public sealed partial class SimNetwork
     internal void Repeat(Arrival arrival, Instant at)
     {
         _coverage.Fired(FaultFamily.Duplication);
-        _coverage.Sometimes(Probe.MessageDuplicated);
         _scheduler.At(at, arrival is StreamArrival one
             ? new StreamArrival(this, one.Connection, one.Direction, one.Message, isStraggler: true)
             : arrival);
@@ -167,7 +165,6 @@ public sealed partial class SimNetwork
         if (Befalls(item, Fate.Loss, _options.LossPerMillion) || change?.Lose == true)
         {
             _coverage.Fired(FaultFamily.Loss);
-            _coverage.Sometimes(Probe.MessageLost);
             _ends.OnStalled(item.Path, _scheduler.Now + _options.StallLimit);
             LoseFrom(connection, item);
             return;

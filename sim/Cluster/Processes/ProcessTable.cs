@@ -152,7 +152,6 @@ public sealed class ProcessTable(World world)
             world.Targets.Load(process, world.Now);
             process.Target?.ChangeLoad(-process.Behaviour.RequestsPerSecond);
             process.End(world.Now, null, "the worker died");
-            world.Coverage.Sometimes(Probe.WorkloadKilledWithItsWorker);
             world.Checks.OnProcessEnded(process);
         }
 
@@ -192,7 +191,6 @@ public sealed class ProcessTable(World world)
 
     internal void KillAtLimit(SimProcess process)
     {
-        world.Coverage.Sometimes(Probe.KilledByKernel);
         (process.KilledAtLimit, process.IsCutShort) = (process.Tree.Family.Living.Count, true);
         Finish(process);
     }
@@ -226,8 +224,6 @@ public sealed class ProcessTable(World world)
         if (process.Tree.Family.Living.Count == 0) OnEnded(process);
         else if (process.IsDone)
             world.Scheduler.After(SweepTime, new SignalDue(this, process, WorkloadSignal.Kill));
-        else if (signal == WorkloadSignal.Terminate)
-            world.Coverage.Sometimes(Probe.WorkloadIgnoredTermination);
     }
 
     private SimProcess? Find(SimHost host, AttemptKey attempt) => _running[host.Place.Index]
@@ -317,14 +313,6 @@ public sealed class ProcessTable(World world)
     private void MarkStart(SimProcess process)
     {
         var fate = process.Behaviour.Fate;
-        if (fate == WorkloadFate.Completes) return;
-        world.Coverage.Fired(FaultFamily.Workload);
-        world.Coverage.Sometimes(fate switch
-        {
-            WorkloadFate.Fails => Probe.WorkloadFailed,
-            WorkloadFate.Hangs => Probe.WorkloadHung,
-            WorkloadFate.DoesNotStart => Probe.WorkloadDidNotStart,
-            _ => throw new System.Diagnostics.UnreachableException($"unhandled {fate}"),
-        });
+        if (fate != WorkloadFate.Completes) world.Coverage.Fired(FaultFamily.Workload);
     }
 }

@@ -33,7 +33,7 @@ public sealed class ResourceTable
     private readonly bool[] _isLooking;
     private readonly MachineStrain[] _strains;
     private readonly long[] _looks;
-    private readonly (long IdsUsedAgain, long Adopted)[] _marked;
+    private readonly long[] _adopted;
 
     public ResourceTable(World world)
     {
@@ -48,7 +48,7 @@ public sealed class ResourceTable
         _isLooking = new bool[world.Places.Count];
         _strains = [.. world.Places.Select(_ => new MachineStrain())];
         _looks = new long[world.Places.Count];
-        _marked = new (long, long)[world.Places.Count];
+        _adopted = new long[world.Places.Count];
     }
 
     /// <summary>The memory of each worker.</summary>
@@ -215,11 +215,9 @@ public sealed class ResourceTable
     private void Mark(int place)
     {
         var machine = _machines[place];
-        var (idsUsedAgain, adopted) = _marked[place];
-        if (machine.IdsUsedAgain > idsUsedAgain) _world.Coverage.Sometimes(Probe.ProcessIdUsedAgain);
-        if (machine.Adopted > adopted) _world.Coverage.Sometimes(Probe.OrphanAdopted);
+        if (machine.Adopted > _adopted[place]) _world.Coverage.Sometimes(Probe.OrphanAdopted);
         if (machine.Entries.Any(entry => entry.IsZombie)) _world.Coverage.Sometimes(Probe.ZombieSeen);
-        _marked[place] = (machine.IdsUsedAgain, machine.Adopted);
+        _adopted[place] = machine.Adopted;
     }
 }
 

@@ -1,7 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
-using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
@@ -11,11 +10,9 @@ namespace Hyperscale.Det.Sim.Cluster.Targets;
 public sealed class TargetTable
 {
     private readonly SortedMap<string, SystemUnderTest> _targets = [];
-    private readonly CoverageBoard _coverage;
 
-    public TargetTable(Plan plan, CoverageBoard coverage)
+    public TargetTable(Plan plan)
     {
-        _coverage = coverage;
         foreach (var target in plan.Targets) _targets.Add(target.Host, new SystemUnderTest(target));
     }
 
@@ -51,11 +48,6 @@ public sealed class TargetTable
             process.Attempt, process.Host.Place.Datacenter, requests, timeout, now,
             isReached: !process.Host.Has(Defect.NoRoute));
         process.Load.Requests += requests;
-        if (responses.Refused.Count > 0) _coverage.Sometimes(Probe.TargetAnsweredAnError);
-        if (responses.Unanswered > 0) _coverage.Sometimes(Probe.TargetGaveNoAnswer);
-        if (responses.TimedOut > 0) _coverage.Sometimes(Probe.TargetAnsweredTooLate);
-        if (target.RequestsPerSecond > target.Plan.RequestsPerSecondMax)
-            _coverage.Sometimes(Probe.TargetOverloaded);
         return responses;
     }
 

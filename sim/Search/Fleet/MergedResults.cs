@@ -21,8 +21,6 @@ public sealed class MergedResults(IReadOnlyList<(string Name, ResultFile File)> 
 
     public SortedDictionary<string, Int128> Faults => Sum(batch => batch.Faults);
 
-    public SortedDictionary<string, Int128> Situations => Sum(batch => batch.Situations);
-
     /// <summary>A line for each profile whose seeds have never met its subject.</summary>
     public IReadOnlyList<string> MissedSubjects =>
     [

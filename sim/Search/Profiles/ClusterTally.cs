@@ -16,14 +16,12 @@ internal sealed class ClusterTally : ITally
     public IReadOnlyDictionary<string, long> Situations =>
         Enum.GetValues<Probe>().ToDictionary(probe => $"{probe}", _coverage.Count);
 
-    public IEnumerable<string> NeverMet => _coverage.NeverMet.Select(probe => $"{probe}");
-
     public IEnumerable<KeyValuePair<string, long>> Uses => Faults.Concat(_coverage.Uses);
 
     public IEnumerable<IEnumerable<object[]>> Tables =>
     [
         [["fault", "fired"], .. Faults.Select(ITally.RowOf)],
-        [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(ITally.RowOf)],
+        [["excuse", "times"], .. Situations.Where(IsUsedExcuse).Select(ITally.RowOf)],
         [["rule or request", "judged or sent"], .. _coverage.Uses.Select(ITally.RowOf)],
         [["rule", "jobs", "excused"], .. ListExcuses([this])],
         [["not in full", "seeds"], .. ListSkips([this])],
@@ -58,4 +56,7 @@ internal sealed class ClusterTally : ITally
         _coverage.Add(run.Coverage);
         _figures = _figures.With(run.Figures);
     }
+
+    private static bool IsUsedExcuse(KeyValuePair<string, long> count) =>
+        count.Value > 0 && count.Key.StartsWith("Excused", StringComparison.Ordinal);
 }

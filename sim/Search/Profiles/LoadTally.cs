@@ -19,8 +19,6 @@ internal sealed class LoadTally : ITally
     public IReadOnlyDictionary<string, long> Situations =>
         _judged.ToDictionary(rule => $"judged by {rule.Key}", rule => rule.Value);
 
-    public IEnumerable<string> NeverMet => Situations.Where(one => one.Value == 0).Select(one => one.Key);
-
     public IEnumerable<KeyValuePair<string, long>> Uses => Faults.Concat(Situations);
 
     public IEnumerable<IEnumerable<object[]>> Tables =>

@@ -60,9 +60,6 @@ public interface ITally
 
     IReadOnlyDictionary<string, long> Situations { get; }
 
-    /// <summary>The situations that a large set of seeds should have met.</summary>
-    IEnumerable<string> NeverMet { get; }
-
     /// <summary>How often each rule had something to judge, and each fault and request came. In CI, none
     /// may stay at zero.</summary>
     IEnumerable<KeyValuePair<string, long>> Uses { get; }

@@ -86,8 +86,6 @@ internal sealed record SmallProfile(
         public IReadOnlyDictionary<string, long> Situations =>
             _counts.ToDictionary(one => $"{profile.Name}: {one.Key}", one => one.Value);
 
-        public IEnumerable<string> NeverMet => Situations.Where(one => one.Value == 0).Select(one => one.Key);
-
         public IEnumerable<KeyValuePair<string, long>> Uses => Situations;
 
         public IEnumerable<IEnumerable<object[]>> Tables =>

@@ -9,16 +9,17 @@ namespace Hyperscale.Det.Sim.Studies.Crowds;
 /// <summary>What the real nodes made of a <see cref="CrowdPlan"/>.</summary>
 /// <param name="Turns">Oldest first.</param>
 /// <param name="Moves">For each slot, how often it was given to a datacenter again.</param>
-public sealed record CrowdRun(IReadOnlyList<CrowdTurn> Turns, IReadOnlyList<int> Moves)
+public sealed record CrowdRun(IReadOnlyList<CrowdTurn> Turns, IReadOnlyList<int> Moves, ToldWaits Waits)
 {
-    /// <summary>Runs until all work is done. It measures and has no checkers, so that it can also show what a
+    /// <summary>Runs until all work is done. It measures and has no rules, so that it can also show what a
     /// bad scheduler costs.</summary>
     /// <exception cref="CheckFailedException">A node failed, or not all work ran.</exception>
     public static CrowdRun Of(Plan plan)
     {
         var submissions = plan.Operations.Cast<PlannedOperation.Submit>().ToList();
         var parts = submissions.Sum(submit => submit.Job.Datacenters * submit.Job.Workflows[0].Workers);
-        var world = new World(plan, checkers: []);
+        var waits = new ToldWaits();
+        var world = new World(plan, [waits]);
         while (world.Processes.StartedCount < parts || world.Processes.RunningCount > 0)
         {
             if (world.Now > Instant.Zero + plan.FaultsEnd)
@@ -39,7 +40,7 @@ public sealed record CrowdRun(IReadOnlyList<CrowdTurn> Turns, IReadOnlyList<int>
             moves.AddRange(slots.Select(processes => processes[0].Attempt.Slot.Epoch - 1));
         }
 
-        return new CrowdRun(turns, moves);
+        return new CrowdRun(turns, moves, waits);
     }
 
     private static CrowdTurn TurnOf(PlannedOperation.Submit submit, List<IReadOnlyList<SimProcess>> slots)

@@ -12,8 +12,8 @@ public sealed class AllCheckersTests
             .Where(type => type.IsSubclassOf(typeof(Checker)) && !type.IsAbstract)
             // These have no rule: they only record a run, for its page, planted bugs and monitors.
             .Where(type => type.Name is not ("ToldEvents" or "PromiseWatcher" or "RetryWatcher"))
-            // It only sums up what users see of a mutant.
-            .Where(type => type.Name != "SeenAnswers")
+            // They only sum up what users see of a mutant, or of a crowd.
+            .Where(type => type.Name is not ("SeenAnswers" or "ToldWaits"))
             // It needs an earlier cluster.
             .Where(type => type.Name != "RebuildKeepsJobs");
 

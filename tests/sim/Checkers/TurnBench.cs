@@ -3,7 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -41,36 +40,15 @@ internal sealed class TurnBench
         return job;
     }
 
-    /// <summary>Moves the job's first slot.</summary>
-    public Job Move(Job job, string to)
-    {
-        job.Datacenters[0] = to;
-        job.Epoch++;
-        Reserve(job, slot: 0);
-        return job;
-    }
-
     /// <summary>Starts the job's first slot.</summary>
     public void Start(Job job)
     {
         var worker = $"{job.Datacenters[0]}/worker-1";
-        var attempt = new AttemptKey(new SlotKey(job.Id, 0, job.Epoch), 0, 1);
+        var attempt = new AttemptKey(new SlotKey(job.Id, 0, 1), 0, 1);
         _bench.Nodes.Answer<NodeInput.ClientRequested>(
             worker, new NodeEffect.StartWorkload(attempt, job.Spec.Workflows[0]));
         _bench.Host(worker).Post(new NodeInput.ClientRequested(1, new ClientRequest.GetJob(job.Id)));
         _bench.Nodes.RunFor(Duration.FromMilliseconds(10));
-    }
-
-    /// <summary>Tells the job's user in how many seconds it gets cores.</summary>
-    public Job Promise(Job job, int seconds)
-    {
-        var slot = new SlotStatus(0, job.Datacenters[0], SlotPhase.Queued, "", null, [])
-        {
-            Wait = new Wait(WaitReason.Cores, Now, Now + Duration.FromSeconds(seconds)),
-        };
-        _bench.Answer(new ClientResponse.Status(
-            CheckerBench.Status(JobState.Running, slots: slot) with { Id = job.Id }));
-        return job;
     }
 
     public void Pass(int seconds)
@@ -78,21 +56,16 @@ internal sealed class TurnBench
         for (var i = 0; i < seconds; i++) _bench.Run().Checker.OnSample();
     }
 
-    public void End() => _bench.Checker.OnEnd();
-
     public void Breaks(string words, Action act) =>
         Assert.Contains(words, _bench.Breaks(act), StringComparison.Ordinal);
 
     private void Reserve(Job job, int slot) => _bench.Checker.OnSent(
         _bench.Host(CheckerBench.Gate),
         NodeId.Of($"{job.Datacenters[slot]}/manager-1"),
-        new Message.ReserveSlot(new SlotKey(job.Id, slot, job.Epoch), 1, job.Spec)
+        new Message.ReserveSlot(new SlotKey(job.Id, slot, 1), 1, job.Spec)
         {
             Submitted = job.Submitted,
         });
 
-    internal sealed record Job(JobId Id, JobSpec Spec, WallTime Submitted, string[] Datacenters)
-    {
-        public int Epoch { get; set; } = 1;
-    }
+    internal sealed record Job(JobId Id, JobSpec Spec, WallTime Submitted, string[] Datacenters);
 }

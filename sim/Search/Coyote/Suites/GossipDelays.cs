@@ -64,7 +64,7 @@ internal static class GossipDelays
 
     public static readonly Suite Suite = new(
         "gossip-delays", [Restart, Heartbeats, Copies], Clusters, [OldNews, LateCores],
-        [Probe.MemberSuspected, Probe.SuspicionContradicted, Probe.DebitOfOtherGateCounted])
+        [Probe.MemberSuspected, Probe.MemberReturned, Probe.WorkflowQueuedForCores])
     {
         Searches = [Resources, Cores],
         SchedulesInCi = 60,

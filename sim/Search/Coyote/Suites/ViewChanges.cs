@@ -102,10 +102,7 @@ internal static class ViewChanges
 
     public static readonly Suite Suite = new(
         "view-changes", [Key, Retry], Clusters, [ForgetfulLeader, SilentLeader],
-        [
-            Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.BackupCaughtUpByState,
-            Probe.JobSurvivedCrashOfItsGate, Probe.SlotSurvivedCrashOfItsManager,
-        ])
+        [Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.AttemptRetried, Probe.KeyAnsweredAgain])
     {
         Searches = [LastRetryAtGates, LastRetryAtManagers, WorkerWithPrimary, EnoughResults, Deadline],
         SchedulesInCi = 130,

@@ -99,7 +99,7 @@ public sealed class MergeTests : IDisposable
             "merge", Save("a", Of(new(1, 4)).Write()), Save("b", ""), Save("c", Of(new(5, 9)).Write()));
 
         Assert.Equal(1, exitCode);
-        string[] lines = [Failure.Replay, "rarest: Crash 4", "never met: Rare", "b: it has no results"];
+        string[] lines = [Failure.Replay, "rarest: Crash 4", "b: it has no results"];
         Assert.All(lines, line => Assert.Contains(line, output, StringComparison.Ordinal));
     }
 

@@ -82,7 +82,7 @@ public sealed class LeavingPrimaryTests
           "goodput": null }
         """;
 
-    private static readonly Probe[] Situations = [Probe.LogWaitedForRoom, Probe.ExitViewWithoutQuorum];
+    private static readonly Probe[] Situations = [Probe.LogWaitedForRoom];
 
     [Fact]
     public void The_rule_one_history_holds()

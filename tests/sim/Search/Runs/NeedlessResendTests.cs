@@ -94,11 +94,7 @@ public sealed class NeedlessResendTests
         """;
 
     // What the run met before it failed. Keep those that the bug needs.
-    private static readonly Probe[] Situations =
-    [
-        Probe.JobCompleted,
-        Probe.AllDatacentersReported,
-    ];
+    private static readonly Probe[] Situations = [Probe.JobCompleted];
 
     [Fact]
     public void The_rule_steady_is_quiet_holds()

@@ -37,6 +37,31 @@ public sealed class CrowdTests
         Assert.Equal(Duration.FromSeconds(10), figures.WaitOf(95));
     }
 
+    [Theory]
+    [InlineData(2, 10, 1)]
+    [InlineData(3, 10, 0)]
+    [InlineData(2, 11, 0)]
+    public void A_job_was_passed_only_if_it_could_have_run_in_place_of_a_younger_one(
+        int cores, int seconds, int passed)
+    {
+        var (older, younger) = (Job(cores, seconds), Job(2, 10) with { SubmittedAt = At(5) });
+
+        var figures = new CrowdFigures([new(older, At(20), At(30)), new(younger, At(5), At(15))], cores: 4);
+
+        Assert.Equal(passed, figures.CountPassed());
+
+        static Instant At(int second) => Instant.Zero + Duration.FromSeconds(second);
+    }
+
+    [Fact]
+    public void Most_jobs_of_a_crowd_wait_about_as_long_as_gates_and_users_are_told()
+    {
+        var waits = CrowdRun.Of(CrowdPlan.Of(seed: 1, jobs: 250, Duration.FromSeconds(5))).Waits;
+
+        Assert.InRange(waits.OfManagers.Order().ElementAt(waits.OfManagers.Count / 2), 0.8, 1.25);
+        Assert.InRange(waits.OfGates.Order().ElementAt(waits.OfGates.Count / 2), 0.5, 2);
+    }
+
     [Fact]
     public async Task The_command_compares_the_real_nodes_with_the_ideal_scheduler()
     {
