@@ -10,7 +10,7 @@ public sealed partial class Swim
     {
         if (update.Node == _config.Self)
         {
-            OnUpdateOfSelf(update);
+            OnUpdateOfSelf(update, outbox);
             return;
         }
 
@@ -32,14 +32,18 @@ public sealed partial class Swim
 
     /// <summary>Contradicts a report of this node's death, and claims more than an earlier start
     /// did.</summary>
-    private void OnUpdateOfSelf(MemberUpdate update)
+    private void OnUpdateOfSelf(MemberUpdate update, Outbox<SwimEffect> outbox)
     {
         var isOwn = update.Incarnation == _own && update.State == MemberState.Alive;
         if (isOwn || update.Incarnation < _own) return;
-        // Others found this node silent, so it may be slow.
-        if (update.Incarnation.Boot == _own.Boot) Worsen(1);
+        var isAccused = update.Incarnation.Boot == _own.Boot;
         _own = _own.Over(update.Incarnation);
         _gossip.Add(new MemberUpdate(_config.Self, _own, MemberState.Alive, _config.Self));
+        if (!isAccused) return;
+        // Others found this node silent, so it may be slow.
+        Worsen(1);
+        // Gossip alone can reach a member after its suspicion has run out.
+        foreach (var node in _members.Keys.Where(IsProbed)) SendPing(node, ++_sequence, outbox);
     }
 
     /// <summary>News from a full exchange can be old: a node that was cut off from a member takes it for

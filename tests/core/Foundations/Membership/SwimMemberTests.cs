@@ -98,6 +98,15 @@ public sealed class SwimMemberTests
     }
 
     [Fact]
+    public void A_suspected_member_tells_all_others_at_once()
+    {
+        Hear(Nodes.C, new MemberUpdate(Nodes.Self, _swim.Own, MemberState.Suspect, Nodes.C));
+
+        var told = Sent<SwimMessage.Ping>().Where(sent => sent.Message.Incarnation == _swim.Own);
+        Assert.Equal(Names.Skip(1), told.Select(sent => sent.To));
+    }
+
+    [Fact]
     public void An_earlier_start_with_a_larger_number_is_outbid()
     {
         var ghost = new Incarnation(99L << 32, new BootId(99));
