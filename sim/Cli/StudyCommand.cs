@@ -10,21 +10,21 @@ internal static class StudyCommand
     private static Command Day()
     {
         var seed = SimCommands.Option("--seed", 1UL, "The first day.");
-        var seeds = SimCommands.NumberOption("--seeds", 3, "How many days.", 1, 10_000);
-        var only = new Option<int[]>("--only")
+        var seeds = SimCommands.NumberOption("--seeds", 2, "How many days.", 1, 10_000);
+        var only = new Option<DayVariant[]>("--only")
         {
-            Description = "Compares only these decisions.",
+            Description = "Runs only these variants beside the ordinary day.",
             AllowMultipleArgumentsPerToken = true,
+            DefaultValueFactory = _ => Enum.GetValues<DayVariant>(),
         };
-        only.AcceptOnlyFromAmong("40", "41", "42", "43", "44", "45");
-        var command = new Command("day", "Counts the jobs that each decision helps and harms on busy days.")
+        var command = new Command("day", "Runs busy days with and without each decision.")
         {
             seed, seeds, only,
         };
         command.SetAction(parsed =>
         {
             var study = new DayStudy(
-                parsed.GetValue(seed), parsed.GetValue(seeds), parsed.GetValue(only) ?? [],
+                parsed.GetValue(seed), parsed.GetValue(seeds), parsed.GetRequiredValue(only),
                 onRun: (ended, all) => Console.Error.WriteLine($"{ended} of {all} runs have ended"));
             Console.Write(study.ToTable());
             foreach (var (day, blame) in study.FalseBlames)

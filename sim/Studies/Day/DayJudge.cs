@@ -1,44 +1,55 @@
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
 
-/// <summary>What a decision has blamed, moved, throttled or killed without cause.</summary>
+/// <summary>What a decision has blamed, throttled or killed without cause.</summary>
 /// <param name="Ad">The decision's number.</param>
 public sealed record FalseBlame(int Ad, Instant At, string Text);
 
-/// <summary>Holds what the decisions do against the day's troubles and the targets' logs.</summary>
+/// <summary>A decision has sent a new job to another datacenter than it would have got.</summary>
+/// <param name="LeftTrouble">Whether the job would have met a trouble in that one.</param>
+/// <param name="MetTrouble">Whether it has a trouble in the one that it got.</param>
+public sealed record DayMove(int Ad, bool LeftTrouble, bool MetTrouble);
+
+/// <summary>Holds what the decisions do against the day's troubles.</summary>
 internal sealed class DayJudge(DayWorld world)
 {
-    // A finding holds for 30 minutes after the job that it is from.
+    // The jobs behind a finding may have run a while before it.
     private static readonly Duration BlameMax = Duration.FromMinutes(40);
 
     private readonly List<FalseBlame> _blames = [];
+    private readonly List<DayMove> _moves = [];
+
+    // All gates tell the same finding, and a gate that restarts tells it again.
+    private readonly HashSet<(string Datacenter, string Host)> _findings = [];
 
     public IReadOnlyList<FalseBlame> FalseBlames => _blames;
 
+    public IReadOnlyList<DayMove> Moves => _moves;
+
     private Instant Since => world.Now - BlameMax;
 
-    /// <summary>A gate says that a host is slower, or fails more often, from the datacenter.</summary>
-    public void OnBlamed(string datacenter, string host)
+    /// <summary>A gate says that a host does worse from the datacenter, or no longer does.</summary>
+    public void OnJudged(string datacenter, string host, bool isBlamed)
     {
+        if (!isBlamed) _findings.Remove((datacenter, host));
+        if (!isBlamed || !_findings.Add((datacenter, host))) return;
+
         var target = world.Plan.Targets.FirstOrDefault(
             one => host.Contains($"{one.Number}.test", StringComparison.Ordinal));
-        if (!HadTrouble(datacenter, target))
-            Add(DecisionNote.Slo, $"{datacenter} is blamed for {target?.Host ?? host}");
+        var hadTrouble = world.Log.WasStarved(datacenter, Since) || ListTroubles(datacenter, Since).Any(
+            trouble => !trouble.DelaysJobs && (target is null || (trouble.Target ?? target) == target));
+        if (!hadTrouble) Add(DecisionNote.Slo, $"{datacenter} is blamed for {target?.Host ?? host}");
     }
 
     public void OnRouted(DayJob job, RoutingDecision decision)
     {
-        foreach (var (left, _, why) in decision.Detours)
-            if (why != DetourReason.Predicted && !HadTrouble(left, job.Work.Target)
-                && !world.Log.WasBad(job.Work, left, Since) && !IsBlamed(left))
-                Add(DecisionNote.Slo, $"work {job.Work.Number} leaves {left}, where it was not bad");
-        if (new RoutingNotes(decision, [.. decision.Primaries]).Delaying is { } delaying
-            && !ListTroubles(delaying).Any(one => one.DelaysJobs))
-            Add(DecisionNote.Learning, $"{delaying} is blamed for a delay");
+        foreach (var (left, chosen, _) in decision.Detours)
+            _moves.Add(new DayMove(DecisionNote.Slo, Spoils(left, job.Work), Spoils(chosen, job.Work)));
+        foreach (var (left, chosen, _) in decision.Passed.Where(one => one.Why == PassReason.Delaying).Take(1))
+            _moves.Add(new DayMove(DecisionNote.Learning, Delays(left), Delays(chosen)));
     }
 
     /// <summary>A guard has throttled or killed the workload.</summary>
@@ -47,21 +58,22 @@ internal sealed class DayJudge(DayWorld world)
         if (!load.Job.RunsAway) Add(DecisionNote.Guards, $"a guard acts on {load.Job}");
     }
 
-    private bool HadTrouble(string datacenter, DayTarget? target) => world.Log.WasStarved(datacenter, Since)
-        || ListTroubles(datacenter)
-            .Any(one => !one.DelaysJobs && (one.Target ?? target) == (target ?? one.Target));
+    private bool Spoils(string datacenter, DayWork work) =>
+        ListTroubles(datacenter, world.Now).Any(trouble => trouble.Kind == TroubleKind.NoProgram
+            ? work.Kind == WorkKind.Script
+            : !trouble.DelaysJobs && work.SendsRequests && (trouble.Target ?? work.Target) == work.Target);
 
-    private IEnumerable<Trouble> ListTroubles(string datacenter) => world.Plan.Troubles
-        .Where(one => one.Datacenter == datacenter && one.From <= world.Now && one.Until > Since);
+    private bool Delays(string datacenter) =>
+        ListTroubles(datacenter, world.Now).Any(trouble => trouble.DelaysJobs);
 
-    // The jobs that follow a false blame are not counted again.
-    private bool IsBlamed(string datacenter) => _blames.Exists(one =>
-        one.At >= Since && one.Text.StartsWith($"{datacenter} is blamed", StringComparison.Ordinal));
+    private IEnumerable<Trouble> ListTroubles(string datacenter, Instant since) => world.Plan.Troubles
+        .Where(trouble => trouble.Datacenter == datacenter)
+        .Where(trouble => trouble.From <= world.Now && trouble.Until > since);
 
-    // All gates say the same, for as long as it holds.
+    // A guard acts several times on one job.
     private void Add(int ad, string text)
     {
-        if (!_blames.Exists(one => one.Text == text && one.At >= Since))
-            _blames.Add(new(ad, world.Now, text));
+        if (!_blames.Exists(blame => blame.Text == text && blame.At >= Since))
+            _blames.Add(new FalseBlame(ad, world.Now, text));
     }
 }

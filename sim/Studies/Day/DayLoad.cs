@@ -116,12 +116,11 @@ internal sealed class DayLoad
         protected override TargetResponses Serve(IRequester user)
         {
             var isLogin = user.Step < Load.Program.SetupCount || _load.Workflow.IsOnce;
-            var answer =
-                _load._world.Targets.Answer(_load.Job.Work.Target, _load.Datacenter, isLogin, Now, _rng);
+            var answer = _load._world.Targets.Answer(_load.Job.Work, _load.Datacenter, isLogin, Now, _rng);
             if (_load.IsStarved) answer = answer with { Latency = answer.Latency + DayTargets.Slowness };
             var timeout = Load.Program.Scenario.Steps[user.Step].Request.Timeout;
             if (answer.Latency >= timeout) answer = answer with { IsServed = false };
-            _load._world.Log.OnAnswered(_load, user.Step, answer);
+            _load._world.Log.OnAnswered(_load, answer);
             (long, long)[] one = [(answer.Latency.Nanoseconds / 1000, 1)];
             return answer.Latency >= timeout
                 ? new([], [], TimedOut: 1, timeout, 0)

@@ -11,8 +11,8 @@ public sealed record JobFate
     /// <summary>Whether its result says so.</summary>
     public bool HasPassed { get; init; }
 
-    /// <summary>Whether it had a reason of its own to fail: a red build, an overloaded target or a leak.
-    /// </summary>
+    /// <summary>Whether it had a reason of its own to fail: a red build, an overloaded target, a rate
+    /// limit, a broken token or a leak.</summary>
     public bool MayFail { get; init; }
 
     /// <summary>Whether its load was sent twice.</summary>
@@ -36,14 +36,10 @@ public sealed record JobFate
 /// </summary>
 internal sealed class DayLog(DayWorld world)
 {
-    // A little less than the gates' own bound.
-    private const int FailedPercentMin = 8;
-
     private readonly JobFate[] _fates =
         [.. world.Plan.Jobs.Select(job => new JobFate { MayFail = job.RunsAway })];
     private readonly Dictionary<DayJob, JobId> _loads = [];
     private readonly HashSet<DayJob> _ended = [];
-    private readonly Dictionary<(DayJob Job, string Datacenter, string, int Step), Answers> _answers = [];
     private readonly Dictionary<string, Instant> _starvedAt = [];
 
     public IReadOnlyList<JobFate> Fates => _fates;
@@ -78,16 +74,12 @@ internal sealed class DayLog(DayWorld world)
         };
     }
 
-    public void OnAnswered(DayLoad load, int step, DayAnswer answer)
+    public void OnAnswered(DayLoad load, DayAnswer answer)
     {
-        var (job, key) = (load.Job, (load.Job, load.Datacenter, load.Workflow.Name, step));
-        if (answer.IsTargetUnwell && !_fates[job.Number].MayFail)
-            _fates[job.Number] = _fates[job.Number] with { MayFail = true };
+        var number = load.Job.Number;
+        if (answer.IsTargetUnwell && !_fates[number].MayFail)
+            _fates[number] = _fates[number] with { MayFail = true };
         if (load.IsStarved) _starvedAt[load.Datacenter] = world.Now;
-        if (!_answers.TryGetValue(key, out var answers)) _answers.Add(key, answers = new Answers());
-        (answers.Count, answers.LastAt) = (answers.Count + 1, world.Now);
-        if (!answer.IsServed) answers.Failed++;
-        answers.IsSlow |= answer.Latency.Milliseconds > job.Work.SloMs;
     }
 
     public void OnResult(DayJob job, JobStatus status)
@@ -99,23 +91,7 @@ internal sealed class DayLog(DayWorld world)
         if (_ended.Add(job)) _fates[job.Number] = _fates[job.Number] with { HasPassed = hasPassed };
     }
 
-    /// <summary>Whether a step of this work has failed or missed its <c>slo</c> there.</summary>
-    public bool WasBad(DayWork work, string datacenter, Instant since) => _answers.Any(one =>
-        one.Key.Job.Work == work && one.Key.Datacenter == datacenter && one.Value.LastAt >= since
-        && (one.Value.IsSlow || 100 * one.Value.Failed >= FailedPercentMin * one.Value.Count));
-
     /// <summary>Whether a neighbour has slowed down a load there.</summary>
     public bool WasStarved(string datacenter, Instant since) =>
         _starvedAt.TryGetValue(datacenter, out var at) && at >= since;
-
-    private sealed class Answers
-    {
-        public long Count { get; set; }
-
-        public long Failed { get; set; }
-
-        public bool IsSlow { get; set; }
-
-        public Instant LastAt { get; set; }
-    }
 }

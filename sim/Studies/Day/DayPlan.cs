@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Sim.Studies.Day;
 /// <param name="RttMs">From the gates.</param>
 internal sealed record DayPlace(string Name, int RttMs, IReadOnlyList<int> WorkerCores);
 
-internal enum TroubleKind : byte { SlowRoute, Refusal, SlowDisk, SlowStart }
+internal enum TroubleKind : byte { SlowRoute, Refusal, SlowDisk, SlowStart, NoProgram }
 
 /// <summary>Something that is wrong with one datacenter.</summary>
 /// <param name="Target">Null for all targets.</param>
@@ -15,6 +15,8 @@ internal sealed record Trouble(
 {
     public bool DelaysJobs => Kind is TroubleKind.SlowDisk or TroubleKind.SlowStart;
 }
+
+internal sealed record BrokenToken(DayWork Work, Instant From, Instant Until);
 
 /// <summary>What happens on a working day. Every run of a seed gets the same jobs and troubles.</summary>
 internal sealed class DayPlan
@@ -50,6 +52,8 @@ internal sealed class DayPlan
         ];
         Troubles = [.. Enumerable.Range(0, (int)rng.Between(4, 8)).Select(_ => DrawTrouble(rng))];
         Restarts = DrawRestarts(rng);
+        Troubles = [.. Troubles, .. DrawLastingTroubles(rng)];
+        BrokenTokens = [.. Enumerable.Range(0, 2).Select(_ => DrawBrokenToken(rng.Pick(works), rng))];
     }
 
     /// <summary>The nearest one comes first.</summary>
@@ -73,6 +77,9 @@ internal sealed class DayPlan
     public IReadOnlyList<DayJob> Jobs { get; }
 
     public IReadOnlyList<Trouble> Troubles { get; }
+
+    /// <summary>The target refuses these works, wherever they run.</summary>
+    public IReadOnlyList<BrokenToken> BrokenTokens { get; }
 
     /// <summary>When an operator restarts a gate or a manager.</summary>
     public IReadOnlyList<(Instant At, NodeId Node)> Restarts { get; }
@@ -109,11 +116,35 @@ internal sealed class DayPlan
 
     private Trouble DrawTrouble(Rng rng)
     {
-        var kind = rng.Pick([.. Enum.GetValues<TroubleKind>(), TroubleKind.SlowRoute, TroubleKind.Refusal]);
+        var kind = rng.Pick<TroubleKind>(
+        [
+            TroubleKind.SlowRoute, TroubleKind.Refusal, TroubleKind.SlowDisk, TroubleKind.SlowStart,
+            TroubleKind.SlowRoute, TroubleKind.Refusal,
+        ]);
         var isOfOne = kind == TroubleKind.Refusal || (kind == TroubleKind.SlowRoute && rng.Chance(3, 4));
         var from = Morning + rng.Between(Duration.Zero, Length * 3 / 4);
         var until = rng.Chance(1, 4) ? Instant.Never : from + rng.Between(Minute * 30, Minute * 120);
         return new(kind, rng.Pick(Places).Name, isOfOne ? rng.Pick(Targets) : null, from, until);
+    }
+
+    /// <summary>One datacenter is far from two targets. On some days a target refuses a datacenter from the
+    /// morning on, and on some a datacenter lacks k6.</summary>
+    private IEnumerable<Trouble> DrawLastingTroubles(Rng rng)
+    {
+        var far = rng.Pick(Places).Name;
+        foreach (var target in Targets.Take(2)) yield return AllDay(TroubleKind.SlowRoute, far, target);
+        if (rng.Chance(1, 3))
+            yield return AllDay(TroubleKind.Refusal, rng.Pick(Places).Name, rng.Pick(Targets));
+        if (rng.Chance(1, 3)) yield return AllDay(TroubleKind.NoProgram, rng.Pick(Places).Name, null);
+
+        static Trouble AllDay(TroubleKind kind, string datacenter, DayTarget? target) =>
+            new(kind, datacenter, target, Instant.Zero, Instant.Never);
+    }
+
+    private static BrokenToken DrawBrokenToken(DayWork work, Rng rng)
+    {
+        var from = Morning + rng.Between(Duration.Zero, Length * 3 / 4);
+        return new BrokenToken(work, from, from + rng.Between(Minute * 30, Minute * 180));
     }
 
     private DayJob DrawJob(int number, DayWork work, Instant at)

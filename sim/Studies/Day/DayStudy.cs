@@ -7,42 +7,35 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Sim.Studies.Day;
 
 /// <param name="Jobs">In the order of their submissions.</param>
-public sealed record DayRun(IReadOnlyList<JobFate> Jobs, IReadOnlyList<FalseBlame> FalseBlames);
+public sealed record DayRun(
+    IReadOnlyList<JobFate> Jobs, IReadOnlyList<DayMove> Moves, IReadOnlyList<FalseBlame> FalseBlames);
 
-/// <summary>What a decision did to the jobs of some days.</summary>
-public sealed record DecisionEffect(int Ad, int Helped, int Harmed, int FalseBlames);
+/// <summary>What has become of the jobs of all days in one variant.</summary>
+/// <param name="Spoiled">Failed for no reason of their own.</param>
+/// <param name="Doubled">Sent their load twice.</param>
+/// <param name="Delayed">Began in a datacenter with slow disks or slow workers.</param>
+public sealed record DayTotals(int Spoiled, int Doubled, int Delayed, double MeanWaitSeconds);
 
-/// <summary>Runs each day with all decisions and without each one, and compares the runs job by job.
-/// </summary>
+/// <summary>Runs each day with all decisions, and again in other variants. It compares only totals, because
+/// one moved job changes where all later ones find free cores.</summary>
 public sealed class DayStudy
 {
-    private static readonly Duration Minute = Duration.FromMinutes(1);
     private static readonly Duration NotableWait = Duration.FromSeconds(10);
 
-    private static readonly SortedDictionary<int, DayVariant> Without = new()
-    {
-        [DecisionNote.Idempotency] = DayVariant.WithoutKeys,
-        [DecisionNote.Guards] = DayVariant.WithoutGuards,
-        [DecisionNote.Slo] = DayVariant.WithoutSlo,
-        [DecisionNote.Spillover] = DayVariant.WithoutSpillover,
-        [DecisionNote.Retries] = DayVariant.WithoutRetries,
-        [DecisionNote.Learning] = DayVariant.WithoutLearning,
-    };
-
     private readonly List<ulong> _seeds;
-    private readonly IReadOnlyList<int> _decisions;
+    private readonly List<DayVariant> _variants;
     private readonly ConcurrentDictionary<(ulong Seed, DayVariant Variant), DayRun> _runs = [];
 
-    /// <param name="decisions">Their numbers; all if it is empty.</param>
+    /// <param name="variants">They run beside the ordinary day.</param>
     /// <param name="onRun">Gets the number of ended runs and of all runs, from any thread.</param>
     public DayStudy(
-        ulong firstSeed, int seeds, IReadOnlyList<int> decisions, int hours = DayPlan.HoursMax,
+        ulong firstSeed, int seeds, IEnumerable<DayVariant> variants, int hours = DayPlan.HoursMax,
         Action<int, int>? onRun = null)
     {
         _seeds = [.. Enumerable.Range(0, seeds).Select(n => firstSeed + (ulong)n)];
-        _decisions = decisions.Count > 0 ? [.. decisions.Distinct().Order()] : [.. Without.Keys];
+        _variants = [.. variants.Prepend(DayVariant.Ordinary).Distinct().Order()];
         var runs = (from seed in _seeds
-                    from variant in _decisions.Select(ad => Without[ad]).Prepend(DayVariant.Ordinary)
+                    from variant in _variants
                     select (Seed: seed, Variant: variant)).ToList();
         var atOnce = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
         Parallel.ForEach(Partitioner.Create(runs, loadBalance: true), atOnce, run =>
@@ -57,29 +50,50 @@ public sealed class DayStudy
         _seeds.SelectMany(seed =>
             _runs[(seed, DayVariant.Ordinary)].FalseBlames.Select(blame => (seed, blame)));
 
-    public IEnumerable<DecisionEffect> Effects =>
-        from ad in _decisions
-        let gains = ListJobs(DayVariant.Ordinary)
-            .Zip(ListJobs(Without[ad]), (with, without) => Compare(ad, with, without))
-        select new DecisionEffect(
-            ad, gains.Count(gain => gain > 0), gains.Count(gain => gain < 0),
-            FalseBlames.Count(one => one.Blame.Ad == ad));
+    /// <summary>The moves of a decision that left a trouble, those that entered one, and all others.
+    /// </summary>
+    public (int Out, int Into, int Others) CountMoves(int ad)
+    {
+        var moves = _seeds.SelectMany(seed => _runs[(seed, DayVariant.Ordinary)].Moves)
+            .Where(move => move.Ad == ad).ToList();
+        var left = moves.Count(move => move is { LeftTrouble: true, MetTrouble: false });
+        var entered = moves.Count(move => move is { LeftTrouble: false, MetTrouble: true });
+        return (left, entered, moves.Count - left - entered);
+    }
+
+    public DayTotals Sum(DayVariant variant)
+    {
+        var jobs = ListJobs(variant);
+        return new DayTotals(
+            jobs.Count(job => !job.HasPassed && !job.MayFail),
+            jobs.Count(job => job.IsDoubled),
+            jobs.Count(job => job.IsDelayed),
+            jobs.Average(job => job.Waited?.Milliseconds / 1000.0) ?? 0);
+    }
 
     /// <summary>The sums of all days, as Markdown.</summary>
     public string ToTable()
     {
-        var text = new StringBuilder(
-            "| Decision | Jobs helped | Jobs harmed | False blames |\n|---|---:|---:|---:|\n");
-        foreach (var (ad, helped, harmed, blames) in Effects)
-            text.Append(CultureInfo.InvariantCulture, $"| AD-{ad} | {helped} | {harmed} | {blames} |\n");
         var jobs = ListJobs(DayVariant.Ordinary);
-        return text.Append(
-            CultureInfo.InvariantCulture,
-            $"\nSums of {_seeds.Count} simulated days with {jobs.Count} jobs. With all decisions, "
-            + $"{jobs.Count(job => job.Waited >= Minute)} waited a minute or more, and "
-            + $"{jobs.Count(job => !job.HasPassed && !job.MayFail)} failed for no reason of their own.\n")
-                .Append(DescribeTold(jobs.Where(job => !job.HasMoved), "stayed where they were sent"))
-                .Append(DescribeTold(jobs.Where(job => job.HasMoved), "moved")).ToString();
+        var text = new StringBuilder($"Sums of {_seeds.Count} simulated days with {jobs.Count} jobs.\n\n");
+        text.Append("| Run | Spoiled | Sent twice | Delayed | Mean wait, s |\n|---|---:|---:|---:|---:|\n");
+        foreach (var variant in _variants)
+        {
+            var (spoiled, doubled, delayed, wait) = Sum(variant);
+            text.Append(
+                CultureInfo.InvariantCulture, $"| {variant} | {spoiled} | {doubled} | {delayed} | {wait:F0} |\n");
+        }
+
+        text.Append("\n| Moves | Out of a trouble | Into one | Others |\n|---|---:|---:|---:|\n");
+        foreach (var ad in (int[])[DecisionNote.Slo, DecisionNote.Learning])
+        {
+            var (left, entered, others) = CountMoves(ad);
+            text.Append(CultureInfo.InvariantCulture, $"| AD-{ad} | {left} | {entered} | {others} |\n");
+        }
+
+        return text.Append(CultureInfo.InvariantCulture, $"\nFalse blames: {FalseBlames.Count()}.\n")
+            .Append(DescribeTold(jobs.Where(job => !job.HasMoved), "stayed where they were sent"))
+            .Append(DescribeTold(jobs.Where(job => job.HasMoved), "moved")).ToString();
     }
 
     /// <summary>Jobs that start at once, as told, would only make the error look small.</summary>
@@ -97,23 +111,6 @@ public sealed class DayStudy
         string Describe(IEnumerable<long> ms) =>
             $"median {ms.Order().ElementAt(waits.Count / 2) / 1000} s, "
             + $"p95 {ms.Order().ElementAt(waits.Count * 95 / 100) / 1000} s";
-    }
-
-    /// <summary>Above 0 if the job was better off with the decision. Its conclusion counts first, and then
-    /// what the decision is for.</summary>
-    private static int Compare(int ad, JobFate with, JobFate without)
-    {
-        if (with.HasPassed != without.HasPassed && !with.MayFail && !without.MayFail)
-            return with.HasPassed ? 1 : -1;
-        return ad switch
-        {
-            DecisionNote.Idempotency => without.IsDoubled.CompareTo(with.IsDoubled),
-            DecisionNote.Spillover when without.Waited - with.Waited >= Minute => 1,
-            DecisionNote.Spillover when with.Waited - without.Waited >= Minute => -1,
-            DecisionNote.Learning when with.Waited is not null && without.Waited is not null =>
-                without.IsDelayed.CompareTo(with.IsDelayed),
-            _ => 0,
-        };
     }
 
     private List<JobFate> ListJobs(DayVariant variant) =>

@@ -6,6 +6,9 @@ namespace Hyperscale.Det.Sim.Studies.Day;
 public enum DayVariant : byte
 {
     Ordinary,
+
+    /// <summary>Only the jitter of the network differs, so its totals show how large chance is.</summary>
+    Placebo,
     WithoutKeys,
     WithoutGuards,
     WithoutSlo,

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Day;
@@ -11,6 +12,7 @@ internal sealed class DayWorkers(DayWorld world)
 {
     public const long MemoryBytes = 32L * 1024 * 1024 * 1024;
 
+    private const int NotFound = 127;
     private const int Killed = 137;
     private const int Terminated = 143;
 
@@ -51,9 +53,15 @@ internal sealed class DayWorkers(DayWorld world)
 
     public void Start(LightHost worker, NodeEffect.StartWorkload start)
     {
-        var isSlow = world.Plan.Has(
-            TroubleKind.SlowStart, DayPlan.Places[world.SiteOf(worker)].Name, target: null, world.Now);
-        var took = isSlow ? SlowStart : UsualStart;
+        var took = Has(worker, TroubleKind.SlowStart) ? SlowStart : UsualStart;
+        if (start.Workflow.Tool is not null && Has(worker, TroubleKind.NoProgram))
+        {
+            var failed = new NodeInput.WorkloadExited(
+                start.Attempt, NotFound, AttemptStats.None, default, "k6 is not installed");
+            worker.After(took, () => worker.Step(failed));
+            return;
+        }
+
         worker.After(took, () =>
         {
             var load = new DayLoad(world, worker, start) { StartedAfter = took };
@@ -73,6 +81,9 @@ internal sealed class DayWorkers(DayWorld world)
     });
 
     public DayLoad? Find(AttemptKey attempt) => _running.Find(load => load.Attempt == attempt);
+
+    private bool Has(LightHost worker, TroubleKind kind) =>
+        world.Plan.Has(kind, DayPlan.Places[world.SiteOf(worker)].Name, target: null, world.Now);
 
     private List<DayLoad> ListOn(LightHost worker) => _running.FindAll(load => load.Worker == worker);
 

@@ -31,6 +31,7 @@ internal sealed class DayWorld : StudyCluster
 
     public DayWorld(DayPlan plan, DayVariant variant) : base(plan.Seed)
     {
+        if (variant == DayVariant.Placebo) NetworkRng = Rng.Stream(Seed, "placebo");
         (Plan, Targets) = (plan, new DayTargets(plan));
         (Log, _judge) = (new DayLog(this), new DayJudge(this));
         (_machines, _teams) = (new DayWorkers(this), new DayTeams(this, variant));
@@ -52,7 +53,7 @@ internal sealed class DayWorld : StudyCluster
         foreach (var (at, node) in Plan.Restarts)
             At(at, () => HostOf(node).Step(new NodeInput.StopAsked(StopWithin)));
         RunWhile(() => Now < Plan.Evening + Overtime && !Log.IsWhole);
-        return new DayRun(Log.Fates, _judge.FalseBlames);
+        return new DayRun(Log.Fates, _judge.Moves, _judge.FalseBlames);
     }
 
     protected override Func<Duration> CreateDisk(int site, bool isGate) => () =>
@@ -93,8 +94,8 @@ internal sealed class DayWorld : StudyCluster
     {
         switch (told)
         {
-            case TelemetryEvent.TargetJudged(var datacenter, var target, IsSlow: true):
-                _judge.OnBlamed(datacenter, target);
+            case TelemetryEvent.TargetJudged(var datacenter, var target, var isBlamed):
+                _judge.OnJudged(datacenter, target, isBlamed);
                 break;
             case TelemetryEvent.JobAccepted(var id, _)
                 when host.Node is GateNode gate && gate.RoutingOf(id) is { } decision

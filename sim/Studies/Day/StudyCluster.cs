@@ -28,7 +28,7 @@ internal abstract class StudyCluster(ulong seed)
 
     public WallTime Wall => new(WallOrigin + (Now.Nanoseconds / 1_000_000));
 
-    protected Rng NetworkRng { get; } = Rng.Stream(seed, "study-network");
+    protected Rng NetworkRng { get; init; } = Rng.Stream(seed, "study-network");
 
     public LightHost HostOf(NodeId node) => _hosts[node];
 
