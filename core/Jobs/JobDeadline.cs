@@ -8,6 +8,9 @@ public static class JobDeadline
 {
     private const long DurationMax = JobLimits.DurationSecondsMax * 1_000_000_000;
 
+    // So the largest job fits 64 bits: 256 workflows of a year, each after a pause of 30 days.
+    private const long AllAttemptsMax = DurationMax * 12;
+
     /// <summary>The best-effort deadline, or else the critical path with all retries plus
     /// <paramref name="allowance"/>.</summary>
     public static Duration Of(JobSpec spec, JobTerms terms, Duration allowance) =>
@@ -33,12 +36,13 @@ public static class JobDeadline
         var backoff = RetryBackoff.Sum(retries);
         return JobShape.EndsOf(workflows, LengthOf).Aggregate(Duration.Zero, Duration.Longer);
 
-        Duration LengthOf(WorkflowSpec workflow) =>
-            ((Clamped(workflow.Duration) + Clamped(workflow.Overtime)) * (1 + retries)) + backoff;
+        Duration LengthOf(WorkflowSpec workflow)
+        {
+            var allAttempts = (Clamped(workflow.Duration) + Clamped(workflow.Overtime)) * (1 + retries);
+            return Duration.Shorter(allAttempts, new Duration(AllAttemptsMax)) + backoff;
+        }
     }
 
-    // Even the largest job fits 64 bits: 256 workflows of 30 days with as long a timeout, tried six times,
-    // and as long a pause before each.
     private static Duration Clamped(Duration duration) =>
         new(Math.Clamp(duration.Nanoseconds, 0, DurationMax));
 }

@@ -51,7 +51,7 @@ public static class JobLimits
     public const int FileDescriptorsMax = 1_000_000_000;
     public const int SloMillisecondsMax = LatencySlo.TargetMsMax;
     public const int RetryBudgetMax = RetryBudgetConfig.CeilingMax;
-    public const int RetryBudgetPerWorkflowMax = RetryBudgetConfig.PerWorkflowCeilingMax;
+    public const int RetryBudgetPerWorkflowMax = RetryBudgetConfig.CeilingMax;
     public const int MethodLengthMax = FieldLimits.MethodLengthMax;
     public const int StatusCodeMax = 999;
     public const int ThresholdLengthMax = 256;

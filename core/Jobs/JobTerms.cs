@@ -57,7 +57,12 @@ public sealed partial record JobTerms(
         var notes = new List<JobNote>();
         if (spec.RetryBudget > RetryBudget) Lowered("$.retryBudget", spec.RetryBudget, RetryBudget);
         if (spec.RetryBudgetPerWorkflow > RetryBudgetPerWorkflow)
-            Lowered("$.retryBudgetPerWorkflow", spec.RetryBudgetPerWorkflow, RetryBudgetPerWorkflow);
+            notes.Add(new JobNote(
+                "$.retryBudgetPerWorkflow",
+                $"is {spec.RetryBudgetPerWorkflow}; lowered to {RetryBudgetPerWorkflow} by "
+                + (RetryBudgetPerWorkflow == RetryBudget
+                    ? "the retryBudget of the whole job"
+                    : "the gate's RETRY_BUDGET_PER_WORKFLOW_MAX")));
         var effort = spec.BestEffort is { Enabled: true } asked ? asked : null;
         if (effort?.MinDcs is { } min && min != MinDcs)
             notes.Add(new JobNote(

@@ -79,9 +79,6 @@ public sealed record GateConfig(
     /// <summary>Settings of latency comparison, with default targets for jobs that set none.</summary>
     public SloConfig Slo { get; init; } = SloConfig.Default;
 
-    /// <summary>Settings that keep jobs from switching datacenters too often.</summary>
-    public HysteresisConfig Hysteresis { get; init; } = HysteresisConfig.Default;
-
     /// <summary>Settings of the files of jobs.</summary>
     public FileConfig Files { get; init; } = FileConfig.Default;
 

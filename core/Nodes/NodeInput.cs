@@ -102,6 +102,10 @@ public abstract partial record NodeInput
         /// <summary>Null without TLS.</summary>
         [Field(4)]
         public CertificateReport? Certificate { get; init; }
+
+        /// <inheritdoc cref="Message.WorkerHeartbeat.MissingTools"/>
+        [Field(5)]
+        public IReadOnlyList<string> MissingTools { get; init; } = [];
     }
 
     /// <summary>The disk answers a <see cref="NodeEffect.UseFile"/> with <see cref="FileInput.Stored"/>,

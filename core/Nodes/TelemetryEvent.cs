@@ -44,7 +44,7 @@ public abstract record TelemetryEvent
     /// <summary>The observations of a datacenter are too old to use.</summary>
     public sealed record ObservationsDecayed(string Datacenter) : TelemetryEvent;
 
-    /// <summary>A target became slow for one datacenter, or recovered.</summary>
+    /// <summary>A target has got its first finding in a datacenter, or lost its last.</summary>
     public sealed record TargetJudged(string Datacenter, string Target, bool IsSlow) : TelemetryEvent;
 
     /// <summary>Latencies of an attempt are ignored, because the manager keeps those of too many

@@ -11,26 +11,29 @@ namespace Hyperscale.Det.Nodes;
 /// look a new job up by them.</summary>
 public static class WorkflowRequests
 {
-    /// <summary>The targets, requests and scripts of these workflows, as far as the job file tells.</summary>
-    public static IReadOnlyList<string> ListNames(IEnumerable<WorkflowSpec> workflows) =>
+    /// <summary>The targets of these workflows, as far as the job file tells.</summary>
+    public static IReadOnlyList<string> ListTargets(IEnumerable<WorkflowSpec> workflows) =>
     [
-        .. workflows.Where(workflow => workflow.Part.Index == 0).SelectMany(ListNames)
-            .Distinct(StringComparer.Ordinal),
+        .. workflows.Where(workflow => workflow.Part.Index == 0).SelectMany(ListRequests)
+            .Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal),
     ];
 
-    /// <summary>The same number for jobs with the same requests and the same load. Their names, headers,
-    /// queries and bodies may differ, because a build's number is often there.</summary>
-    public static long IdentifyWork(IEnumerable<WorkflowSpec> workflows)
+    /// <summary>The same number for parts of jobs with the same requests, load and owner. Their names,
+    /// headers, queries and bodies may differ, because a build's number is often there. How long the load
+    /// lasts may differ too.</summary>
+    /// <param name="part">The index of the job's datacenter, for its share of a total.</param>
+    public static long IdentifyWork(JobSpec job, string? owner, int part)
     {
         var work = new Fingerprint();
-        foreach (var workflow in workflows.Where(one => one.Part.Index == 0))
+        work.Add(owner ?? "");
+        work.Add(job.Datacenters.IsTotal ? job.Datacenters.MillionthsOf(part) : JobLimits.MillionthsMax);
+        foreach (var workflow in job.Workflows.Where(one => one.Part.Index == 0))
         {
-            foreach (var name in ListNames(workflow).Append(FindScript(workflow) ?? "")) work.Add(name);
+            foreach (var name in ListRequests(workflow).Append(FindScript(workflow) ?? "")) work.Add(name);
             long?[] load =
             [
-                workflow.Datacenters, workflow.Duration.Nanoseconds, workflow.Vus, workflow.Rate?.Thousandths,
-                workflow.Iterations, workflow.Pace?.Nanoseconds, workflow.Ramp?.Nanoseconds,
-                .. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level }),
+                workflow.Vus, workflow.Rate?.Thousandths, workflow.Pace?.Nanoseconds,
+                .. workflow.Stages.Select(stage => stage.Level),
                 .. workflow.Scenario?.Steps.Select(step => step.Think?.To.Nanoseconds) ?? [],
             ];
             foreach (var number in load) work.Add(number ?? -1);
@@ -58,7 +61,7 @@ public static class WorkflowRequests
 
     /// <summary>Names a script or command with what it is given; null for a workflow with steps.</summary>
     /// <remarks>Everybody may see the name, so it has only a short hash of the rest.</remarks>
-    public static string? FindScript(WorkflowSpec workflow)
+    private static string? FindScript(WorkflowSpec workflow)
     {
         if (workflow.Kind == WorkflowKind.Http) return null;
         IEnumerable<string?> parts =
@@ -84,7 +87,7 @@ public static class WorkflowRequests
         return isHost ? value : null;
     }
 
-    private static IEnumerable<string> ListNames(WorkflowSpec workflow)
+    private static IEnumerable<string> ListRequests(WorkflowSpec workflow)
     {
         if (!workflow.MakesLoad) return [];
         var requests = workflow.Scenario is { } scenario
@@ -93,10 +96,8 @@ public static class WorkflowRequests
         var given = from value in workflow.Tool?.Values ?? []
                     let origin = value.IsSecret ? null : WorkflowUrls.FindOrigin(value.Value)
                     where origin is not null
-                    select RequestName.TargetOf(RequestName.Of("", origin));
-        return requests.OfType<string>().SelectMany(one => new[] { RequestName.TargetOf(one), one })
-            .Concat(given)
-            .Concat(FindScript(workflow) is { } script ? [script] : []);
+                    select RequestName.Of("", origin);
+        return requests.OfType<string>().Concat(given);
     }
 
     private static string? FindOfSteps(WorkflowSpec workflow, string? name)

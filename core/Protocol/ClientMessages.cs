@@ -103,6 +103,10 @@ public abstract partial record ClientRequest
         /// <summary>Whether only the asked gate answers.</summary>
         [Field(5)]
         public bool LocalOnly { get; init; }
+
+        /// <inheritdoc cref="SubmitJob.Owner"/>
+        [Field(6, Max = JobLimits.NameLengthMax)]
+        public string? Owner { get; init; }
     }
 
     /// <summary>Asks for the replicas of every gate, or with <paramref name="LocalOnly"/> only of the asked

@@ -91,6 +91,10 @@ public abstract partial record Message
         /// <summary>Of the managers that it obeys; null if they have told none.</summary>
         [Field(13)]
         public ClusterHistory? History { get; init; }
+
+        /// <summary>The load tools that are not installed.</summary>
+        [Field(14, CountMax = ProtocolLimits.ToolsMax, Max = JobLimits.NameLengthMax)]
+        public IReadOnlyList<string> MissingTools { get; init; } = [];
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

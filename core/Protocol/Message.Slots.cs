@@ -115,13 +115,14 @@ public abstract partial record Message
         [Field(3, CountMax = RoutingReport.DatacentersMax)]
         public IReadOnlyList<SharedDelay> Delays { get; init; } = [];
 
-        /// <summary>How requests do in each datacenter (AD-42).</summary>
-        [Field(4, CountMax = SloLimits.FindingsMax)]
-        public IReadOnlyList<SharedFinding> Findings { get; init; } = [];
+        // The fields 4 and 5 must not be used again.
 
         /// <summary>How the last jobs did in each datacenter (AD-42).</summary>
-        [Field(5, CountMax = SloLimits.SharedRunsMax)]
-        public IReadOnlyList<SharedRun> Runs { get; init; } = [];
+        [Field(6, CountMax = SloLimits.SharedPartsMax)]
+        public IReadOnlyList<JobPart> Parts { get; init; } = [];
+
+        [Field(7, CountMax = SloLimits.FindingsMax)]
+        public IReadOnlyList<SharedFinding> Findings { get; init; } = [];
     }
 
     // Manager to gate.
@@ -228,7 +229,7 @@ public abstract partial record Message
         public Duration Held { get; init; }
 
         /// <summary>How its requests did (AD-42).</summary>
-        [Field(4, CountMax = SloLimits.RunRequestsMax)]
+        [Field(4, CountMax = SloLimits.PartRequestsMax)]
         public IReadOnlyList<RequestLatency> Requests { get; init; } = [];
     }
 
@@ -323,5 +324,9 @@ public abstract partial record Message
         /// <summary>False in release 0.11.1, whose managers need a job's secrets as plain text.</summary>
         [Field(29)]
         public bool OpensSeals { get; init; }
+
+        /// <summary>The load tools that none of its workers has.</summary>
+        [Field(30, CountMax = ProtocolLimits.ToolsMax, Max = JobLimits.NameLengthMax)]
+        public IReadOnlyList<string> MissingTools { get; init; } = [];
     }
 }

@@ -22,6 +22,9 @@ public static class ProtocolLimits
 
     public const int WorkersMax = CoreBid.WorkersMax;
 
+    /// <summary>Kinds of load tools.</summary>
+    public const int ToolsMax = 32;
+
     /// <summary>Cores of a datacenter, or workflows that wait for them.</summary>
     public const int DatacenterCoresMax = CapacityLimits.CoresMax;
 

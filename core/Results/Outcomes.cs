@@ -183,9 +183,9 @@ public sealed partial record EarlierAttempt(
     /// had begun.</summary>
     public bool IsStartedAgain => Stats.Ran == Duration.Zero && Unknown > Duration.Zero;
 
-    /// <summary>Limit for the earlier attempts of a workflow. After more handovers, the first entry stands
+    /// <summary>Limit for the earlier attempts of a workflow. After more, the first entry stands
     /// for all attempts up to its number.</summary>
-    public const int CountMax = JobLimits.RetryBudgetPerWorkflowMax;
+    public const int CountMax = 5;
 
     /// <summary>Whether its numbers count in the result: only if it is known to have run.</summary>
     internal bool Counts => Stats.Ran > Duration.Zero || Stats.CpuMilliseconds is not null;

@@ -6,6 +6,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
 using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Shell.Workloads;
@@ -40,6 +41,12 @@ public sealed class ProcessWorkloadRunner(
         };
 
     public string Enforcer => enforcer.Name;
+
+    public IReadOnlyList<string> ListMissingTools() =>
+    [
+        .. Enum.GetValues<LoadTool>().Where(tool => ToolAdapter.Find(tool) is null)
+            .Select(tool => ToolRules.Of(tool).Name),
+    ];
 
     public void Start(AttemptKey attempt, WorkflowSpec workflow, long? memoryLimit = null)
     {

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
-using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -10,11 +9,11 @@ using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>Jobs go only to datacenters that they allow, and never to a less healthy one if a healthier one
-/// is left. Spillover never goes to a less healthy one either. To avoid a slow datacenter, a job needs
-/// another one that is as healthy and has free cores. A job starts in a preferred datacenter that has free
-/// cores and is not degraded; without spillover, it waits there for cores. Every decision mentions all
-/// datacenters, and excludes none without a reason.</summary>
+/// <summary>Jobs go only to datacenters that they allow. Among those that answer and have the workers, a job
+/// keeps out of findings, takes its preferred datacenter unless another saves enough of a long wait, and else
+/// takes the shortest wait. Every decision mentions all datacenters, and excludes none without a reason.
+/// </summary>
+/// <remarks>It takes the gate's view as given. <see cref="Beliefs.RightBeliefs"/> judges that.</remarks>
 public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | CheckerViews.Sent)
 {
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -59,8 +58,6 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         foreach (var place in places) JudgePlace(job, spec, decision, place, places);
         Require(places.Distinct().Count() == places.Count && places.Count <= spec.Datacenters.Count,
             $"{job} wants {spec.Datacenters.Count} datacenters and gets {string.Join(", ", places)}");
-        foreach (var spillover in decision.Spillovers) JudgeSpillover(job, decision, spillover);
-        foreach (var detour in decision.Detours) JudgeDetour(job, decision, detour);
     }
 
     private void Judge(SimHost host, JobId? job, List<string> places)
@@ -82,7 +79,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
 
     private void JudgeRanking(JobId job, JobSpec spec, RoutingDecision decision, Topology topology)
     {
-        var ranked = decision.Ranking.Select(score => score.Datacenter).ToList();
+        var ranked = decision.Ranking.Select(one => one.Name).ToList();
         var known = topology.Datacenters.Select(datacenter => datacenter.Name);
         var judged = ranked.Concat(decision.Excluded.Select(excluded => excluded.Datacenter));
         Require(judged.Order(StringComparer.Ordinal).SequenceEqual(known.Order(StringComparer.Ordinal)),
@@ -102,53 +99,62 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         }
     }
 
-    private void JudgeDetour(JobId job, RoutingDecision decision, LatencyDetour detour)
-    {
-        if (IsRefused(decision, detour.Left, beside: detour.For)) return;
-        var there = CandidateOf(decision, detour.For).Capacity;
-        Require(there is { IsFresh: true, HasCores: true },
-            $"{job} leaves {detour.Left} for its latencies, and waits for {there.EstimatedWait} "
-            + $"in {detour.For}");
-        Require(MayPrecede(decision, detour.For, detour.Left),
-            $"{job} leaves {detour.Left} for its latencies, and {detour.For} is "
-            + $"{BucketOf(decision, detour.For)}");
-    }
-
     private void JudgePlace(
         JobId job, JobSpec spec, RoutingDecision decision, string place, IReadOnlyList<string> places)
     {
         RequireAllowed(job, spec, place);
         if (spec.Datacenters.Named.Contains(place)) return;
-        var awaitsWorkers = spec.MaxWait is not null
-            && CandidateOf(decision, place).HealthReason == HealthReason.NoWorker
-            && decision.Ranking.All(score => places.Contains(score.Datacenter));
-        Require(awaitsWorkers || decision.Ranking.Any(score => score.Datacenter == place),
-            $"{job} goes to {place}, which is not in its ranking");
-        foreach (var score in decision.Ranking)
+        var chosen = CandidateOf(decision, place);
+        var ranked = decision.Ranking.Select(one => one.Candidate).ToList();
+        var awaitsWorkers = spec.MaxWait is not null && chosen.HealthReason == HealthReason.NoWorker
+            && ranked.TrueForAll(one => places.Contains(one.Name.Text));
+        Require(
+            awaitsWorkers || ranked.Contains(chosen), $"{job} goes to {place}, which is not in its ranking");
+
+        foreach (var other in ranked.Where(one => !places.Contains(one.Name.Text) && IsUsable(one, spec)))
         {
-            if (places.Contains(score.Datacenter) || !IsLargeEnough(score.Datacenter, spec)) continue;
-            Require(IsWanted(decision, place) || !IsWanted(decision, score.Datacenter),
-                $"{job} goes to {place}; it prefers {score.Datacenter}, which can take it");
-            Require(IsWanted(decision, place) || MayPrecede(decision, place, score.Datacenter),
-                $"{job} goes to {place}, which is {BucketOf(decision, place)}; {score.Datacenter}, which is "
-                + $"{BucketOf(decision, score.Datacenter)}, is not used");
+            var error = FindError(spec, chosen, other);
+            Require(error is null, $"{job} goes to {place}, and not to {other.Name.Text}, although {error}");
         }
     }
 
-    private void JudgeSpillover(JobId job, RoutingDecision decision, SpilloverDecision spillover)
+    /// <param name="other">It could run the job.</param>
+    private string? FindError(JobSpec spec, DatacenterCandidate chosen, DatacenterCandidate other)
     {
-        if (!spillover.ShouldSpill) return;
-        var (home, there) = (spillover.PrimaryDatacenter, spillover.SpilloverDatacenter!);
-        Require(BucketOf(decision, there) <= BucketOf(decision, home),
-            $"{job} spills from {home}, which is {BucketOf(decision, home)}, to {there}, which is "
-            + $"{BucketOf(decision, there)}");
-        var capacity = CandidateOf(decision, there).Capacity;
-        Require(capacity.IsFresh, $"{job} spills to {there}, of which too little is known");
-        Require(spillover.SpilloverWait is { } wait
-            && (spillover.PrimaryWait is not { } left || wait * 2 <= left),
-            $"{job} spills from {home} with a wait of {spillover.PrimaryWait} to {there} with "
-            + $"{spillover.SpilloverWait}");
+        var config = World.Plan.Options.Gate.Capacity;
+        var (wait, otherWait) = (GetWaitMs(chosen), GetWaitMs(other));
+        if (IsKeptOut(chosen, spec)) return "a finding applies to it there";
+        if (!chosen.IsReady || chosen.IsTooSmall || chosen.MissingTool is not null)
+            return "only the other can run it now";
+        if (Prefers(spec, chosen) == Prefers(spec, other))
+        {
+            var isNear = other.RttMs <= chosen.RttMs || spec.Datacenters.Preferred.Count == 0;
+            return otherWait < wait && isNear ? "the wait is shorter in the other" : null;
+        }
+
+        var (home, there) = Prefers(spec, chosen) ? (chosen, other) : (other, chosen);
+        var homeWait = GetWaitMs(home);
+        var savesEnough = GetWaitMs(there) < homeWait && (double.IsInfinity(homeWait)
+            || (homeWait - GetWaitMs(there)) / homeWait >= config.MinImprovementRatio);
+        var mustLeave =
+            config.IsSpilloverEnabled && homeWait > config.MaxWait.Nanoseconds / 1e6 && savesEnough
+            && there.RttMs - home.RttMs <= config.MaxLatencyPenaltyMs;
+        if (mustLeave == (there == chosen)) return null;
+        return mustLeave ? "the other saves enough of a long wait" : "it prefers the other";
     }
+
+    private bool IsUsable(DatacenterCandidate candidate, JobSpec spec) =>
+        candidate is { IsReady: true, IsTooSmall: false, MissingTool: null } && !IsKeptOut(candidate, spec)
+        && IsLargeEnough(candidate.Name.Text, spec);
+
+    private static bool IsKeptOut(DatacenterCandidate candidate, JobSpec spec) => !Prefers(spec, candidate)
+        && candidate.Findings.Any(finding => finding.TrialIn > Duration.Zero || GetWaitMs(candidate) > 0);
+
+    private static bool Prefers(JobSpec spec, DatacenterCandidate candidate) =>
+        spec.Datacenters.AtStart().Preferred.Contains(candidate.Name.Text);
+
+    private static double GetWaitMs(DatacenterCandidate candidate) =>
+        candidate.Capacity.EstimatedWait?.Nanoseconds / 1e6 ?? double.PositiveInfinity;
 
     private void RequireAllowed(JobId job, JobSpec spec, string datacenter) =>
         Require(Allows(spec, datacenter),
@@ -164,40 +170,6 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         >= spec.Workflows.Max(workflow => workflow.Cores)
         && spec.Workflows.All(workflow => workflow.Part.Count == 1);
 
-    private static bool HasCores(RoutingDecision decision, string datacenter) =>
-        CandidateOf(decision, datacenter).Capacity is { IsFresh: true, HasCores: true };
-
-    private bool IsWanted(RoutingDecision decision, string datacenter) =>
-        decision.Request.Preferred.Contains(datacenter)
-        && (HasCores(decision, datacenter) || !World.Plan.Options.Gate.Capacity.IsSpilloverEnabled)
-        && BucketOf(decision, datacenter) < DatacenterHealth.Degraded
-        && CandidateOf(decision, datacenter).Signals.Latency < SloRule.P95Degraded;
-
-    /// <summary>A busy datacenter with free cores may go before one that latencies have made busy or
-    /// worse.</summary>
-    private static bool MayPrecede(RoutingDecision decision, string first, string second) =>
-        BucketOf(decision, first) <= BucketOf(decision, second) || IsRefused(decision, second, beside: first)
-        || (BucketOf(decision, first) == DatacenterHealth.Busy && HasCores(decision, first)
-            && CandidateOf(decision, second).Signals.Latency != SloRule.None);
-
-    /// <summary>A job waits rather than go where its target is proven to fail.</summary>
-    private static bool IsRefused(RoutingDecision decision, string datacenter, string beside) =>
-        CandidateOf(decision, datacenter).SlowTargets.Any(target => target.IsFailing)
-        && !decision.Request.Preferred.Contains(datacenter)
-        && (decision.Request.Preferred.Contains(beside)
-            || !CandidateOf(decision, beside).SlowTargets.Any(target => target.IsFailing));
-
     private static DatacenterCandidate CandidateOf(RoutingDecision decision, string datacenter) =>
         decision.View.Datacenters.First(candidate => candidate.Name.Text == datacenter);
-
-    /// <summary>Computed here from the gate's data, because the gate's own result is what is
-    /// tested.</summary>
-    private static DatacenterHealth BucketOf(RoutingDecision decision, string datacenter)
-    {
-        var candidate = CandidateOf(decision, datacenter);
-        var health = candidate.Capacity.Health;
-        return candidate.IsHealthStale && health < DatacenterHealth.Degraded
-            ? DatacenterHealth.Degraded
-            : health;
-    }
 }

@@ -21,7 +21,7 @@ public sealed class DecisionShapeTests
     {
         ["IdempotentSubmissions"] = "GateKeys KeyWithdrawals ManagerKeys",
         ["ResourceGuards"] = "DatacenterPressure ManagerResourceGossip ResourceGuard",
-        ["SloHealth"] = "LatencyComparisons RequestLatencies",
+        ["SloHealth"] = "PartComparisons RequestLatencies",
         ["CapacitySpillover"] = "GateCapacity SlotSpillover",
         ["RetriesAndBestEffort"] = "BestEffortManager RetryBudgetGate RetryBudgetManager",
         ["RouteLearning"] = "GateJobManager",

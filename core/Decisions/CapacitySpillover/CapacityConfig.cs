@@ -7,10 +7,10 @@ namespace Hyperscale.Det.Decisions.CapacitySpillover;
 [Settings]
 public sealed partial record CapacityConfig(
     [Setting("SPILLOVER_ENABLED",
-        "whether jobs leave full datacenters; with false, a job waits in its `preferred` one")]
+        "whether jobs leave a full `preferred` datacenter, and whether waiting jobs move")]
     bool IsSpilloverEnabled,
     [Setting("SPILLOVER_MAX_WAIT_SECONDS",
-        "a job accepts such a wait in a `preferred` datacenter that has some free cores, but too few",
+        "a job accepts such a wait in a `preferred` datacenter",
         Min = "0s", Max = "1d")]
     Duration MaxWait,
     [Setting("SPILLOVER_MAX_LATENCY_PENALTY_MS",

@@ -55,6 +55,9 @@ public abstract record SpillInput
     /// <summary>A datacenter has reported that it has no workers.</summary>
     public sealed record Emptied(string Datacenter) : SpillInput;
 
+    /// <summary>A finding against the datacenter has begun, or was renewed.</summary>
+    public sealed record Blamed(string Datacenter) : SpillInput;
+
     /// <summary>Another gate wants these cores, in place of those that it wanted before.</summary>
     public sealed record BidsHeard(NodeId Gate, IReadOnlyList<CoreBid> Bids) : SpillInput;
 
@@ -70,6 +73,9 @@ public abstract record SpillEffect
 
     /// <summary>Proposes to move the slot to the best other datacenter, even if it must wait there.</summary>
     public sealed record Evacuate(JobId Job, int Slot) : SpillEffect;
+
+    /// <summary>Proposes to move the slot away from a finding, even if it must wait.</summary>
+    public sealed record Avoid(JobId Job, int Slot, string To) : SpillEffect;
 
     /// <summary>Tells the other gates which cores this one wants.</summary>
     public sealed record Bid(IReadOnlyList<CoreBid> Bids) : SpillEffect;
@@ -108,6 +114,10 @@ public interface ISpilloverView
 
     /// <summary>The datacenters that the slot may move to, best first.</summary>
     IEnumerable<string> ListEligible(QueuedSlot slot, Instant now);
+
+    /// <summary>The best datacenter without a finding, if one applies to the slot where it is; else null.
+    /// </summary>
+    string? FindRefuge(QueuedSlot slot, Instant now);
 
     /// <summary>What <see cref="GateCapacity.MayLeave"/> says of the move.</summary>
     bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait);

@@ -27,8 +27,8 @@ public sealed partial class GateCapacity(CapacityConfig config, bool isAlone)
     /// <inheritdoc cref="DatacenterCapacityAggregator.DebitedIn"/>
     public long DebitedIn(DatacenterName datacenter, Instant now) => _cores.DebitedIn(datacenter, now);
 
-    /// <summary>Whether a waiting slot may move to idle cores that the router ranks lower. If the job
-    /// prefers only the first one, the shorter wait must be worth it.</summary>
+    /// <summary>Whether a waiting slot may move to idle cores. If the job prefers only the first datacenter,
+    /// the shorter wait must be worth it.</summary>
     /// <param name="wait">Time waited so far plus the expected wait.</param>
     public bool MayLeave(SpilloverPlace from, SpilloverPlace to, Duration wait)
     {

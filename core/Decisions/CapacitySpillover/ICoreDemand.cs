@@ -14,6 +14,10 @@ public interface ICoreDemand
     /// <summary>Whether it could start on these workers if they were idle.</summary>
     bool CanEverStart(CoresByWorker sizes);
 
+    /// <summary>Whether the workers are too few or too small for one of its workflows.</summary>
+    /// <param name="countWith">How many workers have at least so many cores.</param>
+    bool LacksWorkers(Func<int, int> countWith);
+
     /// <param name="sizes">All cores of each worker; null if unknown.</param>
     bool CanStartOn(FreeingStep cores, CoresByWorker? sizes);
 
@@ -26,6 +30,8 @@ public sealed record PooledCores(int CoresAtPeak) : ICoreDemand
     public Duration PeakAfter => Duration.Zero;
 
     public bool CanEverStart(CoresByWorker sizes) => CoresAtPeak <= sizes.Total;
+
+    public bool LacksWorkers(Func<int, int> countWith) => false;
 
     public bool CanStartOn(FreeingStep cores, CoresByWorker? sizes) => HasPeakOn(cores);
 

@@ -45,6 +45,7 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
                 Look(now, outbox);
                 break;
             case SpillInput.Emptied emptied: OnEmptied(emptied.Datacenter, now, outbox); break;
+            case SpillInput.Blamed blamed: OnBlamed(blamed.Datacenter, now, outbox); break;
             case SpillInput.BidsHeard heard: _bids[heard.Gate] = (heard.Bids, now + BidTerm); break;
             case SpillInput.Tick when NextDeadline <= now: Look(now, outbox); break;
             case SpillInput.Reported or SpillInput.Tick: break;
@@ -81,6 +82,15 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
     {
         foreach (var slot in _queue.SelectMany(job => gate.QueuedOf(job.Id, now)))
             if (slot.Datacenter == datacenter) outbox.Emit(new SpillEffect.Evacuate(slot.Job, slot.Slot));
+    }
+
+    private void OnBlamed(string datacenter, Instant now, Outbox<SpillEffect> outbox)
+    {
+        foreach (var slot in _queue.SelectMany(job => gate.QueuedOf(job.Id, now)))
+        {
+            if (slot.Datacenter == datacenter && gate.FindRefuge(slot, now) is { } refuge)
+                outbox.Emit(new SpillEffect.Avoid(slot.Job, slot.Slot, refuge));
+        }
     }
 
     private void Look(Instant now, Outbox<SpillEffect> outbox)
@@ -146,13 +156,10 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
         var isDrained = gate.Drained.Contains(slot.Datacenter);
         if (!(gate.IsEnabled || isDrained)) return null;
         var left = Duration.Shorter(Instant.Later(slot.CoresAt, now) - now, CapacityLimits.WaitMax);
-        // A new job would go to those that rank above the slot's own datacenter.
-        var ranksHigher = true;
         foreach (var name in gate.ListEligible(slot, now))
         {
-            if (name == slot.Datacenter) ranksHigher = false;
             if (open.Find(room => room.Name == name) is not { } to) continue;
-            if (ranksHigher || isDrained || gate.MayLeave(slot, to, slot.Waited + left)) return to;
+            if (isDrained || gate.MayLeave(slot, to, slot.Waited + left)) return to;
         }
 
         return null;

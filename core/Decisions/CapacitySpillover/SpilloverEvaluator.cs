@@ -7,10 +7,10 @@ namespace Hyperscale.Det.Decisions.CapacitySpillover;
 /// <param name="RttMs">Predicted round trip from the gate.</param>
 public readonly record struct SpilloverCandidate(DatacenterCapacity Capacity, double RttMs);
 
-/// <summary>Decides whether a job leaves its primary for a shorter wait.</summary>
+/// <summary>Decides whether a job leaves its preferred datacenter for a shorter wait.</summary>
 public static class SpilloverEvaluator
 {
-    /// <param name="candidates">The other datacenters that the job may use, in any order.</param>
+    /// <param name="candidates">The other datacenters that the job may use, best first.</param>
     public static SpilloverDecision Evaluate(
         CapacityConfig config, in SpilloverCandidate primary, ReadOnlySpan<SpilloverCandidate> candidates)
     {
@@ -20,12 +20,9 @@ public static class SpilloverEvaluator
         if (home.HasCores) return Stay(SpilloverReason.PrimaryHasCapacity, home);
         if (home.EstimatedWait <= config.MaxWait) return Stay(SpilloverReason.PrimaryWaitAcceptable, home);
 
-        var best = Best(config, primary, candidates, out var wait);
-        if (best < 0) return Stay(SpilloverReason.NoSpilloverWithCapacity, home);
-        ref readonly var found = ref candidates[best];
-        Invariant.Holds(found.Capacity.IsFresh);
-        Invariant.Holds(found.Capacity.Health <= home.Health);
-        Invariant.Holds(!(wait > home.EstimatedWait));
+        if (FindSoonest(config, primary, candidates) is not { Capacity.EstimatedWait: { } wait } found)
+            return Stay(SpilloverReason.NoSpilloverWithCapacity, home);
+        Invariant.Holds(!(wait >= home.EstimatedWait));
         var isEnough = Saved(home.EstimatedWait, wait) >= config.MinImprovementRatio;
         return new SpilloverDecision(
             isEnough,
@@ -37,46 +34,23 @@ public static class SpilloverEvaluator
             found.RttMs - primary.RttMs);
     }
 
-    /// <summary>The candidate with the shortest wait, then the shortest round trip, then the first name; -1
-    /// if none qualifies.</summary>
-    private static int Best(
-        CapacityConfig config,
-        in SpilloverCandidate primary,
-        ReadOnlySpan<SpilloverCandidate> candidates,
-        out Duration bestWait)
+    /// <summary>The first of the near candidates with the shortest wait; null if none is shorter than the
+    /// primary's.</summary>
+    private static SpilloverCandidate? FindSoonest(
+        CapacityConfig config, in SpilloverCandidate primary, ReadOnlySpan<SpilloverCandidate> candidates)
     {
-        var home = primary.Capacity;
-        var longest = home.EstimatedWait is { } wait ? wait / 2 : CapacityLimits.WaitMax;
-        var best = -1;
-        var bestPenalty = 0.0;
-        bestWait = Duration.Zero;
-        for (var i = 0; i < candidates.Length; i++)
+        SpilloverCandidate? soonest = null;
+        var shortest = primary.Capacity.EstimatedWait;
+        foreach (var candidate in candidates)
         {
-            ref readonly var candidate = ref candidates[i];
-            var there = candidate.Capacity;
-            if (!there.IsFresh || there.Health > home.Health) continue;
-            var penalty = candidate.RttMs - primary.RttMs;
-            if (penalty > config.MaxLatencyPenaltyMs) continue;
-            if (there.EstimatedWait is not { } its || its > longest) continue;
-            if (best >= 0 && !IsBetter(its, penalty, there, bestWait, bestPenalty, candidates[best].Capacity))
+            if (candidate.RttMs - primary.RttMs > config.MaxLatencyPenaltyMs) continue;
+            if (candidate.Capacity is not { IsFresh: true, EstimatedWait: { } wait } || wait >= shortest)
                 continue;
-            (best, bestWait, bestPenalty) = (i, its, penalty);
+            soonest = candidate;
+            shortest = wait;
         }
 
-        return best;
-    }
-
-    private static bool IsBetter(
-        Duration wait,
-        double penalty,
-        DatacenterCapacity there,
-        Duration bestWait,
-        double bestPenalty,
-        DatacenterCapacity best)
-    {
-        if (wait != bestWait) return wait < bestWait;
-        if (penalty < bestPenalty) return true;
-        return !(penalty > bestPenalty) && string.CompareOrdinal(there.Datacenter, best.Datacenter) < 0;
+        return soonest;
     }
 
     /// <summary>The share of the wait that is saved; all of it if the wait would never end.</summary>

@@ -17,20 +17,17 @@ public sealed partial record RetryBudgetConfig(
         Min = 0, Max = nameof(RetryBudgetConfig.PerWorkflowMax))]
     int PerWorkflowDefault,
     [Setting("RETRY_BUDGET_PER_WORKFLOW_MAX",
-        "the most retries of any workflow", Min = 0, Max = RetryBudgetConfig.PerWorkflowCeilingMax)]
+        "the most retries of any workflow", Min = 0, Max = RetryBudgetConfig.CeilingMax)]
     int PerWorkflowMax)
 {
     /// <summary>All settings start with this.</summary>
     public const string Prefix = "RETRY_BUDGET_";
 
-    /// <summary>The highest possible limit of a job; messages cannot hold more.</summary>
+    /// <summary>The highest possible limit of a job or a workflow; messages cannot hold more.</summary>
     public const int CeilingMax = 50;
 
-    /// <summary>The highest possible limit of a workflow.</summary>
-    public const int PerWorkflowCeilingMax = 5;
-
     public static readonly RetryBudgetConfig Standard = new(
-        Default: 20, Max: CeilingMax, PerWorkflowDefault: 3, PerWorkflowMax: PerWorkflowCeilingMax);
+        Default: 20, Max: CeilingMax, PerWorkflowDefault: 3, PerWorkflowMax: 5);
 
     public static RetryBudgetConfig Read(IEnumerable<GivenSetting> given, ICollection<string> faults) =>
         new SettingsReader(Prefix, given, faults).Read(Standard, Declared);

@@ -28,8 +28,7 @@ public enum RetryDecision : byte
 [Encoded]
 public sealed partial record RetryShare(
     [Field(1, Name = "retryBudget", Max = RetryBudgetConfig.CeilingMax)] int Total,
-    [Field(2, Name = "retryBudgetPerWorkflow", Max = RetryBudgetConfig.PerWorkflowCeilingMax)]
-    int PerWorkflow,
+    [Field(2, Name = "retryBudgetPerWorkflow", Max = RetryBudgetConfig.CeilingMax)] int PerWorkflow,
     [Field(3, Max = RetryBudgetConfig.CeilingMax)] int Share)
 {
     /// <summary>No retries.</summary>

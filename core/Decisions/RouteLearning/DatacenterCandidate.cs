@@ -25,24 +25,23 @@ public sealed record DatacenterCandidate(
     /// <summary>How well its jobs' latencies meet their targets; null if unknown.</summary>
     public SloLevel? SloLevel { get; init; }
 
-    /// <summary>What is proven of the job's targets there.</summary>
-    public TargetStanding Targets { get; init; }
+    /// <summary>Whether it lacks the workers for one of the job's workflows.</summary>
+    public bool IsTooSmall { get; init; }
 
-    /// <summary>What the last jobs of the same work suggest.</summary>
-    public WorkHint Hint { get; init; }
+    /// <summary>A load tool of the job that none of its workers has; null if there is none.</summary>
+    public string? MissingTool { get; init; }
 
-    /// <summary>The job's targets that treat it worse than other datacenters.</summary>
-    public IReadOnlyList<SlowTarget> SlowTargets { get; init; } = [];
+    /// <summary>Those that apply to the job.</summary>
+    public IReadOnlyList<BlamedTarget> Findings { get; init; } = [];
+
+    /// <summary>Null unless the job's work has just done badly there.</summary>
+    public RecentFault? LastFault { get; init; }
 
     public HealthSignals Signals { get; init; } = HealthSignals.Healthy;
 
-    /// <summary>Whether its leader is heard, and has found its workers.</summary>
-    public bool IsReady => !IsHealthStale && HealthReason != HealthReason.Gathering;
-
-    /// <summary>Whether the job would rather wait elsewhere. A slow datacenter still gives a result, but one
-    /// where the target fails gives none.</summary>
-    public bool IsShunnedBy(RoutingRequest request) =>
-        Targets == TargetStanding.Failing && !request.Prefers(Name);
+    /// <summary>Whether its leader is heard, has a quorum, and has found its workers.</summary>
+    public bool IsReady =>
+        !IsHealthStale && HealthReason is not (HealthReason.Gathering or HealthReason.FewManagers);
 
     public bool HasCores => Capacity is { IsFresh: true, HasCores: true };
 }

@@ -4,31 +4,22 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>A datacenter's score with all its parts; lower is better.</summary>
-/// <param name="Bucket">The health. It counts before the score.</param>
-/// <param name="BlendedLatencyMs">Predicted and observed latency combined; the main part of the
-/// score.</param>
+/// <summary>A datacenter's health and latency.</summary>
+/// <param name="BlendedLatencyMs">Predicted and observed latency combined.</param>
 /// <param name="ObservedLatencyMs">Mean observed overhead; 0 without observations.</param>
 /// <param name="ObservedConfidence">Weight of the observations, from 0 to 1.</param>
 /// <param name="PredictedRttMs">Upper confidence bound of the round trip.</param>
-/// <param name="Utilization">1 - available / total.</param>
-/// <param name="CircuitPressure">Open circuits / managers.</param>
-/// <param name="LoadFactor">From utilization and circuit pressure; 1 to 1.7.</param>
-/// <param name="PreferenceFactor">0.9 for a preferred datacenter.</param>
-/// <param name="Score">The product of latency and factors.</param>
 public readonly record struct DatacenterRoutingScore(
     string Datacenter,
     DatacenterHealth Bucket,
     double BlendedLatencyMs,
     double ObservedLatencyMs,
     double ObservedConfidence,
-    double PredictedRttMs,
-    double Utilization,
-    double CircuitPressure,
-    double LoadFactor,
-    double PreferenceFactor,
-    double Score)
+    double PredictedRttMs)
 {
+    /// <summary>The latency that ranks it; lower is better.</summary>
+    public double Score => Math.Max(RoutingScorer.LatencyMinMs, BlendedLatencyMs);
+
     /// <summary>From how many jobs <see cref="ObservedLatencyMs"/> was learned.</summary>
     public long ObservedJobs { get; init; }
 
@@ -40,9 +31,6 @@ public readonly record struct DatacenterRoutingScore(
 
     /// <summary>Why the health is not better.</summary>
     public HealthReason Reason { get; init; }
-
-    /// <summary>Whether it is busy only because it has no free core.</summary>
-    public bool IsFull => Reason == HealthReason.NoFreeCore;
 
     /// <summary>How well its jobs' latencies meet their targets; null if unknown.</summary>
     public SloLevel? SloLevel { get; init; }

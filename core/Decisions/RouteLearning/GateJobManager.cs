@@ -13,6 +13,7 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
     private readonly AdaptiveRoutingConfig _config;
     private readonly RecordedDispatches _dispatches = new();
     private readonly ObservedLatencyTracker _latencies;
+    [NotInFingerprint("has no state of its own")]
     private readonly GateJobRouter _router;
     private readonly SortedMap<NodeId, ManagerCircuit> _circuits = [];
 
@@ -20,21 +21,19 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
     private readonly SortedMap<string, DatacenterName> _observed = [];
 
     /// <param name="managers">Of all datacenters.</param>
-    public GateJobManager(
-        AdaptiveRoutingConfig config, CapacityConfig capacity, HysteresisConfig hysteresis,
-        IEnumerable<NodeId> managers)
+    public GateJobManager(AdaptiveRoutingConfig config, CapacityConfig capacity, IEnumerable<NodeId> managers)
     {
         (_config, _latencies) = (config, new ObservedLatencyTracker(config));
-        _router = new GateJobRouter(capacity, hysteresis, _latencies);
+        _router = new GateJobRouter(capacity, _latencies);
         foreach (var manager in managers) _circuits[manager] = new ManagerCircuit();
     }
 
     /// <summary>It has no timers: what it knows ages by the time at which it is read.</summary>
     public Instant NextDeadline => Instant.Never;
 
-    /// <inheritdoc cref="GateJobRouter.Preview"/>
+    /// <summary>Where a new job would go.</summary>
     public RoutingDecision Preview(RoutingRequest request, RoutingView view, Instant now) =>
-        _router.Preview(request, view, now);
+        _router.RouteJob(request, view, now);
 
     /// <param name="rttMs">The predicted round trip.</param>
     public (BlendedLatency Latency, long Samples) EstimateOf(
@@ -80,7 +79,6 @@ public sealed partial class GateJobManager : IMachine<RouteInput, RouteEffect, R
     {
         _latencies.CheckInvariants();
         _dispatches.CheckInvariants();
-        _router.CheckInvariants();
         foreach (var circuit in _circuits.Values) circuit.CheckInvariants();
     }
 

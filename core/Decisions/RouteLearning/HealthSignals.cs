@@ -14,15 +14,12 @@ public sealed record HealthSignals(
 {
     public static readonly HealthSignals Healthy = new(default, default, SloRule.None, null);
 
-    /// <summary>The health without latencies. Only this can exclude a datacenter or make a job
-    /// wait.</summary>
+    /// <summary>The health without latencies. A datacenter that is only far from its targets is well.
+    /// </summary>
     public HealthVerdict Hard =>
         Resources.Reason == HealthReason.None ? Managers : HealthVerdict.Worse(Managers, Resources);
 
     public DatacenterHealth LatencyHealth => SloHealthClassifier.HealthOf(Latency);
-
-    /// <summary>The worst of the three.</summary>
-    public DatacenterHealth Health => Hard.Health > LatencyHealth ? Hard.Health : LatencyHealth;
 
     /// <summary>Each signal with its name and reason. A healthy one has no reason.</summary>
     public IReadOnlyList<(string Name, DatacenterHealth Health, string Reason)> All =>

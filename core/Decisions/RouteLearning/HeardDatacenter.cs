@@ -15,7 +15,7 @@ public readonly record struct HeardDatacenter(
     ClusterResources? Resources)
 {
     /// <param name="isPressed">Whether its workers are under high pressure.</param>
-    /// <param name="latencies">What <see cref="LatencyComparisons.HealthOf"/> says of it.</param>
+    /// <param name="latencies">What <see cref="PartComparisons.HealthOf"/> says of it.</param>
     public HealthSignals Signals(
         SloConfig config, int availableCores, bool isPressed,
         (SlowRatios Blamed, SloRule Broken) latencies) => new(

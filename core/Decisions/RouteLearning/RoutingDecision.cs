@@ -1,83 +1,80 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
-using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
 /// <summary>A routing decision with everything that led to it.</summary>
 /// <remarks>Every datacenter of the view is either in the ranking or excluded.</remarks>
 /// <param name="Ranking">Primaries, then fallbacks, in the order in which to try them.</param>
-/// <param name="PrimaryCount">How many primaries lead the ranking: as many as the job wants, if so many can
-/// run it.</param>
-/// <param name="Spillovers">The spillover decision for each primary.</param>
-/// <param name="ToBeat">What another datacenter would have to beat; null if none can run the job.</param>
+/// <param name="Spillovers">For each preferred datacenter that was a primary at first.</param>
 public sealed record RoutingDecision(
     RoutingRequest Request,
     RoutingView View,
-    Instant At,
-    RoutingReason Reason,
-    RoutingOutcome Outcome,
-    IReadOnlyList<DatacenterRoutingScore> Ranking,
-    int PrimaryCount,
+    IReadOnlyList<RankedDatacenter> Ranking,
     IReadOnlyList<Exclusion> Excluded,
-    IReadOnlyList<SpilloverDecision> Spillovers,
-    PlaceToBeat? ToBeat)
+    IReadOnlyList<SpilloverDecision> Spillovers)
 {
-    /// <summary>Datacenters that the job avoids because of their latencies.</summary>
-    public IReadOnlyList<LatencyDetour> Detours { get; init; } = [];
+    /// <summary>As many as the job wants, if so many can run it.</summary>
+    public int PrimaryCount => Math.Min(Request.Count, Ranking.Count);
 
-    /// <summary>Datacenters that would have been primaries, but for their cores, delays or health.</summary>
-    public IReadOnlyList<PassedOver> Passed { get; init; } = [];
+    public IEnumerable<string> Primaries => Ranking.Take(PrimaryCount).Select(place => place.Name);
 
-    /// <summary>The names of the ranking.</summary>
-    public IReadOnlyList<string> Order => [.. Ranking.Select(score => score.Datacenter)];
+    public IEnumerable<RankedDatacenter> Fallbacks => Ranking.Skip(PrimaryCount);
 
-    public IEnumerable<string> Primaries => Ranking.Take(PrimaryCount).Select(score => score.Datacenter);
+    /// <summary>The primary that a fallback would have to beat.</summary>
+    public RankedDatacenter LastPrimary => Ranking[PrimaryCount - 1];
 
-    public IEnumerable<string> Fallback => Ranking.Skip(PrimaryCount).Select(score => score.Datacenter);
+    /// <summary>The first rule that has changed the choice, or else the one that has beaten the runner-up.
+    /// </summary>
+    public RoutingReason Reason
+    {
+        get
+        {
+            if (Ranking.Count == 0) return RoutingReason.NoneEligible;
+            var deciding =
+                from fallback in Fallbacks.Index()
+                let rule = FindRuleAgainst(fallback.Item)
+                where fallback.Index == 0 || WinsWithout(fallback.Item, rule, RoutingReason.LastJob)
+                select rule;
+            return deciding.DefaultIfEmpty(RoutingReason.OnlyChoice).Min();
+        }
+    }
+
+    public RoutingOutcome Outcome
+    {
+        get
+        {
+            var primaries = Ranking.Take(PrimaryCount).ToList();
+            if (primaries.Count == 0) return RoutingOutcome.Failed;
+            if (primaries.Exists(place => place.Score.Bucket >= DatacenterHealth.Degraded))
+                return RoutingOutcome.Degraded;
+            return primaries.TrueForAll(place => place.Candidate.HasCores)
+                ? RoutingOutcome.Routed
+                : RoutingOutcome.Queued;
+        }
+    }
+
+    /// <summary>The fallback that would be a primary if the gate had learned nothing; null if none would.
+    /// </summary>
+    public RankedDatacenter? Delaying => Fallbacks.FirstOrDefault(fallback =>
+        FindRuleAgainst(fallback) == RoutingReason.Latency
+        && RoutingScorer.WinsUnlearned(fallback.Score, LastPrimary.Score, View.IsBootstrap));
 
     /// <summary>The job's wait for cores there; null if it is endless or unknown.</summary>
     public CoreEstimate? FindWait(string datacenter) =>
         View.Datacenters.First(there => there.Name.Text == datacenter).Capacity.Estimate;
+
+    public RoutingReason FindRuleAgainst(RankedDatacenter fallback)
+    {
+        var (order, reason) = RankingRules.Compare(LastPrimary, fallback);
+        // Only spillover overrules the ranking.
+        return order < 0 ? reason : RoutingReason.Spillover;
+    }
+
+    /// <summary>The fallbacks that these rules alone keep from being primaries.</summary>
+    public IEnumerable<RankedDatacenter> ListPassedBy(params RoutingReason[] rules) =>
+        Fallbacks.Where(
+            fallback => rules.Contains(FindRuleAgainst(fallback)) && WinsWithout(fallback, rules));
+
+    private bool WinsWithout(RankedDatacenter fallback, params ReadOnlySpan<RoutingReason> rules) =>
+        RankingRules.Compare(fallback, LastPrimary, rules).Order < 0;
 }
-
-/// <summary>The router has put one datacenter in the place of another.</summary>
-public readonly record struct PassedOver(string Left, string For, PassReason Why)
-{
-    /// <summary>How much sooner the other one has cores; null if the wait has no known end.</summary>
-    public Duration? SavedWait { get; init; }
-}
-
-public enum PassReason : byte
-{
-    /// <summary>It lacks free cores (AD-43).</summary>
-    Full,
-
-    /// <summary>It has delayed earlier jobs (AD-45).</summary>
-    Delaying,
-
-    /// <summary>The job prefers it, but it is degraded.</summary>
-    Degraded,
-}
-
-/// <summary>A job uses another datacenter because of AD-42.</summary>
-public readonly record struct LatencyDetour(string Left, string For, DetourReason Why);
-
-public enum DetourReason : byte
-{
-    /// <summary>The job's target answers the first one slower than others, or fails there.</summary>
-    Slow,
-
-    /// <summary>The same work was bad there, and nobody knows why.</summary>
-    Guess,
-
-    /// <summary>It has been slow for all targets for a while.</summary>
-    LatencyHealth,
-
-    /// <summary>Its workers are under more pressure.</summary>
-    Predicted,
-}
-
-/// <summary>The last primary before exceptions for this job.</summary>
-/// <param name="Score">Another datacenter needs a lower score. Includes the bonus for incumbents.</param>
-/// <param name="HeldUntil">When its hold-down ends; null without one.</param>
-public readonly record struct PlaceToBeat(DatacenterHealth Bucket, double Score, Instant? HeldUntil);

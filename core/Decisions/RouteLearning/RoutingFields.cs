@@ -10,12 +10,8 @@ namespace Hyperscale.Det.Decisions.RouteLearning;
 [Encoded(Of = typeof(SpilloverDecision))]
 internal static partial class RoutingFields
 {
-    // How many numbers a score has.
+    // Gates of release 0.11.1 read so many numbers of a score. Only the first four are used.
     private const int Parts = 12;
-
-    // Written for factors that scores no longer have.
-    private const double NoFactor = 1;
-    private const double NoQueue = 0;
 
     public static void Write(FieldWriter writer, int field, Duration? wait) =>
         writer.Number(field, wait?.Nanoseconds ?? -1);
@@ -27,12 +23,10 @@ internal static partial class RoutingFields
     {
         writer.Text(1, score.Datacenter);
         writer.Number(2, (long)score.Bucket);
-        double[] parts =
-        [
-            score.BlendedLatencyMs, score.ObservedLatencyMs, score.ObservedConfidence, score.PredictedRttMs,
-            score.Utilization, NoQueue, score.CircuitPressure, score.LoadFactor,
-            NoFactor, score.PreferenceFactor, NoFactor, score.Score,
-        ];
+        var parts = new double[Parts];
+        double[] used =
+            [score.BlendedLatencyMs, score.ObservedLatencyMs, score.ObservedConfidence, score.PredictedRttMs];
+        used.CopyTo(parts, 0);
         WriteReals(writer, 3, parts);
         writer.Number(4, (long)score.Reason);
         if (score.SloLevel is { } level) writer.Number(5, (long)level);
@@ -63,9 +57,7 @@ internal static partial class RoutingFields
         }
 
         for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field}");
-        return new DatacenterRoutingScore(
-            datacenter, bucket, parts[0], parts[1], parts[2], parts[3], parts[4], parts[6], parts[7],
-            parts[9], parts[11])
+        return new DatacenterRoutingScore(datacenter, bucket, parts[0], parts[1], parts[2], parts[3])
         {
             Reason = reason,
             SloLevel = level,

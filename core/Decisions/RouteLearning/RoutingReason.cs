@@ -2,58 +2,25 @@ using System.Diagnostics;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>Why these datacenters were chosen.</summary>
+/// <summary>The rule that has put one datacenter before another. <see cref="RoutingTexts"/> has them in
+/// words.</summary>
+/// <remarks>Gates of release 0.11.1 read no number above 13.</remarks>
 public enum RoutingReason : byte
 {
-    /// <summary>The first job of its class.</summary>
-    InitialSelection,
-
-    /// <summary>The incumbents were chosen a short while ago.</summary>
-    HoldDownRetained,
-
-    /// <summary>No challenger is enough better.</summary>
-    BelowThresholdRetained,
-    ImprovementThresholdMet,
-
-    /// <summary>An incumbent's health got worse than that of others. Being full does not count.</summary>
-    BucketDropForced,
-    ExclusionForced,
-
-    // The numbers 6 and 7 must not be used again.
-
-    /// <summary>The same work was bad in the first choice. Only this job goes elsewhere.</summary>
-    Probe = 8,
-
-    /// <summary>No datacenter can run the job.</summary>
     NoneEligible,
-
-    /// <summary>An incumbent has no free core now. Only this job goes elsewhere.</summary>
-    FullDetour,
-
-    /// <summary>The job's target answers an incumbent slower than others. Only this job goes
-    /// elsewhere.</summary>
-    SloForced,
-
-    /// <summary>The job has latency targets, and another datacenter's workers are under less pressure. Only
-    /// this job goes there.</summary>
-    SloPredicted,
-
-    /// <summary>The job prefers a datacenter that has free cores.</summary>
+    OnlyChoice,
+    Workers,
+    Finding,
+    Answers,
     Preferred,
-}
-
-public static class RoutingReasons
-{
-    public static RoutingReason Of(DetourReason detour) => detour switch
-    {
-        DetourReason.Slow or DetourReason.LatencyHealth => RoutingReason.SloForced,
-        DetourReason.Guess => RoutingReason.Probe,
-        DetourReason.Predicted => RoutingReason.SloPredicted,
-    };
-
-    /// <summary>Whether the decision changed the incumbents.</summary>
-    public static bool IsSwitch(RoutingReason reason) => reason is RoutingReason.ImprovementThresholdMet
-        or RoutingReason.BucketDropForced or RoutingReason.ExclusionForced;
+    Spillover,
+    ShortestWait,
+    RanEarlier,
+    LastJob,
+    Health,
+    Prediction,
+    Latency,
+    Name,
 }
 
 /// <summary>What a routing decision means for the job.</summary>
@@ -75,18 +42,20 @@ public static class RoutingNames
 {
     public static string Of(RoutingReason reason) => reason switch
     {
-        RoutingReason.InitialSelection => "initial_selection",
-        RoutingReason.HoldDownRetained => "hold_down_retained",
-        RoutingReason.BelowThresholdRetained => "below_threshold_retained",
-        RoutingReason.ImprovementThresholdMet => "improvement_threshold_met",
-        RoutingReason.BucketDropForced => "bucket_drop_forced",
-        RoutingReason.ExclusionForced => "exclusion_forced",
-        RoutingReason.FullDetour => "full_detour",
-        RoutingReason.Probe => "probe",
         RoutingReason.NoneEligible => "none_eligible",
-        RoutingReason.SloForced => "slo_forced",
-        RoutingReason.SloPredicted => "slo_predicted",
+        RoutingReason.OnlyChoice => "only_choice",
+        RoutingReason.Workers => "workers",
+        RoutingReason.Finding => "finding",
+        RoutingReason.Answers => "answers",
         RoutingReason.Preferred => "preferred",
+        RoutingReason.Spillover => "spillover",
+        RoutingReason.ShortestWait => "shortest_wait",
+        RoutingReason.RanEarlier => "ran_earlier",
+        RoutingReason.LastJob => "last_job",
+        RoutingReason.Health => "health",
+        RoutingReason.Prediction => "prediction",
+        RoutingReason.Latency => "latency",
+        RoutingReason.Name => "name",
         _ => throw new UnreachableException($"unhandled {reason}"),
     };
 }

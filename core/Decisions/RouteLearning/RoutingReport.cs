@@ -4,9 +4,9 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>A routing decision as clients get it, with all parts of every score.</summary>
+/// <summary>A routing decision as clients get it.</summary>
 /// <param name="Ranking">Primaries, then fallbacks.</param>
-/// <param name="Alternatives">For every other datacenter, what would have made it a primary.</param>
+/// <param name="Alternatives">For every other datacenter, the rule that speaks against it.</param>
 [Encoded]
 public sealed partial record RoutingReport(
     [Field(1)] RoutingOutcome Outcome,
@@ -39,23 +39,23 @@ public sealed partial record RoutingReport(
     public static RoutingReport Of(RoutingDecision decision) => new(
         decision.Outcome,
         decision.Reason,
-        [.. decision.Ranking.Take(DatacentersMax)],
+        [.. decision.Ranking.Take(DatacentersMax).Select(place => place.Score)],
         Math.Min(decision.PrimaryCount, DatacentersMax),
         [.. decision.Excluded.Take(DatacentersMax)],
         [.. decision.Spillovers.Take(DatacentersMax)],
         [
             .. RoutingExplanation.Alternatives(decision).Take(DatacentersMax)
-                .Select(alternative => ClippedText.Of(alternative.Text, TextLengthMax)),
+                .Select(alternative => ClippedText.Of(alternative, TextLengthMax)),
         ])
     {
         Waits =
         [
-            .. decision.Ranking.Take(DatacentersMax).Select(one => decision.FindWait(one.Datacenter)?.Start),
+            .. decision.Ranking.Take(DatacentersMax).Select(one => decision.FindWait(one.Name)?.Start),
         ],
         Details =
         [
-            .. from score in decision.Ranking.Take(DatacentersMax)
-               let wait = decision.FindWait(score.Datacenter) ?? default
+            .. from place in decision.Ranking.Take(DatacentersMax)
+               let wait = decision.FindWait(place.Name) ?? default
                select new WaitDetails(wait.IsAtLeast, Duration.Shorter(wait.Later, CapacityLimits.WaitMax)),
         ],
         Signals = [.. RoutingExplanation.Signals(decision).Take(DatacentersMax)],

@@ -2,19 +2,12 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
-/// <summary>Weights of the parts of a score besides the latency.</summary>
-/// <param name="Utilization">Weight of the utilization in the load factor; the circuits have one too.</param>
-/// <param name="Preferred">Factor for preferred datacenters.</param>
-public sealed record ScoreWeights(double Utilization, double Circuits, double Preferred)
+/// <summary>Computes the latency of a datacenter from its round trip and from what was learned.</summary>
+public sealed class RoutingScorer(IBlendedLatencies latencies)
 {
-    public static readonly ScoreWeights Default = new(0.5, 0.2, 0.9);
-}
-
-/// <summary>Computes scores: latency x load x preference.</summary>
-public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weights)
-{
-    /// <summary>Shorter round trips count as this, or only latency would matter.</summary>
-    public const double LatencyMinMs = 1;
+    /// <summary>Shorter round trips count as this. Otherwise their noise would decide among near datacenters.
+    /// </summary>
+    public const double LatencyMinMs = 10;
 
     /// <summary>What a healthy datacenter may add to a job beyond the round trip, mostly for its disks.
     /// </summary>
@@ -23,31 +16,17 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
     /// <summary>Computes the score of a candidate. Asks for its latency only once.</summary>
     /// <param name="isBootstrap">Whether the gate has no coordinate yet. Then the prediction is the same
     /// for all, and what was learned still counts.</param>
-    public DatacenterRoutingScore Score(
-        DatacenterCandidate candidate,
-        RoutingRequest request,
-        bool isBootstrap,
-        Instant now)
+    public DatacenterRoutingScore Score(DatacenterCandidate candidate, bool isBootstrap, Instant now)
     {
         var latency =
             GetBlendedLatency(isBootstrap ? candidate with { RttMs = LatencyMinMs } : candidate, now);
-        var capacity = candidate.Capacity;
-        var circuits = candidate.Managers == 0 ? 1 : (double)candidate.OpenCircuits / candidate.Managers;
-        var load = 1 + (weights.Utilization * capacity.Utilization) + (weights.Circuits * circuits);
-        var preference = request.Prefers(candidate.Name) ? weights.Preferred : 1;
-        var score = Product(load, preference, latency.BlendedMs);
         return new DatacenterRoutingScore(
             candidate.Name.Text,
             CandidateFilter.BucketOf(candidate),
             latency.BlendedMs,
             latency.ObservedMs,
             latency.Confidence,
-            candidate.RttMs,
-            capacity.Utilization,
-            circuits,
-            load,
-            preference,
-            score)
+            candidate.RttMs)
         {
             Reason = CandidateFilter.ReasonOf(candidate),
             SloLevel = candidate.SloLevel,
@@ -65,7 +44,7 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
         return (order == 0 ? string.CompareOrdinal(one.Datacenter, other.Datacenter) : order) < 0;
 
         double Unlearned(DatacenterRoutingScore score) =>
-            Product(score.LoadFactor, score.PreferenceFactor, isBootstrap ? 0 : score.PredictedRttMs);
+            Math.Max(LatencyMinMs, isBootstrap ? 0 : score.PredictedRttMs);
     }
 
     /// <summary>A usual delay does not count. Otherwise a datacenter that has not run a job would always look
@@ -77,7 +56,4 @@ public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weig
             ? latency with { BlendedMs = candidate.RttMs }
             : latency;
     }
-
-    private static double Product(double load, double preference, double latencyMs) =>
-        load * preference * Math.Max(LatencyMinMs, latencyMs);
 }

@@ -9,20 +9,20 @@ public static class RoutingTexts
 {
     public static string Of(RoutingReason reason) => reason switch
     {
-        RoutingReason.InitialSelection => "first choice for such jobs",
-        RoutingReason.HoldDownRetained => "same datacenters as a short while ago",
-        RoutingReason.BelowThresholdRetained => "same datacenters as before; no other is much better",
-        RoutingReason.ImprovementThresholdMet => "changed datacenters; another is much better",
-        RoutingReason.BucketDropForced => "changed datacenters; others are healthier",
-        RoutingReason.ExclusionForced => "changed datacenters; one cannot run jobs now",
-        RoutingReason.Probe =>
-            "another datacenter this time, as a guess; the same work was bad in the first choice",
-        RoutingReason.NoneEligible => "no datacenter can run the job now",
-        RoutingReason.FullDetour => "another datacenter this time; the first choice has no free cores",
-        RoutingReason.SloForced =>
-            "another datacenter this time; the target is slow or fails in the first choice",
-        RoutingReason.SloPredicted => "another datacenter this time; its workers are under less pressure",
-        RoutingReason.Preferred => "the job prefers this datacenter",
+        RoutingReason.NoneEligible => "rule 1: no datacenter can run the job now",
+        RoutingReason.OnlyChoice => "rule 1: no other datacenter can run the job",
+        RoutingReason.Workers => "rule 1: another datacenter lacks the workers or the load tool",
+        RoutingReason.Answers => "rule 1: another datacenter does not answer now",
+        RoutingReason.Preferred => "rule 2: the job prefers this datacenter",
+        RoutingReason.Spillover => "rule 2: the preferred datacenter has cores much later",
+        RoutingReason.Finding => "rule 3: a finding keeps the job out of another datacenter",
+        RoutingReason.ShortestWait => "rule 4: this datacenter has the shortest wait",
+        RoutingReason.RanEarlier => "rule 5: the job's baseline or its before steps ran in this datacenter",
+        RoutingReason.LastJob => "rule 5: the same work just did badly in another datacenter",
+        RoutingReason.Health => "rule 5: this datacenter is healthier",
+        RoutingReason.Prediction => "rule 5: this datacenter's workers are under less pressure",
+        RoutingReason.Latency => "rule 5: this datacenter has the lowest latency",
+        RoutingReason.Name => "rule 5: the datacenters are equal, and this one's name comes first",
         _ => throw new UnreachableException($"unhandled {reason}"),
     };
 
@@ -56,10 +56,10 @@ public static class RoutingTexts
     public static string Of(SloRule broken) => broken switch
     {
         SloRule.None => "",
-        SloRule.P50Busy => "all targets respond to it slower than others, at p50",
-        SloRule.P95Degraded => "all targets respond to it slower than others, at p95",
-        SloRule.P99Degraded => "all targets respond to it slower than others, at p99",
-        SloRule.P99Unhealthy => "all targets respond to it much slower than others, at p99",
+        SloRule.P50Busy => "several targets respond to it slower than others, at p50",
+        SloRule.P95Degraded => "several targets respond to it slower than others, at p95",
+        SloRule.P99Degraded => "several targets respond to it slower than others, at p99",
+        SloRule.P99Unhealthy => "several targets respond to it much slower than others, at p99",
     };
 
     /// <summary>Why a job leaves its primary datacenter, or stays.</summary>

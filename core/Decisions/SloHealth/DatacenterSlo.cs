@@ -3,9 +3,9 @@ using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-/// <summary>What a request came to in one datacenter within some time.</summary>
+/// <summary>What a request of a job came to in one datacenter.</summary>
 /// <param name="Request">See <see cref="RequestName"/>.</param>
-/// <param name="Target">The strictest target of its jobs; none without an <c>slo</c>.</param>
+/// <param name="Target">The goals of its job; none without an <c>slo</c>.</param>
 /// <param name="Summary">It counts the failed requests too. Its percentiles are of the others, and its age is
 /// that of the newest.</param>
 /// <param name="From">Age of the oldest.</param>
@@ -15,13 +15,23 @@ public sealed record RequestLatency(string Request, LatencySlo Target, SloSummar
 
     public long Failed { get; init; }
 
-    /// <summary>Names the script that sends it; null for a step of a job file.</summary>
-    public string? Script { get; init; }
-
-    /// <summary>Jobs with the same requests and load have the same number.</summary>
-    public long Work { get; init; }
-
     public long Samples => Summary.Samples;
+
+    /// <summary>How many times its goals its latencies are.</summary>
+    internal SlowRatios Ratios
+    {
+        get
+        {
+            var observed = new LatencyObservation(Summary.P50Ms, Summary.P95Ms, Summary.P99Ms, Samples);
+            var ratios = SloRatios.Of(observed, Target);
+            return new SlowRatios(ratios.P50, ratios.P95, ratios.P99);
+        }
+    }
+
+    /// <summary>Those that fail most often come first, and then those that miss their goals most.</summary>
+    public static IEnumerable<RequestLatency> OrderWorstFirst(IEnumerable<RequestLatency> requests) =>
+        requests.OrderByDescending(request => (double)request.Failed / request.Samples)
+            .ThenByDescending(request => request.Summary.Score);
 
     /// <param name="succeeded">The latencies of the successes.</param>
     public static RequestLatency Of(
@@ -52,15 +62,13 @@ public sealed record RequestLatency(string Request, LatencySlo Target, SloSummar
         writer.Number(7, Duration.Shorter(latency.From, SloSummary.AgeMax).Milliseconds);
         writer.Number(8, Duration.Shorter(summary.Age, SloSummary.AgeMax).Milliseconds);
         if (latency.Failed > 0) writer.Number(9, latency.Failed);
-        if (latency.Script is { } script) writer.Text(10, script);
+        // The fields 10 and 12 must not be used again.
         writer.Number(11, (long)Math.Round((double)summary.Score * Thousand));
-        if (latency.Work > 0) writer.Number(12, latency.Work);
     }
 
     public static RequestLatency? Read(ref FieldReader reader)
     {
-        var (request, samples, from, until, failed, score, work) = ("", 0L, 0L, 0L, 0L, (long)Thousand, 0L);
-        string? script = null;
+        var (request, samples, from, until, failed, score) = ("", 0L, 0L, 0L, 0L, (long)Thousand);
         int? p50 = null, p95 = null, p99 = null;
         (float P50, float P95, float P99) observed = default;
         while (reader.Next(out var field))
@@ -76,9 +84,7 @@ public sealed record RequestLatency(string Request, LatencySlo Target, SloSummar
                 case 7: from = reader.Number("from", 0, SloSummary.AgeMax.Milliseconds); break;
                 case 8: until = reader.Number("until", 0, SloSummary.AgeMax.Milliseconds); break;
                 case 9: failed = reader.Number("failed", 1); break;
-                case 10: script = reader.Text("script", RequestName.LengthMax); break;
                 case 11: score = reader.Number("score", 0, (long)SloLimits.RatioMax * Thousand); break;
-                case 12: work = reader.Number("work", 1); break;
                 default: break;
             }
         }
@@ -93,8 +99,6 @@ public sealed record RequestLatency(string Request, LatencySlo Target, SloSummar
         return new(request, new LatencySlo(p50, p95, p99), summary, Duration.FromMilliseconds(from))
         {
             Failed = Math.Min(failed, summary.Samples),
-            Script = script,
-            Work = work,
         };
     }
 
@@ -104,9 +108,6 @@ public sealed record RequestLatency(string Request, LatencySlo Target, SloSummar
 
 /// <summary>The latencies that a datacenter's manager reports.</summary>
 /// <param name="Summary">Over all jobs with targets.</param>
-/// <param name="Requests">The newest batch of each of the busiest requests, at most
-/// <see cref="SloLimits.RequestsMax"/>.</param>
+/// <remarks>Field 2 must not be used again.</remarks>
 [Encoded]
-public sealed partial record DatacenterSlo(
-    [Field(1)] SloSummary Summary,
-    [Field(2, CountMax = SloLimits.RequestsMax)] IReadOnlyList<RequestLatency> Requests);
+public sealed partial record DatacenterSlo([Field(1)] SloSummary Summary);

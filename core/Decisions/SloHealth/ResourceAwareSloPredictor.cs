@@ -6,17 +6,13 @@ namespace Hyperscale.Det.Decisions.SloHealth;
 /// latency shows it (AD-42).</summary>
 public static class ResourceAwareSloPredictor
 {
-    /// <summary>A job changes its datacenter only for a prediction that is this much better. By default that
-    /// is 18% of all cores.</summary>
-    public const double Margin = 0.05;
-
     /// <summary>Workers that use less of their CPU and memory slow no job down, so none leaves them.
     /// </summary>
     public const double ShareMin = 0.5;
 
     /// <summary>1 for idle workers; lower is better. Null if prediction is turned off.</summary>
-    /// <param name="blamed">How many times slower the datacenter is for all targets. The latencies of a slow
-    /// target say nothing about workers, so only these count.</param>
+    /// <param name="blamed">How many times slower the datacenter is for several targets. The latencies of one
+    /// slow target say nothing about workers, so only these count.</param>
     public static double? Predict(
         SloConfig config, SlowRatios blamed, ResourcePressure cpu, ResourcePressure memory)
     {

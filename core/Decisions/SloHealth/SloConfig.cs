@@ -35,8 +35,7 @@ public sealed partial record SloConfig(
     [Setting("SLO_P99_WEIGHT", "weight of p99", Min = 0, Max = 1)]
     double P99Weight,
     [Setting("SLO_MIN_SAMPLE_COUNT",
-        "requests for a comparison. Fewer need a larger difference in failures. Below ten times as "
-        + "many, a slow p95 or p99 counts only with a slower p50", Min = 1, Max = 1_000_000)]
+        "with fewer requests, the score moves towards 1", Min = 1, Max = 1_000_000)]
     int MinSampleCount,
     SlowRatios Slow,
     [Setting("SLO_GOSSIP_SUMMARY_TTL_SECONDS",
@@ -66,11 +65,11 @@ public sealed partial record SloConfig(
     public SloLevelBounds Levels { get; init; } = SloLevelBounds.Default;
 
     [Setting("SLO_UNHEALTHY_P99_RATIO",
-        "a datacenter becomes unhealthy if its p99 is this many times the expected one, for all targets",
+        "its latency is unhealthy if its p99 is this many times the goal",
         Min = 1, Max = SloLimits.RatioMax)]
     public double UnhealthyP99Ratio { get; init; } = 5;
 
-    /// <summary>How many requests of a datacenter a gate keeps findings for, and how many findings it tells.
+    /// <summary>How many findings a gate keeps for a datacenter, and how many it tells.
     /// At most <see cref="SloLimits.FindingsMax"/>, which a message can carry.</summary>
     public int FindingsMax { get; init; } = SloLimits.FindingsMax;
 
@@ -97,7 +96,7 @@ public sealed partial record SloConfig(
     private int? P99Ms { get => Target.P99Ms; init => Target = Target with { P99Ms = value }; }
 
     [Setting("SLO_BUSY_P50_RATIO",
-        "a datacenter is slow if its p50 is this many times the expected one",
+        "a datacenter with findings on two targets is slow if its p50 is this many times the goal",
         Min = 1, Max = SloLimits.RatioMax)]
     private double P50Ratio { get => Slow.P50; init => Slow = Slow with { P50 = value }; }
 
@@ -108,8 +107,8 @@ public sealed partial record SloConfig(
     private double P99Ratio { get => Slow.P99; init => Slow = Slow with { P99 = value }; }
 
     [Setting("SLO_BUSY_WINDOW_SECONDS",
-        "a datacenter is busy after it was slow at p50 for this long, for all targets. It needs as long"
-        + " to recover", Min = "0s", Max = "1d")]
+        "its latency is busy after it was slow at p50 for this long. It needs as long to recover",
+        Min = "0s", Max = "1d")]
     private Duration BusyAfter { get => Sustained.Busy; init => Sustained = Sustained with { Busy = value }; }
 
     [Setting("SLO_DEGRADED_WINDOW_SECONDS", "the same for degraded, by p95 or p99", Min = "0s", Max = "1d")]
@@ -191,11 +190,6 @@ public sealed partial record SloConfig(
     // Another value counts only while the settings are read.
     private Duration SummaryTtlMin { get; init; } = Duration.FromSeconds(10);
 
-    /// <summary>Whether a batch has enough requests and time to be compared. The next one then begins.
-    /// </summary>
-    public bool IsWholeBatch(long samples, Duration length) =>
-        samples >= MinSampleCount && length >= SloLimits.BatchMin;
-
     /// <summary>Whether a report of this age is still valid.</summary>
     public bool IsFresh(Duration age) => age <= SummaryTtl;
 
@@ -215,7 +209,7 @@ public sealed partial record SloConfig(
     }
 }
 
-/// <summary>How many times the expected latency each percentile is.</summary>
+/// <summary>How many times its goal each percentile is.</summary>
 public readonly record struct SlowRatios(double P50, double P95, double P99)
 {
     public static SlowRatios Higher(SlowRatios a, SlowRatios b) =>
@@ -254,9 +248,6 @@ public static class SloLimits
 {
     public const int WindowsMax = 60;
 
-    /// <summary>Requests in a heartbeat.</summary>
-    public const int RequestsMax = 100;
-
     /// <summary>Larger ratios and scores count as this.</summary>
     public const double RatioMax = 1_000_000;
 
@@ -266,14 +257,18 @@ public static class SloLimits
     /// <summary>Findings that a gate keeps for a datacenter, and that it tells the others at once.</summary>
     public const int FindingsMax = 256;
 
-    /// <summary>Works whose runs a gate keeps.</summary>
+    /// <summary>Works whose parts a gate keeps.</summary>
     public const int WorksMax = 512;
 
-    /// <summary>Requests of a run: the worst ones.</summary>
-    public const int RunRequestsMax = 20;
+    /// <summary>Requests of a part: the worst ones.</summary>
+    public const int PartRequestsMax = 20;
 
-    /// <summary>Runs that a gate tells the others at once.</summary>
-    public const int SharedRunsMax = 64;
+    /// <summary>Parts that a gate tells the others at once.</summary>
+    public const int SharedPartsMax = 64;
 
-    public static readonly Duration BatchMin = Duration.FromSeconds(10);
+    /// <summary>Each doubles the time to the next trial, so that is at most 4 hours.</summary>
+    public const int BadTrialsMax = 3;
+
+    /// <summary>Longer times count as this.</summary>
+    public const long AgeMsMax = WindowsMax * 3_600_000L;
 }

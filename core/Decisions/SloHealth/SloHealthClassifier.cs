@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Decisions.SloHealth;
 
-/// <summary>Turns the latencies of a datacenter that is slow for all targets into its health
+/// <summary>Turns the latencies of a datacenter that is slow for several targets into its health
 /// (AD-42).</summary>
 /// <remarks>A ratio must last for some time before it counts, and be gone for as long before the datacenter
 /// recovers. Each rule has its own timer, so a p99 that is just bad lends no time to a terrible

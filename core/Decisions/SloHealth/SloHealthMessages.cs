@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 
@@ -10,20 +9,11 @@ public abstract record LatencyInput
 {
     private LatencyInput() { }
 
-    /// <summary>What is new in a worker's report about one request of a job.</summary>
+    /// <summary>What is new in a worker's report about one request of a job with an <c>slo</c>.</summary>
     /// <param name="Request">See <see cref="RequestName"/>.</param>
-    /// <param name="Wanted">The targets that the job names; null without an <c>slo</c>.</param>
-    /// <param name="Length">Of the load since the report before.</param>
-    public sealed record Measured(
-        string Request, LatencySlo? Wanted, LatencyDigest Succeeded, long Failed, Duration Length)
-        : LatencyInput
-    {
-        /// <inheritdoc cref="RequestLatency.Script"/>
-        public string? Script { get; init; }
-
-        /// <inheritdoc cref="RequestLatency.Work"/>
-        public long Work { get; init; }
-    }
+    /// <param name="Wanted">The targets that the job names.</param>
+    /// <param name="Succeeded">Errors can be fast, so only successes have a latency.</param>
+    public sealed record Measured(string Request, LatencySlo Wanted, LatencyDigest Succeeded) : LatencyInput;
 
     /// <summary>The manager is about to send the gates a heartbeat.</summary>
     public sealed record HeartbeatDue : LatencyInput;
@@ -40,7 +30,7 @@ public enum LatencyVerdict : byte
     Full,
 }
 
-// ---- The health of all datacenters, at each gate: LatencyComparisons
+// ---- The findings against all datacenters, at each gate: PartComparisons
 
 public abstract record SloInput
 {
@@ -50,53 +40,51 @@ public abstract record SloInput
     public sealed record Reported(string Datacenter, DatacenterSlo Latencies) : SloInput;
 
     /// <summary>A job has ended in a datacenter. This gate or another one has got its result.</summary>
-    public sealed record Ended(SharedRun Run) : SloInput;
+    public sealed record Ended(JobPart Part) : SloInput;
+
+    /// <summary>This gate sends a job to the datacenter.</summary>
+    public sealed record Chosen(string Datacenter, JobWorkload Job) : SloInput;
 
     /// <summary>Another gate has told what it has found.</summary>
-    public sealed record FindingsHeard(IReadOnlyList<SharedFinding> Findings) : SloInput;
+    public sealed record FindingHeard(SharedFinding Finding) : SloInput;
 }
 
-/// <summary>How the requests of a job did in one datacenter.</summary>
-/// <param name="Requests">All of one work, with their ages at the time of sending.</param>
+/// <summary>A finding as one gate tells it to another, with its ages at the time of sending.</summary>
+/// <param name="Part">Its age is that of the last bad part.</param>
 [Encoded]
-public sealed partial record SharedRun(
-    [Field(1)] JobId Job,
-    [Field(2, Max = CapacityLimits.NameLengthMax)] string Datacenter,
-    [Field(3, Presence.Required, CountMax = SloLimits.RunRequestsMax)] IReadOnlyList<RequestLatency> Requests)
+public sealed partial record SharedFinding([Field(1)] JobPart Part)
 {
-    /// <summary>Those that a run keeps: the worst, and then the busiest.</summary>
-    public static IReadOnlyList<RequestLatency> Choose(
-        IEnumerable<RequestLatency> requests, SloConfig config) =>
-    [
-        .. requests.OrderByDescending(one => (RequestComparison.Grade(one, config), one.Samples))
-            .Take(SloLimits.RunRequestsMax),
-    ];
+    [Field(2, Max = SloLimits.AgeMsMax, InMilliseconds = true)]
+    public Duration? OtherGoodAge { get; init; }
+
+    [Field(3, Max = SloLimits.AgeMsMax, InMilliseconds = true)]
+    public Duration? TrialAge { get; init; }
+
+    [Field(4, Max = SloLimits.BadTrialsMax)]
+    public int BadTrials { get; init; }
 }
 
-/// <summary>A finding as one gate tells it to another.</summary>
-/// <param name="Latency">With its ages at the time of sending.</param>
-[Encoded]
-public sealed partial record SharedFinding(
-    [Field(1, Max = CapacityLimits.NameLengthMax)] string Datacenter,
-    [Field(2)] RequestLatency Latency)
+public abstract record SloEffect
 {
-    // Field 3 must not be used again.
-    /// <summary>What another datacenter measured; null if the request does well.</summary>
-    [Field(4)]
-    public RequestLatency? Better { get; init; }
-}
+    private SloEffect() { }
 
-/// <summary>The effect: tells operators that a target became slow for a datacenter, or has
-/// recovered.</summary>
-public readonly record struct TargetFinding(string Datacenter, string Target, bool IsSlow);
+    /// <summary>Tells operators that a target has got its first finding there, or lost its last.</summary>
+    public sealed record Tell(string Datacenter, string Target, bool IsBlamed) : SloEffect;
+
+    /// <summary>Moves the jobs away that wait there, and that a finding applies to.</summary>
+    public sealed record Evacuate(string Datacenter) : SloEffect;
+}
 
 public enum SloVerdict : byte
 {
     Accepted,
 
-    /// <summary>This run is known, or a later one is.</summary>
+    /// <summary>The chosen job tries the datacenter, so the other gates must not send one too.</summary>
+    Trial,
+
+    /// <summary>It is known, or too old.</summary>
     Duplicate,
 
-    /// <summary>Latencies are not judged.</summary>
+    /// <summary>Parts are not compared.</summary>
     Unknown,
 }

@@ -18,21 +18,14 @@ public sealed record CoreAsk(
     public (WallTime Submitted, SlotKey Slot) Turn => (Submitted, Slot);
 
     /// <summary>The workflows that it does not begin with.</summary>
-    internal IEnumerable<LaterWork> Later => Job.Whole.Count == Needs.Count
-        ? []
-        : Job.Whole.Where(need => !Needs.Any(first => first.Workflow == need.Workflow))
-            .Select(need => new LaterWork([need]));
+    internal IReadOnlyList<LaterWork> Later => Job.Whole.Count == Needs.Count ? [] :
+    [
+        .. Job.Whole.Where(need => !Needs.Any(first => first.Workflow == need.Workflow))
+            .Select(need => new LaterWork([need])),
+    ];
+
+    internal bool HasLater => Job.Whole.Count > Needs.Count;
 }
-
-/// <summary>Cores that a slot or a ready workflow gets now.</summary>
-public readonly record struct CoreGrant(SlotKey Slot, IReadOnlyList<Seat> Seats);
-
-/// <summary>What gets the free cores of a datacenter.</summary>
-/// <param name="Starts">Ready workflows of started slots.</param>
-/// <param name="Holds">Reserved slots that take their cores.</param>
-/// <param name="Offers">Slots that wait for other datacenters, and could start on what is left. The next plan
-/// may give these cores to others, so that jobs do not block each other.</param>
-public sealed record CoreGrants(List<CoreGrant> Starts, List<CoreGrant> Holds, List<CoreGrant> Offers);
 
 /// <summary>A workflow, or a part of one, that has its cores.</summary>
 public readonly record struct RunningWork(int Workflow, NodeId Worker, CoreUse Use);

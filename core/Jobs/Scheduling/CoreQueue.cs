@@ -39,6 +39,9 @@ public sealed partial class CoreQueue
     [field: NotInFingerprint("follows from _inOrder")]
     public WaitingWork Work { get; private set; }
 
+    /// <summary>Whether a slot belongs to a job with several datacenters.</summary>
+    public bool HasSlotsWithOthers => _lines.Count > 0 && _lines.KeyMax.Others != OtherSlots.None;
+
     public CoreAsk? Find(SlotKey slot) => _bySlot.GetValueOrDefault(slot).Ask;
 
     public OtherSlots GetOthers(SlotKey slot) => _bySlot[slot].Others;

@@ -34,14 +34,15 @@ public sealed class ExecutionTimeEstimator
     // Slots that wait for other datacenters, until they have had room here.
     private readonly CoreQueue _unready = new();
     private readonly SortedMap<SlotKey, Instant> _starts = [];
+    private readonly Outbox<PlanEffect> _grants = new();
     private bool _hasUntouched;
     private Instant _now;
 
     private ExecutionTimeEstimator(CorePlan plan, IReadOnlyList<CoreAsk> queue, Instant now)
     {
-        (_plan, _now, _untouched) = (plan.Copy(queue), now, plan.ByChange.GetEnumerator());
+        (_plan, _now, _untouched) = (plan.Copy(queue, now), now, plan.ByChange.GetEnumerator());
         _hasUntouched = _untouched.MoveNext();
-        foreach (var (slot, isChanged) in plan.Unsettled) Touch(slot, isChanged);
+        foreach (var slot in plan.Unsettled) Touch(slot);
         foreach (var ask in queue.Where(ask => ask.OthersAt > now)) _unready.Set(ask, now);
     }
 
@@ -56,7 +57,7 @@ public sealed class ExecutionTimeEstimator
         {
             var next = run.PlayOnce();
             if (isForNewJobs && steps.IsDue(run._now - now, next - now))
-                steps.Add(run._plan.DescribeRoom() with { Offset = run._now - now });
+                steps.Add(run._plan.DescribeRoom(run._now) with { Offset = run._now - now });
             run._now = next;
         }
 
@@ -75,22 +76,25 @@ public sealed class ExecutionTimeEstimator
     private Instant PlayOnce()
     {
         for (; _hasUntouched && _untouched.Current.NextChange <= _now; _hasUntouched = _untouched.MoveNext())
-            Touch(_untouched.Current, isChanged: false);
-        _plan.PlayUntil(_now);
-        var grants = _plan.Schedule(_now);
-        foreach (var hold in grants.Holds) _starts.TryAdd(hold.Slot, _now);
-        foreach (var ask in _unready.List(OtherSlots.Ready, OtherSlots.Stuck, _plan.HasRoomFor).ToList())
+            Touch(_untouched.Current);
+        _grants.Clear();
+        _plan.Step(new PlanInput.RanAsPlanned(), _now, _grants);
+        _plan.Step(new PlanInput.Tick(), _now, _grants);
+        foreach (var hold in _grants.Effects.OfType<PlanEffect.Hold>()) _starts.TryAdd(hold.Slot, _now);
+        var withRoom = _unready.List(OtherSlots.Ready, OtherSlots.Stuck, ask => _plan.HasRoomFor(ask, _now));
+        foreach (var ask in withRoom.ToList())
         {
             _starts.TryAdd(ask.Slot, _now);
             _unready.Remove(ask.Slot);
         }
 
-        var begun = grants.Offers.FindAll(offer => _plan.Queue.GetOthers(offer.Slot) == OtherSlots.Ready);
+        var begun = _grants.Effects.OfType<PlanEffect.Offer>()
+            .Where(offer => _plan.Queue.GetOthers(offer.Slot) == OtherSlots.Ready).ToList();
         foreach (var offer in begun)
         {
             _starts.TryAdd(offer.Slot, _now);
             _unready.Remove(offer.Slot);
-            _plan.Accept(offer);
+            _plan.Step(new PlanInput.OfferTaken(offer), _now, _grants);
         }
 
         // The next slot books its cores as soon as the first one has started.
@@ -99,8 +103,8 @@ public sealed class ExecutionTimeEstimator
         return _hasUntouched ? Instant.Sooner(next, _untouched.Current.NextChange) : next;
     }
 
-    private void Touch(PlannedSlot slot, bool isChanged)
+    private void Touch(PlannedSlot slot)
     {
-        if (_touched.Add(slot.Key)) _plan.Attach(slot.Copy(), isChanged);
+        if (_touched.Add(slot.Key)) _plan.Attach(slot.Copy());
     }
 }

@@ -24,9 +24,6 @@ public readonly record struct Seat(NodeId Worker, CoreNeed Need)
 [Fingerprinted]
 public sealed partial class FreeCores
 {
-    /// <summary>The rank of work that gives way to all bookings.</summary>
-    public const long Last = long.MaxValue;
-
     private readonly WorkerCores[] _workers;
 
     /// <param name="workers">In the order of their names.</param>
@@ -39,7 +36,7 @@ public sealed partial class FreeCores
     private FreeCores(FreeCores other) =>
         (_workers, Now, Total) = ([.. other._workers], other.Now, other.Total);
 
-    public Instant Now { get; set; }
+    public Instant Now { get; private set; }
 
     /// <summary>Cores that nothing runs on, booked or not.</summary>
     [field: NotInFingerprint("follows from _workers")]
@@ -52,6 +49,11 @@ public sealed partial class FreeCores
         new(sizes.Select(size => new WorkerCores(default, size)));
 
     public FreeCores Copy() => new(this);
+
+    /// <summary>A copy for questions about a later moment.</summary>
+    public FreeCores CopyAt(Instant now) => new(this) { Now = now };
+
+    internal void PassUntil(Instant now) => Now = now;
 
     public WorkerCores? FindWorker(NodeId worker) => IndexOf(worker) is >= 0 and var at ? _workers[at] : null;
 
@@ -68,7 +70,10 @@ public sealed partial class FreeCores
     }
 
     /// <summary>Whether all the needs could start now.</summary>
-    public bool Fits(IReadOnlyList<CoreNeed> needs, long rank = Last)
+    public bool Fits(IReadOnlyList<CoreNeed> needs) => Fits(needs, Rank.New);
+
+    /// <inheritdoc cref="Fits(IReadOnlyList{CoreNeed})"/>
+    public bool Fits(IReadOnlyList<CoreNeed> needs, Rank rank)
     {
         if (needs is not [var need]) return Place(needs, Now, rank) is not null;
         var lacking = need.Workers;
@@ -78,7 +83,7 @@ public sealed partial class FreeCores
     }
 
     /// <summary>Starts all the needs now, or none of them.</summary>
-    public bool TryTake(IReadOnlyList<CoreNeed> needs, long rank = Last)
+    public bool TryTake(IReadOnlyList<CoreNeed> needs, Rank rank)
     {
         var places = Place(needs, Now, rank);
         foreach (var (at, need) in places ?? [])
@@ -87,12 +92,12 @@ public sealed partial class FreeCores
     }
 
     /// <summary>The cores that the needs would get at that time; null if they do not fit.</summary>
-    public IReadOnlyList<Seat>? FindSeats(IReadOnlyList<CoreNeed> needs, Instant at, long rank) =>
+    public IReadOnlyList<Seat>? FindSeats(IReadOnlyList<CoreNeed> needs, Instant at, Rank rank) =>
         Place(needs, at, rank)?.Select(one => new Seat(_workers[one.At].Id, one.Need)).ToList();
 
     /// <summary>The first time from then on at which the needs fit; null if they never do.</summary>
     public (Instant At, IReadOnlyList<Seat> Seats)? FindFirst(
-        IReadOnlyList<CoreNeed> needs, Instant at, long rank)
+        IReadOnlyList<CoreNeed> needs, Instant at, Rank rank)
     {
         while (at != Instant.Never)
         {
@@ -110,7 +115,7 @@ public sealed partial class FreeCores
     public bool AreFree(IReadOnlyList<Seat> seats) => seats.GroupBy(seat => seat.Worker)
         .All(on => FindWorker(on.Key)?.Free >= on.Sum(seat => seat.Need.Cores));
 
-    private int CountRoom(WorkerCores worker, in CoreNeed need, Instant at, long rank)
+    private int CountRoom(WorkerCores worker, in CoreNeed need, Instant at, Rank rank)
     {
         if ((at == Now ? worker.Free : worker.Cores) < need.Cores) return 0;
         if (need.Except.Count > 0 && need.Except.Contains(worker.Id)) return 0;
@@ -118,7 +123,7 @@ public sealed partial class FreeCores
     }
 
     /// <summary>Before that time, too few workers have had room for the need.</summary>
-    private Instant FindStart(CoreNeed need, Instant from, long rank)
+    private Instant FindStart(CoreNeed need, Instant from, Rank rank)
     {
         var starts = new List<Instant>(_workers.Length);
         foreach (var worker in _workers)
@@ -127,7 +132,7 @@ public sealed partial class FreeCores
         return need.Workers == 1 ? starts.Min() : starts.Order().ElementAt(need.Workers - 1);
     }
 
-    private List<(int At, CoreNeed Need)>? Place(IReadOnlyList<CoreNeed> needs, Instant at, long rank)
+    private List<(int At, CoreNeed Need)>? Place(IReadOnlyList<CoreNeed> needs, Instant at, Rank rank)
     {
         if (at == Now && CoreNeed.CountCores(needs) > Total) return null;
         // The better worker for one need may be the only one for the next. That must not make a job wait.
@@ -136,7 +141,7 @@ public sealed partial class FreeCores
     }
 
     private List<(int At, CoreNeed Need)>? Pack(
-        IReadOnlyList<CoreNeed> needs, Instant at, long rank, bool ranksWorkers)
+        IReadOnlyList<CoreNeed> needs, Instant at, Rank rank, bool ranksWorkers)
     {
         var left = needs.Count == 1 ? this : Copy();
         var places = new List<(int At, CoreNeed Need)>();
@@ -144,7 +149,7 @@ public sealed partial class FreeCores
         {
             var best = left.ChooseWorkers(need, at, rank, ranksWorkers);
             if (best.Count < need.Workers) return null;
-            var use = new CoreUse(need.Cores, at + need.Length) { From = at, Rank = long.MinValue };
+            var use = new CoreUse(need.Cores, at + need.Length) { From = at, Rank = Rank.Placing };
             foreach (var (_, worker) in best)
             {
                 places.Add((worker, need));
@@ -156,7 +161,7 @@ public sealed partial class FreeCores
     }
 
     private List<(Cost Cost, int At)> ChooseWorkers(
-        in CoreNeed need, Instant at, long rank, bool ranksWorkers)
+        in CoreNeed need, Instant at, Rank rank, bool ranksWorkers)
     {
         var best = new List<(Cost Cost, int At)>();
         for (var i = 0; i < _workers.Length; i++)
@@ -174,10 +179,10 @@ public sealed partial class FreeCores
         return best;
     }
 
-    private Cost CostOn(WorkerCores worker, in CoreNeed need, int room, Instant at, long rank)
+    private Cost CostOn(WorkerCores worker, in CoreNeed need, int room, Instant at, Rank rank)
     {
         var (id, end) = (worker.Id, at + need.Length);
-        var displaces = rank != Last && worker.CountRoom(at, end, Last, Now) < need.Cores;
+        var displaces = rank != Rank.New && worker.CountRoom(at, end, Rank.New, Now) < need.Cores;
         var freedLater = at == Now ? 0 : room - worker.CountRoom(Now, end, rank, Now);
         return new Cost(
             need.Avoids.Count == 0 ? 0 : CountOf(need.Avoids, id), worker.IsPressed,

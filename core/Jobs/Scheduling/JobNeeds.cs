@@ -78,10 +78,18 @@ public sealed class JobNeeds : ICoreDemand
         return ready;
     }
 
+    /// <summary>Whether all workflows have ended that this one depends on.</summary>
+    /// <param name="ends">Null for one that has ended.</param>
+    public bool HasEndedBefore(int workflow, IReadOnlyList<Instant?> ends) =>
+        _links[workflow].DependsOn.All(earlier => ends[earlier] is null);
+
     /// <summary>The index of the workflow's first part.</summary>
     public int GetFirstPart(int workflow) => workflow - _links[workflow].Part;
 
     public bool CanEverStart(CoresByWorker sizes) => FitOn(GetBeginning(sizes.Each()), sizes);
+
+    public bool LacksWorkers(Func<int, int> countWith) =>
+        Whole.Any(need => countWith(need.Cores) < need.Workers);
 
     /// <remarks>A job that passes a waiting one must find room for its later workflows too.</remarks>
     public bool CanStartOn(FreeingStep cores, CoresByWorker? sizes)

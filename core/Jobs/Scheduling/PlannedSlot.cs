@@ -14,6 +14,18 @@ public sealed record Booking(IReadOnlyList<Seat> Seats, Instant ReadyAt, Instant
     public Instant End => At + Seats.Max(seat => seat.Need.Length);
 }
 
+/// <summary>How the bookings of a slot stand to its work.</summary>
+public enum BookingState : byte
+{
+    Current,
+
+    /// <summary>Its work has gone on as planned, so further workflows need bookings.</summary>
+    Incomplete,
+
+    /// <summary>Something unforeseen has happened, so all must be made again.</summary>
+    Outdated,
+}
+
 /// <summary>A slot that has its turn: the cores that it uses, and those that are booked for its later
 /// workflows.</summary>
 [Fingerprinted]
@@ -29,12 +41,13 @@ public sealed partial class PlannedSlot
     private List<LaterWork> _later = [];
     private List<Booking> _bookings = [];
 
-    internal PlannedSlot(SlotKey key, JobNeeds job, long rank) => (Key, _job, Rank) = (key, job, rank);
+    internal PlannedSlot(SlotKey key, JobNeeds job, Rank rank) => (Key, _job, Rank) = (key, job, rank);
 
     public SlotKey Key { get; }
 
-    /// <summary>Lower for a slot that got its cores earlier.</summary>
-    public long Rank { get; }
+    public Rank Rank { get; }
+
+    public BookingState State { get; private set; } = BookingState.Outdated;
 
     /// <summary>By the planned order of the workflows.</summary>
     public IReadOnlyList<Booking> Bookings => _bookings;
@@ -50,16 +63,41 @@ public sealed partial class PlannedSlot
 
     internal bool IsOver => _running.Count + _later.Count == 0;
 
-    internal PlannedSlot Copy() =>
-        new(Key, _job, Rank) { _running = [.. _running], _later = [.. _later], _bookings = [.. _bookings] };
+    /// <summary>Whether a plan must visit it although none of its work ends.</summary>
+    internal bool IsUnsettled =>
+        _later.Count + _bookings.Count > 0 && (State != BookingState.Current || IsWaiting);
+
+    internal PlannedSlot Copy() => new(Key, _job, Rank)
+    {
+        _running = [.. _running],
+        _later = [.. _later],
+        _bookings = [.. _bookings],
+        State = State,
+    };
+
+    /// <summary>Whether the same workflows run on the same workers, and the same ones are left.</summary>
+    internal bool HasWork(IReadOnlyList<RunningWork> running, IReadOnlyList<LaterWork> later) =>
+        HasLater(later) && _running.Select(work => (work.Workflow, work.Worker)).Order()
+            .SequenceEqual(running.Select(work => (work.Workflow, work.Worker)).Order());
 
     /// <summary>Replaces its work. The bookings stay until it books again.</summary>
     /// <param name="later">In the planned order.</param>
-    internal void Set(IEnumerable<RunningWork> running, IEnumerable<LaterWork> later, FreeCores free)
+    internal void Set(IReadOnlyList<RunningWork> running, IReadOnlyList<LaterWork> later, FreeCores free)
     {
+        var isAsPlanned = State != BookingState.Outdated && HasLater(later)
+            && _running.Where(work => work.Use.End > free.Now).OrderBy(work => work.Workflow)
+                .SequenceEqual(running.OrderBy(work => work.Workflow));
+        State = isAsPlanned ? BookingState.Incomplete : BookingState.Outdated;
         foreach (var work in _running) free.Remove(work.Worker, work.Use);
         (_running, _later) = ([.. running], [.. later]);
         foreach (var work in _running) free.Add(work.Worker, work.Use);
+    }
+
+    /// <summary>Enters its work into other cores than those that it was booked for.</summary>
+    internal void MoveTo(FreeCores free)
+    {
+        AddTo(free);
+        State = BookingState.Outdated;
     }
 
     internal void AddTo(FreeCores free)
@@ -75,17 +113,20 @@ public sealed partial class PlannedSlot
     }
 
     /// <summary>Books cores for its later workflows, each as early as possible.</summary>
-    /// <param name="rank">It gives way to the bookings below this rank.</param>
-    internal void Book(FreeCores free, long rank, Steering steer)
+    /// <param name="rank">It gives way to the bookings before this rank.</param>
+    internal void Book(FreeCores free, Rank rank, Steering steer)
     {
-        var previous = _bookings;
+        // To book anew at each end of a job with hundreds of workflows would be slow.
+        var keepsBookings = _later.Count > BookingsMax && State != BookingState.Outdated;
+        var previous = keepsBookings ? [] : _bookings;
         foreach (var booking in previous) Remove(booking, free);
-        _bookings = [];
+        if (!keepsBookings) _bookings = [];
         BookMore(free, rank, steer, previous);
+        State = BookingState.Current;
     }
 
     /// <summary>The same for those that have no booking yet.</summary>
-    internal void BookMore(FreeCores free, long rank, Steering steer, List<Booking> previous)
+    private void BookMore(FreeCores free, Rank rank, Steering steer, List<Booking> previous)
     {
         if (_later.Count == _bookings.Count) return;
         var ends = ListEnds();
@@ -95,12 +136,12 @@ public sealed partial class PlannedSlot
             if (_bookings.Exists(one => one.Workflow == work.Workflow)) continue;
             var ready = Instant.Later(free.Now, FindReadyAt(work, ends));
             // A slot that waits runs nothing before its start, whatever the workflow depends on.
-            if (Rank == CorePlan.FirstWaiting && _bookings is [var start, ..])
+            if (Rank == Rank.Waiting && _bookings is [var start, ..])
                 ready = Instant.Later(ready, start.At);
             var before = previous.Find(one => one.Workflow == work.Workflow);
             // A worker that it needs may only be restarting. Its booking lasts until it is ready.
             var booking = FindBooking(Steer(work, before, steer), ready, before, free, rank)
-                ?? (work.IsReady || ready == Instant.Never || Rank == CorePlan.FirstWaiting ? null : before);
+                ?? (work.IsReady || ready == Instant.Never || Rank == Rank.Waiting ? null : before);
             if (booking is null) continue;
             _bookings.Add(booking);
             Add(booking, free);
@@ -109,7 +150,7 @@ public sealed partial class PlannedSlot
     }
 
     /// <summary>Starts the ready workflows that fit beside the bookings of earlier slots.</summary>
-    internal void StartReady(FreeCores free, Steering steer, List<CoreGrant> starts)
+    internal void StartReady(FreeCores free, Steering steer, Outbox<PlanEffect> outbox)
     {
         for (var i = 0; i < _later.Count && free.Total > 0; i++)
         {
@@ -119,11 +160,12 @@ public sealed partial class PlannedSlot
             var without = free.Copy();
             if (booking is not null) Remove(booking, without);
             if (without.FindSeats(Steer(work, booking, steer), free.Now, Rank) is not { } seats) continue;
+            if (booking is not null && booking.At != free.Now) State = BookingState.Outdated;
             if (booking is not null && _bookings.Remove(booking)) Remove(booking, free);
             _later.RemoveAt(i--);
             Run(seats, free);
             DropBookingsUnder(seats, free);
-            starts.Add(new CoreGrant(Key, seats));
+            outbox.Emit(new PlanEffect.Start(Key, seats));
         }
     }
 
@@ -162,13 +204,14 @@ public sealed partial class PlannedSlot
         var ended = _running.FindAll(work => work.Use.End <= free.Now);
         foreach (var work in ended) free.Remove(work.Worker, work.Use);
         _running.RemoveAll(work => work.Use.End <= free.Now);
+        if (State == BookingState.Current) State = BookingState.Incomplete;
         if (_later.Count == 0) return;
         var (justEnded, open) = (new Instant?[_job.All.Count], ListEnds());
         foreach (var work in ended) justEnded[work.Workflow] = work.Use.End;
         for (var i = 0; i < _later.Count; i++)
         {
             var from = FindReadyAt(_later[i], justEnded);
-            var isReady = from <= free.Now && HasEndedBefore(_later[i].Workflow, open);
+            var isReady = from <= free.Now && _job.HasEndedBefore(_later[i].Workflow, open);
             _later[i] = _later[i] with { NotBefore = from, IsReady = isReady };
         }
     }
@@ -179,17 +222,16 @@ public sealed partial class PlannedSlot
         foreach (var work in _running) NextChange = Instant.Sooner(NextChange, work.Use.End);
         if (_bookings.Count == 0) return;
         var open = ListEnds();
-        foreach (var booking in _bookings.Where(one => HasEndedBefore(one.Workflow, open)))
+        foreach (var booking in _bookings.Where(one => _job.HasEndedBefore(one.Workflow, open)))
             if (_later.Exists(work => work.Workflow == booking.Workflow && !work.IsReady))
                 NextChange = Instant.Sooner(NextChange, booking.ReadyAt);
     }
 
-    /// <summary>Whether all workflows have ended that this one depends on.</summary>
-    private bool HasEndedBefore(int workflow, Instant?[] open) =>
-        _job.FindReadyAt(workflow, open) == Instant.Zero;
+    private bool HasLater(IReadOnlyList<LaterWork> later) =>
+        _later.Select(work => work.Workflow).SequenceEqual(later.Select(work => work.Workflow));
 
     private static Booking? FindBooking(
-        List<CoreNeed> needs, Instant ready, Booking? before, FreeCores free, long rank)
+        List<CoreNeed> needs, Instant ready, Booking? before, FreeCores free, Rank rank)
     {
         if (free.FindFirst(needs, ready, rank) is not var (at, seats)) return null;
         var booking = new Booking(seats, ready, at);

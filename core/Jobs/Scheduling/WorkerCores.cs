@@ -8,8 +8,8 @@ public readonly record struct CoreUse(int Cores, Instant End)
     /// <summary>When booked work is to start; null if it runs.</summary>
     public Instant? From { get; init; }
 
-    /// <summary>The rank of its job. A job gives way only to bookings with a lower one.</summary>
-    public long Rank { get; init; }
+    /// <summary>Of a booking's job.</summary>
+    public Rank Rank { get; init; }
 
     /// <summary>Work that is late still needs its whole time. What runs has not ended yet.</summary>
     internal Instant EndAt(Instant now) => From is { } from
@@ -48,18 +48,18 @@ public sealed partial record WorkerCores(NodeId Id, int Cores, bool IsPressed = 
     }
 
     /// <summary>The cores that a job of this rank can have for all of that time.</summary>
-    public int CountRoom(Instant from, Instant until, long rank, Instant now)
+    public int CountRoom(Instant from, Instant until, Rank rank, Instant now)
     {
         if (_bookings == 0 && from == now) return Free;
         var room = CountRoomAt(from, rank, now);
         foreach (ref readonly var use in _uses.AsSpan())
-            if (use.From is { } start && start > from && start < until && use.Rank < rank)
+            if (use.From is { } start && start > from && start < until && use.Rank.IsBefore(rank))
                 room = Math.Min(room, CountRoomAt(start, rank, now));
         return Math.Max(0, room);
     }
 
     /// <summary>The first time from then on at which the need fits here.</summary>
-    public Instant FindStart(CoreNeed need, Instant from, long rank, Instant now)
+    public Instant FindStart(CoreNeed need, Instant from, Rank rank, Instant now)
     {
         if (need.Cores > Cores) return Instant.Never;
         var free = Cores - Used;
@@ -89,16 +89,16 @@ public sealed partial record WorkerCores(NodeId Id, int Cores, bool IsPressed = 
         if (_bookings == 0 || Free == 0) return first;
         foreach (var use in _uses)
             if (use.From < first
-                && CountRoomAt(Instant.Later(use.From.Value, now), long.MaxValue, now) < Free)
+                && CountRoomAt(Instant.Later(use.From.Value, now), Rank.New, now) < Free)
                 first = Instant.Later(use.From.Value, now);
         return first;
     }
 
-    private int CountRoomAt(Instant at, long rank, Instant now)
+    private int CountRoomAt(Instant at, Rank rank, Instant now)
     {
         var room = Cores;
         foreach (ref readonly var use in _uses.AsSpan())
-            if ((use.From is not { } from || (from <= at && use.Rank < rank)) && use.EndAt(now) > at)
+            if ((use.From is not { } from || (from <= at && use.Rank.IsBefore(rank))) && use.EndAt(now) > at)
                 room -= use.Cores;
         return room;
     }

@@ -26,6 +26,9 @@ internal sealed partial class WorkerPool
 
     public int Count => _members.Count;
 
+    /// <summary>Whether a worker has come or gone, or takes work in another way.</summary>
+    public bool HasChanged { get; private set; }
+
     [field: NotInFingerprint("follows from _members")]
     public int CoresTotal { get; private set; }
 
@@ -69,6 +72,7 @@ internal sealed partial class WorkerPool
         Tally(_bySize, cores, 1);
         Tally(_workingBySize, cores, 1);
         CoresTotal += cores;
+        HasChanged = true;
     }
 
     public void Remove(NodeId worker)
@@ -77,6 +81,7 @@ internal sealed partial class WorkerPool
         Tally(_bySize, member.Cores, -1);
         if (member.TakesWork) Tally(_workingBySize, member.Cores, -1);
         CoresTotal -= member.Cores;
+        HasChanged = true;
         Invariant.Holds(CoresTotal == 0 == (Count == 0));
     }
 
@@ -89,26 +94,28 @@ internal sealed partial class WorkerPool
         Invariant.Holds(member.Used >= 0);
     }
 
-    /// <summary>Updates how a worker's resources affect placement. False if nothing changed.</summary>
-    public bool Judge(NodeId worker, WorkerStanding standing)
+    /// <summary>Updates how a worker's resources affect placement.</summary>
+    public void Judge(NodeId worker, WorkerStanding standing)
     {
-        if (!_members.TryGetValue(worker, out var member) || member.Standing == standing) return false;
+        if (!_members.TryGetValue(worker, out var member) || member.Standing == standing) return;
         if (member.TakesWork) Tally(_workingBySize, member.Cores, -1);
         member.Standing = standing;
         if (member.TakesWork) Tally(_workingBySize, member.Cores, 1);
-        return true;
+        HasChanged = true;
     }
 
     /// <summary>The boot of the worker that new attempts are for.</summary>
     public BootId BootOf(NodeId worker) => _members[worker].Boot;
 
-    /// <summary>The workers that take work, as if nothing ran on them.</summary>
-    public List<WorkerCores> ListWorking() =>
-    [
-        .. _members.Where(one => one.Value.TakesWork)
-            .Select(one =>
-                new WorkerCores(one.Key, one.Value.Cores, one.Value.Standing == WorkerStanding.Pressed)),
-    ];
+    /// <summary>The workers that take work; null if nothing has changed since the last call.</summary>
+    public PlanInput.WorkersChanged? TakeChange()
+    {
+        if (!HasChanged) return null;
+        HasChanged = false;
+        var working = _members.Where(one => one.Value.TakesWork).Select(one =>
+            new WorkerCores(one.Key, one.Value.Cores, one.Value.Standing == WorkerStanding.Pressed));
+        return new PlanInput.WorkersChanged([.. working]);
+    }
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
     public bool IsLargeEnoughFor(CoreNeed need) => Meets(_bySize, need);

@@ -92,12 +92,12 @@ public sealed record LatenciesJson(
     double AgeSeconds,
     IReadOnlyList<string> SlowTargets)
 {
-    /// <summary>The same targets in words, with the age of each finding.</summary>
+    /// <summary>The same targets in words, with their works and their next trials.</summary>
     public IReadOnlyList<string>? Findings { get; init; }
 
     public static LatenciesJson Of(SloView slo, string datacenter) => new(
-        (slo.SlowTargets.Count > 0 ? DatacenterHealth.Degraded : DatacenterHealth.Healthy).ToString(),
-        slo.SlowTargets.Count > 0 ? "slower_than_others" : "none",
+        (slo.Findings.Count > 0 ? DatacenterHealth.Degraded : DatacenterHealth.Healthy).ToString(),
+        slo.Findings.Count > 0 ? "slower_than_others" : "none",
         slo.Summary.P50Ms,
         slo.Summary.P95Ms,
         slo.Summary.P99Ms,
@@ -106,9 +106,9 @@ public sealed record LatenciesJson(
         slo.Level is { } level ? SloComplianceScore.NameOf(level) : null,
         1,
         slo.Summary.Age.Milliseconds / 1000.0,
-        [.. slo.SlowTargets.Select(slow => slow.Target)])
+        [.. slo.Findings.Select(finding => finding.Target).Distinct()])
     {
-        Findings = [.. slo.SlowTargets.Select(slow => slow.Describe($"in {datacenter}"))],
+        Findings = [.. slo.Findings.Select(finding => finding.Describe($"in {datacenter}"))],
     };
 }
 

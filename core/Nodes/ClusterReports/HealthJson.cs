@@ -4,13 +4,13 @@ using Hyperscale.Det.Decisions.RouteLearning;
 namespace Hyperscale.Det.Nodes.ClusterReports;
 
 /// <summary>The health of a datacenter, as a gate routes by it.</summary>
-/// <param name="State">The worst of the signals.</param>
+/// <param name="State">The worse of the signals <c>managers</c> and <c>resources</c>.</param>
 /// <param name="Prediction">Null if it is turned off, or if no worker has reported.</param>
 public sealed record HealthJson(
     DatacenterHealth State, IReadOnlyList<SignalJson> Signals, PredictionJson? Prediction)
 {
     public static HealthJson Of(HealthSignals signals) => new(
-        signals.Health,
+        signals.Hard.Health,
         [.. signals.All.Select(signal => new SignalJson(signal.Name, signal.Health, signal.Reason))],
         signals.Prediction is { } predicted ? new PredictionJson(predicted.Score, predicted.Reason) : null);
 }

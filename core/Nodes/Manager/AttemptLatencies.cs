@@ -24,27 +24,23 @@ internal sealed partial class AttemptLatencies(DispatchContext context, SlotLess
     {
         var workflow = context.Ledger.SpecOf(key);
         if (!context.Config.Slo.IsEnabled || workflow.IsOnce || after.Requests <= before.Requests) return;
+        if (context.Ledger[key.Slot].Spec.Slo is not { } slo) return;
 
-        LatencySlo? wanted = context.Ledger[key.Slot].Spec.Slo is { } slo
-            ? new(slo.P50Ms, slo.P95Ms, slo.P99Ms)
-            : null;
-        var (work, length) = (lessons.GetWork(key.Slot), after.Ran - before.Ran);
-        var (script, isDropped) = (WorkflowRequests.FindScript(workflow), false);
+        var wanted = new LatencySlo(slo.P50Ms, slo.P95Ms, slo.P99Ms);
+        var isDropped = false;
         if (after.Steps.Count == 0) Take(step: null, before, after);
         foreach (var step in after.Steps)
             Take(step.Name, before.Steps.FirstOrDefault(one => one.Name == step.Name), step);
-        if (isDropped && wanted is not null && before.Requests == 0)
+        if (isDropped && before.Requests == 0)
             context.Tell(new TelemetryEvent.LatenciesDropped(key));
 
         void Take(string? step, RequestCounts? earlier, RequestCounts counts)
         {
             if (WorkflowRequests.Find(workflow, step, origins) is not { } request) return;
             var added = counts.Succeeded.Since(earlier?.Succeeded ?? LatencyHistogram.Empty);
-            var failed = Math.Max(0, counts.Errors - (earlier?.Errors ?? 0));
-            if (added.Count + failed > CountMax) return;
-            var measured = new LatencyInput.Measured(
-                request, wanted, added.ToDigest(), failed, Duration.Longer(length, Duration.Zero));
-            isDropped |= Step(measured with { Script = script, Work = work }) == LatencyVerdict.Full;
+            if (added.Count > CountMax) return;
+            var measured = new LatencyInput.Measured(request, wanted, added.ToDigest());
+            isDropped |= Step(measured) == LatencyVerdict.Full;
         }
     }
 

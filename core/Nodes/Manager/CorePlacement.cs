@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -7,7 +8,7 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
-/// <summary>Tells the <see cref="CorePlan"/> what has changed, and carries it out: ready workflows start, and
+/// <summary>Steps the <see cref="CorePlan"/>, and carries out its effects: ready workflows start, and
 /// reserved slots get their cores held.</summary>
 /// <remarks>A restart loses all holds. A started slot then waits for cores, ahead of reserved ones.</remarks>
 [Fingerprinted]
@@ -24,21 +25,19 @@ internal sealed partial class CorePlacement(
     // When the other datacenters of a reserved slot's job expect cores, if a gate has told.
     private readonly SortedMap<SlotKey, Instant> _othersAt = [];
 
-    // Slots that the plan does not know as they are now.
+    // Many entries of one step can change a slot, and the plan hears of it once.
     private readonly SortedKeys<SlotKey> _changed = [];
 
     // Slots with only after steps, until these start.
     private readonly SortedKeys<SlotKey> _afterSteps = [];
-    private bool _areWorkersChanged = true;
-    private bool _isDue = true;
+    private readonly Outbox<PlanEffect> _effects = new();
 
     public CorePlan Plan { get; } = new((slot, need) => starts.Failures.Steer(context.Ledger[slot], need));
 
-    /// <summary>Rises whenever the plan changes.</summary>
-    public long Revision { get; private set; }
-
     /// <summary>The slots that have cores for what they begin with.</summary>
     public IEnumerable<SlotKey> WithCores => _held.Keys.Concat(_offered.Keys);
+
+    private bool HasNews => _changed.Count > 0 || workers.HasChanged || Plan.IsDue;
 
     public bool HasCores(SlotKey slot) => _held.ContainsKey(slot) || _offered.ContainsKey(slot);
 
@@ -49,12 +48,6 @@ internal sealed partial class CorePlacement(
         foreach (var slot in context.Ledger.Slots.OrderBy(slot => slot.StartedAt))
             JobScope.Run(slot.Key.Job, () => Update(slot.Key));
     }
-
-    /// <summary>Something changed that may let waiting work begin.</summary>
-    public void SetDue() => _isDue = true;
-
-    /// <summary>A worker has come or gone, or takes work in another way.</summary>
-    public void OnWorkersChanged() => (_areWorkersChanged, _isDue) = (true, true);
 
     /// <summary>The work of a slot, or its expected end, may have changed.</summary>
     public void OnChanged(SlotKey slot) => _changed.Add(slot);
@@ -77,28 +70,31 @@ internal sealed partial class CorePlacement(
     {
         if (slot.Spec.Datacenters.Count == 1) return;
         _othersAt[slot.Key] = at;
-        if (Plan.Queue.Find(slot.Key) is not { } ask) return;
-        var before = Plan.Queue.GetOthers(slot.Key);
-        Plan.Queue.Set(ask with { OthersAt = at }, context.Now);
-        // The time itself matters only to the slot that books cores.
-        if (Plan.Queue.GetOthers(slot.Key) != before || Plan.First?.Key == slot.Key) SetDue();
+        Step(new PlanInput.OthersExpected(slot.Key, at));
     }
 
     /// <summary>Brings the plan up to date, and carries it out. False if nothing called for that.</summary>
     public bool Place()
     {
-        if (!_isDue) return false;
-        _isDue = false;
-        Revision++;
+        if (!HasNews) return false;
         foreach (var (key, seats) in _offered)
             if (context.Ledger.Find(key) is { IsStarted: true } && _held.TryAdd(key, seats)) OnChanged(key);
-        _offered.Clear();
-        if (_areWorkersChanged) UpdateWorkers();
+        if (workers.TakeChange() is { } change) UpdateWorkers(change);
         UpdateSlots(mayStart: true);
-        var grants = Plan.Schedule(context.Now);
-        foreach (var (slot, seats) in grants.Starts) Start(slot, seats);
-        foreach (var (slot, seats) in grants.Holds) _held.Add(slot, seats);
-        foreach (var (slot, seats) in grants.Offers) _offered.Add(slot, seats);
+        if (Step(new PlanInput.Tick()) != PlanVerdict.Planned) return false;
+
+        _offered.Clear();
+        foreach (var effect in _effects)
+        {
+            switch (effect)
+            {
+                case PlanEffect.Start: Start(effect.Slot, effect.Seats); break;
+                case PlanEffect.Hold: _held.Add(effect.Slot, effect.Seats); break;
+                case PlanEffect.Offer: _offered.Add(effect.Slot, effect.Seats); break;
+                default: throw new UnreachableException($"unhandled {effect}");
+            }
+        }
+
         UseSpareCores();
         return true;
     }
@@ -107,8 +103,7 @@ internal sealed partial class CorePlacement(
     public void Refresh()
     {
         // Else it would show cores as free that the next plan gives away.
-        if (_isDue) Plan.Free.Now = context.Now;
-        else UpdateSlots(mayStart: false);
+        if (!HasNews) UpdateSlots(mayStart: false);
     }
 
     /// <summary>The free cores that only earlier or short jobs may have; null if there are none.</summary>
@@ -116,7 +111,7 @@ internal sealed partial class CorePlacement(
     {
         if (room.Idle is not { } idle || idle.Total <= room.Free.Total) return null;
         // What has started comes before every job that only waits.
-        var first = Plan.First is { } slot && !Plan.AreCoresBookedForStarted()
+        var first = Plan.First is { } slot && !Plan.AreCoresBookedForStarted(context.Now)
             ? Plan.Queue.Find(slot.Key)
             : null;
         return new CoresHeld(idle.Total - room.Free.Total, first?.Submitted ?? default)
@@ -138,7 +133,7 @@ internal sealed partial class CorePlacement(
     public void CheckInvariants(Func<SlotKey, bool> isWanted)
     {
         Plan.CheckInvariants();
-        if (_isDue) return;
+        if (HasNews) return;
         foreach (var slot in context.Ledger.Reserved)
             Invariant.Holds(_held.ContainsKey(slot.Key) == Plan.Queue.Find(slot.Key) is null);
         Invariant.Holds(Plan.Queue.InOrder.All(ask => context.Ledger.Find(ask.Slot) is { IsReserved: true }));
@@ -155,10 +150,15 @@ internal sealed partial class CorePlacement(
 
     private bool IsWanted(SlotKey slot) => _wantedUntil.TryGet(slot, out _);
 
-    private void UpdateWorkers()
+    private PlanVerdict Step(PlanInput input)
     {
-        _areWorkersChanged = false;
-        Plan.SetWorkers(workers.ListWorking());
+        _effects.Clear();
+        return Plan.Step(input, context.Now, _effects);
+    }
+
+    private void UpdateWorkers(PlanInput.WorkersChanged change)
+    {
+        Step(change);
         // Whether first workflows start together depends on the sizes of the workers.
         _changed.UnionWith(Plan.Queue.InOrder.Where(ask => ask.Job.First.Count > 1).Select(ask => ask.Slot));
         UpdateSlots(mayStart: false);
@@ -177,13 +177,11 @@ internal sealed partial class CorePlacement(
 
     private void UpdateSlots(bool mayStart)
     {
-        Plan.Free.Now = context.Now;
         while (_wantedUntil.TryPop(context.Now, out var unwanted)) OnChanged(unwanted);
         _changed.UnionWith(Plan.ListOverdue(context.Now));
         if (_changed.Count == 0) return;
         List<SlotKey> changed = [.. _changed];
         _changed.Clear();
-        Revision++;
         foreach (var key in changed) JobScope.Run(key.Job, () => Update(key));
         foreach (var key in changed.Where(key => mayStart && _held.ContainsKey(key)))
             JobScope.Run(key.Job, () => StartHeld(key));
@@ -196,21 +194,28 @@ internal sealed partial class CorePlacement(
         if (slot is not { IsReserved: true }) _othersAt.Remove(key);
         if (slot is { Outcome: null, Spec.Workflows: [{ IsAfter: true }] }) _afterSteps.Add(key);
         else _afterSteps.Remove(key);
-        var held = _held.GetValueOrDefault(key) ?? [];
+        Step(Describe(key, slot, _held.GetValueOrDefault(key) ?? []));
+    }
+
+    private PlanInput Describe(SlotKey key, SlotRecord? slot, IReadOnlyList<Seat> held)
+    {
+        if (slot is null) return new PlanInput.Left(key);
+        if (slot.IsReserved && held.Count == 0) return new PlanInput.Queued(CreateAsk(slot));
+
         // A start that was proposed before the slot ended keeps its cores until the ledger refuses it.
-        if (slot is null || (slot.Outcome is not null && !works.ListRunning(slot, held).Any()))
-            Plan.Remove(key);
-        else if (!slot.IsReserved || held.Count > 0)
-            Plan.Set(
-                key, slot.Needs, works.ListRunning(slot, held), works.ListLater(slot, held, IsWanted(key)));
-        else
-            Plan.Enqueue(CreateAsk(slot));
+        List<RunningWork> running = [.. works.ListRunning(slot, held)];
+        if (slot.Outcome is not null && running.Count == 0) return new PlanInput.Left(key);
+        return new PlanInput.WorkChanged(
+            key, slot.Needs, running, [.. works.ListLater(slot, held, IsWanted(key))]);
     }
 
     private CoreAsk CreateAsk(SlotRecord slot) =>
         new(slot.Key, slot.Turn.Submitted, slot.Needs, slot.Needs.GetBeginning(workers.Sizes))
         {
-            OthersAt = slot.Spec.Datacenters.Count > 1 ? _othersAt.GetValueOrDefault(slot.Key) : null,
+            // Until a gate tells, the other datacenters count as ready.
+            OthersAt = slot.Spec.Datacenters.Count == 1
+                ? null
+                : _othersAt.GetValueOrDefault(slot.Key, context.Now),
         };
 
     /// <summary>A started slot begins on its cores, if it still has them.</summary>
@@ -230,11 +235,10 @@ internal sealed partial class CorePlacement(
         foreach (var parts in seats.GroupBy(seat => seat.Need.Workflow))
         {
             var key = new AttemptKey(slot, parts.Key, context.Ledger[slot].Workflows[parts.Key].Attempts + 1);
-            if (!_isDue)
-                _isDue = !JobScope.Run(slot.Job, () => starts.Place(key, parts.Select(part => part.Worker)));
+            if (JobScope.Run(slot.Job, () => starts.Place(key, parts.Select(part => part.Worker)))) continue;
+            OnChanged(slot);
+            return;
         }
-
-        if (_isDue) OnChanged(slot);
     }
 
     /// <summary><c>after</c> steps that have found no free core run beside the cores of a worker.</summary>
@@ -243,7 +247,7 @@ internal sealed partial class CorePlacement(
         foreach (var slot in _afterSteps.Where(key => !HasCores(key)).Select(key => context.Ledger[key]))
         {
             var isReady = works.ListLater(slot, held: [], IsWanted(slot.Key)).Any(work => work.IsReady);
-            if (!(slot.IsReserved || (isReady && !_isDue)) || starts.SpareWorkerFor(slot) is not { } worker)
+            if (!(slot.IsReserved || (isReady && !HasNews)) || starts.SpareWorkerFor(slot) is not { } worker)
                 continue;
             if (slot.IsReserved)
             {
@@ -255,7 +259,6 @@ internal sealed partial class CorePlacement(
             OnChanged(slot.Key);
             // It may have taken a core that is held for others.
             _changed.UnionWith(_held.Keys);
-            _isDue = true;
         }
     }
 }

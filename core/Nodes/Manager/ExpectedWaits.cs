@@ -31,8 +31,8 @@ internal sealed partial class ExpectedWaits(
     [NotInFingerprint("the sum of the slots in _expected")]
     private WaitingWork _ahead;
 
-    // The same forecast, played to its end, and the revision of the plan that it is for.
-    private (CoreForecast Forecast, long Revision)? _forNewJobs;
+    // The same forecast, played to its end, and the changes of the plan that it knows.
+    private (CoreForecast Forecast, long Changes)? _forNewJobs;
 
     /// <summary>Workflows of started slots that wait for cores, without those being placed.</summary>
     public int Queued => context.Ledger.Ready.Count - pauses.Count - starts.Placings.Keys.Count(attempt =>
@@ -52,13 +52,14 @@ internal sealed partial class ExpectedWaits(
         if (Plan.Queue.InOrder.Count > PlayedMax)
         {
             if (IsOld || _expected.Count < PlayedMax) Forecast(isForNewJobs: false);
-            return waiting.ToHeartbeat(Plan.CountActiveSeconds(), Until(_lastStart));
+            return waiting.ToHeartbeat(Plan.CountActiveSeconds(context.Now), Until(_lastStart));
         }
 
-        if (_forNewJobs is not var (forecast, revision) || revision != placement.Revision
+        if (_forNewJobs is not var (forecast, changes) || changes != Plan.Changes
             || context.Now - forecast.MadeAt > AgeMax)
-            _forNewJobs = (forecast = Forecast(isForNewJobs: true), placement.Revision);
-        return forecast.AddSteps(waiting.ToHeartbeat(Plan.CountActiveSeconds(), default), room, context.Now);
+            _forNewJobs = (forecast = Forecast(isForNewJobs: true), Plan.Changes);
+        var work = waiting.ToHeartbeat(Plan.CountActiveSeconds(context.Now), default);
+        return forecast.AddSteps(work, room, context.Now);
     }
 
     /// <summary>When the slot gets cores for its first workflows. Zero if it has them.</summary>
@@ -67,8 +68,7 @@ internal sealed partial class ExpectedWaits(
         if (!slot.IsReserved || placement.HasCores(slot.Key)) return default;
         // The plan hears of it in the next step.
         if (Plan.Queue.Find(slot.Key) is not { } ask) return new CoreWait(Soon, 0);
-        Plan.Free.Now = context.Now;
-        if (Plan.Queue.GetOthers(slot.Key) > OtherSlots.Ready && Plan.HasRoomFor(ask))
+        if (Plan.Queue.GetOthers(slot.Key) > OtherSlots.Ready && Plan.HasRoomFor(ask, context.Now))
             return new CoreWait(Soon, 0) { HasRoom = true };
 
         var isKnown = _expected.ContainsKey(slot.Key);
@@ -99,7 +99,7 @@ internal sealed partial class ExpectedWaits(
         var forecast = ExecutionTimeEstimator.Play(Plan, front, isForNewJobs, context.Now);
         _expected.Clear();
         (_madeAt, _lastStart) = (context.Now, forecast.LastStart);
-        _activeSeconds = front.Count == PlayedMax ? Plan.CountActiveSeconds() : 0;
+        _activeSeconds = front.Count == PlayedMax ? Plan.CountActiveSeconds(context.Now) : 0;
         _ahead = default(WaitingWork).Add([.. Plan.Ready]);
         foreach (var ask in front) Append(ask, forecast.Starts.GetValueOrDefault(ask.Slot, Instant.Never));
         foreach (var ask in Plan.Queue.InOrder.Skip(front.Count)) Append(ask, Estimate(ask));

@@ -77,7 +77,7 @@ internal sealed partial class ManagerRetries(
             case RetryEffect.StartAttempt(var next, var cause, var left):
                 context.Tell(new TelemetryEvent.RetryGranted(next, cause, left));
                 progress.Mark(next.Slot);
-                placement.SetDue();
+                placement.OnChanged(next.Slot);
                 return true;
             case RetryEffect.TellExhausted(var denied, var decision):
                 context.Tell(new TelemetryEvent.RetryBudgetExhausted(denied, ReasonNames.Of(decision)));

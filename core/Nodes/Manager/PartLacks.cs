@@ -38,7 +38,7 @@ internal sealed class PartLacks(
             return new LocalWorkflow.Resting();
         return new LocalWorkflow.Due(
             HasWorkerFor(slot, index),
-            HasCores: placement.Plan.HasRoomFor(slot.Key, NeedOf(slot, index)),
+            HasCores: placement.Plan.HasRoomFor(slot.Key, NeedOf(slot, index), context.Now),
             NeedsRetry: workflow.State == WorkflowState.Retrying,
             WasLost: workflow.Failure?.State == AttemptState.Lost,
             WasUnheard: lives.IsUnheard(next with { Attempt = workflow.Attempts }));

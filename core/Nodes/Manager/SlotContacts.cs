@@ -184,7 +184,6 @@ internal sealed partial class SlotContacts(
         }
         else
         {
-            placement.SetDue();
             placement.Follow(wanted.Slot, WantedUntil(wanted.Slot));
             progress.Mark(wanted.Slot);
         }

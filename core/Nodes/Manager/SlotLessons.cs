@@ -21,10 +21,6 @@ internal sealed partial class SlotLessons(DispatchContext context)
 
     private readonly SortedMap<SlotKey, Lesson> _slots = [];
 
-    /// <inheritdoc cref="RequestLatency.Work"/>
-    public long GetWork(SlotKey slot) =>
-        GetOrAdd(slot).Work ??= WorkflowRequests.IdentifyWork(context.Ledger[slot].Spec.Workflows);
-
     /// <summary>Counts the time of the four commits that every slot waits for: its reservation, its start,
     /// its first attempt and its end.</summary>
     /// <param name="proposed">The stamp of an entry that the ledger has accepted.</param>
@@ -76,7 +72,7 @@ internal sealed partial class SlotLessons(DispatchContext context)
             let workflow = slot.Spec.Workflows[result.Workflow]
             let until = context.Now - ends[result.Workflow].At
             from counted in Count(workflow, result, ends[result.Workflow].Origins)
-            select (Counted: counted, From: until + result.Stats.Ran, Until: until, Workflow: workflow);
+            select (Counted: counted, From: until + result.Stats.Ran, Until: until);
         var sums =
             from one in requests
             group one by one.Counted.Request into same
@@ -84,10 +80,11 @@ internal sealed partial class SlotLessons(DispatchContext context)
             let succeeded = Observe(same.Select(one => one.Counted.Succeeded))
             let failed = same.Sum(one => one.Counted.Failed)
             let ages = (same.Max(one => one.From), same.Min(one => one.Until))
-            let script = WorkflowRequests.FindScript(same.First().Workflow)
-            let sum = RequestLatency.Of(same.Key, target, succeeded, failed, ages, config)
-            select sum with { Script = script };
-        return SharedRun.Choose(sums, config);
+            select RequestLatency.Of(same.Key, target, succeeded, failed, ages, config);
+        // A rare error must not push a slow request off the list.
+        var all = sums.ToList();
+        var slowest = all.OrderByDescending(request => request.Summary.Score).Take(1);
+        return [.. slowest.Union(RequestLatency.OrderWorstFirst(all)).Take(SloLimits.PartRequestsMax)];
     }
 
     private static List<Counted> Count(
@@ -100,7 +97,7 @@ internal sealed partial class SlotLessons(DispatchContext context)
         foreach (var step in apart.SelectMany(one => one.Steps)) Add(step.Name, step, isLoad: false);
         if (stats.Requests > 0) return counted;
 
-        // A workflow without load counts as one request, which can be a hint, but no evidence.
+        // A workflow without load counts as one request.
         var name = RequestName.OfScript(workflow.Name, "");
         if (result.Outcome.State == AttemptState.Failed)
             counted.Add(new(name, LatencyDigest.Empty, 1, IsLoad: false));
@@ -140,8 +137,6 @@ internal sealed partial class SlotLessons(DispatchContext context)
     [Fingerprinted]
     private sealed partial class Lesson
     {
-        public long? Work { get; set; }
-
         /// <summary>For how long it has waited for this datacenter's ledger.</summary>
         public Duration Commits { get; set; }
 

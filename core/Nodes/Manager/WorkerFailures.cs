@@ -23,7 +23,7 @@ internal sealed partial class WorkerFailures(DispatchContext context, WorkerPool
     public Instant NextDeadline => _waitUntil.NextDeadline;
 
     /// <summary>True if a retry has waited long enough for another worker.</summary>
-    public bool TryEndWait() => _waitUntil.TryPop(context.Now, out _);
+    public bool TryEndWait(out AttemptKey retry) => _waitUntil.TryPop(context.Now, out retry);
 
     public void OnAttemptEnded(SlotRecord slot, DispatchCommand.AttemptEnded ended)
     {

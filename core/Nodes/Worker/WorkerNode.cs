@@ -24,6 +24,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     private readonly OwnCrashes _crashes = new();
     private bool _isStopping;
     private CertificateReport? _certificate;
+    private IReadOnlyList<string> _missingTools = [];
 
     // The last reported reason for being over budget.
     private string? _toldOver;
@@ -278,6 +279,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     private NodeVerdict OnResourcesSampled(NodeInput.ResourcesSampled sampled, Turn turn)
     {
         _certificate = sampled.Certificate;
+        _missingTools = sampled.MissingTools;
         if (!_config.Resources.IsEnabled) return NodeVerdict.Misdirected;
         _running.OnSampled(sampled, _budget.MemoryTotalBytes, turn);
         // If the machine could not be read, the worker's budget stays as it was.
@@ -343,6 +345,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             Release = _config.Release,
             Crashes = _crashes.List(turn.Now),
             Certificate = _certificate,
+            MissingTools = _missingTools,
             Fence = _lease.Fence,
             History = _lease.History,
             MissesAnswers = _lease.MissesAnswers,

@@ -31,6 +31,7 @@ internal static class RoutingDecisionView
         string?[] lines =
         [
             Sentence(routing, chosen),
+            Words(routing.Reason),
             .. DecisionLines.Of(routing.Decisions),
             Disagreement(routing.Choices ?? [], chosen),
             .. routing.Excluded.Where(one => context.IsVerbose || one.Reason != "not_in_only")
@@ -42,8 +43,6 @@ internal static class RoutingDecisionView
         foreach (var line in lines.OfType<string>()) context.Out.WriteLine(Figures.Clean(line));
         if (!context.IsVerbose) return;
 
-        var outcome = Figures.Word(routing.Outcome);
-        Screen.Line($"{outcome}: {Words(routing.Reason)}", outcome, context);
         if (routing.Datacenters.Count > 0) Screen.Draw(Candidates(routing.Datacenters, chosen), context);
         string[] details = [.. routing.Spillovers.Select(Of), .. routing.Instead, .. routing.Signals ?? []];
         foreach (var line in details) context.Out.WriteLine(Figures.Clean(line));
@@ -85,16 +84,16 @@ internal static class RoutingDecisionView
         new(
             [
                 new("datacenter"), new("place"), new("cores in"), new("health"), new("why"),
-                new("score", true), new("latency ms", true), new("learned ms", true), new("jobs", true),
-                new("weight", true), new("rtt ms", true), new("load", true), new("prefer", true), new("slo"),
+                new("latency ms", true), new("learned ms", true), new("jobs", true),
+                new("weight", true), new("rtt ms", true), new("slo"),
             ],
             candidates.Select(one => (IReadOnlyList<string>)
             [
                 one.Datacenter, chosen.Contains(one.Datacenter) ? "chosen" : "fallback",
                 RoutingExplanation.Wait(one.Wait, one.IsWaitAtLeast), Figures.Word(one.Bucket),
-                one.Why == "none" ? Figures.None : Words(one.Why), One(one.Score),
+                one.Why == "none" ? Figures.None : Words(one.Why),
                 One(one.LatencyMs), One(one.ObservedMs), Figures.Count(one.ObservedJobs),
-                Two(one.ObservedConfidence), One(one.PredictedRttMs), Two(one.Load), Two(one.Preference),
+                Two(one.ObservedConfidence), One(one.PredictedRttMs),
                 // The level's name in JSON reads like the opposite.
                 one.SloLevel == "exceeding" ? "well met" : one.SloLevel ?? "",
             ]));

@@ -17,6 +17,9 @@ public interface IWorkloadRunner : IAsyncDisposable
     /// <summary>The name of the way in which it measures and limits process trees.</summary>
     string Enforcer { get; }
 
+    /// <summary>The names of the load tools that it could not start.</summary>
+    IReadOnlyList<string> ListMissingTools() => [];
+
     /// <param name="memoryLimit">Bytes that the kernel is to hold its process tree to, where it can; null for
     /// no limit.</param>
     void Start(AttemptKey attempt, WorkflowSpec workflow, long? memoryLimit = null);

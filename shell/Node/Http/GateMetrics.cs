@@ -111,7 +111,7 @@ internal sealed class GateMetrics(IGateApi gate)
             slo => slo.Summary.Score);
         Add("hyperscale.slo.health",
             "2 if a target is slower or fails more often from here than elsewhere, else 0",
-            slo => slo.SlowTargets.Count > 0 ? 2 : 0);
+            slo => slo.Findings.Count > 0 ? 2 : 0);
     }
 
     private IEnumerable<Measurement<double>> Seen(Func<DatacenterStatus, double> value) =>

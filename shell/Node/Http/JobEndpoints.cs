@@ -138,7 +138,11 @@ internal sealed class JobEndpoints(
 
     private async Task RouteAsync(HttpContext context, JobSpec spec)
     {
-        var question = RoutingJson.RequestOf(spec) with { Spec = spec };
+        var question = RoutingJson.RequestOf(spec) with
+        {
+            Spec = spec,
+            Owner = RequestAccess.CallerOf(context)?.Name,
+        };
         var answer = await gate.AskAsync(question, context.RequestAborted);
         if (answer is ClientResponse.Routed routed)
             await _json.WriteAsync(context, RoutingJson.Of(routed), ApiJson.Compact.RoutingJson);

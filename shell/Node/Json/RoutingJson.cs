@@ -14,8 +14,8 @@ namespace Hyperscale.Det.Shell.Node.Json;
 /// <param name="Reason">Why these datacenters, by its name.</param>
 /// <param name="Datacenters">Primaries, then fallback in the order in which they would be tried.</param>
 /// <param name="Excluded">Datacenters that the job cannot go to.</param>
-/// <param name="Spillovers">What was decided about each primary that might lack cores.</param>
-/// <param name="Instead">For every datacenter that is no primary, what would have made it one.</param>
+/// <param name="Spillovers">What was decided about each preferred primary.</param>
+/// <param name="Instead">For every datacenter that is no primary, the rule that speaks against it.</param>
 public sealed record RoutingJson(
     RoutingOutcome Outcome,
     string Reason,
@@ -62,22 +62,16 @@ public sealed record RoutingJson(
 
     /// <summary>What every release understands of a job.</summary>
     public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
-        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec).CoresRequired);
+        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec, owner: null).CoresRequired);
 }
 
-/// <summary>A datacenter that the job can go to, with every component of its score; lower is
-/// better.</summary>
-/// <param name="Bucket">Decides before the score does.</param>
+/// <summary>A datacenter that the job can go to.</summary>
+/// <param name="Bucket">Its health.</param>
 /// <param name="Why">It is no better, by its name.</param>
-/// <param name="LatencyMs">Of prediction and observation; what the score rests on.</param>
-/// <param name="BaselineMs">Always 0: the prediction is the round trip.</param>
-/// <param name="Queue">Always 0: jobs that wait are no part of the score.</param>
-/// <param name="Load">1 to 1.7, of utilization and circuits.</param>
-/// <param name="Quality">Always 1: the latency allows for uncertain coordinates.</param>
-/// <param name="Slo">Always 1: latencies are no part of the score.</param>
+/// <param name="Score">The latency that ranks it; lower is better.</param>
+/// <param name="LatencyMs">Of prediction and observation.</param>
 /// <param name="SloLevel">How its jobs' latencies keep to their targets; null where nothing is
 /// known.</param>
-/// <param name="Cooldown">Always 1: a failed dispatch counts in the latency.</param>
 public sealed record CandidateJson(
     string Datacenter,
     bool IsPrimary,
@@ -88,16 +82,7 @@ public sealed record CandidateJson(
     double ObservedMs,
     double ObservedConfidence,
     double PredictedRttMs,
-    double BaselineMs,
-    double Utilization,
-    double Queue,
-    double Circuits,
-    double Load,
-    double Quality,
-    double Slo,
-    string? SloLevel,
-    double Preference,
-    double Cooldown)
+    string? SloLevel)
 {
     /// <summary>From how many jobs <see cref="ObservedMs"/> was learned.</summary>
     public long ObservedJobs { get; init; }
@@ -114,10 +99,7 @@ public sealed record CandidateJson(
     internal static CandidateJson Of(DatacenterRoutingScore score, bool isPrimary) => new(
         score.Datacenter, isPrimary, score.Bucket, HealthVerdict.NameOf(score.Reason), score.Score,
         score.BlendedLatencyMs, score.ObservedLatencyMs, score.ObservedConfidence, score.PredictedRttMs,
-        BaselineMs: 0, score.Utilization, Queue: 0, score.CircuitPressure, score.LoadFactor,
-        Quality: 1, Slo: 1,
-        score.SloLevel is { } level ? SloComplianceScore.NameOf(level) : null, score.PreferenceFactor,
-        Cooldown: 1);
+        score.SloLevel is { } level ? SloComplianceScore.NameOf(level) : null);
 }
 
 public sealed record ExclusionJson(string Datacenter, string Reason);

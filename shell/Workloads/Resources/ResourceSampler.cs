@@ -60,6 +60,7 @@ internal sealed class ResourceSampler : IAsyncDisposable
             _mailbox.Signal(new NodeInput.ResourcesSampled(workloads, node)
             {
                 Enforcer = _workloads?.Enforcer ?? "",
+                MissingTools = _workloads?.ListMissingTools() ?? [],
             });
         }
         // A look that failed is a sample that did not arrive; the guards go on with the next one.

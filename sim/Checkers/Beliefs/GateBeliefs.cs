@@ -21,7 +21,7 @@ internal sealed class GateBeliefs(
     Dictionary<(NodeId Gate, long Life, long Revision), Dictionary<string, List<ModelDebit>>> letters)
 {
     private readonly Dictionary<string, Known> _known = [];
-    private readonly KnownFindings _findings = new(settings.Slo);
+    private readonly KnownFindings _findings = new();
     private readonly Dictionary<NodeId, (long Life, long Revision)> _newestLetters = [];
     private readonly SortedMap<(JobId, int), Dispatch> _dispatches = [];
     private readonly List<NodeId> _owedLetters = [];
@@ -52,17 +52,14 @@ internal sealed class GateBeliefs(
         }
 
         if (isTaken && told.Resources is { } resources) known.Pressure.OnHeard(from, resources, Now);
-        if (isTaken && told is { IsPrimary: true, Slo: { } slo })
-            _findings.OnMeasured(told.Datacenter, slo.Requests, isRun: false, Now);
         known.IsDue = true;
     }
 
     public void OnMessage(NodeId from, Message message, bool isTaken)
     {
         if (message is Message.SlotFinished result && isTaken)
-            _findings.OnMeasured(
-                host.Topology!.Datacenters.First(one => one.Managers.Contains(from)).Name, result.Requests,
-                isRun: true, Now);
+            _findings.OnFinished(
+                host.Topology!.Datacenters.First(one => one.Managers.Contains(from)).Name, result);
         switch (message)
         {
             case Message.DebitsTold told: OnLetter(from, told); break;
@@ -256,7 +253,7 @@ internal sealed class GateBeliefs(
         foreach (var delay in told.Delays.Where(one => IsOwn(one.Datacenter)))
             Get(delay.Datacenter).Delays.OnTold(delay, Now);
         foreach (var finding in told.Findings) _findings.OnShared(finding);
-        foreach (var run in told.Runs) _findings.OnMeasured(run.Datacenter, run.Requests, isRun: true, Now);
+        foreach (var part in told.Parts) _findings.OnShared(part);
         var order = (told.Debits.Incarnation, told.Debits.Revision);
         if (_newestLetters.TryGetValue(from, out var newest) && order.CompareTo(newest) <= 0) return;
         _newestLetters[from] = order;

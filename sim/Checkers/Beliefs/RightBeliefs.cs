@@ -115,20 +115,17 @@ public sealed class RightBeliefs() : Checker(Rule, CheckerViews.Steps)
                 $"{host.Id} has not gossiped since {toldAt}");
     }
 
-    /// <summary>The median of a request is one that a target has had for this datacenter.</summary>
+    /// <summary>The median is a latency that a target has had for this datacenter.</summary>
     private string? FindError(SimHost manager, DatacenterSlo? told)
     {
-        if (told is not { Requests.Count: > 0 }
+        if (told is not { Summary: { Samples: > 0, P50Ms: var median } }
             || World.Plan.Faults.Any(one => one is PlannedFault.PoisonedDigest))
             return null;
         var seen = World.Targets.All.SelectMany(target => target.SeenFrom(manager.Place.Datacenter)).ToList();
         var (least, most) =
             (seen.Min(one => (long?)one.Quickest) / 1e3, seen.Max(one => (long?)one.Slowest) / 1e3);
-        return told.Requests.FirstOrDefault(one => one.Samples > one.Failed
-            && !(one.Summary.P50Ms >= (least * 0.99) - 0.001
-                && one.Summary.P50Ms <= most * 1.01)) is { } wrong
-            ? $"a median of {wrong.Summary.P50Ms} ms for {wrong.Request}; "
-                + $"its targets took {least} to {most} ms"
-            : null;
+        return median >= (least * 0.99) - 0.001 && median <= most * 1.01
+            ? null
+            : $"a median of {median} ms; its targets took {least} to {most} ms";
     }
 }

@@ -21,10 +21,10 @@ internal sealed record Waiter(QueuedJob Job, IReadOnlyList<Need> Needs, int? Wor
 }
 
 /// <summary>The idle cores of one datacenter, and who must get them.</summary>
-/// <remarks>Only started slots and the first waiting one book cores, and no more than they need.</remarks>
+/// <remarks>Only started slots and the first waiting ones book cores, and no more than they need.</remarks>
 /// <param name="sizes">All cores of each worker.</param>
 /// <param name="idle">The idle cores of each worker.</param>
-/// <param name="firsts">The slots that may be the first to wait.</param>
+/// <param name="firsts">The waiting slots that may have booked cores.</param>
 /// <param name="later">The workflows of started slots that do not run, with their earliest start.</param>
 /// <param name="shared">The waiting jobs with several datacenters, oldest first.</param>
 internal sealed class IdleCores(
@@ -58,14 +58,10 @@ internal sealed class IdleCores(
         var ahead = firsts.Where(first => !waiter.IsReady && IsAhead(first, job, isHere)).ToList();
         if (ahead.Count == 0)
             return _spare.FitBeside([.. booked, .. older.SelectMany(one => one.AllNeeds)], waiter.Needs);
-        // It passes the first only with all its workflows.
-        return Need.Fit(job.AllNeeds, idle) && ahead.All(first => _spare.FitBeside(
-            [
-                .. booked,
-                .. EndsBefore(first) ? [] : first.Job.AllNeeds,
-                .. older.Where(one => one != first.Job).SelectMany(one => one.AllNeeds),
-            ],
-            job.AllNeeds));
+        // It passes earlier ones only with all its workflows.
+        var inTheWay = ahead.Where(first => !EndsBefore(first)).Select(first => first.Job).Union(older);
+        return Need.Fit(job.AllNeeds, idle)
+            && _spare.FitBeside([.. booked, .. inTheWay.SelectMany(one => one.AllNeeds)], job.AllNeeds);
 
         bool EndsBefore(Waiter other) => now + job.Length + Margin < other.ExpectedAt;
     }

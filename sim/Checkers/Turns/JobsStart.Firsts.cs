@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Sim.Checkers.Turns;
 // Who may keep cores, and from when they need them.
 public sealed partial class JobsStart
 {
+    // As the manual has it.
+    private const int BookedMax = 16;
+
     // A slot that came so long ago is in the manager's queue, and would have started if it could.
     private static readonly Duration Settled = Duration.FromSeconds(2);
 
@@ -70,12 +73,13 @@ public sealed partial class JobsStart
 
     private static bool IsComplete(SimProcess process) => process is { ExitCode: 0, IsStopped: false };
 
-    /// <summary>The oldest waiting slot. While slots come and go, the next ones may be first too.</summary>
+    /// <summary>The oldest waiting slots. While slots come and go, the next ones may book too.</summary>
     private List<Waiter> FirstSlotsOf(string datacenter)
     {
         var sizes = SizesOf(WorkersOf(datacenter));
         var firsts = new List<Waiter>();
         SlotStay? last = null;
+        var settled = 0;
         foreach (var stay in QueueOf(datacenter))
         {
             if (last is not null && stay.Job.Submitted > last.Job.Submitted) break;
@@ -84,7 +88,8 @@ public sealed partial class JobsStart
             if (firsts.Count == 0 && _oldestIn.GetValueOrDefault(datacenter).Slot != stay)
                 _oldestIn[datacenter] = (stay, World.Now);
             firsts.Add(new Waiter(stay.Job, stay.Job.Needs) { ExpectedAt = ExpectedAt(stay) });
-            if (World.Now - stay.ArrivedAt >= Settled && !IsStuck(stay.Job)) last ??= stay;
+            if (World.Now - stay.ArrivedAt >= Settled && !IsStuck(stay.Job) && ++settled == BookedMax)
+                last = stay;
         }
 
         return firsts;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
@@ -8,7 +9,7 @@ using Hyperscale.Det.Sim.Cluster.Processes;
 namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a healthy cluster, no job and no ready workflow waits for 5 seconds beside idle cores that it
-/// may use. Only started jobs and the first waiting one book cores, and a job that ends before they are
+/// may use. Only started jobs and the first waiting ones book cores, and a job that ends before they are
 /// needed may use those too.</summary>
 /// <remarks>Counts the cores that machines really use, whatever managers and gates assume. The same cores
 /// must stay idle for the whole time, so it does not matter who else could have had them.</remarks>
@@ -27,7 +28,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     private readonly SortedKeys<AttemptKey> _granted = [];
     private readonly CrowdedSlots _crowded = new();
 
-    // A job rather waits than go where a gate has found its target failing (AD-42).
+    // A job rather waits than go where a gate has found its work doing worse (AD-42).
     private readonly HashSet<(NodeId Gate, string Datacenter, string Target)> _blamed = [];
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
@@ -148,11 +149,12 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     private bool KeepsOut(string datacenter, QueuedJob job) =>
         _crowded.KeepsOut(job.Id, datacenter, World.Now) || Shuns(job, datacenter);
 
-    // The event does not say whether the target fails or is only slow.
+    // The event does not say which works the finding applies to.
     private bool Shuns(QueuedJob job, string datacenter) =>
         !job.Spec.Datacenters.Preferred.Contains(datacenter)
         && _blamed.Any(one => one.Datacenter == datacenter
-            && WorkflowRequests.ListNames(job.Spec.AllWorkflows).Contains(one.Target));
+            && (job.Spec.Workflows.Any(workflow => workflow.Kind != WorkflowKind.Http)
+                || WorkflowRequests.ListTargets(job.Spec.AllWorkflows).Contains(one.Target)));
 
     /// <summary>The cores that are idle now, and those that were idle for all of
     /// <see cref="StartWithin"/>.</summary>

@@ -50,7 +50,7 @@ internal static class SettingsCheck
     };
 
     private static bool MayBeZero(object config, string name) =>
-        config is RetryBudgetConfig or HysteresisConfig or SustainedTimes
+        config is RetryBudgetConfig or SustainedTimes
         || name is nameof(CapacityConfig.MaxWait) or nameof(CapacityConfig.MaxLatencyPenaltyMs)
             or nameof(ResourceConfig.GracePeriod) or nameof(ArchiveConfig.Retention)
             or nameof(ArchiveConfig.JobsInMemory) or nameof(WorkerConfig.MemoryBytes);

@@ -23,6 +23,9 @@ public sealed class ResourceTable
     private const long IdleBytes = 2L * 1024 * 1024 * 1024;
 
     // Starts the workload's command and adopts its orphans.
+    private static readonly string[] AllTools =
+        [.. Enum.GetValues<LoadTool>().Select(tool => ToolRules.Of(tool).Name)];
+
     private static readonly ProcessProgram Supervisor =
         new(0, MemoryCurve.Flat(8 << 20), 6) { IsSubreaper = true };
 
@@ -209,6 +212,7 @@ public sealed class ResourceTable
         {
             Enforcer = _enforcers[host.Place.Index].Name,
             Certificate = SimCertificates.Of(_world, host).Report,
+            MissingTools = host.Has(Defect.NoProgram) ? AllTools : [],
         };
     }
 

@@ -46,10 +46,14 @@ internal sealed class DayJudge(DayWorld world)
 
     public void OnRouted(DayJob job, RoutingDecision decision)
     {
-        foreach (var (left, chosen, _) in decision.Detours)
+        if (decision.Ranking.Count == 0) return;
+        var chosen = decision.LastPrimary.Name;
+        var avoided =
+            decision.ListPassedBy(RoutingReason.Finding, RoutingReason.LastJob, RoutingReason.Prediction);
+        if (avoided.MinBy(place => place.Score.Score) is { Name: var left })
             _moves.Add(new DayMove(DecisionNote.Slo, Spoils(left, job.Work), Spoils(chosen, job.Work)));
-        foreach (var (left, chosen, _) in decision.Passed.Where(one => one.Why == PassReason.Delaying).Take(1))
-            _moves.Add(new DayMove(DecisionNote.Learning, Delays(left), Delays(chosen)));
+        if (decision.Delaying is { Name: var delaying })
+            _moves.Add(new DayMove(DecisionNote.Learning, Delays(delaying), Delays(chosen)));
     }
 
     /// <summary>A guard has throttled or killed the workload.</summary>

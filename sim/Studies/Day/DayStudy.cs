@@ -81,7 +81,8 @@ public sealed class DayStudy
         {
             var (spoiled, doubled, delayed, wait) = Sum(variant);
             text.Append(
-                CultureInfo.InvariantCulture, $"| {variant} | {spoiled} | {doubled} | {delayed} | {wait:F0} |\n");
+                CultureInfo.InvariantCulture,
+                $"| {variant} | {spoiled} | {doubled} | {delayed} | {wait:F0} |\n");
         }
 
         text.Append("\n| Moves | Out of a trouble | Into one | Others |\n|---|---:|---:|---:|\n");

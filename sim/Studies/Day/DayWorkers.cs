@@ -48,7 +48,10 @@ internal sealed class DayWorkers(DayWorld world)
         var readings = loads.ConvertAll(load =>
             load.Read(load.GetCpuPercent(cores) * 100 * cores / Math.Max(cpu, 100 * cores)));
         worker.Step(new NodeInput.ResourcesSampled(
-            readings, new NodeReading(world.Now, 0, Math.Min(bytes, MemoryBytes), MemoryBytes)));
+            readings, new NodeReading(world.Now, 0, Math.Min(bytes, MemoryBytes), MemoryBytes))
+        {
+            MissingTools = Has(worker, TroubleKind.NoProgram) ? ["k6"] : [],
+        });
     });
 
     public void Start(LightHost worker, NodeEffect.StartWorkload start)

@@ -35,10 +35,8 @@ public sealed class LatencyFlowTests
         Progress(revision: 2, Totals((100, 9)));
         Progress(revision: 1, Totals((900, 5)));
 
-        var request = Assert.Single(Told().Requests);
-        Assert.Equal(
-            ("GET http://shop.test:80/pay", new LatencySlo(null, 200, null), 100f, 9L),
-            (request.Request, request.Target, request.Summary.P95Ms, request.Samples));
+        var summary = Told().Summary;
+        Assert.Equal((100f, 9u), (summary.P95Ms, summary.Samples));
     }
 
     [Fact]
@@ -61,17 +59,20 @@ public sealed class LatencyFlowTests
     public void Each_step_of_a_flow_counts_for_its_own_request_and_host()
     {
         Start(JobSpecReader.Read(Encoding.UTF8.GetBytes(Flow), target: null, [])!);
-        Progress(1, Steps(
-            Step("token", 10, 3), Step("item", 500, 2, errors: 1), Step("search", 30, 1), Step("ask", 5, 9)));
+        var stats = Steps(
+            Step("token", 10, 3), Step("item", 500, 2, errors: 1), Step("search", 30, 1), Step("ask", 5, 9));
+
+        var told = Finish(new(Attempt(), Completed with { Stats = stats })).Requests;
 
         Assert.Equal(
             [
-                ("GET http://chat.test:80/room (ask)", 5f, 9L, 0L),
                 ("GET http://api.test:80/items/*", 500f, 3L, 1L),
+                ("GET http://chat.test:80/room (ask)", 5f, 9L, 0L),
                 ("GET http://login.test:80/token", 10f, 3L, 0L),
                 ("POST http://api.test:80/graphql (search)", 30f, 1L, 0L),
             ],
-            Told().Requests.Select(one => (one.Request, one.Summary.P95Ms, one.Samples, one.Failed)));
+            told.OrderBy(one => one.Request, StringComparer.Ordinal)
+                .Select(one => (one.Request, one.Summary.P95Ms, one.Samples, one.Failed)));
     }
 
     [Fact]
@@ -85,16 +86,16 @@ public sealed class LatencyFlowTests
             Tool = new ToolSpec(LoadTool.K6, "shop.js", "http://api.test/orders?a=1", []),
         };
         Start(job with { Workflows = [script] });
-        Progress(
-            1, Steps(Step("GET /", 1, 4), Step("login", 1, 3), Step("pay", 1, 2), Step("other", 1, 1)),
-            new("GET /", ""), new("login", "https://login.test"));
+        var stats = Steps(Step("GET /", 1, 4), Step("login", 1, 3), Step("pay", 1, 2), Step("other", 1, 1));
+        StepOrigin[] origins = [new("GET /", ""), new("login", "https://login.test")];
 
-        var (told, name) = (Told().Requests, WorkflowRequests.FindScript(script)!);
-        Assert.Equal(
-            [name, "https://login.test:443", "http://api.test:80"],
-            told.Select(one => RequestName.TargetOf(one.Request)));
-        Assert.All(told, one => Assert.Equal(name, one.Script));
-        Assert.Empty(new[] { name, "http://api.test:80" }.Except(WorkflowRequests.ListNames([script])));
+        var told = Finish(new(Attempt(), Completed with { Stats = stats }) { Origins = origins }).Requests;
+
+        var targets =
+            told.Select(one => RequestName.TargetOf(one.Request)).Order(StringComparer.Ordinal).ToList();
+        Assert.Equal(["http://api.test:80", "https://login.test:443"], targets[..2]);
+        Assert.StartsWith("script shop.js", Assert.Single(targets[2..]), StringComparison.Ordinal);
+        Assert.Equal(["http://api.test:80"], WorkflowRequests.ListTargets([script]));
     }
 
     [Fact]
@@ -166,15 +167,33 @@ public sealed class LatencyFlowTests
     {
         Assert.Equal(isSame, IdentifyWith(value) == IdentifyWith(next));
 
-        static long IdentifyWith(string value) => WorkflowRequests.IdentifyWork(
+        static long IdentifyWith(string value)
+        {
+            var tool = new ToolSpec(LoadTool.K6, "shop.js", null, []) { Values = [new("some", value)] };
+            var script = JudgedJob().Workflows[0] with { Kind = WorkflowKind.Tool, Http = null, Tool = tool };
+            return WorkflowRequests.IdentifyWork(JudgedJob() with { Workflows = [script] }, null, part: 0);
+        }
+    }
+
+    [Fact]
+    public void Work_is_the_same_for_any_length_and_differs_by_load_share_and_owner()
+    {
+        var job = JudgedJob();
+        var longer = job with { Workflows = [job.Workflows[0] with { Duration = Seconds(999) }] };
+        var heavier = job with { Workflows = [job.Workflows[0] with { Vus = 777 }] };
+        var even = job with { Datacenters = new(2, [], []) { IsTotal = true } };
+        var uneven = even with { Datacenters = even.Datacenters with { Shares = [new("east", 800_000)] } };
+
+        Assert.Equal(Identify(job), Identify(longer with { Name = "other", Datacenters = new(2, [], []) }));
+        Assert.Equal(Identify(even), Identify(even, part: 1));
+        Assert.Distinct(
         [
-            JudgedJob().Workflows[0] with
-            {
-                Kind = WorkflowKind.Tool,
-                Http = null,
-                Tool = new ToolSpec(LoadTool.K6, "shop.js", null, []) { Values = [new("some", value)] },
-            },
+            Identify(job), Identify(heavier), Identify(job, "team"), Identify(even), Identify(uneven),
+            Identify(uneven, part: 1),
         ]);
+
+        static long Identify(JobSpec spec, string? owner = null, int part = 0) =>
+            WorkflowRequests.IdentifyWork(spec, owner, part);
     }
 
     [Theory]
@@ -225,6 +244,6 @@ public sealed class LatencyFlowTests
         _manager.Accept(Worker1, Attempt());
     }
 
-    private void Progress(long revision, AttemptStats stats, params StepOrigin[] origins) => _manager.Receive(
-        Worker1, new Message.AttemptProgressed(Attempt(), revision, stats) { Origins = origins });
+    private void Progress(long revision, AttemptStats stats) =>
+        _manager.Receive(Worker1, new Message.AttemptProgressed(Attempt(), revision, stats));
 }

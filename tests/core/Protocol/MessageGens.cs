@@ -237,19 +237,22 @@ internal static class MessageGens
         Gen.Select(
             Boot, Counter, NetworkCoordinateTests.Any,
             (boot, version, place) => new Message.HeartbeatEchoed(boot, version, place)),
-        Gen.Select(CapacityGens.Debits, Bids, SloGens.Request.List[0, 2], (debits, bids, requests) =>
+        Gen.Select(CapacityGens.Debits, Bids, SloGens.Part.List[0, 2], (debits, bids, parts) =>
             new Message.DebitsTold(debits)
             {
                 Bids = bids,
-                Delays = requests.ConvertAll(one =>
+                Delays = parts.ConvertAll(part => part.Worst).ConvertAll(one =>
                     new SharedDelay("a", one.From, one.Samples, one.Summary.Age)
                     {
                         IsPenalized = one.Failed > 0,
                     }),
-                Findings = requests.ConvertAll(one => one.Failed == 0
-                    ? new SharedFinding("east", one)
-                    : new SharedFinding("west", one) { Better = requests[0] }),
-                Runs = requests.Count == 0 ? [] : [new SharedRun(new JobId(1, 2), "east", requests)],
+                Parts = parts,
+                Findings = parts.ConvertAll(part => new SharedFinding(part)
+                {
+                    OtherGoodAge = part.IsBad ? part.Length : null,
+                    TrialAge = part.Work % 2 == 0 ? part.Age : null,
+                    BadTrials = (int)part.Grade,
+                }),
             }),
         ResourceGens.AnyView.List[0, 4].Select(views => new Message.ResourcesGossiped(
             [.. views.DistinctBy(view => view.Manager).OrderBy(view => view.Manager)])));

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
@@ -13,8 +14,6 @@ namespace Hyperscale.Det.Tests.Sim.Checkers;
 /// <summary>The checkers of cores and of routing notice what they are there for.</summary>
 public sealed class RoutingCheckersTests
 {
-    private static readonly Duration Minute = Duration.FromMinutes(1);
-
     private readonly JobRouting _checker = new();
 
     [Theory]
@@ -69,130 +68,74 @@ public sealed class RoutingCheckersTests
     }
 
     [Fact]
-    public void A_place_outside_the_list_is_noticed() => Notices(
-        "it may use dc-b only", Decision(only: ["dc-b"], healths: ["", "h"]), ["dc-a"], ["dc-b"]);
-
-    [Theory]
-    [InlineData("h", "b", "dc-b", "is not used")]
-    [InlineData("b", "d", "dc-b", "is not used")]
-    [InlineData("s", "h", "dc-a", "is not used")]
-    [InlineData("h", "h", "dc-b", "")]
-    [InlineData("b", "h", "dc-b", "")]
-    public void A_worse_bucket_while_a_better_one_is_left_is_noticed(
-        string east, string west, string place, string fault) =>
-        Notices(fault, Decision(healths: [east, west]), [place]);
-
-    [Fact]
-    public void A_datacenter_that_is_neither_ranked_nor_excluded_is_noticed()
-    {
-        var decision = Decision(healths: ["h", "h"]);
-
-        Notices("are ranked or excluded", decision with { Ranking = [decision.Ranking[0]] }, ["dc-a"]);
-        Notices(
-            "are ranked or excluded",
-            decision with { Excluded = [new Exclusion("dc-a", ExclusionReason.NoManager, default)] },
-            ["dc-a"]);
-    }
-
-    [Fact]
-    public void A_decision_about_another_job_is_noticed() => Notices(
-        "what was decided about it is for 1 of [dc-a]", Decision(only: ["dc-a"], healths: ["h", ""]), []);
-
-    [Fact]
-    public void Fewer_primaries_than_there_could_be_are_noticed() =>
-        Notices("1 are right", Decision(healths: ["h", "h"]) with { PrimaryCount = 0 }, []);
+    public void A_place_outside_the_list_is_noticed() =>
+        Notices("it may use dc-b only", new(1, [], ["dc-b"]), Free("dc-a"), Free("dc-b"), "dc-a");
 
     [Fact]
     public void A_place_that_is_used_twice_is_noticed() =>
-        Notices("gets dc-a, dc-a", Decision(healths: ["h", "h"]), ["dc-a", "dc-a"]);
+        Notices("gets dc-a, dc-a", new(2, [], []), Free("dc-a"), Free("dc-b"), "dc-a", "dc-a");
 
-    [Theory]
-    [InlineData("b", "d", 10, "spills from dc-a, which is Busy, to dc-b, which is Degraded")]
-    [InlineData("b", "h", 50, "to dc-b with 50s")]
-    [InlineData("b", "h", 10, "")]
-    public void Spillover_to_where_it_is_no_better_is_noticed(
-        string home, string there, int wait, string fault)
+    [Fact]
+    public void A_datacenter_that_is_neither_ranked_nor_excluded_is_noticed() =>
+        Notices("are ranked or excluded", Anywhere, Free("dc-a"), Free("dc-a"), "dc-a");
+
+    [Fact]
+    public void A_silent_datacenter_beside_one_that_answers_is_noticed() => Notices(
+        "only the other can run it", Anywhere, Free("dc-a") with { IsHealthStale = true }, Waiting("dc-b", 9),
+        "dc-a");
+
+    [Fact]
+    public void A_job_that_goes_to_a_finding_is_noticed()
     {
-        var spillover = new SpilloverDecision(
-            true, SpilloverReason.ImprovesWaitTime, "dc-a", "dc-b", Minute, Duration.FromSeconds(wait), 5);
+        var finding = new BlamedTarget("shop", IsFailing: true, [], IsForAll: false, Duration.FromMinutes(1));
 
-        Notices(fault, Decision(healths: [home, there]) with { Spillovers = [spillover] }, []);
-    }
-
-    [Theory]
-    [InlineData("h", "d", 0, "leaves dc-a for its latencies, and dc-b is Degraded")]
-    [InlineData("h", "h", 5, "waits for 5s in dc-b")]
-    [InlineData("h", "h", 0, "")]
-    public void A_job_that_leaves_for_latencies_and_finds_no_cores_or_worse_is_noticed(
-        string home, string there, int wait, string fault)
-    {
-        var decision = Decision(healths: [home, there]);
-        var waiting = decision.View.Datacenters.Select(one =>
-            one with { Capacity = one.Capacity with { Estimate = new(Duration.FromSeconds(wait)) } });
         Notices(
-            fault,
-            decision with
-            {
-                View = new RoutingView([.. waiting], false),
-                Detours = [new LatencyDetour("dc-a", "dc-b", DetourReason.Slow)],
-            },
-            []);
+            "a finding applies", Anywhere, Free("dc-a") with { Findings = [finding] }, Waiting("dc-b", 9),
+            "dc-a");
     }
+
+    [Theory]
+    [InlineData("dc-a", "the wait is shorter")]
+    [InlineData("dc-b", "")]
+    public void A_longer_wait_is_noticed(string place, string fault) =>
+        Notices(fault, Anywhere, Waiting("dc-a", 60), Waiting("dc-b", 59), place);
+
+    [Theory]
+    [InlineData(60, "dc-a", "")]
+    [InlineData(60, "dc-b", "it prefers the other")]
+    [InlineData(61, "dc-a", "saves enough")]
+    [InlineData(61, "dc-b", "")]
+    public void A_job_that_leaves_its_preferred_datacenter_too_soon_or_too_late_is_noticed(
+        int wait, string place, string fault) =>
+        Notices(fault, new(1, ["dc-a"], []), Waiting("dc-a", wait), Free("dc-b"), place);
+
+    private static DatacenterChoice Anywhere => new(1, [], []);
+
+    private static DatacenterCandidate Free(string name) => Waiting(name, 0);
+
+    private static DatacenterCandidate Waiting(string name, int seconds) => new(
+        DatacenterName.Of(name),
+        new DatacenterCapacity(
+            name, 4, 4, new CoreEstimate(Duration.FromSeconds(seconds)), 0, DatacenterHealth.Healthy,
+            Duration.Zero, IsFresh: true),
+        HealthReason.None,
+        IsHealthStale: false,
+        Managers: 1,
+        OpenCircuits: 0,
+        DatacenterCandidate.AbsentRttMs);
 
     private void Notices(
-        string fault, RoutingDecision decision, string[] places, IReadOnlyList<string>? only = null)
+        string fault, DatacenterChoice choice, DatacenterCandidate one, DatacenterCandidate other,
+        params string[] places)
     {
         var bench = new CheckerBench(_checker);
-        var spec = CheckerBench.Spec() with { Datacenters = new DatacenterChoice(1, [], only ?? []) };
+        var request = new RoutingRequest(choice.Count, 1, choice.Preferred, choice.Only);
+        var decision = new GateJobManager(AdaptiveRoutingConfig.Default, CapacityConfig.Default, [])
+            .Preview(request, new RoutingView([one, other], IsBootstrap: false), Instant.Zero);
+        var spec = CheckerBench.Spec() with { Datacenters = choice };
         void Judge() => _checker.Judge(CheckerBench.Job, spec, decision, places);
 
         if (fault.Length == 0) Judge();
         else Assert.Contains(fault, bench.Breaks(Judge), StringComparison.Ordinal);
     }
-
-    /// <summary>A decision about two datacenters, healthy, busy, degraded, of stale health, or, without a
-    /// letter, excluded.</summary>
-    private static RoutingDecision Decision(string[] healths, IReadOnlyList<string>? only = null)
-    {
-        string[] names = ["dc-a", "dc-b"];
-        var candidates = names.Select((name, i) => CandidateOf(name, healths[i])).ToList();
-        var ranked = candidates.Where((_, i) => healths[i].Length > 0).ToList();
-        return new RoutingDecision(
-            new RoutingRequest(1, 1, [], only ?? []),
-            new RoutingView(candidates, IsBootstrap: false),
-            Instant.Zero,
-            RoutingReason.InitialSelection,
-            RoutingOutcome.Routed,
-            [
-                .. ranked.Select(candidate => default(DatacenterRoutingScore) with
-                {
-                    Datacenter = candidate.Name.Text,
-                    Bucket = CandidateFilter.BucketOf(candidate),
-                }),
-            ],
-            PrimaryCount: 1,
-            [
-                .. candidates.Except(ranked).Select(candidate =>
-                    new Exclusion(candidate.Name.Text, ExclusionReason.NotInOnly, HealthReason.None)),
-            ],
-            Spillovers: [],
-            ToBeat: null);
-    }
-
-    private static DatacenterCandidate CandidateOf(string name, string health) => new(
-        DatacenterName.Of(name),
-        new DatacenterCapacity(
-            name, 4, 4, new CoreEstimate(Duration.Zero), 0, HealthOf(health), Duration.Zero, IsFresh: true),
-        HealthReason.None,
-        IsHealthStale: health == "s",
-        Managers: 1,
-        OpenCircuits: 0,
-        DatacenterCandidate.AbsentRttMs);
-
-    private static DatacenterHealth HealthOf(string letter) => letter switch
-    {
-        "b" => DatacenterHealth.Busy,
-        "d" => DatacenterHealth.Degraded,
-        _ => DatacenterHealth.Healthy,
-    };
 }

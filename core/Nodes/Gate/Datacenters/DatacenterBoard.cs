@@ -17,6 +17,9 @@ public sealed record DatacenterView(
     /// <inheritdoc cref="Message.ManagerHeartbeat.DiskTrouble"/>
     public string? DiskTrouble { get; init; }
 
+    /// <inheritdoc cref="Message.ManagerHeartbeat.MissingTools"/>
+    public IReadOnlyList<string> MissingTools { get; init; } = [];
+
     /// <summary>Whether its primary has looked for workers, and has none.</summary>
     public bool HasNoWorkers => IsFresh && !IsGathering && Workers == 0;
 
@@ -184,6 +187,7 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
             {
                 Sizes = told.Sizes,
                 DiskTrouble = told.DiskTrouble,
+                MissingTools = told.MissingTools,
             }
             : new(name, false, false, 0, 0);
 

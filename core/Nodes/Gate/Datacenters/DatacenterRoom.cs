@@ -13,9 +13,6 @@ internal sealed record JobDemand(WallTime Submitted, DatacenterChoice Datacenter
 [Fingerprinted]
 internal sealed partial class DatacenterRoom
 {
-    // The rank of work that may use booked cores.
-    private const long Earlier = 0;
-
     [NotInFingerprint("the board adds it")]
     private readonly Message.ManagerHeartbeat _told;
     [NotInFingerprint("follows from the heartbeat")]
@@ -78,7 +75,7 @@ internal sealed partial class DatacenterRoom
         var older = _told.Offered.Where(bid => job.Datacenters.Count > 1 && bid.Submitted <= job.Submitted);
         if (_left is null && !older.Any()) return true;
         var left = CopyLeft(now);
-        foreach (var bid in older) left.TryTake([CoreNeed.Of(bid)], Earlier);
+        foreach (var bid in older) left.TryTake([CoreNeed.Of(bid)], Rank.Waiting);
         return left.Fits(needs, RankOf(job.Submitted));
     }
 
@@ -91,15 +88,17 @@ internal sealed partial class DatacenterRoom
 
     private bool IsEarlier(WallTime submitted) => submitted < _told.Held?.Submitted;
 
-    private long RankOf(WallTime submitted) => IsEarlier(submitted) ? Earlier : FreeCores.Last;
+    private Rank RankOf(WallTime submitted) => IsEarlier(submitted) ? Rank.Waiting : Rank.New;
 
     private FreeCores CopyLeft(Instant now)
     {
-        var left = _left?.Copy() ?? new FreeCores((_room.Idle ?? _room.Free).Each().Zip(
+        if (_left is not null) return _left.CopyAt(now);
+
+        var booked = new CoreUse(0, Instant.Never) { From = At + _room.NeededIn, Rank = Rank.Waiting };
+        var workers = (_room.Idle ?? _room.Free).Each().Zip(
             _room.Free.Each().Concat(Enumerable.Repeat(0, _told.Workers)),
-            (idle, free) => new WorkerCores(default, idle).With(
-                new CoreUse(Math.Max(0, idle - free), Instant.Never) { From = At + _room.NeededIn })));
-        left.Now = now;
-        return left;
+            (idle, free) =>
+                new WorkerCores(default, idle).With(booked with { Cores = Math.Max(0, idle - free) }));
+        return new FreeCores(workers, now);
     }
 }

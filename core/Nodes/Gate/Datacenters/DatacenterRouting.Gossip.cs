@@ -28,10 +28,10 @@ public sealed partial class DatacenterRouting
             CarryOutRouteEffects(turn);
         }
 
-        if (told.Findings.Where(one => _names.ContainsKey(one.Datacenter)).ToList() is [_, ..] findings)
-            Step(new SloInput.FindingsHeard(findings), turn);
-        foreach (var run in told.Runs.Where(one => _names.ContainsKey(one.Datacenter)))
-            Step(new SloInput.Ended(run), turn);
+        foreach (var part in told.Parts.Where(one => _names.ContainsKey(one.Datacenter)))
+            Step(new SloInput.Ended(part), turn);
+        foreach (var finding in told.Findings.Where(one => _names.ContainsKey(one.Part.Datacenter)))
+            Step(new SloInput.FindingHeard(finding), turn);
         return Step(new CapacityInput.DebitsHeard(told.Debits), turn.Now) == CapacityVerdict.Accepted;
     }
 
@@ -49,8 +49,8 @@ public sealed partial class DatacenterRouting
     {
         _repeatAt = Instant.Never;
         if (!HasLearned(turn.Now)) return;
-        var (findings, runs) = (_slo.ShareFindings(turn.Now), _slo.ShareRuns(turn.Now));
-        Tell(new CapacityInput.Gossiping(), turn, told => told with { Findings = findings, Runs = runs });
+        var (findings, parts) = (_slo.ShareFindings(turn.Now), _slo.ShareParts(turn.Now));
+        Tell(new CapacityInput.Gossiping(), turn, told => told with { Findings = findings, Parts = parts });
     }
 
     public void SendBids(IReadOnlyList<CoreBid> bids, Turn turn) =>

@@ -1,5 +1,6 @@
-using System.Globalization;
+using System.Diagnostics;
 using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -7,42 +8,66 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
-/// <content>Latencies of jobs and what they say about datacenters.</content>
+/// <content>How jobs did in datacenters, and the findings from that.</content>
 public sealed partial class DatacenterRouting
 {
-    // Of each kind, for each datacenter.
+    // For each datacenter.
     private const int LinesMax = 5;
+
+    // Datacenters whose waiting slots may have to leave, until the end of the step.
+    private readonly SortedKeys<string> _blamed = [];
+
+    public bool HasFindings => _slo.HasFindings;
 
     /// <summary>What is known of a datacenter's latencies; null if nothing is, or it is too old.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _slo.ViewOf(datacenter, now);
 
-    /// <summary>The latencies of a job's requests in its datacenters, as text.</summary>
-    public IReadOnlyList<string> SloLines(JobSpec spec, IEnumerable<string> datacenters, Instant now)
+    /// <summary>The findings that apply to a job in its datacenters, as text.</summary>
+    public IReadOnlyList<string> SloLines(
+        JobSpec spec, string? owner, IEnumerable<string> datacenters, Instant now)
     {
-        var names = WorkflowRequests.ListNames(spec.Workflows);
-        var lines = new List<string>();
-        foreach (var datacenter in datacenters)
-        {
-            lines.AddRange(_slo.ListRecent(datacenter, now)
-                .Where(one => !one.Target.IsNone && names.Contains(one.Script ?? one.Request)).Take(LinesMax)
-                .Select(latency => $"{datacenter}: {Describe(latency)}"));
-            lines.AddRange(_slo.ListSlowTargets(datacenter, names, now).Take(LinesMax)
-                .Select(slow => $"{datacenter}: {slow.Describe("here")}"));
-        }
-
-        return lines;
+        if (!HasFindings) return [];
+        var workload = WorkloadOf(spec, owner);
+        return
+        [
+            .. from datacenter in datacenters
+               from finding in _slo.ListFindings(datacenter, workload, now).Take(LinesMax)
+               select $"{datacenter}: {finding.Describe("here")}",
+        ];
     }
 
-    /// <summary>A datacenter has told how the requests of a job did there.</summary>
+    /// <summary>A datacenter has told how a job did there.</summary>
+    /// <param name="work">See <see cref="JobPart.Work"/>.</param>
     public void OnMeasured(
-        JobId job, JobSpec spec, string datacenter, IReadOnlyList<RequestLatency> requests, Turn turn)
+        Message.SlotFinished finished, JobSpec spec, long work, string datacenter, Turn turn)
     {
-        if (requests.Count == 0 || !_names.ContainsKey(datacenter)) return;
-        var work = WorkflowRequests.IdentifyWork(spec.Workflows);
-        var run = new SharedRun(job, datacenter, [.. requests.Select(one => one with { Work = work })]);
-        if (Step(new SloInput.Ended(run), turn) == SloVerdict.Accepted && _topology.Gates.Count > 1)
-            Tell(new CapacityInput.Gossiping(), turn, told => told with { Runs = [run] });
+        if (!_names.ContainsKey(datacenter)) return;
+        if (JobParts.Grade(finished, spec, work, datacenter, _config.Slo) is not { } part) return;
+        if (Step(new SloInput.Ended(part), turn) == SloVerdict.Accepted && _topology.Gates.Count > 1)
+            Tell(new CapacityInput.Gossiping(), turn, told => told with { Parts = [part] });
     }
+
+    /// <summary>This gate sends a job to the datacenter.</summary>
+    public void OnChosen(RoutingRequest job, string datacenter, Turn turn)
+    {
+        var verdict = Step(new SloInput.Chosen(datacenter, job.Workload), turn);
+        if (verdict == SloVerdict.Trial && _topology.Gates.Count > 1) TellAll(turn);
+    }
+
+    /// <summary>Takes the datacenters that have got a finding in this step.</summary>
+    public IReadOnlyList<string> TakeBlamed()
+    {
+        if (_blamed.Count == 0) return [];
+        List<string> blamed = [.. _blamed];
+        _blamed.Clear();
+        return blamed;
+    }
+
+    // A datacenter that the router chooses gets the share of the job's last part.
+    private static JobWorkload WorkloadOf(JobSpec spec, string? owner) => new(
+        WorkflowRequests.IdentifyWork(spec, owner, part: spec.Datacenters.Count - 1),
+        WorkflowRequests.ListTargets(spec.AllWorkflows),
+        HasSlo: spec.Slo is not null);
 
     private void RecordLatencies(Message.ManagerHeartbeat heartbeat, Turn turn)
     {
@@ -50,24 +75,24 @@ public sealed partial class DatacenterRouting
             Step(new SloInput.Reported(heartbeat.Datacenter, slo), turn);
     }
 
-    /// <summary>Tells operators of targets that became slow for a datacenter, or recovered.</summary>
     private SloVerdict Step(SloInput input, Turn turn)
     {
-        var findings = new Outbox<TargetFinding> { Watcher = turn.Outbox.Watcher };
-        var verdict = _slo.Step(input, turn.Now, findings);
-        foreach (var finding in findings)
-            turn.Tell(new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));
-        return verdict;
-    }
+        var effects = new Outbox<SloEffect> { Watcher = turn.Outbox.Watcher };
+        var verdict = _slo.Step(input, turn.Now, effects);
+        foreach (var effect in effects)
+        {
+            switch (effect)
+            {
+                case SloEffect.Tell(var datacenter, var target, var isBlamed):
+                    turn.Tell(new TelemetryEvent.TargetJudged(datacenter, target, isBlamed));
+                    break;
+                case SloEffect.Evacuate(var datacenter):
+                    _blamed.Add(datacenter);
+                    break;
+                default: throw new UnreachableException($"unhandled {effect}");
+            }
+        }
 
-    private static string Describe(RequestLatency latency)
-    {
-        var succeeded = latency.Samples - latency.Failed;
-        if (succeeded == 0) return $"{latency.Request}: all {latency.Samples} recent requests failed";
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{latency.Request}: p50 {latency.Summary.P50Ms:F1} ms, p95 {latency.Summary.P95Ms:F1} ms, "
-            + $"p99 {latency.Summary.P99Ms:F1} ms of {succeeded} recent requests of all jobs"
-            + $"{(latency.Failed > 0 ? $"; {latency.Failed} more failed" : "")}");
+        return verdict;
     }
 }

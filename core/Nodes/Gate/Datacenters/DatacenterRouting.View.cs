@@ -18,20 +18,22 @@ public sealed partial class DatacenterRouting
     public bool IsSpilloverEnabled => _config.Capacity.IsSpilloverEnabled;
 
     /// <summary>What the router must know of a job.</summary>
-    public static RoutingRequest RequestOf(JobSpec spec) =>
-        RequestOf(spec, spec.Datacenters, new JobNeeds(spec.Workflows));
+    public static RoutingRequest RequestOf(JobSpec spec, string? owner) =>
+        RequestOf(spec, owner, new JobNeeds(spec.Workflows));
 
-    /// <inheritdoc cref="RequestOf(JobSpec)"/>
+    /// <inheritdoc cref="RequestOf(JobSpec, string)"/>
     /// <param name="needs">In each of the datacenters.</param>
-    public static RoutingRequest RequestOf(JobSpec spec, DatacenterChoice choice, JobNeeds needs)
+    public static RoutingRequest RequestOf(JobSpec spec, string? owner, JobNeeds needs)
     {
-        var (count, preferred, only) = choice.AtStart();
-        return new(count, needs.CoresAtPeak, preferred, only, WorkflowRequests.ListNames(spec.AllWorkflows))
+        var (count, preferred, only) = spec.Datacenters.AtStart();
+        var tools = spec.Workflows.Where(workflow => workflow.Tool is not null)
+            .Select(workflow => ToolRules.Of(workflow.Tool!.Tool).Name);
+        return new(count, needs.CoresAtPeak, preferred, only)
         {
             Demand = needs,
-            Work = WorkflowRequests.IdentifyWork(spec.Workflows),
-            HasSlo = spec.Slo is not null,
-            Baseline = spec.Baseline,
+            Workload = WorkloadOf(spec, owner),
+            Tools = [.. tools.Distinct()],
+            Earlier = spec.Baseline,
             WaitsForWorkers = spec.MaxWait is not null,
         };
     }
@@ -85,9 +87,11 @@ public sealed partial class DatacenterRouting
             PredictRttMs(datacenter))
         {
             SloLevel = slo?.Level,
-            SlowTargets = _slo.ListSlowTargets(datacenter.Name, request.Targets, now),
-            Targets = _slo.StandingOf(datacenter.Name, request.Targets, now),
-            Hint = _slo.GetHint(request.Work, datacenter.Name, now),
+            IsTooSmall = heard is { IsGathering: false, Workers: > 0 }
+                && request.Demand.LacksWorkers(heard.WorkersWith),
+            MissingTool = request.Tools.FirstOrDefault(heard.MissingTools.Contains),
+            Findings = _slo.ListFindings(datacenter.Name, request.Workload, now),
+            LastFault = _slo.FindRecentFault(datacenter.Name, request.Workload.Work, now),
             Signals = signals,
         };
     }

@@ -27,7 +27,7 @@ public sealed partial class DatacenterRouting
     private readonly GateJobManager _routes;
     private readonly Outbox<RouteEffect> _effects = new();
     private readonly SortedMap<string, DatacenterPressure> _pressures = [];
-    private readonly LatencyComparisons _slo;
+    private readonly PartComparisons _slo;
     private readonly OneWayLinks _links;
 
     // Network coordinates of managers.
@@ -48,11 +48,10 @@ public sealed partial class DatacenterRouting
         }
 
         _capacity = new GateCapacity(config.Capacity, isAlone: topology.Gates.Count == 1);
-        _slo = new LatencyComparisons(config.Slo);
+        _slo = new PartComparisons(config.Slo);
         _links = new OneWayLinks(SilenceMax);
         _routes = new GateJobManager(
-            config.Routing, config.Capacity, config.Hysteresis,
-            topology.Datacenters.SelectMany(dc => dc.Managers));
+            config.Routing, config.Capacity, topology.Datacenters.SelectMany(dc => dc.Managers));
         _vivaldi = new Vivaldi(default, seed: 0);
     }
 
@@ -90,9 +89,9 @@ public sealed partial class DatacenterRouting
     }
 
     /// <summary>Routes a new job.</summary>
-    public RoutingDecision Route(JobSpec spec, Turn turn)
+    public RoutingDecision Route(JobSpec spec, string? owner, Turn turn)
     {
-        var request = RequestOf(spec);
+        var request = RequestOf(spec, owner);
         Step(new RouteInput.Submitted(request, ViewOf(request, turn.Now)), turn.Now);
         var decision = CarryOutRouteEffects(turn);
         Invariant.Holds(decision is not null);

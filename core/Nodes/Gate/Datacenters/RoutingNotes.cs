@@ -12,19 +12,8 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
 {
     private const int LearnedMax = 4;
 
-    // Those that lack the workers for one of the job's workflows.
-    private readonly IReadOnlyList<string> _tooSmall = [];
-
-    public RoutingNotes(EligibleDatacenters eligible, IReadOnlyList<string> chosen)
-        : this(eligible.Decision, chosen) =>
-        _tooSmall = [.. eligible.All.Where(there => there.IsTooSmall).Select(there => there.Name)];
-
     /// <summary>The datacenters that the job would have got if they had the cores.</summary>
-    public IReadOnlyList<string> Spilled => [.. ListPassed(PassReason.Full).Select(one => one.Left)];
-
-    /// <summary>The datacenter that the job would have got if nothing was learned; null if it has got it.
-    /// </summary>
-    public string? Delaying => ListPassed(PassReason.Delaying).FirstOrDefault().Left;
+    public IReadOnlyList<string> Spilled => [.. ListFull().Select(place => place.Name)];
 
     private string Chosen => string.Join(", ", chosen);
 
@@ -35,16 +24,20 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         $"spillover: {from} lacks free cores, so the job goes to {to}"
         + (saved > Duration.Zero ? $". That saves a wait of about {RoutingExplanation.Wait(saved)}" : ""));
 
+    /// <summary>A job that waits in a datacenter leaves it, because a finding has begun.</summary>
+    public static DecisionNote DescribeAvoided(string from, string to) => Note(
+        DecisionNote.Slo, $"slo: a finding against {from} now applies to the job, so it goes to {to}");
+
     /// <param name="withUnused">Also tell what was learned if it has not changed the choice.</param>
     public IReadOnlyList<DecisionNote> All(bool withUnused)
     {
         if (chosen.Count == 0) return [];
         IEnumerable<DecisionNote> notes =
         [
-            .. DescribeLatencies(),
-            .. ListPassed(PassReason.Full).Select(one => DescribeSpill(one.Left, Chosen, one.SavedWait)),
-            .. DescribeDegraded(),
-            .. DescribeExcluded(),
+            .. DescribeFindings(),
+            .. DescribeDetours(),
+            .. ListFull().Select(left => DescribeSpill(left.Name, Chosen, FindSavedWait(left))),
+            .. DescribeFallbacks(),
             .. DescribeLearning(withUnused),
         ];
         return notes.Take(DecisionNote.StoredMax).ToArray();
@@ -53,9 +46,10 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
     /// <inheritdoc cref="All"/>
     public IEnumerable<DecisionNote> DescribeLearning(bool withUnused)
     {
-        var learned = decision.Ranking.Where(score => score.ObservedConfidence > 0).ToList();
+        var learned = decision.Ranking.Select(place => place.Score)
+            .Where(score => score.ObservedConfidence > 0).ToList();
         if (learned.Count == 0) yield break;
-        var beaten = Delaying;
+        var beaten = decision.Delaying is { } left && IsLeft(left) ? left.Name : null;
         if (beaten is null && !withUnused) yield break;
 
         var times = learned.OrderByDescending(score => score.Datacenter == beaten).Take(LearnedMax)
@@ -75,60 +69,60 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
         $"{score.Datacenter} "
         + $"{(score.IsPenalized ? "was silent earlier, so its delay counts as" : "delays jobs by")} "
         + $"{score.ObservedLatencyMs:F0} ms "
-        + $"({score.ObservedJobs} seen, the last {SlowTarget.DescribeAge(score.ObservedAge)})");
+        + $"({score.ObservedJobs} seen, the last {BlamedTarget.DescribeAge(score.ObservedAge)})");
 
-    private IEnumerable<DecisionNote> DescribeLatencies()
+    /// <summary>Why rule 1 puts the datacenter last; null if it does not.</summary>
+    private static string? FindLack(DatacenterCandidate candidate) =>
+        candidate.IsTooSmall ? "it lacks the workers for a workflow"
+        : candidate.MissingTool is { } tool ? $"its workers lack {tool}"
+        : candidate.IsReady ? null
+        : RoutingTexts.Of(CandidateFilter.ReasonOf(candidate));
+
+    private IEnumerable<DecisionNote> DescribeFindings() =>
+        from place in decision.Ranking
+        from finding in place.Candidate.Findings.Take(1)
+        let effect = chosen.Contains(place.Name) ? "runs there all the same" : $"goes to {Chosen}"
+        select Note(DecisionNote.Slo, $"slo: {finding.Describe($"in {place.Name}")}. This job {effect}");
+
+    private IEnumerable<DecisionNote> DescribeDetours()
     {
-        foreach (var name in decision.Order.Except(Spilled))
+        foreach (var left in decision.ListPassedBy(RoutingReason.LastJob).Where(IsLeft))
         {
-            if (FindCandidate(name) is not { Targets: not TargetStanding.Unblamed } slow) continue;
-            var what = slow.SlowTargets is [var first, ..]
-                ? first.Describe($"in {name}")
-                : $"every target that was compared does worse in {name} than elsewhere";
+            var (grade, age) = left.Candidate.LastFault!.Value;
             yield return Note(
                 DecisionNote.Slo,
-                $"slo: {what}"
-                + (chosen.Contains(name)
-                    ? ". The job runs there all the same"
-                    : $", so {name} is not chosen first"));
+                $"slo: the same work {(grade == PartGrade.Failing ? "failed" : "missed its slo")} in "
+                + $"{left.Name} {BlamedTarget.DescribeAge(age)}, so the job goes to {Chosen}. "
+                + "The target may have been bad for all");
         }
 
-        foreach (var (left, to, why) in decision.Detours.Where(one => chosen.Contains(one.For)))
-        {
-            if (why == DetourReason.Predicted)
-                yield return Note(
-                    DecisionNote.Slo,
-                    $"slo: the job goes to {to} in place of {left}, whose workers are busier");
-            if (why == DetourReason.Guess && FindCandidate(left)?.Hint is { } hint)
-                yield return Note(
-                    DecisionNote.Slo,
-                    $"slo: the same work {(hint.HasFailed ? "failed" : "missed its slo")} in {left} "
-                    + $"{SlowTarget.DescribeAge(hint.Age)}, so the job goes to {to}. This is a guess: "
-                    + "the target may have been bad for all");
-        }
+        foreach (var left in decision.ListPassedBy(RoutingReason.Prediction).Where(IsLeft))
+            yield return Note(
+                DecisionNote.Slo,
+                $"slo: the job goes to {Chosen} in place of {left.Name}, whose workers are busier");
     }
 
-    private IEnumerable<DecisionNote> DescribeDegraded() =>
-        from one in ListPassed(PassReason.Degraded)
-        select Note(DecisionNote.Learning, $"fallback: {one.Left} is degraded, so the job goes to {Chosen}");
+    private IEnumerable<DecisionNote> DescribeFallbacks()
+    {
+        var preferred = decision.Request.Preferred;
+        if (chosen.All(preferred.Contains)) return [];
+        var unfit = decision.Ranking.Select(place => (place.Name, Why: FindLack(place.Candidate)));
+        var excluded = decision.Excluded.Select(one => (one.Datacenter, (string?)RoutingTexts.Of(one)));
+        return
+            from left in unfit.Concat<(string Name, string? Why)>(excluded)
+            where left.Why is not null && preferred.Contains(left.Name) && !chosen.Contains(left.Name)
+            select Note(
+                DecisionNote.Learning,
+                $"fallback: the job prefers {left.Name}, but {left.Why}. It goes to {Chosen}");
+    }
 
-    private IEnumerable<DecisionNote> DescribeExcluded() =>
-        from left in decision.Excluded.Select(one => (Name: one.Datacenter, Why: RoutingTexts.Of(one)))
-            .Concat(_tooSmall.Except([.. chosen, .. Spilled])
-                .Select(name => (Name: name, Why: "it lacks the workers for a workflow")))
-        where IsPreferred(left.Name)
-        select Note(
-            DecisionNote.Learning,
-            $"fallback: the job prefers {left.Name}, but {left.Why}. It goes to {Chosen}");
+    private IEnumerable<RankedDatacenter> ListFull() =>
+        decision.ListPassedBy(RoutingReason.Spillover, RoutingReason.ShortestWait).Where(IsLeft);
 
-    // Shares and the sizes of workers can overrule the router.
-    private IEnumerable<PassedOver> ListPassed(PassReason why) => decision.Passed
-        .Where(one => one.Why == why && !chosen.Contains(one.Left) && chosen.Contains(one.For))
-        .DistinctBy(one => one.Left);
+    private Duration? FindSavedWait(RankedDatacenter left) =>
+        left.Candidate.Capacity.EstimatedWait - decision.LastPrimary.Candidate.Capacity.EstimatedWait;
 
-    private bool IsPreferred(string datacenter) =>
-        decision.Request.Preferred.Contains(datacenter) && !chosen.All(decision.Request.Preferred.Contains);
-
-    private DatacenterCandidate? FindCandidate(string name) =>
-        decision.View.Datacenters.FirstOrDefault(candidate => candidate.Name.Text == name);
+    // A datacenter with a share gets the job, whatever the router says.
+    private bool IsLeft(RankedDatacenter fallback) =>
+        !chosen.Contains(fallback.Name) && chosen.Contains(decision.LastPrimary.Name);
 }

@@ -6,10 +6,6 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 /// <summary>Compares the workers of datacenters with those that a job needs.</summary>
 public static class WorkerFit
 {
-    /// <summary>Whether the datacenter lacks the workers for one of the job's workflows.</summary>
-    public static bool IsTooSmall(DatacenterView datacenter, JobSpec spec) =>
-        IsTooSmall(datacenter, ListNeeds(spec));
-
     /// <summary>The fault of a job that can never start, because too few datacenters have the workers for it
     /// or could have them; else null.</summary>
     public static JobFault? FindFault(JobSpec spec, int minDcs, IReadOnlyList<DatacenterView> datacenters)

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -149,7 +150,7 @@ internal sealed class ClusterRequests(
         var (count, preferred, only) = preview.Datacenters;
         var request = new RoutingRequest(count, preview.CoresRequired, preferred, only)
         {
-            HasSlo = preview.HasSlo,
+            Workload = JobWorkload.Unknown with { HasSlo = preview.HasSlo },
         };
         turn.Answer(
             asked.Caller, new ClientResponse.Routed(RoutingReport.Of(routing.Preview(request, turn.Now))));
@@ -161,7 +162,7 @@ internal sealed class ClusterRequests(
     {
         var own = SubmissionCheck.Faults(spec, topology) is [_, ..] faults
             ? new ClientResponse.Invalid(faults)
-            : placement.Preview(self, spec, turn.Now);
+            : placement.Preview(self, spec, preview.Owner, turn.Now);
         if (own is not ClientResponse.Routed routed || preview.LocalOnly)
         {
             turn.Answer(asked.Caller, own);

@@ -47,11 +47,18 @@ internal sealed partial class JobWork
     /// <summary>How many of its own and its slots' entries are proposed and not committed.</summary>
     public int Proposed => _proposed.Count + _slots.Count(slot => slot.Proposed is not null);
 
-    /// <param name="root">The steps around a load avoid what their job avoids.</param>
-    public RoutingRequest GetRequest(LedgerJob job, LedgerJob root, DatacenterChoice choice) =>
-        ReferenceEquals(choice, job.Spec.Datacenters)
-            ? _request ??= DatacenterRouting.RequestOf(root.Spec, choice, GetDemand(job).Needs)
-            : DatacenterRouting.RequestOf(root.Spec, choice, GetDemand(job).Needs);
+    public RoutingRequest GetRequest(LedgerJob job, DatacenterChoice choice)
+    {
+        var request = _request ??= DatacenterRouting.RequestOf(job.Spec, job.Owner, GetDemand(job).Needs);
+        var (count, preferred, only) = choice.AtStart();
+        return request with
+        {
+            Count = count,
+            Preferred = preferred,
+            Only = only,
+            Earlier = job.Once?.Before?.Datacenter is { } before ? [before] : request.Earlier,
+        };
+    }
 
     public JobDemand GetDemand(LedgerJob job) =>
         _demand ??= new JobDemand(job.Submitted, job.Spec.Datacenters, new JobNeeds(job.Spec.Workflows));

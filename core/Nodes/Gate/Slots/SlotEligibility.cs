@@ -15,43 +15,29 @@ internal sealed class SlotEligibility(
     public static string? FindHome(LedgerJob job, LedgerSlot slot) =>
         job.Spec.Datacenters.Shares.ElementAtOrDefault(slot.Slot)?.Datacenter;
 
-    /// <summary>What the job allows and prefers for this slot.</summary>
-    public static DatacenterChoice GetChoice(LedgerJob job, LedgerSlot slot)
-    {
-        if (slot.Moved is { } moved)
-            return job.Spec.Datacenters.MovesOnLoss
-                ? job.Spec.Datacenters.AnyOne()
-                : new DatacenterChoice(1, [], [job.Slots[moved.From].Datacenter]);
-        return FindHome(job, slot) is { } home ? new DatacenterChoice(1, [], [home]) : job.Spec.Datacenters;
-    }
-
     /// <inheritdoc cref="WorkerFit.FindFault"/>
     public JobFault? FindSizeFault(JobSpec spec, int minDcs, Instant now) =>
         WorkerFit.FindFault(spec, minDcs, board.Views(now));
 
-    public EligibleDatacenters ListForNewJob(JobSpec spec, RoutingDecision decision, Instant now) =>
-        List(spec, decision, taken: [], refusals: [], now);
-
     /// <summary>For all slots of a job that gets its datacenters only after its <c>before</c> steps.
     /// </summary>
     public EligibleDatacenters ListForJob(LedgerJob job, Instant now) =>
-        List(job, job.Spec.Datacenters, taken: [], refusals: [], now);
+        List(GetRequest(job, job.Spec.Datacenters), taken: [], refusals: [], now);
 
     /// <summary>For a slot that has no datacenter, or may stay in its own.</summary>
     public EligibleDatacenters ListForSlot(LedSlot slot, Instant now)
     {
         // A datacenter that has the slot now no longer refuses it.
         var refusals = slot.Stored.Refusals.Where(refusal => refusal.Datacenter != slot.Datacenter).ToList();
-        return List(slot.Job, GetChoice(slot.Job, slot.Stored), ListTaken(slot), refusals, now);
+        return List(GetRequest(slot, now), ListTaken(slot), refusals, now);
     }
 
     /// <summary>Equal for slots that get the same list from <see cref="ListForSlot"/>.</summary>
-    public ulong Identify(LedSlot slot)
+    public ulong Identify(LedSlot slot, Instant now)
     {
-        var (job, work) = (slot.Job, works.GetOrAdd(slot.Job));
-        var needs = work.GetDemand(job).Needs;
+        var needs = works.GetOrAdd(slot.Job).GetDemand(slot.Job).Needs;
         var kind = default(Fingerprint);
-        work.GetRequest(job, jobs.RootOf(job), GetChoice(job, slot.Stored)).AddTo(ref kind);
+        GetRequest(slot, now).AddTo(ref kind);
         kind.Add(needs.Shape);
         kind.Add(needs.Length.Nanoseconds);
         foreach (var name in ListTaken(slot).Append(slot.Datacenter)) kind.Add(name);
@@ -65,7 +51,7 @@ internal sealed class SlotEligibility(
     {
         List<string> taken = [.. ListTaken(slot), slot.Datacenter];
         var refusals = forgetsRefusals ? [] : slot.Stored.Refusals;
-        return List(slot.Job, GetChoice(slot.Job, slot.Stored), taken, refusals, now);
+        return List(GetRequest(slot, now), taken, refusals, now);
     }
 
     /// <summary>Whether the part of a running slot would get its cores at once if it moved.</summary>
@@ -73,9 +59,54 @@ internal sealed class SlotEligibility(
     {
         var job = slot.Job;
         var demand = works.GetOrAdd(job).GetDemand(job) with { Datacenters = job.Spec.Datacenters.AnyOne() };
-        return List(job, demand.Datacenters, taken: [slot.Datacenter], refusals: [], now).ForMoves
+        return List(GetRequest(job, demand.Datacenters), taken: [slot.Datacenter], refusals: [], now).ForMoves
             .Any(there => board.Rooms(now).Any(room => room.Name == there.Name && room.Fits(demand, now)));
     }
+
+    /// <summary>Whether the job runs the <c>before</c> steps of another one.</summary>
+    public static bool RunsBefore(LedgerJob job) => job.Parent is not null && !job.Spec.Workflows[0].IsAfter;
+
+    /// <summary>The slot goes to this datacenter. Only a load can be the trial of a finding.</summary>
+    public void OnChosen(LedSlot slot, string datacenter, Turn turn)
+    {
+        if (slot.Job.Parent is null && routing.HasFindings)
+            routing.OnChosen(GetRequest(slot, turn.Now), datacenter, turn);
+    }
+
+    /// <summary>What the router must know for this slot. Steps go where their job's load runs.</summary>
+    private RoutingRequest GetRequest(LedSlot slot, Instant now)
+    {
+        var (job, root) = (slot.Job, jobs.RootOf(slot.Job));
+        if (job.Parent is null) return GetRequest(job, GetChoice(job, slot.Stored));
+        return RunsBefore(job)
+            ? GetRequest(root, root.Spec.Datacenters)
+            : GetRequest(job, GetChoiceForAfter(root, now));
+    }
+
+    /// <summary>What the job allows and prefers for this slot.</summary>
+    public static DatacenterChoice GetChoice(LedgerJob job, LedgerSlot slot)
+    {
+        if (slot.Moved is { } moved)
+            return job.Spec.Datacenters.MovesOnLoss
+                ? job.Spec.Datacenters.AnyOne()
+                : new DatacenterChoice(1, [], [job.Slots[moved.From].Datacenter]);
+        return FindHome(job, slot) is { } home ? new DatacenterChoice(1, [], [home]) : job.Spec.Datacenters;
+    }
+
+    /// <summary>If none of the job's datacenters is left, a clean-up from another that it allows is better
+    /// than none.</summary>
+    private DatacenterChoice GetChoiceForAfter(LedgerJob root, Instant now)
+    {
+        var ofLoad = root.Slots.Where(slot => slot.Stage == SlotStage.Starting || slot.Ran > Duration.Zero)
+            .Select(slot => slot.Datacenter).ToList();
+        var used = ofLoad.Count == 0 && root.Once?.Before?.Datacenter is { } before ? [before] : ofLoad;
+        used.RemoveAll(name => routing.IsGone(name, now) || board.IsDrained(name));
+        var allowed = root.Spec.Datacenters.AtStart().AnyOne();
+        return used.Count == 0 ? allowed : allowed with { Only = used };
+    }
+
+    private RoutingRequest GetRequest(LedgerJob job, DatacenterChoice choice) =>
+        works.GetOrAdd(job).GetRequest(job, choice);
 
     /// <summary>Datacenters that the job's other slots have or are about to have.</summary>
     private List<string> ListTaken(LedSlot slot)
@@ -91,19 +122,6 @@ internal sealed class SlotEligibility(
     }
 
     private EligibleDatacenters List(
-        LedgerJob job, DatacenterChoice choice, List<string> taken, IReadOnlyList<SlotRefusal> refusals,
-        Instant now)
-    {
-        var request = works.GetOrAdd(job).GetRequest(job, jobs.RootOf(job), choice);
-        return List(
-            job.Spec with { Datacenters = choice }, routing.Preview(request, now), taken, refusals, now);
-    }
-
-    private EligibleDatacenters List(
-        JobSpec spec, RoutingDecision decision, List<string> taken, IReadOnlyList<SlotRefusal> refusals,
-        Instant now) => new(
-        decision,
-        taken,
-        [.. refusals.Select(refusal => refusal.Datacenter)],
-        name => WorkerFit.IsTooSmall(board.View(name, now), spec));
+        RoutingRequest request, List<string> taken, IReadOnlyList<SlotRefusal> refusals, Instant now) =>
+        new(routing.Preview(request, now), taken, [.. refusals.Select(refusal => refusal.Datacenter)]);
 }

@@ -49,9 +49,20 @@ internal sealed class SpilloverView(
     public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now)
     {
         var led = works.GetSlot(jobs[slot.Job], slot.Slot);
-        var kind = eligibility.Identify(led);
+        // Steps need so few cores that they fit where the load would have to wait.
+        if (SlotEligibility.RunsBefore(led.Job))
+            return eligibility.ListForSlot(led, now).ForMoves.Take(1).Select(one => one.Name);
+        var kind = eligibility.Identify(led, now);
         return _eligible.GetValueOrDefault(kind)
             ?? (_eligible[kind] = [.. eligibility.ListForSlot(led, now).ForMoves.Select(one => one.Name)]);
+    }
+
+    public string? FindRefuge(QueuedSlot slot, Instant now)
+    {
+        var eligible = eligibility.ListForSlot(works.GetSlot(jobs[slot.Job], slot.Slot), now);
+        return eligible.All.Any(place => place.Name == slot.Datacenter && place.IsAvoided)
+            ? eligible.ForMoves.FirstOrDefault(place => !place.IsAvoided && !place.HasRefused)?.Name
+            : null;
     }
 
     public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait) =>

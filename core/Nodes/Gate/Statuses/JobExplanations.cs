@@ -33,7 +33,7 @@ internal sealed class JobExplanations(
 
     private static IReadOnlyList<string> DescribeRouting(RoutingDecision decision, LedgerJob job) =>
     [
-        .. RoutingExplanation.Lines(decision, job.Slots.Select(slot => slot.Datacenter)),
+        .. RoutingExplanation.Lines(decision),
         .. new RoutingNotes(decision, [.. decision.Primaries]).DescribeLearning(withUnused: true)
             .Where(note => !job.Notes.Contains(note)).Select(note => note.ToLine()),
     ];

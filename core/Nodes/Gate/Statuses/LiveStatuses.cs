@@ -50,7 +50,7 @@ internal sealed class LiveStatuses(
             Revision = GetRevision(job, now),
             StopsBy = job.IsCancelling ? deadlines.GetWallEnd(job, now) : null,
             SharedWith = targets.ListMet(job, now),
-            Slo = routing.SloLines(job.Spec, datacenters.Distinct(StringComparer.Ordinal), now),
+            Slo = routing.SloLines(job.Spec, job.Owner, datacenters.Distinct(StringComparer.Ordinal), now),
             Child = jobs.ChildOf(job) is { } child ? (child, CollectSlots(child, now)) : null,
         };
     }

@@ -98,12 +98,22 @@ internal static class JobStatuses
             notes.Add(DecisionNote.DescribeFallback(refused.Refusals[0].Datacenter, refused.Datacenter));
 
         var used = job.Slots.Sum(slot => CountRetries(job, slot, live));
-        var all = job.Terms.RetryBudget;
-        if (used > 0)
-            notes.Add(new DecisionNote(
-                DecisionNote.Retries,
-                $"retries: {used} of {all} used, {all - used} left; "
-                + $"a workflow may use {job.Terms.RetryBudgetPerWorkflow}"));
+        if (used > 0) notes.Add(new DecisionNote(DecisionNote.Retries, DescribeRetries(job, used)));
         return notes;
+    }
+
+    private static string DescribeRetries(LedgerJob job, int used)
+    {
+        var (all, each) = (job.Terms.RetryBudget, job.Terms.RetryBudgetPerWorkflow);
+        var exhausted = job.Slots.SelectMany(slot => slot.Outcome?.Workflows ?? [])
+            .FirstOrDefault(result => result.Outcome.IsExhausted);
+        if (exhausted is null)
+            return $"retries: {used} of {all} used, {all - used} left; a workflow may use {each}";
+
+        var workflow = job.Spec.Workflows[exhausted.Workflow].Name;
+        return used >= all
+            ? $"retries: {used} of {all} used, which is the job's limit; raise retryBudget"
+            : $"retries: workflow {workflow} has used its limit of {each}, "
+                + $"and the job {used} of {all}; raise retryBudgetPerWorkflow";
     }
 }

@@ -26,11 +26,11 @@ internal static class RouteCommand
         };
         var command = new DescribedCommand("route", "Show which datacenters would run a job, and why", """
             It gives the answer that 'submit' would give now, and submits nothing. --verbose lists all
-            datacenters in the order in which the job would try them, with the parts of each score.
+            datacenters in the order in which the job would try them, with their waits, health and latencies.
 
             Examples:
               hyperscale route job.yaml --target http://127.0.0.1:8080
-              hyperscale route job.yaml --json | jq '.datacenters[] | {datacenter, score}'
+              hyperscale route job.yaml --json | jq '.datacenters[] | {datacenter, wait}'
             """)
         {
             file, target, variables, gates, json, dryRun,

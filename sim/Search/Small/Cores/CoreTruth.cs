@@ -40,6 +40,7 @@ internal sealed class CoreTruth(int[] sizes, List<Work> queue, List<Work> starte
     public void OnStart(Work work, Stage stage, IReadOnlyList<int> workers, Instant now)
     {
         var turn = TurnAt(now);
+        var ahead = queue.Contains(work) ? ListAhead(work) : [];
         if (queue.Remove(work))
         {
             if (!HasLaterWork && IsAllAsPlanned(now)) _undisturbed.Add(work);
@@ -53,6 +54,7 @@ internal sealed class CoreTruth(int[] sizes, List<Work> queue, List<Work> starte
             isReady && workers.Distinct().Count() == stage.Workers
             && workers.All(worker => FreeOn(worker, RunningAt(now)) >= 0),
             () => $"{work} gets the workers {string.Join(", ", workers)}, which lack the cores");
+        JudgePassing(work, ahead, now);
         if (turn is not var (first, at) || first == work) return;
         // Work that is late counts as over, so it cannot excuse those that pass.
         rules.Require(
@@ -75,12 +77,48 @@ internal sealed class CoreTruth(int[] sizes, List<Work> queue, List<Work> starte
             rules.Require(NoStarvation, now < promised, () => $"{job} was to start at {promised}");
         if (TurnAt(now) is not var (first, at)) return;
         if (_promise?.Job != first && IsAllAsPlanned(now)) _promise = (first, FirstFit(first, now));
-        var idle = queue.Find(work => Fits(work.First, running)
-            && (work == first
-                || (work.Stages.Count + first.Stages.Count == 2 && now + work.First.Length < at)));
+        var idle = queue.Find(work => Fits(work.First, running) && (work == first || DelaysNobody(work)));
         rules.Require(
-            NoIdleCores, idle is null, () => $"{idle} waits at {now}; it fits, and would not delay {first}");
+            NoIdleCores, idle is null, () => $"{idle} waits at {now}; it fits, and would delay nobody");
+
+        // It ends before any earlier job could start.
+        bool DelaysNobody(Work work) => work.Stages.Count == 1 && now + work.First.Length < at
+            && ListAhead(work).All(earlier =>
+                earlier.Stages.Count == 1 && now + work.First.Length < FirstFit(earlier, now));
     }
+
+    /// <summary>With one worker and no later workflows, plain counting tells when each waiting job starts. No
+    /// job that passes may change that.</summary>
+    private void JudgePassing(Work work, List<Work> ahead, Instant now)
+    {
+        if (sizes.Length > 1 || !IsAllAsPlanned(now) || HasLaterWork) return;
+        if (ahead.Append(work).Any(one => one.Stages.Count > 1)) return;
+
+        var without = ListStarts(ahead, RunningAt(now).Where(part => part.Job != work), now);
+        var with = ListStarts(ahead, RunningAt(now), now);
+        var delayed = ahead.Where((_, place) => with[place] > without[place]).FirstOrDefault();
+        rules.Require(NoStarvation, delayed is null, () => $"{work} starts at {now}, and delays {delayed}");
+    }
+
+    private List<Instant> ListStarts(List<Work> waiting, IEnumerable<Part> running, Instant now)
+    {
+        List<(Instant From, Instant Until, int Cores)> uses =
+            [.. running.Select(part => (now, part.PlannedEnd, part.Cores))];
+        return waiting.ConvertAll(work =>
+        {
+            var (cores, length) = (work.First.Cores, work.First.Length);
+            var start = uses.Select(use => use.Until).Append(now).Order().First(from => uses
+                .Select(use => use.From).Where(at => at > from && at < from + length).Append(from)
+                .All(at => cores + UsedAt(at) <= sizes[0]));
+            uses.Add((start, start + length, cores));
+            return start;
+        });
+
+        int UsedAt(Instant at) => uses.Where(use => use.From <= at && at < use.Until).Sum(use => use.Cores);
+    }
+
+    private List<Work> ListAhead(Work work) =>
+        [.. queue.TakeWhile(earlier => earlier != work).Where(earlier => Fits(earlier.First, []))];
 
     private bool IsAllAsPlanned(Instant now) => RunningAt(now).All(part => part.End == part.PlannedEnd);
 

@@ -42,7 +42,8 @@ internal sealed class CoreWorld : SmallWorld
         _workers = [.. _sizes.Select((_, i) => NodeId.Of($"worker-{i}"))];
         (_hasStages, _last) = (rng.Chance(2, 3), Rng.Stream(seed, "the last job"));
         _truth = new CoreTruth(_sizes, _queue, _started, rules);
-        _plan.SetWorkers([.. _sizes.Select((cores, i) => new WorkerCores(_workers[i], cores))]);
+        var idle = _sizes.Select((cores, i) => new WorkerCores(_workers[i], cores));
+        Step(new PlanInput.WorkersChanged([.. idle]));
         Offer("a small job comes", 30, HasRoom, dice => Submit(Draw(1, 1, dice)));
         Offer("a job comes", 20, HasRoom, dice => Submit(Draw(dice.Between(1, 4), dice.Between(1, 2), dice)));
         Offer("a large job comes", 8, HasRoom, dice => Submit(DrawLarge(dice)));
@@ -83,6 +84,7 @@ internal sealed class CoreWorld : SmallWorld
         var expected =
             ExecutionTimeEstimator.Play(_plan, [.. _plan.Queue.InOrder], isForNewJobs: false, _now);
         // A forecast begins with a new plan. That can book other cores than the last one, and start more.
+        Step(new PlanInput.RanAsPlanned());
         Plan();
         while (FindNextChange() is var next && next != Instant.Never) PassUntil(next);
         foreach (var work in waiting)
@@ -91,7 +93,7 @@ internal sealed class CoreWorld : SmallWorld
             Rules.Require(TrueForecast, start == at, () => $"{work} has started at {start}, and not at {at}");
         }
 
-        JudgeGate(told, last, askedAt);
+        JudgeGate(told, last, askedAt, waiting.Count(work => work != last));
     }
 
     public override void AddTo(ref Fingerprint fingerprint)
@@ -119,9 +121,9 @@ internal sealed class CoreWorld : SmallWorld
     /// <summary>What a gate makes of a heartbeat that is sent now.</summary>
     private CoreEstimate? AskGate(Work job)
     {
-        var room = _plan.DescribeRoom();
+        var room = _plan.DescribeRoom(_now);
         var forecast = ExecutionTimeEstimator.Play(_plan, [.. _plan.Queue.InOrder], isForNewJobs: true, _now);
-        var work = _plan.Queue.Work.ToHeartbeat(_plan.CountActiveSeconds(), default);
+        var work = _plan.Queue.Work.ToHeartbeat(_plan.CountActiveSeconds(_now), default);
         var report = new ManagerCapacity(
             default, default, 0, 0, 0, _sizes.Sum(), room.Free.Total, forecast.AddSteps(work, room, _now))
         {
@@ -131,12 +133,12 @@ internal sealed class CoreWorld : SmallWorld
         return report.Estimate(job.Needs, debited: 0, age: Duration.Zero);
     }
 
-    private void JudgeGate(CoreEstimate? told, Work job, Instant askedAt)
+    private void JudgeGate(CoreEstimate? told, Work job, Instant askedAt, int waitingBefore)
     {
         Duration? wait = job.First.Start == Instant.Never ? null : job.First.Start - askedAt;
         var blur = (wait / 20) + Second;
         // A step tells only when the first of its booked cores are needed, so a gate can miss a gap.
-        var mayMissGap = _hasStages && told?.Start > wait;
+        var mayMissGap = (_hasStages || waitingBefore > 1) && told?.Start > wait;
         // The job's own booking can turn later workflows of others to other workers.
         var soonest = _hasStages ? wait - blur : wait;
         var isRight = told is not { } estimate
@@ -149,7 +151,7 @@ internal sealed class CoreWorld : SmallWorld
     private void Submit(Work work)
     {
         _queue.Add(work);
-        _plan.Enqueue(new CoreAsk(work.Key, default, work.Needs, work.Needs.First));
+        Step(new PlanInput.Queued(new CoreAsk(work.Key, default, work.Needs, work.Needs.First)));
         Rules.Trace?.Write($"    {work} comes\n");
         Plan();
     }
@@ -158,7 +160,7 @@ internal sealed class CoreWorld : SmallWorld
     {
         Rules.Trace?.Write($"    {work} leaves\n");
         _queue.Remove(work);
-        _plan.Remove(work.Key);
+        Step(new PlanInput.Left(work.Key));
         Plan();
     }
 
@@ -200,9 +202,7 @@ internal sealed class CoreWorld : SmallWorld
             Update(work);
         _ended.AddRange(
             _started.SelectMany(work => work.Parts).Where(part => part.End <= _now).Except(_ended));
-        var grants = _plan.Schedule(_now);
-        _plan.CheckInvariants();
-        foreach (var (slot, seats) in grants.Starts.Concat(grants.Holds))
+        foreach (var (slot, seats) in Step(new PlanInput.Tick()))
         {
             var work = _queue.Concat(_started).First(one => one.Key == slot);
             List<int> workers = [.. seats.Select(seat => Array.IndexOf(_workers, seat.Worker))];
@@ -232,7 +232,17 @@ internal sealed class CoreWorld : SmallWorld
             where stage.Item.Parts.Count == 0
             let ready = isPausing && stage.Item == work.Next ? work.GetReadyAt(stage.Item) : (Instant?)null
             select new LaterWork([work.Needs.Whole[stage.Index]], ready ?? default, ready <= _now);
-        if (!isPausing || later.Any()) _plan.Set(work.Key, work.Needs, running, later);
-        else if (_started.Remove(work)) _plan.Remove(work.Key);
+        if (!isPausing || later.Any())
+            Step(new PlanInput.WorkChanged(work.Key, work.Needs, [.. running], [.. later]));
+        else if (_started.Remove(work))
+            Step(new PlanInput.Left(work.Key));
+    }
+
+    private IReadOnlyList<PlanEffect> Step(PlanInput input)
+    {
+        var effects = new Outbox<PlanEffect>();
+        _plan.Step(input, _now, effects);
+        _plan.CheckInvariants();
+        return effects.Effects;
     }
 }

@@ -5,8 +5,10 @@ using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers.Beliefs;
 
 namespace Hyperscale.Det.Sim.Search.Small.Routes;
@@ -38,13 +40,17 @@ internal sealed record ModelJob(
 
     public LatencySlo? Wanted => Spec.Slo is { } slo ? new(slo.P50Ms, slo.P95Ms, slo.P99Ms) : null;
 
-    /// <summary>Its requests, as the target answers its datacenter at the end.</summary>
-    public RequestLatency Measure(Instant now)
+    /// <summary>Its result, as the target answers its datacenter at the end.</summary>
+    public Message.SlotFinished Finish(Instant now)
     {
         var (latency, failed) = Place.Answer();
-        return RequestLatency.Of(
+        var request = RequestLatency.Of(
             Request, Wanted ?? default, LatencyObservation.Of(latency.ToDigest()), failed,
             (now - Start, Duration.Longer(now - End, Duration.Zero)), GateConfig.Default.Slo);
+        var state = Place.IsRefused ? AttemptState.Failed : AttemptState.Completed;
+        var result = new WorkflowResult(0, 1, "worker", new(state, "", 0, AttemptStats.None, default));
+        var outcome = new SlotOutcome(Place.IsRefused ? SlotState.Failed : SlotState.Completed, "", [result]);
+        return new Message.SlotFinished(new SlotKey(Id, 0, 1), outcome) { Requests = [request] };
     }
 }
 
@@ -176,7 +182,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
     /// <summary>What the target makes of a thousand requests.</summary>
     public (LatencyDigest Succeeded, long Failed) Answer() => IsRefused
         ? (LatencyDigest.Empty, 1000)
-        : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 990)]), Slowness > 1 ? 10 : 0);
+        : (LatencyDigest.From([(UsualLatencyMicroseconds * Slowness, 1000)]), 0);
 
     public void OnEchoed(NodeId gate, Message.HeartbeatEchoed echo) =>
         _place.Observe(gate, echo.Coordinate, roundTrip);
@@ -223,11 +229,7 @@ internal sealed class ModelDatacenter(string name, int cores, int managers, Dura
 
     private void Measure(ModelJob job, Instant now)
     {
-        var (latency, failed) = Answer();
-        var measured = new LatencyInput.Measured(job.Request, job.Wanted, latency, failed, RouterWorld.Beat)
-        {
-            Work = WorkflowRequests.IdentifyWork(job.Spec.Workflows),
-        };
-        _latencies.Step(measured, now, new());
+        if (job.Wanted is { } wanted)
+            _latencies.Step(new LatencyInput.Measured(job.Request, wanted, Answer().Succeeded), now, new());
     }
 }

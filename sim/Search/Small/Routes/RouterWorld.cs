@@ -94,7 +94,7 @@ internal sealed class RouterWorld : SmallWorld
         _gates.RemoveRange(1, _gates.Count - 1);
         var slow = Stream(10, null)[^1];
         slow.Overhead = Second * 3;
-        // It keeps its jobs for the hold-down, and until the first slow results have come.
+        // It keeps its jobs until the first slow results have come.
         var got = Stream(40, null).Count(one => one == slow);
         Rules.Require(
             LeavesSlow, got <= 10,
@@ -211,7 +211,7 @@ internal sealed class RouterWorld : SmallWorld
         }
 
         // No heartbeat matters until all that the gate has learned is forgotten.
-        _now += Duration.FromMinutes(40);
+        _now += Duration.FromMinutes(10 * 60);
         _letters.Clear();
         Pass(Beat * 12);
     }
@@ -245,12 +245,12 @@ internal sealed class RouterWorld : SmallWorld
         foreach (var gate in _gates)
         {
             var decision = gate.Route(JobOf(1, Second, Wanted, [], []).ToSpec());
-            var standing = decision.View.Datacenters[0].Targets;
-            var delayMs = decision.Ranking.First(one => one.Datacenter == bad.Name).ObservedLatencyMs;
+            var findings = decision.View.Datacenters[0].Findings.Count;
+            var delayMs = decision.Ranking.First(one => one.Name == bad.Name).Score.ObservedLatencyMs;
             Rules.Require(
-                LearningLasts, standing == TargetStanding.Slow && delayMs > 2900,
-                () => $"after a rolling restart, {gate.Name} sees {bad.Name} as {standing}, "
-                    + $"with a delay of {delayMs:0} ms");
+                LearningLasts, findings == 1 && delayMs > 2900,
+                () => $"after a rolling restart, {gate.Name} has {findings} findings against {bad.Name}, "
+                    + $"and a delay of {delayMs:0} ms");
         }
 
         Renew();
@@ -263,8 +263,8 @@ internal sealed class RouterWorld : SmallWorld
         SlowTarget([slow], _ailment.Slowness);
         foreach (var one in Datacenters[..2])
             foreach (var target in (string[])["shop.test", "bank.test"])
-                Submit(JobOf(1, Second * 400, Wanted, [], [one.Name]) with { Target = target });
-        Expect(Second * 55, DatacenterHealth.Healthy);
+                Submit(JobOf(1, Second * 20, Wanted, [], [one.Name]) with { Target = target });
+        Expect(Second * 75, DatacenterHealth.Healthy);
         Expect(Second * 120, (DatacenterHealth)Math.Min((int)_ailment.Health, (int)DatacenterHealth.Busy));
         Expect(Second * 160, _ailment.Health);
 
@@ -298,7 +298,7 @@ internal sealed class RouterWorld : SmallWorld
     private void SlowTarget(List<ModelDatacenter> where, int times, bool refuses = false)
     {
         foreach (var one in where) (one.Slowness, one.IsRefused) = (times, refuses);
-        // A gate compares the latencies of some minutes, which need not be of the same moment.
+        // A gate compares parts that need not be of the same moment.
         foreach (var one in Datacenters) one.WasSlower |= one.Slowness > 1 || one.IsRefused;
     }
 
@@ -316,12 +316,13 @@ internal sealed class RouterWorld : SmallWorld
         var spec = planned.ToSpec();
         var decision = _gates[gate].Route(spec);
         var chosen = Datacenters.Find(one => decision.Primaries.Contains(one.Name));
-        var scores = decision.Ranking.Select(one => $"{one.Datacenter} {one.Bucket} {one.Score:0.#}");
+        var scores = decision.Ranking.Select(one => $"{one.Name} {one.Score.Bucket} {one.Score.Score:0.#}");
         Rules.Trace?.Write($"    {_now} {decision.Reason}: {string.Join(", ", scores)}\n");
         JudgeChoice(_gates[gate], spec, chosen);
         foreach (var spill in decision.Spillovers.Where(one => one.ShouldSpill)) JudgeSpill(decision, spill);
         if (chosen is null) return null;
         var job = new ModelJob(new(0, ++_jobs), spec, gate, chosen, _now, chosen.Overhead) { Fails = fails };
+        _letters.AddRange(_gates[gate].Choose(decision.Request, chosen));
         _gates[gate].Dispatch(job);
         _asked.Add(job);
         return job;
@@ -353,12 +354,12 @@ internal sealed class RouterWorld : SmallWorld
         Rules.Require(
             Eligible, chosen is null ? usable.Count == 0 : (free is null ? allowed : usable).Contains(chosen),
             () => $"a job goes to {chosen?.Name ?? "nobody"}; {free?.Name} may have it, and answers");
-        if (free is null || chosen is null) return;
+        if (free is null || chosen is null || spec.Datacenters.Preferred.Count > 0) return;
         Rules.Require(
             FreeCores, gate.GetCores(chosen).GetFree(_now).Most > 0,
             () => $"a job goes to {chosen.Name}, which is full; {free.Name} has its cores free");
         Rules.Require(
-            AvoidsPressure, !gate.IsPressed(chosen) || spec.Datacenters.Preferred.Contains(chosen.Name),
+            AvoidsPressure, !gate.IsPressed(chosen),
             () => $"a job goes to {chosen.Name}, which is under pressure; {free.Name} has its cores free");
     }
 

@@ -87,7 +87,17 @@ internal sealed class RoutingGate
 
     public KnownCores GetCores(ModelDatacenter datacenter) => _cores[datacenter.Name];
 
-    public RoutingDecision Route(JobSpec spec) => Routing.Route(spec, NewTurn());
+    public RoutingDecision Route(JobSpec spec) => Routing.Route(spec, owner: null, NewTurn());
+
+    /// <summary>Returns what it sends to the other gates.</summary>
+    public List<DebitLetter> Choose(RoutingRequest job, ModelDatacenter datacenter)
+    {
+        var turn = NewTurn();
+        Routing.OnChosen(job, datacenter.Name, turn);
+        var letters = ListLetters(turn);
+        if (letters.Count > 0) _untoldSince = null;
+        return letters;
+    }
 
     public void Hear(ModelHeartbeat heartbeat)
     {
@@ -196,7 +206,11 @@ internal sealed class RoutingGate
         Routing.OnFinished(job.Id, 0, datacenter, held, Now);
         Routing.OnReported(job.Id, 0, datacenter, job.Fails ? SlotState.Failed : SlotState.Completed, turn);
         if (datacenter == job.Place.Name && job.Start != Instant.Never)
-            Routing.OnMeasured(job.Id, job.Spec, datacenter, [job.Measure(Now)], turn);
+        {
+            var work = WorkflowRequests.IdentifyWork(job.Spec, owner: null, part: 0);
+            Routing.OnMeasured(job.Finish(Now), job.Spec, work, datacenter, turn);
+        }
+
         JudgeBlame(turn);
         var delays = _delays[job.Place.Name];
         if (Release(job) && datacenter == job.Place.Name && !job.Fails)
@@ -221,10 +235,10 @@ internal sealed class RoutingGate
         Routing.CheckInvariants();
         var decision = Routing.Preview(new RoutingRequest(1, 1, [], []), Now);
         // Without a coordinate, the gate knows no round trip.
-        foreach (var score in decision.Ranking)
+        foreach (var score in decision.Ranking.Select(place => place.Score))
         {
             var (told, rttMs) =
-                (score.BlendedLatencyMs, decision.View.IsBootstrap ? 1 : score.PredictedRttMs);
+                (score.BlendedLatencyMs, decision.View.IsBootstrap ? 10 : score.PredictedRttMs);
             Rules.Require(
                 LearnsTheTruth,
                 _delays[score.Datacenter].Expects(told, rttMs, Now),

@@ -62,6 +62,8 @@ public sealed class SlotSpilloverTests
 
         public IEnumerable<string> ListEligible(QueuedSlot slot, Instant now) => [slot.Datacenter, "idle"];
 
+        public string? FindRefuge(QueuedSlot slot, Instant now) => null;
+
         public bool MayLeave(QueuedSlot slot, IDraftRoom to, Duration wait) => slot.Slot == 1;
     }
 

@@ -57,16 +57,11 @@ public sealed class SpilloverEvaluatorTests
     public void The_penalty_is_the_difference_of_round_trips(int rttMs, bool spills) =>
         Assert.Equal(spills, Evaluate(Primary, Dc("a", free: 8, rttMs: rttMs)).ShouldSpill);
 
-    [Theory]
-    [InlineData(DatacenterHealth.Busy, DatacenterHealth.Healthy, true)]
-    [InlineData(DatacenterHealth.Busy, DatacenterHealth.Busy, true)]
-    [InlineData(DatacenterHealth.Busy, DatacenterHealth.Degraded, false)]
-    [InlineData(DatacenterHealth.Healthy, DatacenterHealth.Busy, false)]
-    public void Health_does_not_get_worse(DatacenterHealth home, DatacenterHealth there, bool spills) =>
-        Assert.Equal(
-            spills,
-            Evaluate(Dc("home", free: 0, wait: 600, health: home), Dc("a", free: 8, health: there))
-                .ShouldSpill);
+    [Fact]
+    public void A_ratio_below_one_half_counts() => AssertSpills(
+        "a",
+        SpilloverEvaluator.Evaluate(
+            CapacityConfig.Default with { MinImprovementRatio = 0.1 }, Primary, [Dc("a", 0, wait: 540)]));
 
     [Fact]
     public void Stale_candidates_do_not_count() =>
@@ -94,31 +89,11 @@ public sealed class SpilloverEvaluatorTests
     }
 
     [Fact]
-    public void The_best_is_that_of_the_shortest_wait_then_the_least_penalty_then_the_first_name()
-    {
-        AssertSpills(
-            "c", Evaluate(Primary, Dc("a", 0, wait: 10), Dc("b", 8, rttMs: 50), Dc("c", 8, rttMs: 40)));
-        AssertSpills("a", Evaluate(Primary, Dc("b", 8, rttMs: 40), Dc("a", 8, rttMs: 40)));
-    }
+    public void The_best_is_the_first_with_the_shortest_wait() => AssertSpills(
+        "b", Evaluate(Primary, Dc("a", 0, wait: 10), Dc("b", 8, rttMs: 50), Dc("c", 8, rttMs: 40)));
 
     [Fact]
-    public void The_decision_does_not_depend_on_the_order_of_the_candidates() =>
-        Gen.Select(Any, Any.List[0, 6], Gen.Int[0, 1000]).Sample((home, others, seed) =>
-        {
-            List<SpilloverCandidate> distinct = [.. others.DistinctBy(other => other.Capacity.Datacenter)];
-            var mixed = distinct.ToArray();
-            var rng = new Rng((ulong)seed);
-            for (var i = mixed.Length - 1; i > 0; i--)
-            {
-                var j = (int)rng.Below(i + 1);
-                (mixed[i], mixed[j]) = (mixed[j], mixed[i]);
-            }
-
-            Assert.Equal(Evaluate(home, [.. distinct]), Evaluate(home, mixed));
-        });
-
-    [Fact]
-    public void Whoever_spills_finds_cores_sooner_in_health_that_is_no_worse() =>
+    public void Whoever_spills_finds_cores_sooner() =>
         Gen.Select(Any, Any.List[0, 6]).Sample((home, others) =>
         {
             var decision = Evaluate(home, [.. others.DistinctBy(other => other.Capacity.Datacenter)]);
@@ -126,7 +101,6 @@ public sealed class SpilloverEvaluatorTests
             var chosen = others.DistinctBy(other => other.Capacity.Datacenter)
                 .Single(other => other.Capacity.Datacenter == decision.SpilloverDatacenter);
 
-            Assert.True(chosen.Capacity.Health <= home.Capacity.Health);
             Assert.True(chosen.Capacity.IsFresh);
             Assert.True(decision.PrimaryWait is null || decision.SpilloverWait * 2 <= decision.PrimaryWait);
             Assert.True(decision.LatencyPenaltyMs <= 100);

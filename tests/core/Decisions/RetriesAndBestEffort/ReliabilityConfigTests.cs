@@ -52,8 +52,8 @@ public sealed class ReliabilityConfigTests
     [InlineData("RETRY_BUDGET_MAX", "51", "RETRY_BUDGET_MAX: is '51'; use a whole number from 0 to 50")]
     [InlineData("RETRY_BUDGET_DEFAULT", "-1",
         "RETRY_BUDGET_DEFAULT: is '-1'; use a whole number from 0 to 50")]
-    [InlineData("RETRY_BUDGET_PER_WORKFLOW_MAX", "6",
-        "RETRY_BUDGET_PER_WORKFLOW_MAX: is '6'; use a whole number from 0 to 5")]
+    [InlineData("RETRY_BUDGET_PER_WORKFLOW_MAX", "51",
+        "RETRY_BUDGET_PER_WORKFLOW_MAX: is '51'; use a whole number from 0 to 50")]
     public void A_budget_out_of_range_is_told(string name, string value, string fault)
     {
         Retries((name, value));
@@ -100,7 +100,9 @@ public sealed class ReliabilityConfigTests
         Assert.Equal(
             [
                 new JobNote("$.retryBudget", "is 30; lowered to 10, the maximum"),
-                new JobNote("$.retryBudgetPerWorkflow", "is 4; lowered to 3, the maximum"),
+                new JobNote(
+                    "$.retryBudgetPerWorkflow",
+                    "is 4; lowered to 3 by the gate's RETRY_BUDGET_PER_WORKFLOW_MAX"),
                 new JobNote("$.bestEffort.minDcs", "is 9; changed to 2 for 2 datacenters"),
                 new JobNote("$.bestEffort.deadline", "is 1m30s; lowered to 1m, the maximum"),
             ],

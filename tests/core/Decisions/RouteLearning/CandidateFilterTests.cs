@@ -17,19 +17,6 @@ public sealed class CandidateFilterTests
         Assert.Equal(ExclusionReason.None, Of(Dc("a", health: DatacenterHealth.Degraded)));
     }
 
-    private static bool IsFull(DatacenterCandidate candidate) =>
-        new RoutingScorer(new PlainLatencies(), ScoreWeights.Default)
-            .Score(candidate, Request(), false, At(0)).IsFull;
-
-    [Fact]
-    public void Full_is_who_is_busy_for_want_of_a_core_alone()
-    {
-        Assert.True(IsFull(Full("a")));
-        Assert.False(IsFull(Dc("a", free: 0)));
-        Assert.False(IsFull(Full("a") with { HealthReason = HealthReason.Resources }));
-        Assert.False(IsFull(Full("a") with { IsHealthStale = true }));
-    }
-
     [Fact]
     public void Of_an_explicit_list_no_other_is_used_and_preferring_excludes_nobody()
     {

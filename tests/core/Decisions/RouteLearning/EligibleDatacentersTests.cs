@@ -20,23 +20,26 @@ public sealed class EligibleDatacentersTests
 
     [Fact]
     public void A_silent_datacenter_comes_after_all_that_are_heard() =>
-        Assert.Equal("near far full degraded silent", Join(List([Silent, Degraded, Full, Far, Near]).All));
+        Assert.Equal("near far degraded full silent", Join(List([Silent, Degraded, Full, Far, Near]).All));
 
     [Fact]
     public void Refusers_come_later_by_the_age_of_their_refusal_and_too_small_ones_last() => Assert.Equal(
         "silent full far near",
-        Join(List([Silent, Full, Far, Near], refusers: ["full", "far"], tooSmall: "near").All));
+        Join(List([Silent, Full, Far, Near with { IsTooSmall = true }], refusers: ["full", "far"]).All));
 
     [Fact]
     public void The_datacenter_of_another_slot_is_not_eligible() =>
         Assert.Equal("far", Join(List([Far, Near], taken: "near").All));
 
     [Fact]
-    public void A_slot_moves_to_a_degraded_datacenter_only_if_no_healthier_one_takes_it()
+    public void A_slot_moves_to_a_finding_or_a_missing_tool_only_if_no_other_datacenter_could_run_it()
     {
-        Assert.Equal("full", Join(List([Full, Degraded]).ForMoves));
-        Assert.Equal("degraded", Join(List([Full, Degraded], tooSmall: "full").ForMoves));
-        Assert.Equal("degraded full", Join(List([Full, Degraded], refusers: ["full"]).ForMoves));
+        DatacenterCandidate[] all = [RoutingSamples.Blamed(Near), Near with { MissingTool = "k6" }];
+        foreach (var flawed in all)
+        {
+            Assert.Equal("full", Join(List([Full, flawed], refusers: ["full"]).ForMoves));
+            Assert.Equal("near", Join(List([Full with { IsTooSmall = true }, flawed]).ForMoves));
+        }
     }
 
     [Fact]
@@ -60,11 +63,11 @@ public sealed class EligibleDatacentersTests
         string.Join(' ', list.Select(one => one.Name));
 
     private static EligibleDatacenters List(
-        DatacenterCandidate[] known, string taken = "", List<string>? refusers = null, string tooSmall = "")
+        DatacenterCandidate[] known, string taken = "", List<string>? refusers = null)
     {
         var config = GateConfig.Default;
-        var decision = new GateJobManager(config.Routing, config.Capacity, config.Hysteresis, [])
+        var decision = new GateJobManager(config.Routing, config.Capacity, [])
             .Preview(RoutingSamples.Request(), RoutingSamples.View(known), Instant.Zero);
-        return new EligibleDatacenters(decision, [taken], refusers ?? [], name => name == tooSmall);
+        return new EligibleDatacenters(decision, [taken], refusers ?? []);
     }
 }

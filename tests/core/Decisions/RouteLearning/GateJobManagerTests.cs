@@ -10,7 +10,7 @@ public sealed class GateJobManagerTests
     private static readonly NodeId Manager = NodeId.Of("manager-1");
 
     private readonly GateJobManager _gate =
-        new(AdaptiveRoutingConfig.Default, CapacityConfig.Default, HysteresisConfig.Default, [Manager]);
+        new(AdaptiveRoutingConfig.Default, CapacityConfig.Default, [Manager]);
 
     [Fact]
     public void A_delay_that_has_lost_its_weight_is_told_as_forgotten_once()

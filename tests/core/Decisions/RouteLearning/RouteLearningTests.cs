@@ -11,13 +11,12 @@ public sealed class RouteLearningTests
     private readonly ObservedLatencyTracker _tracker = new(AdaptiveRoutingConfig.Default);
     private readonly GateJobRouter _router;
     private readonly SortedDictionary<string, double> _overhead = new(StringComparer.Ordinal);
-    private readonly Rng _rng = new(1);
     private long _sequence;
     private double _second;
     private double _jobsPerSecond = 1;
 
     public RouteLearningTests() =>
-        _router = new GateJobRouter(CapacityConfig.Default, HysteresisConfig.Default, _tracker);
+        _router = new GateJobRouter(CapacityConfig.Default, _tracker);
 
     [Theory]
     [InlineData(0.2)]
@@ -34,33 +33,12 @@ public sealed class RouteLearningTests
         Assert.Equal("a", Run(20, views));
 
         _overhead["a"] = 600;
-        // The hold-down was over long before.
         Run(20, views);
         Assert.Equal("b", Run(1, views));
 
         _overhead["a"] = 200;
         Run(1800 * jobsPerSecond, views);
         Assert.Equal("a", Run(1, views));
-    }
-
-    [Fact]
-    public void In_a_steady_state_less_than_one_decision_in_a_hundred_switches()
-    {
-        string? last = null;
-        var switches = 0;
-        for (var i = 0; i < 5000; i++)
-        {
-            // Three alike, whose latencies and loads are never quite the same.
-            DatacenterCandidate Noisy(string name) =>
-                Dc(name, _rng.Between(45, 55), free: (int)_rng.Between(40, 60));
-            var decision = Route([Noisy("a"), Noisy("b"), Noisy("c")]);
-            var primary = decision.Primaries.Single();
-            Learn(primary, _rng.Between(40, 60));
-            if (last is not null && primary != last) switches++;
-            last = primary;
-        }
-
-        Assert.InRange(switches, 0, 49);
     }
 
     [Theory]
@@ -101,12 +79,8 @@ public sealed class RouteLearningTests
         return last;
     }
 
-    private RoutingDecision Route(DatacenterCandidate[] views)
-    {
-        var decision = _router.RouteJob(Request(), View(views), At(_second += 1 / _jobsPerSecond));
-        _router.CheckInvariants();
-        return decision;
-    }
+    private RoutingDecision Route(DatacenterCandidate[] views) =>
+        _router.RouteJob(Request(), View(views), At(_second += 1 / _jobsPerSecond));
 
     private void Learn(string datacenter, double overheadMs) => _tracker.Observe(
         new(DatacenterName.Of(datacenter), ++_sequence, At(_second), null),

@@ -15,11 +15,9 @@ internal static class RoutingGens
 
     private static readonly Gen<DatacenterRoutingScore> Score =
         Gen.Select(
-            Name, Gen.Enum<DatacenterHealth>(), Part.Array[9], Gen.Enum<HealthReason>(),
+            Name, Gen.Enum<DatacenterHealth>(), Part.Array[4], Gen.Enum<HealthReason>(),
             Gen.Enum<SloLevel>().Nullable()).Select((name, bucket, parts, reason, level) =>
-            new DatacenterRoutingScore(
-                name, bucket, parts[0], parts[1], parts[2], parts[3], parts[4], parts[5], parts[6], parts[7],
-                parts[8])
+            new DatacenterRoutingScore(name, bucket, parts[0], parts[1], parts[2], parts[3])
             {
                 Reason = reason,
                 SloLevel = level,

@@ -9,19 +9,18 @@ namespace Hyperscale.Det.Tests.Core.Decisions.RouteLearning;
 /// <summary>Datacenters and views for the tests of routing.</summary>
 internal static class RoutingSamples
 {
-    public static readonly Gen<List<DatacenterCandidate>> Any = Gen.Select(
-            Gen.Int[0, 7], Gen.Enum<DatacenterHealth>(), Gen.Int[1, 300], Gen.Int[0, 100],
-            Gen.Int[0, 4], Gen.Bool, Gen.Int[0, 4])
-        .Select((name, health, rtt, free, managers, isStale, targets) => Dc(
-            $"dc{name}", rtt, free, health, managers: managers, circuits: managers / 2,
-            isHealthStale: isStale && rtt % 5 == 0,
-            targets: targets > 2 ? TargetStanding.Slow : TargetStanding.Unblamed))
-        // Two of three that are busy are full, the others busy for another reason.
-        .Select(dc => dc.Capacity.Health == DatacenterHealth.Busy && !dc.IsHealthStale
-            && dc.Capacity.AvailableCores % 3 != 0
-            ? Full(dc.Name.Text, dc.RttMs) with { Targets = dc.Targets }
-            : dc)
-        .List[0, 8].Select(all => all.DistinctBy(dc => dc.Name.Text).ToList());
+    private static readonly Gen<DatacenterCandidate> One =
+        from name in Gen.Int[0, 7]
+        from health in Gen.Enum<DatacenterHealth>()
+        from rtt in Gen.Int[1, 300]
+        from wait in Gen.Int[0, 3].Select(step => step * step * 30)
+        from managers in Gen.Int[0, 4]
+        from flaw in Gen.Int[0, 7]
+        let plain = Dc($"dc{name}", rtt, wait == 0 ? 50 : 0, health, wait, managers, managers / 2, flaw == 0)
+        select flaw == 1 ? Blamed(plain) : plain with { IsTooSmall = flaw == 2 };
+
+    public static readonly Gen<List<DatacenterCandidate>> Any =
+        One.List[0, 8].Select(all => all.DistinctBy(dc => dc.Name.Text).ToList());
 
     public static DatacenterCandidate Dc(
         string name,
@@ -32,8 +31,7 @@ internal static class RoutingSamples
         int managers = 3,
         int circuits = 0,
         bool isHealthStale = false,
-        bool isFresh = true,
-        TargetStanding targets = TargetStanding.Unblamed)
+        bool isFresh = true)
     {
         return new DatacenterCandidate(
             DatacenterName.Of(name),
@@ -45,11 +43,20 @@ internal static class RoutingSamples
             isHealthStale,
             managers,
             circuits,
-            rtt)
-        {
-            Targets = targets,
-        };
+            rtt);
     }
+
+    /// <summary>With a finding that applies to the job.</summary>
+    public static DatacenterCandidate Blamed(DatacenterCandidate candidate, int trialInMinutes = 30)
+    {
+        var finding = new BlamedTarget(
+            "shop", IsFailing: true, ["build (GET /)"], IsForAll: false,
+            Duration.FromMinutes(trialInMinutes));
+        return candidate with { Findings = [finding] };
+    }
+
+    public static DatacenterCandidate Waiting(string name, int seconds, double rtt = 20) =>
+        Dc(name, rtt, free: 0, wait: seconds);
 
     /// <summary>Without a free core, and well.</summary>
     public static DatacenterCandidate Full(string name, double rtt = 20) =>

@@ -131,7 +131,7 @@ public sealed class LatencyDigestTests
         {
             var digest = LatencyDigest.Of(Taken(report));
             now += interval;
-            latencies.Step(new LatencyInput.Measured("a", new(1, 1, 1), digest, 0, interval), now, told);
+            latencies.Step(new LatencyInput.Measured("a", new(1, 1, 1), digest), now, told);
         }
 
         latencies.Step(new LatencyInput.HeartbeatDue(), now, told);

@@ -12,80 +12,25 @@ public sealed class RequestLatenciesTests
     private readonly RequestLatencies _latencies = new(SloConfig.Default);
 
     [Fact]
-    public void Jobs_that_send_the_same_request_are_told_together_with_their_failures()
+    public void Jobs_that_send_the_same_request_are_held_to_their_strictest_target()
     {
-        Put("a", ms: 10, samples: 100, at: 0);
-        Put("a", ms: 10, samples: 60, at: 1, failed: 7);
+        Put("a", ms: 600, samples: 100, at: 0, new LatencySlo(null, 300, null));
+        Put("a", ms: 600, samples: 60, at: 1, new LatencySlo(null, 900, null));
 
-        var report = Report(At(3));
-        Assert.Equal((167, 7), (Assert.Single(report.Requests).Samples, report.Requests[0].Failed));
-        Assert.Equal((160u, 10f), (report.Summary.Samples, report.Summary.P99Ms));
-    }
-
-    [Fact]
-    public void The_strictest_target_of_a_requests_jobs_is_told()
-    {
-        Put("a", ms: 10, samples: 1, at: 0, new LatencySlo(null, 300, null));
-        Put("a", ms: 10, samples: 1, at: 0, new LatencySlo(40, 900, null));
-
-        Assert.Equal(new LatencySlo(40, 300, null), Assert.Single(Report(At(1)).Requests).Target);
+        var summary = Report(At(3)).Summary;
+        Assert.Equal((160u, 600f, 1.5f), (summary.Samples, summary.P99Ms, summary.Score));
     }
 
     [Theory]
-    [InlineData(9, 20)]
-    [InlineData(10, 900)]
-    public void The_target_of_an_ended_job_expires_while_another_job_goes_on(int minutes, int p95Ms)
+    [InlineData(9, 1.5)]
+    [InlineData(10, 0.75)]
+    public void The_target_of_an_ended_job_expires_while_another_job_goes_on(int minutes, float score)
     {
-        Put("a", ms: 10, samples: 1, at: 0, new LatencySlo(null, 20, null));
+        Put("a", ms: 40, samples: 100, at: 0, new LatencySlo(null, 20, null));
         for (var i = 0; i <= minutes; i++)
-            Put("a", ms: 10, samples: 1, at: 60 * i, new(null, 900, null));
+            Put("a", ms: 40, samples: 100, at: 60 * i, new(null, 80, null));
 
-        Assert.Equal(p95Ms, Assert.Single(Report(At(60 * minutes)).Requests).Target.P95Ms);
-    }
-
-    [Fact]
-    public void The_hundred_busiest_requests_are_told()
-    {
-        for (var i = 1; i <= 150; i++) Put($"r{i}", ms: 10, samples: i, at: 0);
-
-        var told = Report(At(1)).Requests;
-        Assert.Equal(
-            Enumerable.Range(51, 100).Reverse().Select(i => $"r{i}"), told.Select(one => one.Request));
-    }
-
-    [Fact]
-    public void A_batch_grows_until_a_heartbeat_has_told_it_with_enough_requests_and_time()
-    {
-        var told = new List<(long, Duration)>();
-        for (var second = 1; second <= 25; second++)
-        {
-            Put("a", ms: 10, samples: 8, at: second);
-            if (second % 5 == 0)
-                told.AddRange(Report(At(second)).Requests.Select(one => (one.Samples, one.From)));
-        }
-
-        Assert.Equal([(40, S(5)), (80, S(10)), (120, S(15)), (40, S(5)), (80, S(10))], told);
-    }
-
-    [Fact]
-    public void A_pause_in_the_load_begins_a_new_batch()
-    {
-        Put("a", ms: 900, samples: 50, at: 1);
-        Put("a", ms: 10, samples: 7, at: 13);
-
-        var told = Assert.Single(Report(At(14)).Requests);
-        Assert.Equal((7, 10f, S(2), S(1)), (told.Samples, told.Summary.P99Ms, told.From, told.Summary.Age));
-    }
-
-    [Fact]
-    public void A_job_without_an_slo_has_batches_but_no_part_in_the_summary()
-    {
-        _latencies.Step(new LatencyInput.Measured("a", null, LatencyDigest.Empty, 9, S(1)), At(1), new());
-
-        var report = Report(At(31));
-        Assert.Equal((0u, 9, true),
-            (report.Summary.Samples, report.Requests[0].Failed, report.Requests[0].Target.IsNone));
-        Assert.Empty(Report(At(32)).Requests);
+        Assert.Equal(score, Report(At(60 * minutes)).Summary.Score);
     }
 
     [Fact]
@@ -93,9 +38,8 @@ public sealed class RequestLatenciesTests
     {
         Put("a", ms: 10, samples: 100, at: 0);
 
-        Assert.Single(Report(At(299)).Requests);
-        Assert.Empty(Report(At(300)).Requests);
-        Assert.Equal(0u, Report(At(700)).Summary.Samples);
+        Assert.Equal(100u, Report(At(299)).Summary.Samples);
+        Assert.Equal(0u, Report(At(300)).Summary.Samples);
     }
 
     [Fact]
@@ -130,11 +74,9 @@ public sealed class RequestLatenciesTests
         Assert.Null(RequestLatency.Read(ref reader));
     });
 
-    private LatencyVerdict Put(
-        string request, int ms, int samples, long at, LatencySlo? target = null, int failed = 0) =>
+    private LatencyVerdict Put(string request, int ms, int samples, long at, LatencySlo? target = null) =>
         _latencies.Step(
-            new LatencyInput.Measured(
-                request, target ?? Target, LatencyDigest.From([(ms * 1_000, samples)]), failed, S(1)),
+            new LatencyInput.Measured(request, target ?? Target, LatencyDigest.From([(ms * 1_000, samples)])),
             At(at), new());
 
     private DatacenterSlo Report(Instant now)

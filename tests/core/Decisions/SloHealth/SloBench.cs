@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 
-/// <summary>A gate's comparisons, with short ways to tell it of batches and runs.</summary>
+/// <summary>A gate's comparisons, with short ways to tell it of parts. Times are in minutes.</summary>
 internal sealed class SloBench
 {
     public const string Shop = "http://shop:80";
@@ -11,53 +11,66 @@ internal sealed class SloBench
 
     private long _jobs;
 
-    public LatencyComparisons Slo { get; } = new(SloConfig.Default);
+    public PartComparisons Slo { get; } = new(SloConfig.Default);
 
-    public List<TargetFinding> Told { get; } = [];
+    public List<SloEffect> Effects { get; } = [];
 
-    /// <summary>Ten seconds of a request whose job wants a p95 of 200 ms.</summary>
-    public static RequestLatency Met(
-        float p95, int failed = 0, int samples = 100, string target = Shop, int work = 1) =>
-        RequestLatency.Of(
-            $"GET {target}/", new LatencySlo(null, 200, null), new(p95 / 2, p95, p95, samples - failed),
-            failed,
-            (Duration.FromSeconds(10), Duration.Zero), SloConfig.Default) with
-        {
-            Work = work,
-        };
+    public static Instant At(int minutes) => Instant.Zero + Duration.FromMinutes(minutes);
 
-    public static Instant At(int seconds) => Instant.Zero + Duration.FromSeconds(seconds);
-
-    /// <summary>A heartbeat with these batches.</summary>
-    public void Hear(string datacenter, int at, params RequestLatency[] requests) => Step(
-        new SloInput.Reported(datacenter, new(new(1, 1, 1, 100, 1, Duration.Zero), requests)), at);
-
-    /// <summary>A job ends there.</summary>
-    public void Run(string datacenter, int at, params RequestLatency[] requests) =>
-        Step(new SloInput.Ended(new(new JobId(0, ++_jobs), datacenter, requests)), at);
-
-    /// <summary>The same job ends in both.</summary>
-    public void RunBoth(int at, RequestLatency east, RequestLatency west) => RunBoth(at, [east], [west]);
-
-    /// <param name="later">How many seconds later it ends in the west.</param>
-    public void RunBoth(int at, RequestLatency[] east, RequestLatency[] west, int later = 0)
+    /// <summary>Half a minute of a new job that wants a p95 of 200 ms.</summary>
+    public JobPart Part(string datacenter, PartGrade grade, int work = 1, string target = Shop)
     {
-        Run("east", at, east);
-        Step(new SloInput.Ended(new(new JobId(0, _jobs), "west", west)), at + later);
+        var p95Ms = grade == PartGrade.Slow ? 900 : 20;
+        var length = Duration.FromSeconds(30);
+        var request = RequestLatency.Of(
+            $"GET {target}/pay", new LatencySlo(null, 200, null), new(p95Ms / 2, p95Ms, p95Ms, 100),
+            failed: 0,
+            (length, Duration.Zero), SloConfig.Default);
+        return new JobPart(
+            new JobId(0, ++_jobs), $"work-{work}", datacenter, work, grade, request, [target], length,
+            default)
+        {
+            FailedMillionths = grade == PartGrade.Failing ? 90_000 : 0,
+        };
     }
 
-    public TargetStanding StandingOf(string datacenter, int at, string target = Shop) =>
-        Slo.StandingOf(datacenter, [target], At(at));
+    public SloBench End(int at, string datacenter, PartGrade grade, int work = 1, string target = Shop)
+    {
+        Step(new SloInput.Ended(Part(datacenter, grade, work, target)), at);
+        return this;
+    }
 
-    public HintKind HintOf(string datacenter, int at, int work = 1) =>
-        Slo.GetHint(work, datacenter, At(at)).Kind;
+    /// <summary>One job is bad in the east and good in the west.</summary>
+    public SloBench Prove(int at, PartGrade grade = PartGrade.Failing, int work = 1, string target = Shop)
+    {
+        var bad = Part("east", grade, work, target);
+        Step(new SloInput.Ended(bad), at);
+        Step(new SloInput.Ended(Part("west", PartGrade.MetSlo, work, target) with { Job = bad.Job }), at);
+        return this;
+    }
+
+    /// <summary>The minutes for which a job keeps out of the east; null without a finding.</summary>
+    public long? FindHold(int at, int work = 1, bool hasSlo = true, string target = Shop) =>
+        Slo.ListFindings("east", new JobWorkload(work, [target], hasSlo), At(at))
+            .Max(finding => (long?)finding.TrialIn.Milliseconds / 60_000);
+
+    public SloVerdict Choose(int at, int work = 1) =>
+        Step(new SloInput.Chosen("east", new JobWorkload(work, [Shop], HasSlo: true)), at);
+
+    public void Hear(int at) => Step(new SloInput.Reported("east", new(new(1, 1, 1, 100, 1, default))), at);
+
+    public void Tell(SloBench other, int at)
+    {
+        foreach (var part in Slo.ShareParts(At(at))) other.Step(new SloInput.Ended(part), at);
+        foreach (var finding in Slo.ShareFindings(At(at))) other.Step(new SloInput.FindingHeard(finding), at);
+    }
 
     public SloVerdict Step(SloInput input, int at)
     {
-        var told = new Outbox<TargetFinding>();
-        var verdict = Slo.Step(input, At(at), told);
+        var effects = new Outbox<SloEffect>();
+        var verdict = Slo.Step(input, At(at), effects);
         Slo.CheckInvariants();
-        Told.AddRange(told.Effects);
+        Effects.AddRange(effects.Effects);
         return verdict;
     }
 }

@@ -27,10 +27,19 @@ internal static class SloGens
                 Duration.FromMilliseconds(from))
             {
                 Failed = samples / (i + 1) * (i % 2),
-                Work = i,
-                Script = i % 3 == 0 ? $"script {i}.js" : null,
             });
 
-    public static readonly Gen<DatacenterSlo> Datacenter = Gen.Select(
-        Summary, Request.List[0, 4], (summary, requests) => new DatacenterSlo(summary, requests));
+    public static readonly Gen<JobPart> Part =
+        from request in Request
+        from grade in Gen.Enum<PartGrade>()
+        from work in Gen.Long[0, 9]
+        select new JobPart(
+            new JobId(1, 2), "job", "east", work, grade, request, ["http://a:80"], request.From,
+            request.Summary.Age)
+        {
+            FailedMillionths = (int)request.Failed,
+        };
+
+    public static readonly Gen<DatacenterSlo> Datacenter =
+        Summary.Select(summary => new DatacenterSlo(summary));
 }

@@ -177,7 +177,7 @@ public sealed class JobSpecReaderTests
 
     [Theory]
     [InlineData("$.retryBudget", "51", "is 51; lowered to 50, the maximum")]
-    [InlineData("$.retryBudgetPerWorkflow", "6", "is 6; lowered to 5, the maximum")]
+    [InlineData("$.retryBudgetPerWorkflow", "51", "is 51; lowered to 50, the maximum")]
     [InlineData("$.bestEffort.minDcs", "3", "is 3; lowered to 2, the number of datacenters")]
     [InlineData("$.bestEffort.minDcs", "0", "is 0; raised to 1, the minimum")]
     public void A_value_outside_of_its_range_is_moved_into_it_and_noted(
@@ -195,7 +195,7 @@ public sealed class JobSpecReaderTests
         json = TestJob.With(json, "$.retryBudgetPerWorkflow", "1000");
         var job = TestJob.ReadValid(json);
 
-        Assert.Equal((50, 5), (job.RetryBudget, job.RetryBudgetPerWorkflow));
+        Assert.Equal((50, 50), (job.RetryBudget, job.RetryBudgetPerWorkflow));
     }
 
     [Fact]

@@ -58,10 +58,10 @@ public sealed class CorePlanTests
         var bench = new PlanBench(3).Submit(job);
         LaterWork[] later = [Ready(1), Ready(2)];
         RunningWork first = new(0, Worker1, new CoreUse(2, At(1)));
-        bench.Plan.Set(Slot(1), job, [first], later.Select(work => work with { IsReady = false }));
+        bench.Set(Slot(1), job, [first], later.Select(work => work with { IsReady = false }));
         bench.Schedule();
-        bench.Plan.Set(Slot(1), job, [first], later);
-        Assert.Equal(2, Assert.Single(bench.Schedule().Starts).Seats[0].Need.Workflow);
+        bench.Set(Slot(1), job, [first], later);
+        Assert.Equal(2, Assert.Single(bench.Schedule<PlanEffect.Start>()).Seats[0].Need.Workflow);
 
         Assert.Equal([1], bench.Submit(cores: 2, seconds: 5).ListStarts());
 
@@ -127,7 +127,7 @@ public sealed class CorePlanTests
         var bench = new PlanBench(4).Submit(cores: 2, seconds: 60).Submit(cores: 4, seconds: 10);
         bench.Schedule();
 
-        bench.Plan.Set(Slot(1), Chain((2, 60)), [new(0, Worker1, new CoreUse(2, At(140)))], []);
+        bench.Set(Slot(1), Chain((2, 60)), [new(0, Worker1, new CoreUse(2, At(140)))], []);
 
         Assert.Empty(bench.Submit(cores: 1, seconds: 5).ListHolds(at: 100));
     }
@@ -139,7 +139,7 @@ public sealed class CorePlanTests
     {
         var bench = BesideAMinute(4).Submit(Chain((2, 10)), othersAt).Submit(Chain((2, 10)), othersAt: 0);
 
-        Assert.Equal(job, Assert.Single(bench.Schedule().Offers).Slot.Job.Op);
+        Assert.Equal(job, Assert.Single(bench.Schedule<PlanEffect.Offer>()).Slot.Job.Op);
     }
 
     [Theory]
@@ -160,10 +160,10 @@ public sealed class CorePlanTests
     {
         var (bench, job) =
             (new PlanBench(4, 4).Run(2, until: 60).Run(3, until: 600, worker: 1), Chain((4, 10)));
-        bench.Plan.Set(Slot(9), job, [], [new(job.All, IsReady: true)]);
+        bench.Set(Slot(9), job, [], [new(job.All, IsReady: true)]);
         bench.Schedule();
 
-        bench.Plan.SetWorkers([new(Worker2, 4)]);
+        bench.SetWorkers([new(Worker2, 4)]);
 
         Assert.Empty(bench.Submit(cores: 1, seconds: 1000).ListHolds());
     }
@@ -177,8 +177,8 @@ public sealed class CorePlanTests
         var bench = new PlanBench(2, 2).Submit(job).Submit(cores: 1, seconds: 600);
         bench.Schedule();
 
-        bench.Plan.SetWorkers([new(Worker1, 2)]);
-        if (isReady) bench.Plan.Set(Slot(), job, [], [new([job.Whole[1]], IsReady: true)]);
+        bench.SetWorkers([new(Worker1, 2)]);
+        if (isReady) bench.Set(Slot(), job, [], [new([job.Whole[1]], IsReady: true)]);
 
         Assert.Equal(isReady ? [2] : [], bench.ListHolds(at: 9));
     }
@@ -189,7 +189,7 @@ public sealed class CorePlanTests
         var bench = new PlanBench(4, 4).Run(2, until: 60).Run(4, until: 600, worker: 1).Submit(4, 10);
         bench.Schedule();
 
-        bench.Plan.SetWorkers([new(Worker2, 4)]);
+        bench.SetWorkers([new(Worker2, 4)]);
         bench.Schedule();
 
         Assert.NotEqual(At(60), bench.Plan.FirstAt);
@@ -201,7 +201,7 @@ public sealed class CorePlanTests
         var bench = new PlanBench(4);
         for (var i = 0; i < 400; i++) bench.Submit(Chain((1, 10)), othersAt: 600);
 
-        Assert.Equal(CorePlan.EarlyOffersMax, bench.Schedule().Offers.Count);
+        Assert.Equal(CorePlan.EarlyOffersMax, bench.Schedule<PlanEffect.Offer>().Count);
     }
 
     [Fact]
@@ -209,11 +209,12 @@ public sealed class CorePlanTests
     {
         var (bench, job) = (new PlanBench(4, 1), Spread(workers: 2, cores: 1, seconds: 10));
 
-        bench.Plan.Set(
+        bench.Set(
             Slot(), job, [],
             job.All.Select(need => new LaterWork([need with { Workers = 1 }], IsReady: true)));
 
-        Assert.Equal([Worker1, Worker2], bench.Schedule().Starts.Select(start => start.Seats[0].Worker));
+        Assert.Equal(
+            [Worker1, Worker2], bench.Schedule<PlanEffect.Start>().Select(start => start.Seats[0].Worker));
     }
 
     [Fact]
@@ -231,6 +232,55 @@ public sealed class CorePlanTests
             if (bench.Plan.First is { } first)
                 Assert.Equal(bench.Plan.FirstAt, At((int)starts[first.Key.Job.Op - 1]!));
         });
+
+    [Theory]
+    [InlineData(119, true)]
+    [InlineData(121, false)]
+    public void A_later_job_does_not_delay_the_second_waiting_one(int seconds, bool passes)
+    {
+        var bench = new PlanBench(2, 2).Run(2, until: 3600).Run(1, until: 120, worker: 1);
+
+        bench.Submit(Spread(workers: 2, cores: 2, seconds: 60)).Submit(cores: 2, seconds: 2);
+
+        Assert.Equal(passes ? [3] : [], bench.Submit(cores: 1, seconds).ListHolds());
+        Assert.Equal(At(120) - At(0), bench.Plan.DescribeRoom(At(0)).NeededIn + Seconds(passes ? 120 : 0));
+    }
+
+    [Theory]
+    [InlineData(CorePlan.BookedMax - 1, false)]
+    [InlineData(CorePlan.BookedMax, true)]
+    public void Only_the_first_waiting_jobs_book_cores(int ahead, bool passes)
+    {
+        var bench = new PlanBench(2, 2).Run(2, until: 3600).Run(1, until: 120, worker: 1);
+        for (var i = 0; i < ahead; i++) bench.Submit(Spread(workers: 2, cores: 2, seconds: 60));
+
+        bench.Submit(cores: 2, seconds: 2).Submit(cores: 1, seconds: 600);
+
+        Assert.Equal(passes ? [ahead + 2] : [], bench.ListHolds());
+    }
+
+    [Fact]
+    public void An_offer_delays_no_earlier_job_either()
+    {
+        var bench = new PlanBench(2, 2).Run(2, until: 3600).Run(1, until: 120, worker: 1);
+        bench.Submit(Spread(workers: 2, cores: 2, seconds: 60)).Submit(cores: 2, seconds: 2);
+
+        Assert.Empty(bench.Submit(Chain((1, 600)), othersAt: 0).Schedule<PlanEffect.Offer>());
+    }
+
+    [Fact]
+    public void Only_an_input_that_may_free_cores_calls_for_a_new_plan()
+    {
+        var (bench, job) = (new PlanBench(4).Submit(cores: 2, seconds: 60), Chain((2, 60)));
+        bench.Schedule();
+
+        Assert.Equal(PlanVerdict.Settled, bench.Set(Slot(1), job, [new(0, Worker1, new(2, At(90)))], []));
+        Assert.Equal(PlanVerdict.Settled, bench.When(new PlanInput.Left(Slot(7))));
+        Assert.Equal(PlanVerdict.Settled, bench.When(new PlanInput.Tick()));
+        Assert.Equal(PlanVerdict.Due, bench.Set(Slot(1), job, [], []));
+        Assert.Equal(At(0), bench.Plan.NextDeadline);
+        Assert.Equal(PlanVerdict.Planned, bench.When(new PlanInput.Tick()));
+    }
 
     /// <summary>One worker on which 2 cores are in use for a minute.</summary>
     private static PlanBench BesideAMinute(int cores) => new PlanBench(cores).Run(2, until: 60);

@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Ids;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Jobs.Scheduling;
@@ -13,13 +14,14 @@ internal sealed class PlanBench
     private static readonly NodeId[] Workers = [Worker1, Worker2, Worker3];
 
     private readonly int[] _sizes;
+    private readonly Outbox<PlanEffect> _effects = new();
     private long _jobs;
     private long _running = 1_000_000;
 
     public PlanBench(params int[] sizes)
     {
         _sizes = sizes;
-        Plan.SetWorkers([.. sizes.Select((cores, i) => new WorkerCores(Workers[i], cores))]);
+        SetWorkers([.. sizes.Select((cores, i) => new WorkerCores(Workers[i], cores))]);
     }
 
     public CorePlan Plan { get; } = new((_, need) => need);
@@ -41,31 +43,44 @@ internal sealed class PlanBench
     public PlanBench Run(int cores, int until, int worker = 0)
     {
         RunningWork work = new(0, Workers[worker], new CoreUse(cores, At(until)));
-        Plan.Set(Slot(++_running), Chain((cores, until)), [work], []);
+        Set(Slot(++_running), Chain((cores, until)), [work], []);
         return this;
     }
 
     /// <param name="othersAt">When its other datacenters expect cores.</param>
     public PlanBench Submit(JobNeeds job, int? othersAt = null)
     {
-        Plan.Enqueue(new CoreAsk(Slot(++_jobs), default, job, job.GetBeginning(_sizes.OrderDescending()))
-        {
-            OthersAt = othersAt is { } seconds ? At(seconds) : null,
-        });
+        var ask = new CoreAsk(Slot(++_jobs), default, job, job.GetBeginning(_sizes.OrderDescending()));
+        When(new PlanInput.Queued(ask with { OthersAt = othersAt is { } seconds ? At(seconds) : null }));
         return this;
     }
 
     public PlanBench Submit(int cores, int seconds) => Submit(Chain((cores, seconds)));
 
-    public CoreGrants Schedule(int at = 0)
+    public void SetWorkers(WorkerCores[] workers) => When(new PlanInput.WorkersChanged(workers));
+
+    public PlanVerdict Set(SlotKey slot, JobNeeds job, RunningWork[] running, IEnumerable<LaterWork> later) =>
+        When(new PlanInput.WorkChanged(slot, job, running, [.. later]));
+
+    public PlanVerdict When(PlanInput input, int at = 0)
     {
-        var grants = Plan.Schedule(At(at));
-        Plan.CheckInvariants();
-        return grants;
+        _effects.Clear();
+        var verdict = Plan.Step(input, At(at), _effects);
+        if (input is not PlanInput.Queued) Plan.CheckInvariants();
+        return verdict;
     }
 
+    public List<TEffect> Schedule<TEffect>(int at = 0)
+    {
+        Schedule(at);
+        return [.. _effects.Effects.OfType<TEffect>()];
+    }
+
+    public void Schedule(int at = 0) => When(new PlanInput.Tick(), at);
+
     /// <summary>The jobs that get their cores.</summary>
-    public long[] ListHolds(int at = 0) => [.. Schedule(at).Holds.Select(hold => hold.Slot.Job.Op)];
+    public long[] ListHolds(int at = 0) =>
+        [.. Schedule<PlanEffect.Hold>(at).Select(hold => hold.Slot.Job.Op)];
 
     /// <summary>The second at which each job starts by the forecast; null if it never does.</summary>
     public long?[] ListStarts()
@@ -82,10 +97,10 @@ internal sealed class PlanBench
     public ManagerCapacity Report()
     {
         Schedule();
-        var room = Plan.DescribeRoom();
+        var room = Plan.DescribeRoom(At(0));
         var forecast = ExecutionTimeEstimator.Play(Plan, [.. Plan.Queue.InOrder], true, At(0));
-        var work =
-            forecast.AddSteps(Plan.Queue.Work.ToHeartbeat(Plan.CountActiveSeconds(), default), room, At(0));
+        var sums = Plan.Queue.Work.ToHeartbeat(Plan.CountActiveSeconds(At(0)), default);
+        var work = forecast.AddSteps(sums, room, At(0));
         return new ManagerCapacity(Manager, default, 0, 1, 1, _sizes.Sum(), room.Free.Total, work)
         {
             Room = room,

@@ -114,7 +114,7 @@ public sealed class ClusterProblemsTests
     public void One_slow_target_degrades_the_latencies_of_a_datacenter(int slow, string health, string rule)
     {
         var summary = new SloSummary(1, 2, 3, 4, 1, Duration.FromMilliseconds(1500));
-        var targets = Enumerable.Repeat(new SlowTarget("http://h:80", false, default), slow);
+        var targets = Enumerable.Repeat(new BlamedTarget("http://h:80", false, [], false, default), slow);
 
         var json = LatenciesJson.Of(new SloView(summary, null, [.. targets], default), "a");
 

@@ -137,7 +137,7 @@ public sealed class ManagerHoldTests
     }
 
     [Fact]
-    public void Cores_that_wait_for_other_datacenters_go_to_who_can_start()
+    public void A_later_job_takes_no_cores_that_were_offered_to_jobs_with_several_datacenters()
     {
         _bench.Join(Worker1, cores: 2);
         _bench.Reserve(Spread(cores: 2), job: 1);
@@ -151,12 +151,12 @@ public sealed class ManagerHoldTests
         Assert.Equal(Duration.Zero, LastWait(3));
         _bench.Pass(Duration.FromSeconds(1), Worker1);
         var told = _bench.SentTo<Message.ManagerHeartbeat>(Gate)[^1];
-        Assert.Equal((1, 2), (told.CoresFree, told.Held!.Cores));
+        Assert.Equal((0, 3), (told.CoresFree, told.Held!.Cores));
 
         _bench.Reserve(Job(), job: 4);
 
-        Assert.Equal(Duration.Zero, LastWait(4));
-        Assert.True(LastWait(3) > Duration.Zero);
+        Assert.True(LastWait(4) > Duration.Zero);
+        Assert.Equal(Duration.Zero, LastWait(3));
         Assert.Equal(Duration.Zero, LastWait(2));
     }
 
@@ -204,15 +204,15 @@ public sealed class ManagerHoldTests
     }
 
     [Fact]
-    public void A_worker_is_offered_while_only_a_slot_that_lends_its_cores_waits_for_it()
+    public void A_later_job_does_not_delay_the_second_job_with_several_datacenters()
     {
         _bench.Join(Worker1, cores: 3);
         _bench.Reserve(Spread(cores: 1), job: 1);
         _bench.Reserve(Spread(cores: 3), job: 2);
 
-        Assert.Equal(2, LargestFree());
+        Assert.Equal(0, LargestFree());
         _bench.Reserve(Job(cores: 2), job: 3);
-        Assert.Equal(Duration.Zero, LastWait(3));
+        Assert.True(LastWait(3) > Duration.Zero);
     }
 
     [Fact]

@@ -70,8 +70,7 @@ public sealed class OperatorEndpointsTests
     public async Task Routing_shows_every_component_of_every_score()
     {
         await using var api = await Api.StartAsync();
-        var score = new DatacenterRoutingScore(
-            "dc-a", DatacenterHealth.Busy, 20.5, 30, 0.25, 18, 0.5, 0, 1.3, 0.9, 35.9)
+        var score = new DatacenterRoutingScore("dc-a", DatacenterHealth.Busy, 20.5, 30, 0.25, 18)
         {
             Reason = HealthReason.Resources,
             SloLevel = SloLevel.Violating,
@@ -80,7 +79,7 @@ public sealed class OperatorEndpointsTests
             true, SpilloverReason.ImprovesWaitTime, "dc-b", "dc-a", Duration.FromSeconds(90),
             Duration.FromSeconds(5), 12);
         api.Gate.Answers(new ClientResponse.Routed(new RoutingReport(
-            RoutingOutcome.Queued, RoutingReason.HoldDownRetained,
+            RoutingOutcome.Queued, RoutingReason.ShortestWait,
             [score, score with { Datacenter = "dc-b" }], 1,
             [new Exclusion("dc-c", ExclusionReason.Unhealthy, HealthReason.NoWorker)], [spill],
             ["dc-b: if it had cores"])));
@@ -92,11 +91,10 @@ public sealed class OperatorEndpointsTests
         Assert.Equal((2, 4, "dc-a", 0), (
             asked.Datacenters.Count, asked.CoresRequired, Assert.Single(asked.Datacenters.Only),
             asked.Datacenters.Preferred.Count));
-        Assert.Equal((RoutingOutcome.Queued, "hold_down_retained"), (routing.Outcome, routing.Reason));
+        Assert.Equal((RoutingOutcome.Queued, "shortest_wait"), (routing.Outcome, routing.Reason));
         Assert.Equal(
             new CandidateJson(
-                "dc-a", true, DatacenterHealth.Busy, "resources", 35.9, 20.5, 30, 0.25, 18, 0, 0.5, 0, 0,
-                1.3, 1, 1, "violating", 0.9, 1),
+                "dc-a", true, DatacenterHealth.Busy, "resources", 20.5, 20.5, 30, 0.25, 18, "violating"),
             routing.Datacenters[0]);
         Assert.Equal([true, false], routing.Datacenters.Select(candidate => candidate.IsPrimary));
         Assert.Equal([new ExclusionJson("dc-c", "unhealthy: no_worker")], routing.Excluded);

@@ -27,7 +27,7 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public static readonly SloView Slow = new(
         new SloSummary(50, 390, 500, 5000, 1.3f, Duration.Zero), SloLevel.Violating,
-        SlowTargets: [new("http://shop.test:80", IsFailing: false, Duration.FromSeconds(90))],
+        [new("http://shop.test:80", IsFailing: false, ["shop (GET /)"], IsForAll: false, Duration.Zero)],
         Left: Duration.FromSeconds(30));
 
     public ScriptedGate() => Cluster = new ClusterMonitor(

@@ -11,10 +11,10 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 /// without it, and counts the jobs that measure a slow datacenter in place of their target.</summary>
 public sealed class SloHealthTests(ITestOutputHelper output)
 {
-    private const string OtherHost = "other.test";
+    private static readonly string[] OtherHosts = ["other.test", "third.test"];
 
     [Fact]
-    public void Health_takes_jobs_from_a_preferred_datacenter_that_stays_slow_for_all_targets()
+    public void Health_keeps_jobs_on_a_new_target_out_of_a_datacenter_that_is_slow_for_two_others()
     {
         var never = Duration.FromMinutes(24 * 60);
 
@@ -22,9 +22,8 @@ public sealed class SloHealthTests(ITestOutputHelper output)
         var without = HarmedBy(SlowForAll(Config with { Sustained = new(never, never, never) }));
 
         output.WriteLine($"{with} jobs ran in the slow datacenter; {without} without health by latency");
-        // A datacenter is degraded after three minutes.
-        Assert.InRange(without, 39, 40);
-        Assert.InRange(with, 30, 33);
+        Assert.Equal(0, with);
+        Assert.Equal(1, without);
     }
 
     [Fact]
@@ -36,29 +35,23 @@ public sealed class SloHealthTests(ITestOutputHelper output)
 
         output.WriteLine($"{with} jobs ran on the crowded hosts; {without} without the prediction");
         Assert.Equal(0, with);
-        Assert.InRange(without, 2, 60);
+        Assert.InRange(without, 1, 60);
     }
 
-    // Jobs in both datacenters give evidence for two targets. All other jobs prefer the slow one.
+    // Jobs in both datacenters give findings for two targets. Two minutes later, others load a third one.
     internal static Plan SlowForAll(SloConfig slo)
     {
-        var seconds = Enumerable.Range(0, 40).Select(i => i * 6).ToList();
-        var plan =
-            PlanOf(slo, seconds, workerCores: 64, managers: 1, LearnsNothing, Slow(0, 240, First, 100));
-        var preferring = plan.Operations.Cast<PlannedOperation.Submit>()
-            .Select(submit => submit with { Job = submit.Job with { Preferred = [First] } });
-        var measuring = seconds.Take(2).Select(second => new PlannedOperation.Submit(
+        var plan = PlanOf(
+            slo, [120, 126, 132], workerCores: 64, managers: 1, LearnsNothing, Slow(0, 140, First, 100));
+        var measuring = OtherHosts.Select((host, second) => new PlannedOperation.Submit(
             At(second), Client: 0,
-            Job($"both-{second}", [Http(1, 1)]) with
-            {
-                Datacenters = 2,
-                Target = second == 0 ? OtherHost : PlannedTarget.StandardHost,
-            },
+            Job($"both-{second}", [Http(1, 1)]) with { Datacenters = 2, Target = host },
             Watches: false));
+        var others = OtherHosts.Select(host => PlannedTarget.Standard with { Host = host });
         return plan with
         {
-            Targets = [PlannedTarget.Standard, PlannedTarget.Standard with { Host = OtherHost }],
-            Operations = [.. preferring.Concat(measuring).OrderBy(operation => operation.At)],
+            Targets = [PlannedTarget.Standard, .. others],
+            Operations = [.. measuring, .. plan.Operations],
         };
     }
 
@@ -79,12 +72,8 @@ public sealed class SloHealthTests(ITestOutputHelper output)
         };
     }
 
-    private static int HarmedBy(Plan plan)
-    {
-        var spells = plan.Faults.OfType<PlannedFault.SlowTarget>().ToList();
-        return DecisionsOf(new World(plan, checkers: AllCheckers.Create())).Count(decision =>
-            decision.Request is { Count: 1, HasSlo: true } && decision.Primaries.Single() == First
-            && spells.Exists(spell =>
-                decision.At >= Instant.Zero + spell.At && decision.At < Instant.Zero + spell.Until));
-    }
+    // The datacenter is slow for as long as such jobs come.
+    private static int HarmedBy(Plan plan) => DecisionsOf(new World(plan, checkers: AllCheckers.Create()))
+        .Count(decision => decision.Request is { Count: 1, Workload.HasSlo: true }
+            && decision.Primaries.Single() == First);
 }

@@ -30,21 +30,21 @@ public sealed class SloTests
         var decisions = Run([.. EachSecond(SlowUntil), .. later], Slow(SlowFrom, SlowUntil, First, 100));
 
         Assert.All(decisions[..SlowFrom], decision => Assert.Equal([First], decision.Primaries));
-        Assert.All(decisions[(SlowFrom + UnderWayMax)..(SlowUntil + (HalfAnHour / 25) - 5)], decision =>
-            Assert.Equal((Second, RoutingReason.Probe), (decision.Primaries.Single(), decision.Reason)));
+        Assert.All(
+            decisions[(SlowFrom + UnderWayMax)..(SlowUntil + (HalfAnHour / 25) - 5)],
+            decision => Assert.Equal([Second], decision.Primaries));
         Assert.All(decisions[^20..], decision => Assert.Equal([First], decision.Primaries));
     }
 
     [Fact]
-    public void Where_a_target_is_slow_for_everybody_jobs_go_elsewhere_only_until_that_is_known()
+    public void A_target_that_is_slow_for_everybody_blames_no_datacenter()
     {
         var decisions = Run(
             [.. EachSecond(SlowUntil)], Slow(SlowFrom, SlowUntil, First, 100),
             Slow(SlowFrom, SlowUntil, Second, 100));
 
-        Assert.All(decisions, decision => Assert.Equal(
-            decision.Reason == RoutingReason.Probe ? Second : First, decision.Primaries.Single()));
-        Assert.InRange(decisions.Count(decision => decision.Reason == RoutingReason.Probe), 1, UnderWayMax);
+        Assert.All(decisions, decision => Assert.Empty(Candidate(decision).Findings));
+        Assert.InRange(decisions.Count(decision => decision.Primaries.Single() == Second), 1, UnderWayMax);
     }
 
     [Fact]

@@ -49,7 +49,7 @@ internal static class SloWorld
 
     public static IEnumerable<int> EachSecond(int jobs) => Enumerable.Range(0, jobs);
 
-    /// <summary>What the gate decided about each job in turn; the last is of another class.</summary>
+    /// <summary>What the gate decided about each job in turn.</summary>
     public static List<RoutingDecision> DecisionsOf(World world)
     {
         world.Run();

@@ -25,9 +25,9 @@ public sealed class SurgeTests
     private const int BackWithin = 240;
 
     [Theory(Explicit = true)]
-    [InlineData(2, 0)]
-    [InlineData(10, 6)]
-    public void After_a_surge_goodput_health_and_routing_are_as_before(int times, int switchesMax)
+    [InlineData(2)]
+    [InlineData(10)]
+    public void After_a_surge_goodput_health_and_routing_are_as_before(int times)
     {
         var surge = Enumerable.Range(SurgeFrom, SurgeUntil - SurgeFrom)
             .SelectMany(second => Enumerable.Repeat(second, times - 1));
@@ -37,15 +37,14 @@ public sealed class SurgeTests
         var world = new World(plan with { Targets = [target] }, AllCheckers.Create());
         var decisions = DecisionsOf(world);
 
-        var switches = decisions.Where(decision => RoutingReasons.IsSwitch(decision.Reason))
-            .Select(decision => $"{decision.At} {decision.Reason} to {decision.Primaries.First()}").ToList();
-        Assert.True(switches.Count <= switchesMax, string.Join("; ", switches));
+        // The target is slow for all, so no datacenter is to blame.
+        Assert.DoesNotContain(decisions, decision => decision.Reason == RoutingReason.Finding);
         var after = decisions[^100..^1];
         Assert.All(after, decision => Assert.Equal(
             (DatacenterHealth.Healthy, DatacenterHealth.Healthy),
             (HealthOf(decision), HealthOf(decision, Second))));
         // Also without a surge, some jobs go around workers that are busy with the job before.
-        var direct = after.FindAll(decision => decision.Reason != RoutingReason.SloPredicted);
+        var direct = after.FindAll(decision => decision.Reason == RoutingReason.Latency);
         Assert.InRange(direct.Count, 85, 99);
         Assert.All(direct, decision => Assert.Equal(direct[0].Primaries, decision.Primaries));
         var jobs = GateOf(world).Ledger.All.OrderBy(job => job.Submitted).ToList();

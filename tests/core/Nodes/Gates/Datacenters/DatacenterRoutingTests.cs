@@ -182,13 +182,14 @@ public sealed class DatacenterRoutingTests
 
     private DatacenterHealth[] Buckets(int at) =>
     [
-        .. _routing.Preview(new RoutingRequest(1, 4, [], []), At(at)).Ranking.Select(score => score.Bucket),
+        .. _routing.Preview(new RoutingRequest(1, 4, [], []), At(at)).Ranking
+            .Select(place => place.Score.Bucket),
     ];
 
     private string[] Ranked(int at) =>
     [
         .. _routing.Preview(new RoutingRequest(1, 4, [], []), At(at)).Ranking
-            .Select(score => $"{score.Datacenter}: {score.Bucket}"),
+            .Select(place => $"{place.Name}: {place.Score.Bucket}"),
     ];
 
     private void Hear(

@@ -41,14 +41,14 @@ public sealed class GateRoutingTests
         Locate(_bench, eastRttMs: 10, westRttMs);
         Heartbeat(East, free: 1, total: 4, restIn: Duration.FromMinutes(2));
 
-        var job = _bench.Submit(Specs.Job(cores: 2));
+        var job = _bench.Submit(Specs.Job(cores: 2) with { Datacenters = new(1, ["east"], []) });
 
         var decision = _bench.Gate.RoutingOf(job)!;
         var spillover = Assert.Single(decision.Spillovers);
         Assert.Equal(("east", reason), (spillover.PrimaryDatacenter, spillover.Reason));
         Assert.Equal(place, _bench.Job(job).Slots[0].Datacenter);
-        Assert.Equal(["east", "west"], decision.Ranking.Select(score => score.Datacenter).Order());
-        Assert.Equal(place, decision.Ranking[0].Datacenter);
+        Assert.Equal(["east", "west"], decision.Ranking.Select(ranked => ranked.Name).Order());
+        Assert.Equal(place, decision.Ranking[0].Name);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class GateRoutingTests
         var decision = _bench.Gate.RoutingOf(_bench.Submit(Specs.Job()))!;
 
         Assert.Equal(RoutingOutcome.Degraded, decision.Outcome);
-        Assert.All(decision.Ranking, score => Assert.Equal(DatacenterHealth.Degraded, score.Bucket));
+        Assert.All(decision.Ranking, place => Assert.Equal(DatacenterHealth.Degraded, place.Score.Bucket));
         Assert.Equal(2, decision.Ranking.Count);
     }
 
@@ -282,10 +282,10 @@ public sealed class GateRoutingTests
             _bench.Ask(new ClientRequest.ExplainJob(job), 9).OfType<NodeEffect.Reply>());
         var lines = Assert.IsType<ClientResponse.Explained>(reply.Response).Job.Routing;
 
-        Assert.Equal("Routed: first choice for such jobs", lines[0]);
+        Assert.StartsWith("Routed by rule 5", lines[0], StringComparison.Ordinal);
         Assert.StartsWith("chosen east", lines[1], StringComparison.Ordinal);
         Assert.StartsWith("fallback west", lines[2], StringComparison.Ordinal);
-        Assert.Contains(lines, line => line.StartsWith("west would get the job ", StringComparison.Ordinal));
+        Assert.Contains(lines, line => line.StartsWith("east comes before west", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -305,9 +305,9 @@ public sealed class GateRoutingTests
         Assert.Equal(before, _bench.Fingerprint);
         var decision = _bench.Gate.RoutingOf(_bench.Submit(Specs.Job()))!;
         Assert.Equal("west", reports[0].Ranking[0].Datacenter);
-        Assert.Equal(reports[0].Ranking, decision.Ranking);
-        Assert.Equal(decision.Ranking, twin.Gate.RoutingOf(twin.Submit(Specs.Job()))!.Ranking);
-        Assert.Equal(RoutingReason.InitialSelection, decision.Reason);
+        Assert.Equal(reports[0].Ranking, decision.Ranking.Select(place => place.Score));
+        Assert.Equal(decision.Primaries, twin.Gate.RoutingOf(twin.Submit(Specs.Job()))!.Primaries);
+        Assert.Equal(RoutingReason.Latency, decision.Reason);
     }
 
     [Fact]

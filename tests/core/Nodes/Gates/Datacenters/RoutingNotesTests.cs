@@ -21,8 +21,8 @@ public sealed class RoutingNotesTests
     [Fact]
     public void A_spill_names_the_wait_that_it_saves()
     {
-        var full = Full("near", 10);
-        full = full with { Capacity = full.Capacity with { Estimate = new(Duration.FromSeconds(40)) } };
+        var full = Waiting("near", 40, rtt: 10) with { HealthReason = HealthReason.NoFreeCore };
+        full = full with { Capacity = full.Capacity with { Health = DatacenterHealth.Busy } };
 
         Assert.Equal(
             [
@@ -35,11 +35,8 @@ public sealed class RoutingNotesTests
     [Fact]
     public void A_job_is_told_why_it_does_not_get_its_preferred_datacenter() =>
         Assert.Equal(
-            ["fallback: near is degraded, so the job goes to far (AD-45)"],
-            Lines(
-                Request(preferred: ["near"]),
-                Dc("near", 10, health: DatacenterHealth.Degraded),
-                Dc("far", 50)));
+            ["fallback: the job prefers near, but its workers lack k6. It goes to far (AD-45)"],
+            Lines(Request(preferred: ["near"]), Dc("near", 10) with { MissingTool = "k6" }, Dc("far", 50)));
 
     [Fact]
     public void A_job_is_told_that_its_preferred_datacenter_cannot_run_it() =>
@@ -54,20 +51,12 @@ public sealed class RoutingNotesTests
                 Dc("far", 50)));
 
     [Fact]
-    public void A_datacenter_that_is_slow_for_the_target_is_named()
-    {
-        var slow = Dc("near", 10, targets: TargetStanding.Slow) with
-        {
-            SlowTargets = [new SlowTarget("shop", IsFailing: false, Duration.FromSeconds(750))],
-        };
-
-        Assert.Equal(
-            [
-                "slo: shop responds slower in near than elsewhere (measured 12 min ago), so near is not "
-                + "chosen first (AD-42)",
-            ],
-            Lines(new(1, 1, [], [], ["shop"]) { HasSlo = true }, slow, Dc("far", 50)));
-    }
+    public void A_finding_is_named() => Assert.Equal(
+        [
+            "slo: shop fails more often in near than elsewhere, for build (GET /); a job tries it in 30 min. "
+            + "This job goes to far (AD-42)",
+        ],
+        Lines(Request(), Blamed(Dc("near", 10)), Dc("far", 50)));
 
     [Theory]
     [InlineData(900, "So near is not chosen first (AD-45)")]
@@ -107,28 +96,32 @@ public sealed class RoutingNotesTests
                 NotesOf(learned).All(withUnused: false).Any(note => note.Ad == DecisionNote.Learning));
         });
 
-    [Theory]
-    [InlineData(DetourReason.Predicted, "the job goes to b in place of a, whose workers are busier")]
-    [InlineData(
-        DetourReason.Guess,
-        "the same work failed in a 2 min ago, so the job goes to b. This is a guess: the target may "
-        + "have been bad for all")]
-    public void A_detour_says_why(DetourReason why, string text)
+    [Fact]
+    public void A_job_is_told_that_the_same_work_has_just_failed() => Assert.Equal(
+        [
+            "slo: the same work failed in a 2 min ago, so the job goes to b. The target may have been bad "
+            + "for all (AD-42)",
+        ],
+        Lines(
+            Request(), Dc("a", 10) with { LastFault = new(PartGrade.Failing, Duration.FromMinutes(2)) },
+            Dc("b", 50)));
+
+    [Fact]
+    public void A_job_is_told_that_workers_are_busier()
     {
-        var hint = new WorkHint(HintKind.Bad) { HasFailed = true, Age = Duration.FromMinutes(2) };
-        var decision = Route(_latencies, Request(), [Dc("b", 10), Dc("a", 50) with { Hint = hint }]);
+        var job = Request() with { Workload = JobWorkload.Unknown with { HasSlo = true } };
+        var crowded = HealthSignals.Healthy with { Prediction = new(1.3, Cpu: 0.9, Memory: 0) };
 
         Assert.Equal(
-            $"slo: {text} (AD-42)",
-            Assert.Single(NotesOf(decision with { Detours = [new("a", "b", why)] }).All(withUnused: true))
-                .ToLine());
+            ["slo: the job goes to b in place of a, whose workers are busier (AD-42)"],
+            Lines(job, Dc("a", 10) with { Signals = crowded }, Dc("b", 50)));
     }
 
     private static RoutingNotes NotesOf(RoutingDecision decision) => new(decision, [.. decision.Primaries]);
 
     private static RoutingDecision Route(
         PlainLatencies latencies, RoutingRequest request, DatacenterCandidate[] all) =>
-        GateJobRouterTests.NewRouter(latencies).Preview(request, View(all), At(0));
+        GateJobRouterTests.NewRouter(latencies).RouteJob(request, View(all), At(0));
 
     private IEnumerable<string> Lines(RoutingRequest request, params DatacenterCandidate[] all) =>
         NotesOf(Route(_latencies, request, all)).All(withUnused: true).Select(note => note.ToLine());

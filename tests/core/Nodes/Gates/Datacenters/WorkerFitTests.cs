@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
@@ -42,8 +43,8 @@ public sealed class WorkerFitTests
                 + "there are: free 2",
             fault.Message);
         Assert.Null(WorkerFit.FindFault(spec, 1, [Free, uneven]));
-        Assert.True(WorkerFit.IsTooSmall(Free, spec));
-        Assert.False(WorkerFit.IsTooSmall(uneven, spec));
+        Assert.True(new JobNeeds(spec.Workflows).LacksWorkers(Free.WorkersWith));
+        Assert.False(new JobNeeds(spec.Workflows).LacksWorkers(uneven.WorkersWith));
         spec = spec with { Workflows = [.. spec.Workflows.Select(workflow => workflow with { Cores = 2 })] };
         Assert.NotNull(WorkerFit.FindFault(spec, 1, [uneven]));
     }

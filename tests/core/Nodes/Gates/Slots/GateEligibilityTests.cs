@@ -16,7 +16,7 @@ public sealed class GateEligibilityTests
     [InlineData("healthy", "east")]
     [InlineData("dead", "west")]
     [InlineData("leaderless", "west")]
-    [InlineData("over budget", "west")]
+    [InlineData("over budget", "east")]
     public void A_waiting_job_goes_where_a_new_one_and_a_preview_go(string east, string expected)
     {
         Hear(GateBench.West, free: 0);

@@ -249,14 +249,14 @@ public sealed class GateMovingTests
     }
 
     [Fact]
-    public void A_waiting_job_leaves_a_full_datacenter_that_it_prefers_as_a_new_one_would()
+    public void A_job_with_a_short_wait_stays_in_its_preferred_datacenter_although_a_new_one_leaves()
     {
         Report("east", East, free: 0);
         var key = Waiting(Specs.Job(preferred: ["east"]), Duration.FromSeconds(20));
 
         Report("west", West, free: 2);
 
-        Assert.Equal("west", _bench.Job(key.Job).Slots[0].Datacenter);
+        Assert.Equal("east", _bench.Job(key.Job).Slots[0].Datacenter);
         Assert.Equal("west", _bench.Job(_bench.Submit(Specs.Job(preferred: ["east"]))).Slots[0].Datacenter);
     }
 
