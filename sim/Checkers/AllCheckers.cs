@@ -112,6 +112,7 @@ public static class AllCheckers
     private static Checker[] OfOrder() =>
     [
         new DependenciesFirst(), new LoadBetweenSteps(), new SameValues(), new StepsOnce(),
+        new AfterFollowsLoad(),
         new AfterIsPrompt(),
     ];
 

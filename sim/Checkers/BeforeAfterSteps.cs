@@ -107,6 +107,30 @@ public sealed class LoadBetweenSteps() : BeforeAfterChecker("load-between-steps"
     }
 }
 
+/// <summary>A job's <c>after</c> steps run in a datacenter that was told to start its load.</summary>
+public sealed class AfterFollowsLoad() : BeforeAfterChecker("after-follows-load")
+{
+    private readonly SortedKeys<(JobId Job, string Datacenter)> _started = [];
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        base.OnSent(host, to, message);
+        if (message is Message.StartSlot start && World.TryPlace(to, out var place))
+            _started.Add((start.Slot.Job, World.Places[place].Datacenter));
+    }
+
+    protected override void OnStarted(SimProcess process, BeforeAfterJob job)
+    {
+        if (!process.Workflow.IsAfter || !job.Load.Any()) return;
+        var (datacenter, askedAt) = (process.Host.Place.Datacenter, FirstAsked(job.Id));
+        var mayBeLost = HasOlderBuild(askedAt) || IsHit(Harm.Failures, askedAt, Scope.Cluster);
+        if (Excuses(job.Id, mayBeLost)) return;
+        Require(
+            _started.Contains((job.Id, datacenter)),
+            $"the after steps of {job.Id} run in {datacenter}, which has had none of its load");
+    }
+}
+
 /// <summary>All steps of a job get the values of one successful run of its <c>before</c>. No client gets
 /// them.</summary>
 public sealed class SameValues() : BeforeAfterChecker("same-values")

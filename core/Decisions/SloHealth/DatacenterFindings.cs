@@ -18,7 +18,8 @@ internal sealed partial class DatacenterFindings(SloConfig config)
     {
         var known = _findings.GetValueOrDefault(KeyOf(finding));
         Put(known?.Merge(finding) ?? finding);
-        if (_findings.Count > config.FindingsMax) _findings.Remove(KeyOf(All.MinBy(one => one.BadAt)!));
+        if (_findings.Count > config.FindingsMax)
+            _findings.Remove(_findings.MinBy(entry => entry.Value.BadAt).Key);
         return known is null;
     }
 

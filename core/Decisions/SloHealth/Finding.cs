@@ -35,7 +35,7 @@ internal sealed partial record Finding(JobPart Part, Instant BadAt)
     /// <summary>Whether a trial has begun, and has no result yet.</summary>
     private bool IsOnTrial => TriedAt > BadAt && !(OtherGoodAt > TriedAt);
 
-    private Instant LastNews => IsOnTrial ? TriedAt!.Value : BadAt;
+    private Instant LastNews => IsOnTrial && TriedAt is { } tried ? tried : BadAt;
 
     public static Finding Of(SharedFinding told, Instant now) => new(told.Part, now - told.Part.Age)
     {
@@ -63,7 +63,7 @@ internal sealed partial record Finding(JobPart Part, Instant BadAt)
 
     public Finding Merge(Finding other) => this with
     {
-        BadAt = ChooseNewer(BadAt, other.BadAt)!.Value,
+        BadAt = ChooseNewer(BadAt, other.BadAt) ?? BadAt,
         OtherGoodAt = ChooseNewer(OtherGoodAt, other.OtherGoodAt),
         TriedAt = ChooseNewer(TriedAt, other.TriedAt),
         BadTrials = Math.Max(BadTrials, other.BadTrials),

@@ -62,7 +62,7 @@ public sealed record RoutingJson(
 
     /// <summary>What every release understands of a job.</summary>
     public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
-        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec, owner: null).CoresRequired);
+        new(spec.Datacenters.AtStart(), RoutingRequests.Of(spec, owner: null).CoresRequired);
 }
 
 /// <summary>A datacenter that the job can go to.</summary>

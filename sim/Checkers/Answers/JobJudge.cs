@@ -214,14 +214,14 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
     {
         var notes = string.Join('\n', (told.Decisions ?? []).Select(note => note.Text));
         Found.Subject = $"the result, which tells '{notes}',";
-        var line = RetriesLine().Match(notes);
-        var numbers = line.Groups.Values.Skip(1).Select(ReadNumber).ToList();
-        Found.Compare("used retries", line.Success ? numbers[0] : 0, Retries.CountUsed(job));
-        if (line.Success)
-            Found.CompareExactly(
-                "the budgets",
-                (numbers[1], numbers[0] + numbers[2], numbers[3]),
-                (Retries.Budget, Retries.Budget, Retries.WorkflowBudget));
+        var line = RetriesLine().Match(notes).Groups;
+        var used = ReadNumber(line["used"]);
+        Found.Compare("used retries", used, Retries.CountUsed(job));
+        if (line["all"].Success) Found.CompareExactly("the budget", ReadNumber(line["all"]), Retries.Budget);
+        if (line["left"].Success)
+            Found.CompareExactly("the retries left", ReadNumber(line["left"]), Retries.Budget - used);
+        if (line["each"].Success)
+            Found.CompareExactly("a workflow's budget", ReadNumber(line["each"]), Retries.WorkflowBudget);
 
         var completed = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed && !HasHeir(slot));
         var isPartial = job.State == JobState.Completed && completed < job.Spec.Datacenters.Count;
@@ -234,7 +234,8 @@ internal sealed partial class JobJudge(RightAnswer rule, JobStatus job)
             digits.Success ? int.Parse(digits.Value, CultureInfo.InvariantCulture) : 0;
     }
 
-    [GeneratedRegex(@"retries: (\d+) of (\d+) used, (\d+) left; a workflow may use (\d+)")]
+    [GeneratedRegex(@"retries: (workflow .* its limit of (?<each>\d+), and the job )?"
+        + @"(?<used>\d+) of (?<all>\d+)( used, (?<left>\d+) left; a workflow may use (?<each>\d+))?")]
     private static partial Regex RetriesLine();
 
     [GeneratedRegex(@"completed with (\d+) of \d+ datacenters, and left out")]

@@ -25,15 +25,13 @@ public sealed class TurnCheckersTests
     }
 
     [Fact]
-    public void The_first_job_keeps_no_more_cores_than_it_needs_and_the_second_keeps_none()
+    public void Waiting_jobs_keep_no_cores_before_they_need_them()
     {
-        var bench = new TurnBench(new JobsStart());
-        bench.Start(bench.Submit(cores: 4, seconds: 60, B));
-        bench.Submit(cores: 2, seconds: 90, A, B);
+        var bench = Keeping(busyInA: 1, keeperCores: 4);
         bench.Submit(cores: 4, seconds: 90, A);
-        bench.Submit(cores: 2, seconds: 90, A);
+        bench.Submit(cores: 1, seconds: 10, A);
 
-        bench.Breaks("000-0000000004", () => bench.Pass(seconds: 8));
+        bench.Breaks("000-0000000005", () => bench.Pass(seconds: 8));
     }
 
     [Fact]

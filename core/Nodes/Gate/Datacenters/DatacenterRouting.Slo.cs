@@ -27,7 +27,7 @@ public sealed partial class DatacenterRouting
         JobSpec spec, string? owner, IEnumerable<string> datacenters, Instant now)
     {
         if (!HasFindings) return [];
-        var workload = WorkloadOf(spec, owner);
+        var workload = RoutingRequests.WorkloadOf(spec, owner);
         return
         [
             .. from datacenter in datacenters
@@ -62,12 +62,6 @@ public sealed partial class DatacenterRouting
         _blamed.Clear();
         return blamed;
     }
-
-    // A datacenter that the router chooses gets the share of the job's last part.
-    private static JobWorkload WorkloadOf(JobSpec spec, string? owner) => new(
-        WorkflowRequests.IdentifyWork(spec, owner, part: spec.Datacenters.Count - 1),
-        WorkflowRequests.ListTargets(spec.AllWorkflows),
-        HasSlo: spec.Slo is not null);
 
     private void RecordLatencies(Message.ManagerHeartbeat heartbeat, Turn turn)
     {

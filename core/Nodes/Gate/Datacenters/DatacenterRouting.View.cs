@@ -2,7 +2,6 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
@@ -16,27 +15,6 @@ public sealed partial class DatacenterRouting
     public Duration SilenceMax => _config.Capacity.HeartbeatInterval * 2;
 
     public bool IsSpilloverEnabled => _config.Capacity.IsSpilloverEnabled;
-
-    /// <summary>What the router must know of a job.</summary>
-    public static RoutingRequest RequestOf(JobSpec spec, string? owner) =>
-        RequestOf(spec, owner, new JobNeeds(spec.Workflows));
-
-    /// <inheritdoc cref="RequestOf(JobSpec, string)"/>
-    /// <param name="needs">In each of the datacenters.</param>
-    public static RoutingRequest RequestOf(JobSpec spec, string? owner, JobNeeds needs)
-    {
-        var (count, preferred, only) = spec.Datacenters.AtStart();
-        var tools = spec.Workflows.Where(workflow => workflow.Tool is not null)
-            .Select(workflow => ToolRules.Of(workflow.Tool!.Tool).Name);
-        return new(count, needs.CoresAtPeak, preferred, only)
-        {
-            Demand = needs,
-            Workload = WorkloadOf(spec, owner),
-            Tools = [.. tools.Distinct()],
-            Earlier = spec.Baseline,
-            WaitsForWorkers = spec.MaxWait is not null,
-        };
-    }
 
     /// <summary>A datacenter as any small job would find it now. Changes nothing.</summary>
     public DatacenterCandidate LookAt(DatacenterTopology datacenter, Instant now) =>

@@ -91,7 +91,7 @@ public sealed partial class DatacenterRouting
     /// <summary>Routes a new job.</summary>
     public RoutingDecision Route(JobSpec spec, string? owner, Turn turn)
     {
-        var request = RequestOf(spec, owner);
+        var request = RoutingRequests.Of(spec, owner);
         Step(new RouteInput.Submitted(request, ViewOf(request, turn.Now)), turn.Now);
         var decision = CarryOutRouteEffects(turn);
         Invariant.Holds(decision is not null);

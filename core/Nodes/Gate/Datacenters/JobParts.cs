@@ -34,7 +34,7 @@ public static class JobParts
         var grade = isFailing ? PartGrade.Failing : JobPart.GradeLatencies(requests, config);
         var worst = isFailing
             ? RequestLatency.OrderWorstFirst(requests).First()
-            : requests.MaxBy(request => request.Summary.Score)!;
+            : requests.OrderByDescending(request => request.Summary.Score).First();
         var age = requests.Min(request => request.Summary.Age);
         var length = Duration.Longer(requests.Max(request => request.From) - age, Duration.Zero);
         string[] targets = [.. requests.Select(request => RequestName.TargetOf(request.Request)).Distinct()];

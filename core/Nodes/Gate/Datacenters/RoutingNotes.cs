@@ -88,7 +88,7 @@ public sealed class RoutingNotes(RoutingDecision decision, IReadOnlyList<string>
     {
         foreach (var left in decision.ListPassedBy(RoutingReason.LastJob).Where(IsLeft))
         {
-            var (grade, age) = left.Candidate.LastFault!.Value;
+            if (left.Candidate.LastFault is not var (grade, age)) continue;
             yield return Note(
                 DecisionNote.Slo,
                 $"slo: the same work {(grade == PartGrade.Failing ? "failed" : "missed its slo")} in "

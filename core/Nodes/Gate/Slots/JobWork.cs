@@ -49,7 +49,7 @@ internal sealed partial class JobWork
 
     public RoutingRequest GetRequest(LedgerJob job, DatacenterChoice choice)
     {
-        var request = _request ??= DatacenterRouting.RequestOf(job.Spec, job.Owner, GetDemand(job).Needs);
+        var request = _request ??= RoutingRequests.Of(job.Spec, job.Owner, GetDemand(job).Needs);
         var (count, preferred, only) = choice.AtStart();
         return request with
         {

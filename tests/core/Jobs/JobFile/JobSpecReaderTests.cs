@@ -177,7 +177,7 @@ public sealed class JobSpecReaderTests
 
     [Theory]
     [InlineData("$.retryBudget", "51", "is 51; lowered to 50, the maximum")]
-    [InlineData("$.retryBudgetPerWorkflow", "51", "is 51; lowered to 50, the maximum")]
+    [InlineData("$.retryBudgetPerWorkflow", "21", "is 21; lowered to 20, the retryBudget of the whole job")]
     [InlineData("$.bestEffort.minDcs", "3", "is 3; lowered to 2, the number of datacenters")]
     [InlineData("$.bestEffort.minDcs", "0", "is 0; raised to 1, the minimum")]
     public void A_value_outside_of_its_range_is_moved_into_it_and_noted(

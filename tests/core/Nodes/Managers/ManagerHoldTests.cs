@@ -211,7 +211,7 @@ public sealed class ManagerHoldTests
         _bench.Reserve(Spread(cores: 3), job: 2);
 
         Assert.Equal(0, LargestFree());
-        _bench.Reserve(Job(cores: 2), job: 3);
+        _bench.Reserve(Job(Workflow(cores: 2) with { Duration = Duration.FromMinutes(1) }), job: 3);
         Assert.True(LastWait(3) > Duration.Zero);
     }
 

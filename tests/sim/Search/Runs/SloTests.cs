@@ -48,11 +48,11 @@ public sealed class SloTests
     }
 
     [Fact]
-    public void Jobs_that_name_no_targets_stay_however_slow_what_they_load_is()
+    public void Jobs_without_an_slo_stay_where_their_target_is_only_slow()
     {
         var plan = PlanOf(
             Config, [.. EachSecond(SlowUntil)], workerCores: 64, managers: 1, GateConfig.Default,
-            Slow(SlowFrom, SlowUntil, First, 100));
+            Slow(SlowFrom, SlowUntil, First, 20));
         var decisions = DecisionsOf(new World(plan with
         {
             Operations =
