@@ -268,6 +268,13 @@ internal sealed class RouterWorld : SmallWorld
         Expect(Second * 120, (DatacenterHealth)Math.Min((int)_ailment.Health, (int)DatacenterHealth.Busy));
         Expect(Second * 160, _ailment.Health);
 
+        // Nothing but a finding comes before a baseline.
+        var again = JobOf(1, Second * 20, Wanted, [], []) with { Target = "shop.test" };
+        var chosen = _gates[0].Route(again.ToSpec() with { Baseline = [slow.Name] }).Primaries;
+        Rules.Require(
+            AvoidsSlowTarget, _ailment.Health == DatacenterHealth.Healthy || !chosen.Contains(slow.Name),
+            () => $"a work goes to {slow.Name}, where it was {slow.Slowness} times slower than elsewhere");
+
         void Expect(Duration after, DatacenterHealth right)
         {
             Pass(after);

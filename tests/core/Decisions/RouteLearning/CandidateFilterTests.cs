@@ -39,6 +39,11 @@ public sealed class CandidateFilterTests
     }
 
     [Fact]
+    public void A_silent_datacenter_is_not_called_full() => Assert.Equal(
+        HealthReason.NotHeard,
+        CandidateFilter.ReasonOf(Dc("a", health: DatacenterHealth.Busy, isHealthStale: true)));
+
+    [Fact]
     public void An_exclusion_says_why()
     {
         Assert.Equal(
