@@ -118,7 +118,7 @@ public sealed class DatacenterChoice : JobPart
     /// <summary>How many datacenters run the job. Default: 1.</summary>
     public int? Count { get => Get<int?>("count"); set => Set("count", value); }
 
-    /// <summary>Used first, unless they are full or degraded.</summary>
+    /// <summary>Used first, unless the wait there is long.</summary>
     public IReadOnlyList<string>? Preferred
     {
         get => Get<IReadOnlyList<string>?>("preferred");
