@@ -60,8 +60,8 @@ public static class RoutingExplanation
             ? $"{here})"
             : string.Create(
                 CultureInfo.InvariantCulture,
-                $"{here}; in {there}: {WaitIn(there, decision)}, with {spillover.LatencyPenaltyMs:F1} ms "
-                + $"more latency)");
+                $"{here}; in {there}: {WaitIn(there, decision)}, with "
+                + $"{Math.Max(0, spillover.LatencyPenaltyMs):F1} ms more latency)");
     }
 
     private static string WaitIn(string datacenter, RoutingDecision decision) =>

@@ -105,8 +105,8 @@ internal static partial class NodeLog
     public static partial void StaleObservationsDecayed(ILogger logger, NodeId node, string datacenter);
 
     [LoggerMessage(148, LogLevel.Warning,
-        "{Node}: {Target} is slower or fails more often in {Datacenter} than elsewhere; jobs on this "
-        + "target avoid it")]
+        "{Node}: {Target} is slower or fails more often in {Datacenter} than elsewhere; status --cluster "
+        + "names the jobs that avoid it")]
     public static partial void TargetSlow(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(149, LogLevel.Information,

@@ -23,8 +23,8 @@ public sealed class SloTelemetryTests
             new AttemptKey(new SlotKey(new JobId(1, 2), 0, 1), 3, 1)));
 
         Assert.Equal(
-            "manager-1: http://shop.test:80 is slower or fails more often in dc-a than elsewhere; jobs on "
-            + "this target avoid it",
+            "manager-1: http://shop.test:80 is slower or fails more often in dc-a than elsewhere; status "
+            + "--cluster names the jobs that avoid it",
             await lines.NextAsync(""));
         Assert.Equal(
             "manager-1: http://shop.test:80 no longer counts as worse in dc-a than elsewhere",

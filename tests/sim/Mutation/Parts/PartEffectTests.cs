@@ -18,7 +18,7 @@ public sealed partial class PartEffectTests(ITestOutputHelper output)
         new("GateIdempotencyCache.TryReserve", "false"),
         new("IdempotencyLedgerEntry.Ended", "null"),
         new("ManagerIdempotencyLedger.Check", "DispatchStanding.Over"),
-        new("IdempotencyReservedEvent.Fingerprint", "default"),
+        new("IdempotencyReservedEvent.Key", "IdempotencyKey.Of(\"other\", 1, 0)"),
         // A gate checks both fields of this event, and stops. So the event is lost instead.
         new("KeyIndex.Commit", "") { Part = "IdempotencyCommittedEvent" },
         new("SubmitJob.Key", "null"),
@@ -47,7 +47,7 @@ public sealed partial class PartEffectTests(ITestOutputHelper output)
 
         new("ActiveDispatch.Duration", "Duration.FromSeconds(1000)"),
         new("ExecutionTimeEstimator.Play", "new(now, [], now, [])"),
-        new("DatacenterCapacity.AvailableCores", "1000"),
+        new("DatacenterCapacity.EstimatedWait", "Duration.Zero"),
         new("HeartbeatCapacity.EstimatedCoresFreeAt", "default") { Part = "ManagerHeartbeat" },
         new("SpilloverDecision.ShouldSpill", "false"),
         new("SpilloverEvaluator.Evaluate", "default"),

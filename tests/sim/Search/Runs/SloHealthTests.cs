@@ -42,7 +42,7 @@ public sealed class SloHealthTests(ITestOutputHelper output)
     internal static Plan SlowForAll(SloConfig slo)
     {
         var plan = PlanOf(
-            slo, [120, 126, 132], workerCores: 64, managers: 1, LearnsNothing, Slow(0, 140, First, 20));
+            slo, [120, 126, 132], workerCores: 64, managers: 1, LearnsNothing, Slow(0, 140, First, 30));
         var measuring = OtherHosts.Select((host, second) => new PlannedOperation.Submit(
             At(second), Client: 0,
             Job($"both-{second}", [Http(1, 1)]) with { Datacenters = 2, Target = host },
