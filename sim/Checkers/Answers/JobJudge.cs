@@ -6,7 +6,6 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Cluster;
-using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Load.Answers;
 
 namespace Hyperscale.Det.Sim.Checkers.Answers;

@@ -45,7 +45,7 @@ internal sealed class MachineLoad : DrivenLoad
         // The totals of a result have no setups and no warm-up, so the target does not count them either.
         return isSetup || Now < _process.StartedAt + Load.Config.WarmUp
             ? Uncounted
-            : _world.Targets.Serve(_process, 1, program.Scenario.Steps[user.Step].Request.Timeout, Now);
+            : TargetTable.Serve(_process, 1, program.Scenario.Steps[user.Step].Request.Timeout, Now);
     }
 
     // A user keeps the values of its setup in every attempt.

@@ -6,6 +6,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Targets;
 
 namespace Hyperscale.Det.Sim.Cluster.Processes;
 
@@ -149,7 +150,7 @@ public sealed class ProcessTable(World world)
         {
             process.Tree.Dispose();
             // The target has seen requests that nobody will report.
-            world.Targets.Load(process, world.Now);
+            TargetTable.Load(process, world.Now);
             process.Target?.ChangeLoad(-process.Behaviour.RequestsPerSecond);
             process.End(world.Now, null, "the worker died");
             world.Checks.OnProcessEnded(process);
@@ -271,7 +272,7 @@ public sealed class ProcessTable(World world)
     {
         if (process.IsCutShort)
         {
-            world.Targets.Load(process, world.Now);
+            TargetTable.Load(process, world.Now);
             return process.Reports.LastOrDefault(AttemptStats.None);
         }
 
@@ -282,7 +283,7 @@ public sealed class ProcessTable(World world)
 
     private AttemptStats Measure(SimProcess process)
     {
-        world.Targets.Load(process, world.Now);
+        TargetTable.Load(process, world.Now);
         process.RequestsTold = process.Load.Requests;
         if (!HasNumbers(process)) return AttemptStats.None;
         var stats = process.Machine?.Measure() ?? process.Load.StatsAfter(world.Now - process.StartedAt) with

@@ -30,7 +30,7 @@ public sealed class TargetTable
         default(TargetCount), (sum, target) => sum.With(target.CountOf(attempt)));
 
     /// <summary>Sends the requests of a workload that are due.</summary>
-    internal void Load(SimProcess process, Instant now)
+    internal static void Load(SimProcess process, Instant now)
     {
         if (process.Target is null || process.Machine is not null) return;
         var due = process.Behaviour.RequestsAfter(now - process.StartedAt) - process.Load.Requests;
@@ -41,7 +41,7 @@ public sealed class TargetTable
         process.Load.Take(responses);
     }
 
-    internal TargetResponses Serve(SimProcess process, long requests, Duration timeout, Instant now)
+    internal static TargetResponses Serve(SimProcess process, long requests, Duration timeout, Instant now)
     {
         var target = process.Target!;
         var responses = target.Serve(
