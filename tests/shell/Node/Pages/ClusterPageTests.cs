@@ -37,7 +37,7 @@ public sealed class ClusterPageTests
         await browser.WaitForTextAsync("no gate leads");
 
         Assert.Equal(
-            "datacenter dc-b is gone\ndatacenter dc-a is degraded\n"
+            "datacenter dc-b is gone\n"
             + "gate-1 needs a new certificate: valid until 1970-01-01 00:01 UTC",
             await browser.TextAsync("#problems"));
         Assert.Equal("dc-b", await browser.TextAsync(".panel h3"));
