@@ -50,7 +50,8 @@ public sealed class OneJobPerSubmission()
         _started.TryAdd(name, job);
         var first = _started[name];
         var mayBeForgotten = _ended.Contains(first) && _names.Count > _room;
-        if (first == job || (mayBeForgotten && Excuse(Probe.ExcusedKeyEvicted))) return;
-        Require(false, $"submission {name} started {first} and {job}");
+        Require(
+            first == job || (mayBeForgotten && Excuse(Probe.ExcusedKeyEvicted)),
+            $"submission {name} started {first} and {job}");
     }
 }

@@ -41,6 +41,7 @@ public sealed class AcceptedJob(JobId id, JobSpec spec, SimHost host, bool isWat
             HasSlo = Spec.Slo is not null,
             // The command has a job file, or only the cores.
             Spec = Id.Op % 2 == 0 ? Spec : null,
+            Owner = Id.Op % 4 == 0 ? "team" : null,
         },
         JobQuestion.File => new ClientRequest.FindFile(
             Spec.Workflows.SelectMany(one => one.Files).Append(PlannedFile.RefOf(0)).First().Sha256),

@@ -25,7 +25,7 @@ internal sealed class ValueTransfer(Assembly from, Assembly to)
         if (_message.IsAssignableFrom(type)) return _messages.Take(value);
         if (!IsOfCore(type)) return value;
         if (value is IEnumerable items) return List(items, target);
-        if (type.IsEnum) return Enum.Parse(to.Like(type), value.ToString()!);
+        if (type.IsEnum) return TakeMember(value, to.Like(type));
         if (!_shapes.TryGetValue(type, out var shape))
             _shapes.Add(type, shape = new Shape(type, type.Assembly == from ? to.Like(type) : target));
         var copy = RuntimeHelpers.GetUninitializedObject(shape.Type);
@@ -34,6 +34,10 @@ internal sealed class ValueTransfer(Assembly from, Assembly to)
         foreach (var (missing, empty) in shape.Missing) missing.SetValue(copy, empty);
         return copy;
     }
+
+    // A member that the other release lacks keeps its number, as it does in a message.
+    private static object TakeMember(object member, Type target) =>
+        Enum.TryParse(target, member.ToString(), out var same) ? same : Enum.ToObject(target, member);
 
     private bool IsOfCore(Type type) => type.Assembly == from
         || (type.IsArray && IsOfCore(type.GetElementType()!))

@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using static Hyperscale.Det.Sim.Search.Small.Routes.ModelJobs;
 
 namespace Hyperscale.Det.Sim.Search.Small.Routes;
 
@@ -13,9 +14,9 @@ internal sealed class RouterWorld : SmallWorld
 {
     public static readonly string[] Counted =
     [
-        Eligible, FreeCores, SpillsNear, RoutingGate.LearnsTheTruth, LeavesSlow, AvoidsSlowTarget, TrueHealth,
-        AvoidsPressure, RoutingGate.FairBlame, RoutingGate.TrueCores, RoutingGate.TruePressure,
-        RoutingGate.TrueCircuits, RoutingGate.TellsDebits, LearningLasts,
+        Eligible, FreeCores, NearSpills.Rule, RoutingGate.LearnsTheTruth, LeavesSlow, AvoidsSlowTarget,
+        TrueHealth, AvoidsPressure, RoutingGate.FairBlame, RoutingGate.TrueCores, RoutingGate.TruePressure,
+        RoutingGate.TrueCircuits, RoutingGate.TellsDebits, LearningLasts, LastingRefusal.Rule,
     ];
 
     public static readonly Duration Beat = Duration.FromSeconds(5);
@@ -23,7 +24,6 @@ internal sealed class RouterWorld : SmallWorld
 
     private const string Eligible = "eligible-datacenter";
     private const string FreeCores = "goes-to-free-cores";
-    private const string SpillsNear = "spills-near";
     private const string TrueHealth = "true-health";
     private const string LeavesSlow = "leaves-a-slow-datacenter";
     private const string AvoidsPressure = "avoids-pressure";
@@ -90,6 +90,8 @@ internal sealed class RouterWorld : SmallWorld
     {
         Renew();
         if (_gates.Count > 1) JudgeRestarts();
+        new LastingRefusal(this, Rules).Judge();
+        Renew();
         _gates.RemoveRange(1, _gates.Count - 1);
         var slow = Stream(10, null)[^1];
         slow.Overhead = Second * 3;
@@ -113,11 +115,19 @@ internal sealed class RouterWorld : SmallWorld
         foreach (var gate in _gates) gate.Routing.AddTo(ref fingerprint);
     }
 
-    private static PlannedJob JobOf(
-        int cores, Duration length, SloSpec? slo, string[] preferred, string[] only)
+    /// <summary>Runs a job to its end, and lets the gates tell each other all. Then the time passes.
+    /// </summary>
+    public ModelDatacenter RunAlone(JobSpec spec, Duration then)
     {
-        var work = new PlannedWorkflow(WorkflowKind.Http, cores, length, Second, []);
-        return new PlannedJob("job", 1, preferred, only, null, null, null, [work]) { Slo = slo };
+        var job = Send(spec, (int)(_jobs % _gates.Count), fails: false)!;
+        Reserve(job);
+        Pass(Beat);
+        _letters.ForEach(Deliver);
+        _letters.Clear();
+        _gates.SelectMany(gate => gate.TellAll()).ToList().ForEach(Deliver);
+        _now += then;
+        Pass(Beat);
+        return job.Place;
     }
 
     private void OfferJudged(string name, int weight, Action<Rng> act, Func<bool>? isPossible = null) =>
@@ -317,15 +327,16 @@ internal sealed class RouterWorld : SmallWorld
         return job?.Place;
     }
 
-    private ModelJob? Send(PlannedJob planned, int gate, bool fails)
+    private ModelJob? Send(PlannedJob planned, int gate, bool fails) => Send(planned.ToSpec(), gate, fails);
+
+    private ModelJob? Send(JobSpec spec, int gate, bool fails)
     {
-        var spec = planned.ToSpec();
         var decision = _gates[gate].Route(spec);
         var chosen = Datacenters.Find(one => decision.Primaries.Contains(one.Name));
         var scores = decision.Ranking.Select(one => $"{one.Name} {one.Score.Bucket} {one.Score.Score:0.#}");
         Rules.Trace?.Write($"    {_now} {decision.Reason}: {string.Join(", ", scores)}\n");
         JudgeChoice(_gates[gate], spec, chosen);
-        foreach (var spill in decision.Spillovers.Where(one => one.ShouldSpill)) JudgeSpill(decision, spill);
+        NearSpills.Judge(decision, Rules);
         if (chosen is null) return null;
         var job = new ModelJob(new(0, ++_jobs), spec, gate, chosen, _now, chosen.Overhead) { Fails = fails };
         _letters.AddRange(_gates[gate].Choose(decision.Request, chosen));
@@ -367,17 +378,6 @@ internal sealed class RouterWorld : SmallWorld
         Rules.Require(
             AvoidsPressure, !gate.IsPressed(chosen),
             () => $"a job goes to {chosen.Name}, which is under pressure; {free.Name} has its cores free");
-    }
-
-    private void JudgeSpill(RoutingDecision decision, SpilloverDecision spill)
-    {
-        var farther = DistanceOf(spill.SpilloverDatacenter) - DistanceOf(spill.PrimaryDatacenter);
-        Rules.Require(
-            SpillsNear, farther <= 100,
-            () => $"a job spills to {spill.SpilloverDatacenter}, which is {farther:0} ms farther away");
-
-        double DistanceOf(string? name) =>
-            decision.View.Datacenters.First(one => one.Name.Text == name).RttMs;
     }
 
     private void Pass(Duration time)
