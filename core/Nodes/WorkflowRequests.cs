@@ -21,12 +21,13 @@ public static class WorkflowRequests
     /// <summary>The same number for parts of jobs with the same requests, load and owner. Their names,
     /// headers, queries and bodies may differ, because a build's number is often there. How long the load
     /// lasts may differ too.</summary>
-    /// <param name="part">The index of the job's datacenter, for its share of a total.</param>
-    public static long IdentifyWork(JobSpec job, string? owner, int part)
+    /// <param name="part">The index of the job's datacenter, for its share of a total. Null for the one that
+    /// the router chooses, which gets the last share.</param>
+    public static long IdentifyWork(JobSpec job, string? owner, int? part = null)
     {
-        var work = new Fingerprint();
+        var (work, places) = (new Fingerprint(), job.Datacenters);
         work.Add(owner ?? "");
-        work.Add(job.Datacenters.IsTotal ? job.Datacenters.MillionthsOf(part) : JobLimits.MillionthsMax);
+        work.Add(places.IsTotal ? places.MillionthsOf(part ?? places.Count - 1) : JobLimits.MillionthsMax);
         foreach (var workflow in job.Workflows.Where(one => one.Part.Index == 0))
         {
             foreach (var name in ListRequests(workflow).Append(FindScript(workflow) ?? "")) work.Add(name);

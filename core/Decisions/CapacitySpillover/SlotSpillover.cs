@@ -80,18 +80,21 @@ public sealed partial class SlotSpillover(ISpilloverView gate)
 
     private void OnEmptied(string datacenter, Instant now, Outbox<SpillEffect> outbox)
     {
-        foreach (var slot in _queue.SelectMany(job => gate.QueuedOf(job.Id, now)))
-            if (slot.Datacenter == datacenter) outbox.Emit(new SpillEffect.Evacuate(slot.Job, slot.Slot));
+        foreach (var slot in ListQueuedIn(datacenter, now))
+            outbox.Emit(new SpillEffect.Evacuate(slot.Job, slot.Slot));
     }
 
     private void OnBlamed(string datacenter, Instant now, Outbox<SpillEffect> outbox)
     {
-        foreach (var slot in _queue.SelectMany(job => gate.QueuedOf(job.Id, now)))
+        foreach (var slot in ListQueuedIn(datacenter, now))
         {
-            if (slot.Datacenter == datacenter && gate.FindRefuge(slot, now) is { } refuge)
+            if (gate.FindRefuge(slot, now) is { } refuge)
                 outbox.Emit(new SpillEffect.Avoid(slot.Job, slot.Slot, refuge));
         }
     }
+
+    private IEnumerable<QueuedSlot> ListQueuedIn(string datacenter, Instant now) =>
+        _queue.SelectMany(job => gate.QueuedOf(job.Id, now)).Where(slot => slot.Datacenter == datacenter);
 
     private void Look(Instant now, Outbox<SpillEffect> outbox)
     {

@@ -3,8 +3,8 @@ using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
@@ -62,7 +62,7 @@ public sealed record RoutingJson(
 
     /// <summary>What every release understands of a job.</summary>
     public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
-        new(spec.Datacenters.AtStart(), RoutingRequests.Of(spec, owner: null).CoresRequired);
+        new(spec.Datacenters.AtStart(), new JobNeeds(spec.Workflows).CoresAtPeak);
 }
 
 /// <summary>A datacenter that the job can go to.</summary>

@@ -27,9 +27,8 @@ public static class RoutingRequests
         };
     }
 
-    // A datacenter that the router chooses gets the share of the job's last part.
     internal static JobWorkload WorkloadOf(JobSpec spec, string? owner) => new(
-        WorkflowRequests.IdentifyWork(spec, owner, part: spec.Datacenters.Count - 1),
+        WorkflowRequests.IdentifyWork(spec, owner),
         WorkflowRequests.ListTargets(spec.AllWorkflows),
         HasSlo: spec.Slo is not null);
 }
