@@ -56,7 +56,14 @@ public static class JobLimits
     public const int StatusCodeMax = 999;
     public const int ThresholdLengthMax = 256;
 
-    public const int StepsMax = FieldLimits.PartsMax;
+    public const int StepsMax = FieldLimits.StepsMax;
+
+    /// <summary>Names of a script's requests, which can have any number.</summary>
+    public const int ScriptStepsMax = FieldLimits.PartsMax;
+
+    /// <summary>In a longer workflow, steps have no timelines. Those would be most of each report.</summary>
+    public const int PlottedStepsMax = FieldLimits.PartsMax;
+
 
     public const long IterationsMax = 1_000_000_000_000;
 
@@ -64,7 +71,7 @@ public static class JobLimits
     public const int StepPartsMax = FieldLimits.PartsMax;
 
     /// <summary>All checks of a workflow.</summary>
-    public const int ChecksMax = StepsMax * StepPartsMax;
+    public const int ChecksMax = 4096;
 
     /// <summary>Variables of a job, and its files with rows.</summary>
     public const int VariablesMax = FieldLimits.PartsMax;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Jobs.Scenarios.Pages;
@@ -27,6 +28,8 @@ public sealed class AssetRequest : ParallelRequest
 
     public PageUrl Page => _page.Page;
 
+    public AssetKind Kind => _asset.Kind;
+
     /// <inheritdoc cref="CachedAsset.Validators"/>
     public string? Validators => _asset.Known?.Validators;
 
@@ -54,7 +57,7 @@ public sealed class AssetRequest : ParallelRequest
             _page.Cache.Store(_asset.Key, _asset.Known, view, location, response.At, load.Wall);
         if (location is not null && _page.Want(location, _asset.Redirects + 1, response.At) is { } next)
         {
-            var redirected = next with { IsCode = _asset.IsCode };
+            var redirected = next with { Kind = Kind };
             Batch.Add(new AssetRequest(Batch, _page, redirected, Row) { Before = this });
         }
 
@@ -65,8 +68,10 @@ public sealed class AssetRequest : ParallelRequest
         }
 
         Count(error, response.Latency, response.Bytes, response.At);
+        Meter.Assets.Count(Url, error, response.Latency);
         // Many healthy pages lack an icon or an image.
-        if (response.Status is NotFound or Gone && !_asset.IsCode && !Batch.LacksImage)
+        var isCode = Kind is AssetKind.Script or AssetKind.Style;
+        if (response.Status is NotFound or Gone && !isCode && !Batch.LacksImage)
         {
             Batch.LacksImage = true;
             Meter.ExcuseImage(Row);
@@ -92,6 +97,7 @@ public sealed class AssetRequest : ParallelRequest
 
     private protected override void OnUnanswered(string error, Instant at)
     {
+        Meter.Assets.Count(Url, error, Length);
         if (IsWatched(Sampled(error))) Show(Describe(error), at);
     }
 

@@ -78,10 +78,11 @@ internal sealed class ParallelSender(
     /// <summary>Null if the response needs no further request.</summary>
     public ParallelBatch? FindAssets(in ResponseView view, ref ResponseFaults faults)
     {
-        if (iteration.Current.Step.Request.AssetHosts is not { } hosts || !view.IsPage) return null;
+        var request = iteration.Current.Step.Request;
+        if (request.AssetHosts is null || (!view.IsPage && request.MoreAssets.Count == 0)) return null;
 
-        var page = new PageAssets(view.Site.ToUrl(), hosts, _cache ??= new AssetCache(), view.Cookies);
-        var wanted = page.FindAll(view.Body, load.Parts, load.Now);
+        var page = new PageAssets(view.Site.ToUrl(), request, _cache ??= new AssetCache(), view.Cookies);
+        var wanted = page.FindAll(view, load.Parts, load.Now);
         if (wanted.Count > JobLimits.ParallelMax)
             faults = faults with { Whole = RequestErrors.TooManyAssets };
         if (wanted is []) NoteSkipped(page);

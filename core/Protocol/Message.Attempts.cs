@@ -110,7 +110,7 @@ public abstract partial record Message
         [Field(3)] AttemptStats Stats) : Message
     {
         // Fields 4 and 5 must not be used again.
-        [Field(6, CountMax = JobLimits.StepsMax)]
+        [Field(6, CountMax = JobLimits.ScriptStepsMax)]
         public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
     }
 
@@ -120,7 +120,7 @@ public abstract partial record Message
         [Field(2, Codec = typeof(JobFields))] AttemptOutcome Outcome) : Message
     {
         // Fields 3 to 5 must not be used again.
-        [Field(6, CountMax = JobLimits.StepsMax)]
+        [Field(6, CountMax = JobLimits.ScriptStepsMax)]
         public IReadOnlyList<StepOrigin> Origins { get; init; } = [];
 
         /// <summary>How long the worker has needed to start the workload.</summary>

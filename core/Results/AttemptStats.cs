@@ -132,6 +132,10 @@ public sealed partial record AttemptStats(
     [Field(32, CountMax = JobLimits.StepsMax)]
     public IReadOnlyList<StepStats> Groups { get; init; } = [];
 
+    /// <summary>The slowest assets, and those that fail most.</summary>
+    [Field(33, CountMax = 2 * AssetStats.KeptMax)]
+    public IReadOnlyList<AssetStats> Assets { get; init; } = [];
+
     /// <summary>How many requests have a latency.</summary>
     public long Timed => Succeeded.Count + Failed.Count;
 
@@ -204,6 +208,7 @@ public sealed partial record AttemptStats(
         Apart = [],
         Metrics = [],
         Slowest = [],
+        Assets = [],
         Waits = [],
     };
 
@@ -222,6 +227,7 @@ public sealed partial record AttemptStats(
         Apart = NonLoadStats.Merge(Apart, other.Apart),
         Metrics = ScriptMetric.Merge(Metrics, other.Metrics),
         Slowest = other.Slowest.Count == 0 ? Slowest : TracedRequest.Slowest([.. Slowest, .. other.Slowest]),
+        Assets = other.Assets.Count == 0 ? Assets : AssetStats.KeepWorst([.. Assets, .. other.Assets]),
         Waits = WaitStats.Merge(Waits, other.Waits),
     };
 

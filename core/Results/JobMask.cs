@@ -120,6 +120,7 @@ public readonly record struct JobMask(string? Reader)
     private static AttemptStats Masked(AttemptStats stats, WorkflowSpec spec) => stats with
     {
         Failures = [.. stats.Failures.Select(Masked)],
+        Assets = [],
         Notes =
             NoteCount.Merge(stats.Notes.Select(note => note with { Text = WithoutDetail(note.Text) }), []),
         ErrorKinds = spec.Kind == WorkflowKind.Http ? stats.ErrorKinds : PlainKindsOf(stats),

@@ -43,10 +43,15 @@ public sealed partial record StepStats(
     public long ScriptRedirects { get; init; }
 
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
-    /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
-    public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b) =>
-        NamedSums.Of(
-            a, b, step => step.Name, Sum, JobLimits.StepsMax, step => step with { Name = NamedSums.Other });
+    /// <remarks>A script's steps beyond <see cref="JobLimits.ScriptStepsMax"/> are summed as <c>other</c>.
+    /// Only a job file can make a longer list.</remarks>
+    public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b)
+    {
+        var isLong = Math.Max(a.Count, b.Count) > JobLimits.ScriptStepsMax;
+        var countMax = isLong ? JobLimits.StepsMax : JobLimits.ScriptStepsMax;
+        return NamedSums.Of(
+            a, b, step => step.Name, Sum, countMax, step => step with { Name = NamedSums.Other });
+    }
 
     internal StepStats WithCoarserPhases(int times) => this with { Traffic = Traffic?.Coarser(times) };
 

@@ -10,7 +10,8 @@ internal static class PageReader
     // The link or the form decides these.
     private static readonly ImmutableArray<string> OfPage =
         ["url", "method", "body", "bodyFile", "bodyTemplate"];
-    private static readonly ImmutableArray<string> NotParallel = ["webSocket", "stream", "click", "until"];
+    private static readonly ImmutableArray<string> NotParallel =
+        ["webSocket", "stream", "click", "until", "moreAssets"];
 
     /// <inheritdoc cref="RequestSpec.AssetHosts"/>
     public static IReadOnlyList<string>? ReadAssets(JsonFields fields, RequestSpec? shared)
@@ -26,12 +27,32 @@ internal static class PageReader
         return [.. at.Items("hosts").Select(ReadHost).OfType<string>().Distinct(StringComparer.Ordinal)];
     }
 
+    public static IReadOnlyList<string> ReadSkipped(JsonFields fields, RequestSpec? shared) =>
+        fields.Find("skipAssets") is { } at ? ReadTexts(at, "parts of URLs") : shared?.SkipAssets ?? [];
+
+    /// <summary>A step with <c>moreAssets</c> loads assets, unless it says otherwise.</summary>
+    public static RequestSpec WithAssets(RequestSpec request, JsonFields fields, RequestSpec? shared)
+    {
+        var hosts = ReadAssets(fields, shared);
+        var more = fields.Find("moreAssets") is { } at ? ReadTexts(at, "URLs") : [];
+        if (more.Count > 0 && fields.Find("assets") is null) hosts ??= [];
+        if (hosts is null)
+        {
+            (fields.Find("moreAssets") ?? fields.Find("skipAssets"))?.Note("has no effect without assets");
+            return request;
+        }
+
+        var skipped = ReadSkipped(fields, shared);
+        return request with { AssetHosts = hosts, MoreAssets = more, SkipAssets = skipped };
+    }
+
     /// <summary>For a step that gets no page. It leaves out the assets that all steps share.</summary>
     public static StepSpec WithoutAssets(StepSpec step, JsonFields fields)
     {
         if (step.Stream is not null && step.Request.AssetHosts is not null)
-            fields.Find("assets")?.Fault("does not go with stream; remove it");
-        return step with { Request = step.Request with { AssetHosts = null } };
+            (fields.Find("assets") ?? fields.Find("moreAssets"))?.Fault("does not go with stream; remove it");
+        var request = step.Request with { AssetHosts = null, MoreAssets = [], SkipAssets = [] };
+        return step with { Request = request };
     }
 
     public static void CheckClick(JsonFields step)
@@ -80,6 +101,9 @@ internal static class PageReader
                          + $"${{{extract.Variable}}}; move one of them out of the group";
         if (needed.FirstOrDefault() is { } fault) at.Fault(fault);
     }
+
+    private static List<string> ReadTexts(JsonValue list, string what) =>
+        [.. list.Items(what).Select(item => item.Trimmed()).OfType<string>().Where(text => text != "")];
 
     private static string? ReadHost(JsonValue at)
     {

@@ -15,7 +15,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     /// <summary>Fields that steps can share.</summary>
     public static readonly ImmutableArray<string> Shared =
-        ["headers", "auth", "expect", "timeout", "redirects", "assets"];
+        ["headers", "auth", "expect", "timeout", "redirects", "assets", "skipAssets"];
 
     private static readonly ImmutableArray<string> StandIns = ["x", "1", "/x"];
 
@@ -75,6 +75,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             Auth = fields.Find("auth") is { } auth ? Auth(auth) : null,
             Redirects = fields.Find("redirects")?.Integer() ?? 0,
             AssetHosts = PageReader.ReadAssets(fields, null),
+            SkipAssets = PageReader.ReadSkipped(fields, null),
         });
         texts.Postpones = false;
         return shared;
@@ -100,8 +101,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         {
             Auth = Auth(fields, headers, shared),
             Redirects = fields.Find("redirects")?.Integer() ?? shared?.Redirects ?? 0,
-            AssetHosts = PageReader.ReadAssets(fields, shared),
         };
+        request = PageReader.WithAssets(request, fields, shared);
         NoteType(request, fields);
         return fields.Plain(request);
     }
@@ -344,14 +345,19 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         Regex.Match(text.ToLowerInvariant(), before + "[\"']?([a-z0-9_-]+)") is { Success: true } found
         && Charsets.Find(found.Groups[1].Value) is not (null or UTF8Encoding);
 
-    private RequestBody.Form Form(JsonValue at) => new(
-    [
-        .. from field in at.Entries("names and strings", "fields")
-           from value in field.Value.IsList ? field.Value.Items("strings") : [field.Value]
-           let text = texts.Scalar(value)
-           where text is not null
-           select new TemplateField(field.Name, text),
-    ]);
+    private RequestBody.Form Form(JsonValue at)
+    {
+        var (fields, emptied) = (new List<TemplateField>(), new List<string>());
+        foreach (var (name, value) in at.Entries("names and strings", "fields"))
+        {
+            var values = value.IsList ? value.Items("strings") : [value];
+            if (values.Count == 0) emptied.Add(name);
+            fields.AddRange(values.Select(item => texts.Scalar(item)).OfType<TextTemplate>()
+                .Select(text => new TemplateField(name, text)));
+        }
+
+        return new RequestBody.Form(fields) { Emptied = emptied };
+    }
 
     private FormPart? Part(JsonValue at)
     {

@@ -59,6 +59,9 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
             at.Unreadable($"has {rows} named groups and steps with assets; at most {JobLimits.StepsMax} are "
                 + "allowed");
 
+        var checks = scenario.Steps.Sum(step => step.Checks.Count);
+        if (checks > JobLimits.ChecksMax)
+            at.Unreadable($"has {checks} checks; at most {JobLimits.ChecksMax} are allowed");
         var names = scenario.Steps.SelectMany(step => step.Loops.Select(loop => loop.Name).Append(step.Name));
         foreach (var step in scenario.Steps)
             if (step.PageName is { } row && (row.Length > JobLimits.NameLengthMax || names.Contains(row)))

@@ -28,6 +28,8 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             Extracts = fields.Find("extract") is { } extracts ? Extracts(extracts) : [],
             Think = fields.Find("think") is { } think ? Think(think) : null,
         };
+        if (fields.Find("undecided") is { } open)
+            open.Fault($"needs your decision: {open.Text()}. Check the step, and then remove this field");
         foreach (var note in WeakRules.NotesOn(step)) fields.Find("check")?.Note(note);
         if (texts.Uses(step.RuleTexts.SelectMany(text => text.Names), Formula.Status))
             fields.Fault($"uses {Formula.Status} in a check or an extract; use their field status");

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Http;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
@@ -11,6 +12,7 @@ public sealed class ScenarioProgram
     private readonly SortedMap<string, int> _slots = [];
     private readonly SortedMap<string, TypedValue> _constants = [];
     private readonly List<(string Name, Formula? Formula)> _bySlot = [];
+    private readonly SortedKeys<string> _extracted = [];
     private readonly IReadOnlyList<ValueLane> _lanes;
 
     /// <param name="lanes">Its shares of values that other workflows use too.</param>
@@ -23,15 +25,15 @@ public sealed class ScenarioProgram
             scenario.Steps.Select(step => FillServer(step.Request.Url)),
             scenario.Steps.SelectMany(step => step.Request.AssetHosts ?? []));
         // What a step extracts replaces the variable of that name.
-        var extracted = scenario.Steps.SelectMany(step => step.Extracts)
-            .Select(extract => extract.Variable).ToList();
+        _extracted.UnionWith(scenario.Steps.SelectMany(step => step.Extracts).Select(one => one.Variable));
         foreach (var variable in scenario.Variables)
-            if (variable.Source.Fixed is { } value && !extracted.Contains(variable.Name))
+            if (variable.Source.Fixed is { } value && !IsExtracted(variable.Name))
                 _constants.Add(variable.Name, new(value, variable.Source.Kind));
         Drawn = [.. scenario.Variables
             .Where(one => !_constants.ContainsKey(one.Name) && one.Source is not VariableSource.Computed)
             .Select(one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
         GroupNames = [.. scenario.GroupNames];
+        IsBrowser = scenario.Steps.Any(step => step.Request is not { Click: null, AssetHosts: null });
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
         (User, Run) = (Find("vu"), Find("run"));
         (Status, Round) = (Find(Formula.Status), Find(Formula.Round));
@@ -71,6 +73,9 @@ public sealed class ScenarioProgram
 
     /// <inheritdoc cref="ScenarioSpec.GroupNames"/>
     internal ImmutableArray<string> GroupNames { get; }
+
+    /// <summary>Whether its users ask as browsers do.</summary>
+    public bool IsBrowser { get; }
 
     internal bool HasLoops { get; }
 
@@ -119,8 +124,7 @@ public sealed class ScenarioProgram
     /// <summary>What a value is called, and how it is computed, if it is.</summary>
     internal (string Name, Formula? Formula) At(int slot) => _bySlot[slot];
 
-    internal bool IsExtracted(string name) =>
-        Scenario.Steps.Any(step => step.Extracts.Any(extract => extract.Variable == name));
+    internal bool IsExtracted(string name) => _extracted.Contains(name);
 
     internal bool IsFromResponse(string name) => name == Formula.Status || IsExtracted(name);
 
@@ -255,7 +259,8 @@ public sealed class ProgramStep
             .SelectMany(text => program.Prepare(text).Parts)];
         NeedsBody = ResponseSyntax.NeedsBody(step);
         IsParallel = step.IsParallel;
-        KeepsPage = !IsParallel && program.Scenario.Steps.Any(other => MayClickAfter(other, step, program));
+        KeepsPage = !IsParallel && MayClickAfter(step, program.Scenario.Steps);
+        Role = BrowserHeaders.FindRole(step, KeepsPage, program.IsBrowser);
         PageRow = step.PageName is { } row ? program.GroupNames.IndexOf(row) : null;
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
         Unquoted = [.. UnquotedIn(Request.Body?.Parts ?? [])];
@@ -269,6 +274,8 @@ public sealed class ProgramStep
 
     /// <summary>The texts that the step sends over a WebSocket.</summary>
     public ImmutableArray<SlotText> Messages { get; }
+
+    public RequestRole Role { get; }
 
     /// <summary>Whether anything in the response's body matters.</summary>
     public bool NeedsBody { get; }
@@ -337,10 +344,12 @@ public sealed class ProgramStep
     internal ImmutableArray<PreparedExtract> Extracts { get; }
 
     // In a loop, an earlier step comes again.
-    private static bool MayClickAfter(StepSpec other, StepSpec step, ScenarioProgram program) =>
-        other.Request.Click is not null && other.IsSetup == step.IsSetup
-        && (step.Repeat > 1 || step.Loops.Any(loop => loop.HasRounds) || program.Scenario.Steps
-            .SkipWhile(one => !ReferenceEquals(one, step)).Skip(1).Any(one => ReferenceEquals(one, other)));
+    private static bool MayClickAfter(StepSpec step, IReadOnlyList<StepSpec> steps)
+    {
+        var isInLoop = step.Repeat > 1 || step.Loops.Any(loop => loop.HasRounds);
+        var later = isInLoop ? steps : steps.SkipWhile(other => !ReferenceEquals(other, step)).Skip(1);
+        return later.Any(other => other.Request.Click is not null && other.IsSetup == step.IsSetup);
+    }
 
     private static IEnumerable<int> UnquotedIn(ImmutableArray<SlotPart> body) => body.Zip(body.Skip(1))
         .Where(pair => pair.Second.Slot >= 0 && pair.First.Text?.TrimEnd() is [.., not ':', '"', ':'])

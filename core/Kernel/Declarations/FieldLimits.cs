@@ -16,6 +16,9 @@ public static class FieldLimits
     /// <summary>Items of most lists and maps, such as steps, headers and checks.</summary>
     public const int PartsMax = 64;
 
+    /// <summary>Steps of a workflow. Five minutes in a single-page application make about 400.</summary>
+    public const int StepsMax = 1000;
+
     public const long DaySeconds = 24 * 3600;
     public const long DurationSecondsMax = 30 * DaySeconds;
 }

@@ -50,6 +50,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>Takes the times of whole runs, which belong to no step.</summary>
     public TrafficMeter Runs { get; } = new();
 
+    public AssetMeter Assets { get; } = new();
+
     public WaitRecorder Waits { get; init; } = new([]);
 
     /// <summary>Hears which users make no load.</summary>
@@ -69,6 +71,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         Iterations = new IterationMeter(at, losses);
         if (wall is not { } known) return;
         _timeline = new(known);
+        if (steps.Count > JobLimits.PlottedStepsMax) return;
+
         foreach (var group in _groups) group.Recorder = new(known, StepStats.IntervalsMax);
         if (_steps.Where(step => step.IsLoad).ToList() is not [_, _, ..] several) return;
         foreach (var step in several) step.Recorder = new(known, StepStats.IntervalsMax);
@@ -218,6 +222,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
             Waits = Waits.ToStats(),
             Unsent = UserTimes.At(now) with { Runs = _runsLeft },
             Slowest = _slowest,
+            // A job without samples of failures wants nothing of its responses in the result.
+            Assets = watch is null ? [] : Assets.ListWorst(),
             Users = busyUsers is { } busy ? Math.Max(busy, _users) : 0,
             Began = _wall,
             Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],

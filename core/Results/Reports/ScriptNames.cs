@@ -74,7 +74,7 @@ internal static class ScriptNames
     {
         if (IsCut(parts.Select(part => part.Steps).Aggregate(StepStats.Merge)))
             yield return $"the script has too many names of requests, so some count as '{Other}'; give "
-                + $"similar requests one name, to have fewer than {JobLimits.StepsMax}";
+                + $"similar requests one name, to have fewer than {JobLimits.ScriptStepsMax}";
         if (IsCut(parts.Select(part => part.Checks).Aggregate(CheckCount.Merge)))
             yield return $"the script has too many names of checks, so some count as '{Other}'";
         if (IsCut(parts.Select(part => part.Metrics).Aggregate(ScriptMetric.Merge)))

@@ -95,7 +95,7 @@ public sealed class ScriptUsers(ToolPlan plan)
         _inIterations += (decimal)length.Milliseconds * count;
         _lastIteration = Duration.Longer(_lastIteration, end);
         var isKnown = _longestIterations.TryGetValue(scenario, out var longest);
-        if (isKnown || _longestIterations.Count < JobLimits.StepsMax)
+        if (isKnown || _longestIterations.Count < JobLimits.ScriptStepsMax)
             _longestIterations[scenario] = Duration.Longer(longest, length);
         if (HasRate) _backlog?.RecordIteration(end - length, end, isCompleted: true);
         else _waits.Record("", Phase.Run, end - length, end, count);

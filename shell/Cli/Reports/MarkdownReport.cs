@@ -35,7 +35,7 @@ internal static class MarkdownReport
             Bullets(
             [
                 IterationLines.OfAll(report), digest.Datacenters(), .. digest.Checks(), digest.Assets(),
-                digest.Apart(),
+                .. AssetLines.Of(report, countMax: 3), digest.Apart(),
                 .. digest.Metrics(),
             ]),
             Section("Baseline", Bullets([ComparisonView.Verdict(report)?.Text]), Table(digest.Baseline())),

@@ -77,6 +77,7 @@ internal static partial class BriefResult
             .. Plain([load is null ? null : LoadLine(load.Text), digest.Sent()]),
             .. Rows(Narrowed(digest.Steps(), width), width),
             .. Plain([IterationLines.OfAll(report), digest.Datacenters(), digest.Assets(), digest.Apart()]),
+            .. Plain(AssetLines.Of(report, countMax: 1)),
             .. Plain(digest.Metrics()),
             .. Plain(MetricLines.Slowest(report).Take(1)),
             .. digest.Thresholds().Select(one => ThresholdLines.Of(one, ThresholdLines.Measured(one))),

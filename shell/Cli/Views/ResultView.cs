@@ -54,7 +54,7 @@ internal static class ResultView
         [
             report.Targets.Count == 0 ? null : $"targets: {string.Join(", ", report.Targets)}",
             .. MetricLines.Of(report), .. MetricLines.Slowest(report), .. IterationLines.OfEach(report),
-            .. PhaseSheet.Runs(report),
+            .. PhaseSheet.Runs(report), .. AssetLines.Of(report, int.MaxValue),
             .. PhaseSheet.Lines(totals), ErrorLines.Errors(totals, int.MaxValue),
             totals.Errors == 0 ? null : Latency("successes", totals.Succeeded),
             totals.Errors == 0 ? null : Latency("errors", totals.Failed),

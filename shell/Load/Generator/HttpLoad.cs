@@ -118,7 +118,9 @@ internal sealed class HttpLoad : IDisposable
     {
         var numbers = Threads.Numbers();
         Fault = SharedLoad.FaultOf(numbers);
-        return new MeasuredLoad(_load.Sum(numbers) with { Failures = _shown.Samples(), IsLast = isLast });
+        var sum = _load.Sum(numbers);
+        return new MeasuredLoad(
+            sum with { Failures = _shown.Samples(), Assets = _shown.Mask(sum.Assets), IsLast = isLast });
     }
 
     public void Dispose()

@@ -86,7 +86,7 @@ internal sealed record WorkloadNumbers(byte[] Stats, IReadOnlyList<StepOrigin> O
         error = reader.Fault ?? "";
         if (stats is null) return false;
         // A manager would refuse every report with these.
-        if (Origins.Count > JobLimits.StepsMax || !Origins.All(origin => origin?.Fits() == true))
+        if (Origins.Count > JobLimits.ScriptStepsMax || !Origins.All(origin => origin?.Fits() == true))
         {
             error = "hosts of steps that are too many or too long";
             return false;

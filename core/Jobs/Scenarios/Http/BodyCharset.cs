@@ -37,6 +37,20 @@ public static class BodyCharset
         return charset is null or UTF8Encoding ? body : Converted(body, charset);
     }
 
+    /// <summary>The charset in which a browser sends a form: the first one that the form accepts, or else
+    /// that of its page.</summary>
+    /// <param name="type">The page's Content-Type.</param>
+    internal static Encoding OfForm(string? accepted, string? type, ReadOnlySpan<byte> page)
+    {
+        var charset = accepted?.Split(' ', ',').Select(FindIfNamed).FirstOrDefault(found => found is not null)
+            ?? FindIfNamed(ContentTypeIn(Encoding.Latin1.GetBytes($"Content-Type: {type}\n")).Charset)
+            ?? FindIfNamed(NameIn(page, "text/html"));
+        return charset is null or UnicodeEncoding ? Encoding.UTF8 : charset;
+
+        static Encoding? FindIfNamed(string? name) =>
+            string.IsNullOrWhiteSpace(name) ? null : Charsets.Find(name);
+    }
+
     private static byte[] Converted(ReadOnlySpan<byte> body, Encoding charset) =>
         Encoding.UTF8.GetBytes(charset.GetString(body));
 

@@ -7,6 +7,9 @@ namespace Hyperscale.Det.Jobs.Scenarios.Http;
 /// <param name="Target">Path and query, as a request line has them.</param>
 public sealed record PageUrl(bool IsTls, string Host, string Target)
 {
+    // Browsers escape these in a path, and not in a query.
+    private const string MarksOfPath = "^`{|}";
+
     /// <summary>Such as <c>https://shop.test:8443</c>.</summary>
     public string Server => $"{Scheme}://{Host}";
 
@@ -14,7 +17,7 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     private string HostAndPort =>
         Host.LastIndexOf(':') > Host.LastIndexOf(']') ? Host : $"{Host}{DefaultPort(IsTls)}";
 
-    private string Name => HostAndPort[..HostAndPort.LastIndexOf(':')];
+    internal string Name => HostAndPort[..HostAndPort.LastIndexOf(':')];
 
     private string Scheme => IsTls ? "https" : "http";
 
@@ -33,9 +36,10 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     public PageUrl? Resolve(string reference)
     {
         var text = reference.Trim(' ', '\t', '\n', '\f', '\r');
-        if (Redirect.IsPlainTarget(text)) return this with { Target = text };
+        var hasMarks = text.AsSpan().ContainsAny(MarksOfPath);
+        if (!hasMarks && Redirect.IsPlainTarget(text)) return this with { Target = text };
         text = text.Replace("\n", "", StringComparison.Ordinal).Replace("\r", "", StringComparison.Ordinal);
-        return Resolve(Encoding.UTF8.GetBytes(text));
+        return Resolve(Encoding.UTF8.GetBytes(hasMarks ? EscapePath(text) : text));
     }
 
     /// <summary>The same for a Location header.</summary>
@@ -53,6 +57,14 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     /// <summary>What the references of this page are resolved against.</summary>
     /// <param name="href">Of its base element; null without one.</param>
     public PageUrl WithBase(string? href) => (href is null ? null : Resolve(href)) ?? this;
+
+    private static string EscapePath(string reference)
+    {
+        var end = reference.IndexOfAny(['?', '#']) is >= 0 and var at ? at : reference.Length;
+        var path = reference[..end].Select(letter =>
+            MarksOfPath.Contains(letter, StringComparison.Ordinal) ? $"%{(int)letter:X2}" : $"{letter}");
+        return string.Concat(path) + reference[end..];
+    }
 
     private static string DefaultPort(bool isTls) => isTls ? ":443" : ":80";
 }

@@ -261,9 +261,9 @@ public sealed partial class Iteration
         }
 
         if (ReadPause() is { } unread) error ??= unread;
-        if (step.KeepsPage) OpenPage.Take(response);
+        if (step.KeepsPage) OpenPage.Take(response, step);
         if (error is null && isSound && _program.LooksAhead) error = LookAhead();
-        _page?.IsParsed = false;
+        _page?.EndResponse();
         if (error is not null || !isSound) SkipToCleanUp();
         return new StepVerdict(error, failed, soft);
     }

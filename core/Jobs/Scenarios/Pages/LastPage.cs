@@ -1,3 +1,4 @@
+using System.Text;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 
@@ -11,6 +12,9 @@ public sealed record ClickedRequest(
 {
     public string Method => Encoding == FormEncoding.Query ? "GET" : "POST";
 
+    /// <summary>Of the form's names and values.</summary>
+    public Encoding Charset { get; init; } = System.Text.Encoding.UTF8;
+
     /// <summary>A field that the job fills although the form lacks it; null without one.</summary>
     internal string? UnknownField { get; init; }
 
@@ -18,65 +22,103 @@ public sealed record ClickedRequest(
     internal bool IsForbidden { get; init; }
 }
 
-/// <summary>The page that a user has open: the last HTML response of its iteration.</summary>
+/// <summary>The page that a user has open, and the last piece of HTML that has come since.</summary>
 internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
 {
     private const string NoPage = "no earlier response was an HTML page";
 
-    private byte[] _body = [];
-    private string? _type;
-    private bool _isOwn;
+    private Html? _page;
+    private Html? _piece;
     private string _whyNone = NoPage;
 
+    // The one that the parts still have as their response, so that they need not parse it again.
+    private Html? _parsed;
+
     /// <summary>Null without a page.</summary>
-    public PageUrl? Url { get; private set; }
+    public PageUrl? Url => _page?.Url;
 
-    /// <summary>Whether the parts still have the page as their response, and need not parse it again.
-    /// </summary>
-    public bool IsParsed { get; set; }
+    public void Close(string why = NoPage) => (_page, _piece, _whyNone) = (null, null, why);
 
-    public void Close(string why = NoPage) => (Url, _body, _whyNone) = (null, [], why);
+    /// <summary>The parts are done with their response.</summary>
+    public void EndResponse() => _parsed = null;
 
-    public void Take(in ResponseView response)
+    public void Take(in ResponseView response, ProgramStep step)
     {
+        var isOfScript = step.Role == RequestRole.Script;
         // A browser would have left the page.
-        if (Redirect.IsStatus(response.Status))
+        if (Redirect.IsStatus(response.Status) && !isOfScript)
             Close("the last page is a redirect; set redirects to follow it");
         if (!response.IsPage) return;
-        (Url, _body, _type) =
-            (response.Site.ToUrl(), response.Body.ToArray(), response.Header("Content-Type"));
-        _isOwn = !response.IsFromOtherHost;
-        IsParsed = true;
+
+        var html = new Html(
+            response.Site.ToUrl(), response.Body.ToArray(), response.Header("Content-Type"),
+            IsOwn: !response.IsFromOtherHost);
+        var isWhole = step.Request.Click is not null || BeginsDocument(response.Body);
+        var isBeside = _page is not null && html.Url.HasServerOf(_page.Url);
+        if (_page is null || (!isOfScript && (isWhole || !isBeside)))
+            (_page, _piece, _parsed) = (html, null, html);
+        else if (isBeside)
+            _parsed = _piece = isOfScript && !isWhole ? html with { Url = _page.Url } : html;
     }
 
     /// <summary>Null, with the reason, if the step's click makes no request.</summary>
     public ClickedRequest? Click(ProgramStep step, SlotText selector, SlotValues values, out string fault)
     {
         fault = _whyNone;
-        if (Url is not { } page) return null;
+        if (_page is null) return null;
         fault = "a placeholder outside of quotes has a value that is neither a word nor a number";
         if (QueryText.Fill(selector, QueryLanguage.Css, values) is not { } query) return null;
 
-        if (!IsParsed) parts.Forget();
-        parts.Begin();
-        var parsed = parts.ParseHtml(_body, _type);
-        if (!IsParsed) parts.Forget();
-        fault = parts.Fault ?? "";
-        if (parsed?.Click(query, out fault) is not { } control) return null;
+        var html = _piece ?? _page;
+        var (control, from) = Find(html, query, out fault);
+        if (_piece is not null && fault == PageControl.NoElement)
+            (control, from) = Find(html = _page, query, out fault);
+        if (control is null) return null;
 
-        var url = control.Reference is { } reference
-            ? page.WithBase(ResponseParts.FindBase(parsed)).Resolve(reference)
-            : page;
+        var url = control.Reference is { } reference ? from.Resolve(reference) : html.Url;
         var typed = TypedBy(step, values);
-        fault =
-            url is null ? "it leads to no http or https URL" : "it is a link, which has no fields to fill";
-        if (url is null || (control.Entries is null && typed is not [])) return null;
-        return new ClickedRequest(page, url, control.Encoding, Filled(control.Entries, typed))
+        var emptied = (step.Step.Request.Body as RequestBody.Form)?.Emptied ?? [];
+        fault = FindFault(control, url, html.Url, isFilled: typed.Count + emptied.Count > 0) ?? "";
+        if (url is null || fault != "") return null;
+
+        var request = new ClickedRequest(html.Url, url, control.Encoding, Entries: null)
         {
-            UnknownField = typed.Find(entry => !control.Names.Contains(entry.Name))?.Name,
-            IsForbidden = !hosts.AllowsClick(page, _isOwn, url),
+            IsForbidden = !hosts.AllowsClick(html.Url, html.IsOwn, url),
+        };
+        if (control.Entries is not { } fields) return request;
+
+        var charset = BodyCharset.OfForm(control.Charsets, html.Type, html.Body);
+        return request with
+        {
+            Entries = FormFilling.Fill(fields, typed, emptied).ConvertAll(entry => Named(entry, charset)),
+            Charset = charset,
+            UnknownField = typed.Select(entry => entry.Name).Concat(emptied)
+                .FirstOrDefault(name => fields.All(field => field.Name != name)),
         };
     }
+
+    // A comment or a warning of the server may come first.
+    private static bool BeginsDocument(ReadOnlySpan<byte> body)
+    {
+        var start = Encoding.Latin1.GetString(body[..Math.Min(body.Length, 1024)]);
+        return start.Contains("<!doctype", StringComparison.OrdinalIgnoreCase)
+            || start.Contains("<html", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static string? FindFault(PageControl control, PageUrl? url, PageUrl page, bool isFilled)
+    {
+        if (url is null) return "it leads to no http or https URL";
+        if (control.Entries is not null) return null;
+        if (isFilled) return "it is a link, which has no fields to fill";
+        return url == page && control.Reference?.Contains('#', StringComparison.Ordinal) == true
+            ? "it leads to a place in the same page, so only a script can send a request"
+            : null;
+    }
+
+    private static FormEntry Named(FormEntry entry, Encoding charset) =>
+        entry.Kind == FieldKind.Hidden && entry.Name.Equals("_charset_", StringComparison.OrdinalIgnoreCase)
+            ? entry with { Value = charset is UTF8Encoding ? "UTF-8" : charset.WebName }
+            : entry;
 
     private static List<FormEntry> TypedBy(ProgramStep step, SlotValues values)
     {
@@ -86,23 +128,24 @@ internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
         return
         [
             .. form.Parts.Select(part =>
-                (part.File is { } file ? new FormEntry(part.Name, file, IsUpload: true) : texts.Dequeue())
+                (part.File is { } file ? new FormEntry(part.Name, file, FieldKind.Upload) : texts.Dequeue())
                     with { ContentType = part.ContentType }),
         ];
     }
 
-    // What the job types takes the place of the first entry of its name. The others of that name go.
-    private static List<FormEntry>? Filled(IReadOnlyList<FormEntry>? entries, List<FormEntry> typed)
+    /// <returns>Also what its reference is resolved against.</returns>
+    private (PageControl? Control, PageUrl From) Find(Html html, string query, out string fault)
     {
-        if (entries is null) return null;
-        var (filled, left) = (new List<FormEntry>(), typed.ToList());
-        foreach (var entry in entries)
-        {
-            if (!typed.Exists(one => one.Name == entry.Name)) filled.Add(entry);
-            filled.AddRange(left.Where(one => one.Name == entry.Name));
-            left.RemoveAll(one => one.Name == entry.Name);
-        }
-
-        return [.. filled, .. left];
+        var isParsed = ReferenceEquals(html, _parsed);
+        if (!isParsed) parts.Forget();
+        parts.Begin();
+        var parsed = parts.ParseHtml(html.Body, html.Type);
+        if (!isParsed) parts.Forget();
+        fault = parts.Fault ?? "";
+        var control = parsed?.Click(query, out fault);
+        return (control, control is null ? html.Url : html.Url.WithBase(ResponseParts.FindBase(parsed)));
     }
+
+    /// <param name="IsOwn">Whether it is from the host that its step names.</param>
+    private sealed record Html(PageUrl Url, byte[] Body, string? Type, bool IsOwn);
 }

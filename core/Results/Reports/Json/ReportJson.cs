@@ -100,6 +100,10 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TracedRequestJson>? Slowest { get; init; }
 
+    /// <summary>The slowest assets, and those that fail most; absent when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AssetJson>? Assets { get; init; }
+
     /// <summary>The servers that the job file names for its load, such as <c>https://shop.test</c>.</summary>
     public IReadOnlyList<string> Targets { get => field ?? []; init; }
 
@@ -166,6 +170,7 @@ public sealed record ReportJson(
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),
         Slowest = TracedRequestJson.In(report),
+        Assets = AssetJson.In(report),
         Targets = JobTargets.Of(status),
         PlannedSeconds = JobShape.EndsOf(status.Spec.Workflows, workflow => workflow.Duration)
             .Aggregate(Duration.Zero, Duration.Longer).Milliseconds / 1000m,

@@ -37,7 +37,8 @@ public sealed class ScriptDetails(WallTime started)
     private const double ValueMax = HistogramBuckets.LatencyMax / 1e6;
 
     private readonly long _started = started.UnixMilliseconds;
-    private readonly NamedCounts<string, Step> _steps = new(JobLimits.StepsMax, NamedSums.Other, () => new());
+    private readonly NamedCounts<string, Step> _steps =
+        new(JobLimits.ScriptStepsMax, NamedSums.Other, () => new());
     private readonly NamedCounts<string, Metric> _metrics =
         new(ScriptMetric.CountMax, NamedSums.Other, () => new());
 

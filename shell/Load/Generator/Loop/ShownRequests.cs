@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
@@ -39,6 +40,12 @@ internal sealed class ShownRequests(ScenarioSpec scenario, Action<SeenRequest>? 
 
         return _samples;
     }
+
+    public IReadOnlyList<AssetStats> Mask(IReadOnlyList<AssetStats> assets) =>
+    [
+        .. assets.Select(
+            asset => asset with { Url = ClippedText.Of(_secrets.Of(asset.Url), AssetStats.UrlLengthMax) }),
+    ];
 
     private SecretMask MaskOf(SeenRequest seen) =>
         seen.FromSecrets is [] ? _secrets : new([.. JobSecrets.In(scenario), .. seen.FromSecrets]);

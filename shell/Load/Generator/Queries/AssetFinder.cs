@@ -13,10 +13,11 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 /// reads only the tags, which is several times faster than to build the tree.</summary>
 internal sealed class AssetFinder(List<NamedAsset> found)
 {
+    // Whether each open template hides its content. A shadow root does not.
+    private readonly Stack<bool> _templates = [];
     private string? _base;
-
-    // A template shows nothing until a script uses it.
-    private int _templates;
+    private int _hiddenDepth;
+    private int _svgDepth;
 
     // Null outside of a picture. Else whether one of its sources was taken, in place of its image.
     private bool? _hasPictureSource;
@@ -32,7 +33,8 @@ internal sealed class AssetFinder(List<NamedAsset> found)
     }
 
     private static bool IsOfAsset(ref StructHtmlToken tag, ReadOnlyMemory<char> attribute) =>
-        tag.Name.Memory.Span is "img" or "script" or "link" or "source" or "video" or "input" or "base";
+        tag.Name.Memory.Span is "img" or "script" or "link" or "source" or "video" or "input" or "base"
+            or "template" or "use" or "image";
 
     // The tree decides this for a parser. With scripts on, a browser skips what noscript has.
     private static HtmlParseMode ModeAfter(ReadOnlySpan<char> tag) => tag switch
@@ -58,29 +60,39 @@ internal sealed class AssetFinder(List<NamedAsset> found)
         && (Text(ref tag, "type")?.Trim().ToLowerInvariant() is not { } type
             || type is "" or "module" || type.EndsWith("script", StringComparison.Ordinal));
 
-    private static bool LoadsLink(ref StructHtmlToken tag) => Attribute(ref tag, "disabled") is null
-        && (Text(ref tag, "rel") ?? "").ToLowerInvariant().Split(CssQueries.Blanks)
-            .Any(kind => kind is "stylesheet" or "icon" or "preload" or "modulepreload");
-
-    private static bool IsCode(ref StructHtmlToken tag) => tag.Name.Memory.Span is "script"
-        || Text(ref tag, "as") is "script" or "style"
-        || (Text(ref tag, "rel") ?? "").ToLowerInvariant().Split(CssQueries.Blanks)
-            .Any(kind => kind is "stylesheet" or "modulepreload");
-
-    // There is no screen to choose by, so it is the first.
-    private static string? FirstOf(string? candidates) =>
-        candidates?.TrimStart([.. CssQueries.Blanks, ',']).Split(CssQueries.Blanks)[0].TrimEnd(',');
-
-    // Without widths, src is the image for a plain screen, unless the set has one.
-    private static string? ImageOf(ref StructHtmlToken tag)
+    private static NamedAsset? FindInLink(ref StructHtmlToken tag)
     {
-        var (source, set) = (Text(ref tag, "src"), Text(ref tag, "srcset"));
-        var choices = set?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-        if (Array.Find(choices, one => one.EndsWith(" 1x", StringComparison.Ordinal)) is { } plain)
-            return FirstOf(plain);
-        var hasWidths = choices.Any(one => one is [.., >= '0' and <= '9', 'w']);
-        return string.IsNullOrEmpty(source) || hasWidths ? FirstOf(set) : source;
+        if (Attribute(ref tag, "disabled") is not null) return null;
+
+        var href = Text(ref tag, "href");
+        var relations = (Text(ref tag, "rel") ?? "").ToLowerInvariant().Split(CssQueries.Blanks);
+        if (relations.Contains("stylesheet")) return Named(href, AssetKind.Style);
+        if (relations.Contains("icon")) return Named(href, AssetKind.Image);
+        if (!Viewport.Matches(Text(ref tag, "media"))) return null;
+        if (relations.Contains("modulepreload")) return Named(href, AssetKind.Script);
+        return !relations.Contains("preload") ? null : Text(ref tag, "as")?.ToLowerInvariant() switch
+        {
+            "script" => Named(href, AssetKind.Script),
+            "style" => Named(href, AssetKind.Style),
+            "font" => Named(href, AssetKind.Font),
+            "fetch" => Named(href, AssetKind.Other),
+            "image" => Image(
+                Viewport.ChooseImage(Text(ref tag, "imagesrcset"), Text(ref tag, "imagesizes"), href)),
+            _ => null,
+        };
     }
+
+    private static NamedAsset? Named(string? url, AssetKind kind) =>
+        string.IsNullOrWhiteSpace(url) ? null : new NamedAsset(url, kind);
+
+    private static NamedAsset? Image(string? url) => Named(url, AssetKind.Image);
+
+    private static NamedAsset? ChooseImage(ref StructHtmlToken tag, string? source) =>
+        Image(Viewport.ChooseImage(Text(ref tag, "srcset"), Text(ref tag, "sizes"), source));
+
+    private static bool SuitsScreen(ref StructHtmlToken source) => Viewport.Matches(Text(ref source, "media"))
+        && Text(ref source, "type")?.Trim().ToLowerInvariant() is null or "" or "image/avif" or "image/webp"
+            or "image/png" or "image/apng" or "image/jpeg" or "image/jpg" or "image/gif" or "image/svg+xml";
 
     private void Read(TextSource source)
     {
@@ -101,37 +113,48 @@ internal sealed class AssetFinder(List<NamedAsset> found)
             if (token.Type == HtmlTokenType.EndTag) OnEndTag(token.Name.Memory.Span);
             if (token.Type != HtmlTokenType.StartTag) continue;
 
-            // In SVG, an empty title or style closes itself.
-            var name = token.Name.Memory.Span;
-            if (!token.IsSelfClosing || name is "script") tokens.State = ModeAfter(name);
-            if (name is "template") _templates++;
-            if (_templates == 0 && UrlOf(ref token) is { } url && !string.IsNullOrWhiteSpace(url))
-                found.Add(new NamedAsset(url, IsCode(ref token)));
+            OnStartTag(ref token);
+            // In SVG, an empty element closes itself.
+            if (!token.IsSelfClosing || _svgDepth == 0) tokens.State = ModeAfter(token.Name.Memory.Span);
         }
+    }
+
+    private void OnStartTag(ref StructHtmlToken tag)
+    {
+        var name = tag.Name.Memory.Span;
+        if (name is "svg" && !tag.IsSelfClosing) _svgDepth++;
+        if (name is "template")
+        {
+            _templates.Push(Attribute(ref tag, "shadowrootmode") is null);
+            if (_templates.Peek()) _hiddenDepth++;
+        }
+
+        if (_hiddenDepth == 0 && FindAsset(ref tag) is { } asset) found.Add(asset);
     }
 
     private void OnEndTag(ReadOnlySpan<char> name)
     {
-        if (name is "template" && _templates > 0) _templates--;
+        if (name is "template" && _templates.TryPop(out var wasHidden) && wasHidden) _hiddenDepth--;
+        if (name is "svg" && _svgDepth > 0) _svgDepth--;
         if (name is "picture") _hasPictureSource = null;
     }
 
-    private string? UrlOf(ref StructHtmlToken tag)
+    private NamedAsset? FindAsset(ref StructHtmlToken tag)
     {
         switch (tag.Name.Memory.Span)
         {
-            case "img": return _hasPictureSource == true ? null : ImageOf(ref tag);
-            case "script": return RunsScript(ref tag) ? Text(ref tag, "src") : null;
-            case "link": return LoadsLink(ref tag) ? Text(ref tag, "href") : null;
-            case "video": return Text(ref tag, "poster");
-            case "input":
-                return "image".Equals(Text(ref tag, "type"), StringComparison.OrdinalIgnoreCase)
-                    ? Text(ref tag, "src")
-                    : null;
-            case "source" when _hasPictureSource == false && Attribute(ref tag, "media") is null:
-                var url = FirstOf(Text(ref tag, "srcset"));
-                _hasPictureSource = url is not null;
-                return url;
+            case "img": return _hasPictureSource == true ? null : ChooseImage(ref tag, Text(ref tag, "src"));
+            case "script": return RunsScript(ref tag) ? Named(Text(ref tag, "src"), AssetKind.Script) : null;
+            case "link": return FindInLink(ref tag);
+            case "video": return Image(Text(ref tag, "poster"));
+            case "input" when "image".Equals(Text(ref tag, "type"), StringComparison.OrdinalIgnoreCase):
+                return Image(Text(ref tag, "src"));
+            case "use" or "image" when _svgDepth > 0:
+                return Image((Text(ref tag, "href") ?? Text(ref tag, "xlink:href"))?.Split('#')[0]);
+            case "source" when _hasPictureSource == false && SuitsScreen(ref tag):
+                var image = ChooseImage(ref tag, source: null);
+                _hasPictureSource = image is not null;
+                return image;
             case "picture":
                 _hasPictureSource = false;
                 return null;

@@ -17,8 +17,14 @@ internal sealed partial class CssQueries : IQueryLanguage
 
     internal static readonly char[] Blanks = [' ', '\t', '\n', '\f', '\r'];
 
-    private readonly HtmlParser _parser = new();
+    private readonly HtmlParser _parser;
     private readonly ParsedQueries<ISelector> _selectors = new(SelectorOf);
+
+    // Of the page that is being parsed.
+    private FormOwners? _owners;
+
+    public CssQueries() =>
+        _parser = new(new HtmlParserOptions { OnCreated = (element, at) => _owners?.OnCreated(element, at) });
 
     public string? FaultOf(string query) => _selectors[query].Fault;
 
@@ -35,9 +41,11 @@ internal sealed partial class CssQueries : IQueryLanguage
             if (xml is not null || (isXml && type != "application/xhtml+xml")) return xml;
         }
 
+        var owners = _owners = new FormOwners(text);
         var elements = ElementsOf(_parser.ParseDocument(text).DocumentElement);
+        _owners = null;
         fault = elements is null ? $"the HTML has more than {DepthMax} levels" : null;
-        return elements is null ? null : new Page(elements, _selectors);
+        return elements is null ? null : new Page(elements, owners, _selectors);
     }
 
     // It has a declaration, or its first element is none of HTML.
@@ -76,7 +84,8 @@ internal sealed partial class CssQueries : IQueryLanguage
         ? element.TextContent
         : string.Join(' ', element.TextContent.Split(Blanks, StringSplitOptions.RemoveEmptyEntries));
 
-    private sealed class Page(List<IElement> elements, ParsedQueries<ISelector> selectors) : IParsedBody
+    private sealed class Page(List<IElement> elements, FormOwners owners, ParsedQueries<ISelector> selectors)
+        : IParsedBody
     {
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax) =>
             TimedSelectors.Find(
@@ -88,8 +97,8 @@ internal sealed partial class CssQueries : IQueryLanguage
         {
             var match = (IElement?)null;
             fault = TimedSelectors.Find(selectors[query].Parsed, elements, Take, [], countMax: 1)
-                ?? "the page has no such element";
-            return match is null ? null : new PageControls(elements).Click(match, out fault);
+                ?? PageControl.NoElement;
+            return match is null ? null : new PageControls(elements, owners).Click(match, out fault);
 
             string Take(IElement element) => (match = element).LocalName;
         }

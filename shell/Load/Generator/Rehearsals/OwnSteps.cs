@@ -110,7 +110,8 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
         var reading = job.Steps.FirstOrDefault(step => IsPlain(step) && ResponseSyntax.NeedsBody(step));
         if (reading is null) return variants;
         variants.Add(Variant(reading, OwnResponse.Latin));
-        if (job.Steps.SelectMany(step => step.Request.Headers)
+        if (variants.Exists(variant => variant.Request.Click is not null)
+            || job.Steps.SelectMany(step => step.Request.Headers)
             .Any(header => header.Name.Equals("Accept-Encoding", StringComparison.OrdinalIgnoreCase)))
             variants.AddRange(Variant(reading, OwnResponse.Gzip), Variant(reading, OwnResponse.Brotli));
         return variants;

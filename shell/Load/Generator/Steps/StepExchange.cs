@@ -108,7 +108,7 @@ internal sealed class StepExchange(ILoadHost host, IRequester first, CookieJar c
         (_step, _redirects) = (step, 0);
         BeginCookies();
         var request =
-            new PageRequest(asset.Page, asset.Url) { IsAsset = true, Validators = asset.Validators };
+            new PageRequest(asset.Page, asset.Url) { Asset = asset.Kind, Validators = asset.Validators };
         return TryBegin(
             request, ofPage._own, out fault, asset.Url.HasServerOf(asset.Page) ? ofPage._hop : null);
     }

@@ -49,7 +49,7 @@ internal sealed class StepRequest
         _body = [.. body?.Pieces ?? []];
         // RFC 9110, 8.6: these say that they have no body.
         _hasLength = body is not null || Spec.Method is "POST" or "PUT" or "PATCH" or "QUERY";
-        var headers = HeadersOf(texts, body, hasPauses);
+        var headers = HeadersOf(texts, body, hasPauses, step.Role);
         _isTypedByValue =
             body is { IsTypedByValue: true } && !headers.Exists(h => Is(h.Name, "Content-Type"));
         // A request has one line of cookies, so the visitor's follow the step's own.
@@ -186,7 +186,7 @@ internal sealed class StepRequest
     }
 
     private List<(string Name, SlotText Value)> HeadersOf(
-        PreparedRequest texts, StepBody? body, bool hasPauses)
+        PreparedRequest texts, StepBody? body, bool hasPauses, RequestRole role)
     {
         var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
         var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
@@ -194,6 +194,8 @@ internal sealed class StepRequest
         else if (Spec is { Body: RequestBody.Multipart, Click: null }
             && headers[typed].Value.Fixed is { } own)
             headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
+        foreach (var (name, value) in BrowserHeaders.List(Step, role))
+            if (!headers.Exists(header => Is(header.Name, name))) headers.Add((name, SlotText.Of(value)));
         // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
         if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))
             headers.Add(("Connection", SlotText.Of("keep-alive")));

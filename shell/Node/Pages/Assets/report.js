@@ -66,6 +66,7 @@ class ReportView {
     return [status.isTerminal ? [thresholds, plots] : [plots, thresholds], decisionsSection(report), notesSection(report),
       incompleteSection(status),
       baselineSection(report), stepsSection(status, this.#plots, this.#steps), metricsSection(report), errorsSection(report),
-      slowestSection(report), datacentersSection(status, this.#plots, this.#datacenters), scheduling];
+      assetsSection(report), slowestSection(report),
+      datacentersSection(status, this.#plots, this.#datacenters), scheduling];
   }
 }

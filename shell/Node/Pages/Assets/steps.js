@@ -74,3 +74,13 @@ function apartParts(status) {
     ...steps.map(step => ({ ...stepPart([role, workflow], step, checks), isApart: true }))];
   });
 }
+
+function assetsSection({ assets }) {
+  if (!assets) return null;
+  const title = 'Failed and slowest assets';
+  const rows = assets.toSorted((a, b) => b.errors - a.errors).map(asset => [
+    msText(asset.meanMs), numberText(asset.requests), numberText(asset.errors),
+    visibleText(asset.url), visibleText(asset.error ?? '')]);
+  const table = bareTable(title, ['#mean', '#requests', '#errors', 'URL', 'error'], rows);
+  return section('assets', 'Assets', title, el('div', { class: 'tight' }, table));
+}
