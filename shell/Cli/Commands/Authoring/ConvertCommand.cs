@@ -9,6 +9,7 @@ using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.JobFiles.Import;
+using Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Node.Json;
@@ -142,14 +143,13 @@ internal static class ConvertCommand
         if (passwords.Count > 0) job.Note(DescribePasswords(passwords, output));
         foreach (var note in job.Notes) context.WriteError(note);
         if (job.StepCount == 0) throw new CliException(ExitCode.Usage, $"{name}: has no request to convert");
-        var faults = FaultsOf(json, passwords)
-            .ConvertAll(fault => $"correct {fault.Path}: it {fault.Message}");
-        faults.ForEach(context.WriteError);
+        var (faults, questions) = Review(json, passwords);
+        faults.Concat(questions).ToList().ForEach(context.WriteError);
         // JSON gets no comments, so that other programs can read it.
         var isJson = Path.GetExtension(output ?? "").Equals(".json", StringComparison.OrdinalIgnoreCase);
         var text = isJson
             ? $"{json.ToJsonString(Readable)}\n"
-            : YamlWriter.Write(json, [.. job.Notes, .. job.Remarks, .. faults]);
+            : YamlWriter.Write(json, [.. job.Notes, .. job.Remarks, .. faults, .. questions]);
         foreach (var remark in isJson ? job.Remarks : []) context.WriteError(remark);
         var isTooLarge = Encoding.UTF8.GetByteCount(text) > JobLimits.SpecBytesMax;
         if (isTooLarge)
@@ -179,6 +179,25 @@ internal static class ConvertCommand
 
         var file = Path.GetFileName(SecretsFile.PathOf(output));
         return $"the passwords are in {file}, which git ignores; elsewhere, set {names} in the environment";
+    }
+
+    /// <summary>What is wrong with the job, and what only its user can decide.</summary>
+    private static (List<string> Faults, List<string> Questions) Review(
+        JsonObject job, IEnumerable<(string Name, string Value)> passwords)
+    {
+        var decided = job.DeepClone().AsObject();
+        var questions = new List<string>();
+        foreach (var step in ConvertedJob.ListRequests(decided["workflows"]![0]!["steps"]!.AsArray()))
+        {
+            var request = $"{step["method"] ?? "GET"} {RawText.Shown($"{step["url"]}")}";
+            if (step.Remove("undecided", out var question))
+                questions.Add($"undecided: {request}: {question}");
+        }
+
+        if (questions.Count > 0)
+            questions.Add("the job runs once you have checked these steps, and removed their 'undecided'");
+        var faults = FaultsOf(decided, passwords);
+        return (faults.ConvertAll(fault => $"correct {fault.Path}: it {fault.Message}"), questions);
     }
 
     private static List<JobFault> FaultsOf(JsonObject job, IEnumerable<(string Name, string Value)> passwords)

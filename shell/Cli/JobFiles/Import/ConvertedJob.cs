@@ -43,6 +43,15 @@ internal sealed class ConvertedJob(JobFolder folder)
     /// <summary>Whether a request of the input, or the data of its body, is not in the job.</summary>
     public bool HasLoss { get; private set; }
 
+    public JsonObject Variables { get; } = [];
+
+    /// <summary>The steps, with those of each group in its place.</summary>
+    public static List<JsonObject> ListRequests(JsonArray steps) =>
+    [
+        .. steps.OfType<JsonObject>()
+            .SelectMany(step => step["steps"] is JsonArray inner ? ListRequests(inner) : [step]),
+    ];
+
     /// <summary>Notes something that the user wants sent, and the job does not have.</summary>
     public void NoteLoss(string note)
     {
@@ -113,14 +122,15 @@ internal sealed class ConvertedJob(JobFolder folder)
             ["duration"] = $"{Math.Max(SecondsMin, (long)(RunTime.TotalSeconds * 1.5))}s",
         };
         var steps = _steps.DeepClone().AsArray();
-        if (steps.Count > JobLimits.StepsMax) steps = Listed(steps);
-        NumberEqualNames(steps);
-        if (steps.Any(step => (step!["extract"] ?? step["assets"]) is not null)) AskForReadableBodies(steps);
+        var requests = ListRequests(steps);
+        if (requests.Exists(step => (step["extract"] ?? step["assets"]) is not null))
+            AskForReadableBodies(requests);
         var shared = _connections?.DeepClone().AsObject() ?? [];
-        if (TakeSharedHeaders(steps) is { Count: > 0 } headers) shared["headers"] = headers;
+        if (TakeSharedHeaders(requests) is { Count: > 0 } headers) shared["headers"] = headers;
         if (shared.Count > 0) workflow["http"] = shared;
         workflow["steps"] = steps;
         var job = new JsonObject { ["name"] = name, ["workflows"] = new JsonArray(workflow) };
+        if (Variables.Count > 0) job.Insert(1, "variables", Variables.DeepClone());
         if (_ownTarget is not null) job.Insert(1, "target", _ownTarget);
         return job;
     }
@@ -136,28 +146,10 @@ internal sealed class ConvertedJob(JobFolder folder)
             yield return $"no request goes to {TargetHost}, so the job does not use --target";
     }
 
-    // A job that is still too long keeps its steps, and its reader names the limit.
-    private static JsonArray Listed(JsonArray steps)
-    {
-        var listed = new JsonArray();
-        foreach (var step in steps.Select(step => step!.DeepClone().AsObject()))
-            if (listed is not [.., JsonObject last] || last.ContainsKey("parallel")
-                || !UrlList.TryAdd(last, step))
-                listed.Add((JsonNode)step);
-        return listed;
-    }
-
-    private static void NumberEqualNames(JsonArray steps)
-    {
-        foreach (var same in steps.Where(step => step!["name"] is not null)
-            .GroupBy(step => $"{step!["name"]}"))
-            foreach (var (index, step) in same.Index().Skip(1)) step!["name"] = $"{same.Key} ({index + 1})";
-    }
-
     // The load generator cannot unpack zstd.
-    private static void AskForReadableBodies(JsonArray steps)
+    private static void AskForReadableBodies(List<JsonObject> steps)
     {
-        foreach (var headers in steps.Select(step => step!["headers"]).OfType<JsonObject>())
+        foreach (var headers in steps.Select(step => step["headers"]).OfType<JsonObject>())
         {
             var name = headers.Select(one => one.Key)
                 .FirstOrDefault(key => RecordedRequest.Is(key, "Accept-Encoding"));
@@ -168,10 +160,10 @@ internal sealed class ConvertedJob(JobFolder folder)
     }
 
     // Browsers repeat a dozen headers, which would hide what the steps do.
-    private static JsonObject TakeSharedHeaders(JsonArray steps)
+    private static JsonObject TakeSharedHeaders(List<JsonObject> steps)
     {
         var shared = new JsonObject();
-        var requests = steps.Select(step => (step!["webSocket"] ?? step).AsObject())
+        var requests = steps.Select(step => (step["webSocket"] ?? step).AsObject())
             .Where(request => request.ContainsKey("url")).ToList();
         if (requests.Count < 2 || requests[0]["headers"] is not JsonObject first) return shared;
         foreach (var (name, value) in first.ToList())

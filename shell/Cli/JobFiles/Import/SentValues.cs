@@ -5,11 +5,32 @@ using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
 
+internal enum SentPlace : byte
+{
+    Path,
+    Query,
+
+    /// <summary>Of a form.</summary>
+    Field,
+
+    /// <summary>Of JSON or XML.</summary>
+    Member,
+    Header,
+
+    /// <summary>A part of a longer value.</summary>
+    Word,
+}
+
 /// <summary>A value that a step sends, without its escapes.</summary>
 /// <param name="Name">Of its field, its header, or the segment of the path before it.</param>
-/// <param name="IsField">Whether it is in the body of a form.</param>
-/// <param name="Before">The text before it in a URL; null elsewhere.</param>
-internal sealed record SentValue(string Name, string Value, bool IsField = false, string? Before = null);
+internal sealed record SentValue(string Name, string Value, SentPlace Place)
+{
+    /// <summary>The name of the object of JSON that has it.</summary>
+    public string Owner { get; init; } = "";
+
+    /// <summary>Whether it only tells which page is open.</summary>
+    public bool IsInReferer { get; init; }
+}
 
 /// <summary>Walks through the values that a converted step sends, and puts placeholders in their places.
 /// The job escapes each for its place again.</summary>
@@ -20,15 +41,13 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     private static readonly string[] OfBrowser =
         ["accept", "cache-control", "connection", "content-type", "cookie", "origin", "sec-", "user-agent"];
 
-    public static List<(string Name, string Value)> ListFields(JsonObject step)
+    public static void ReplaceInMessage(JsonNode webSocket, Func<SentValue, string?> formulaOf)
     {
-        var fields = new List<(string, string)>();
-        Replace(step, sent =>
-        {
-            if (sent.IsField) fields.Add((sent.Name, sent.Value));
-            return null;
-        });
-        return fields;
+        if ((string?)webSocket["send"] is not { } message) return;
+
+        var asBody = new JsonObject { ["body"] = message };
+        Replace(asBody, formulaOf);
+        webSocket["send"] = (string?)asBody["body"];
     }
 
     public static void Replace(JsonObject step, Func<SentValue, string?> formulaOf)
@@ -42,10 +61,12 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         if (step["url"] is { } url) step["url"] = values.InUrl($"{url}");
         foreach (var (name, value) in headers.Select(one => (one.Key, $"{one.Value}")).ToList())
         {
-            if (RecordedRequest.Is(name, "Referer")) headers[name] = values.InUrl(value, isPlain: true);
+            if (RecordedRequest.Is(name, "Referer"))
+                headers[name] = new SentValues(sent => formulaOf(sent with { IsInReferer = true }))
+                    .InUrl(value, isPlain: true);
             else if (!OfBrowser.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase)))
-                headers[name] =
-                    LastWord().Replace(value, word => values.Text(new(name, word.Value), word.Value));
+                headers[name] = LastWord().Replace(
+                    value, word => values.Text(new(name, word.Value, SentPlace.Header), word.Value));
         }
     }
 
@@ -58,18 +79,35 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         return formulaOf(sent with { Value = value }) is { } formula ? $"${{{formula}}}" : written;
     }
 
+    /// <summary>Also for a value that has others in it, as a URL or a query of GraphQL does.</summary>
+    private string Compound(SentValue sent, string written)
+    {
+        var whole = Text(sent, written);
+        if (whole != written || Placeholder().IsMatch(written)) return whole;
+        if (sent.Value == written && Url().IsMatch(written)) return InUrl(written, isPlain: true);
+        if (sent.Value.StartsWith('/'))
+        {
+            return EncodedSegment().Replace(written, found => Text(
+                new(found.Groups["name"].Value, found.Value, SentPlace.Path), found.Value));
+        }
+
+        return LongWord().Replace(written, word => word.Length == written.Length
+            ? word.Value
+            : Text(new(sent.Name, word.Value, SentPlace.Word), word.Value));
+    }
+
     private void ReplaceBody(JsonObject step, string type)
     {
         if (step["form"] is JsonObject form)
             foreach (var (name, value) in form.Select(one => (one.Key, $"{one.Value}")).ToList())
-                form[name] = InUrl(Text(new(name, value, IsField: true), value), isPlain: true);
+                form[name] = Compound(new(name, value, SentPlace.Field), value);
         foreach (var part in step["multipart"]?.AsArray() ?? [])
             if ((string?)part!["text"] is { } text)
-                part["text"] = Text(new($"{part["name"]}", text, IsField: true), text);
+                part["text"] = Compound(new($"{part["name"]}", text, SentPlace.Field), text);
 
         if (step["body"] is not JsonValue body)
         {
-            _ = InJson(step["body"], "");
+            _ = InJson(step["body"], name: "", owner: "");
             return;
         }
 
@@ -78,44 +116,52 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         step["body"] = pattern.Replace($"{body}", found =>
         {
             var (name, value) = (found.Groups["name"].Value, found.Value);
-            if (isForm)
-                return Text(new(WebUtility.UrlDecode(name), WebUtility.UrlDecode(value), true), value);
-            if (found.Groups["json"].Success) return Text(new(name, Regex.Unescape(value)), value);
-            if (pattern == Part()) return Text(new(name, value, IsField: true), value);
-            return Text(new(name, WebUtility.HtmlDecode(value)), value);
+            var sent = isForm ? new(WebUtility.UrlDecode(name), WebUtility.UrlDecode(value), SentPlace.Field)
+                : pattern == Part() ? new(name, value, SentPlace.Field)
+                : found.Groups["json"].Success ? new(name, Regex.Unescape(value), SentPlace.Member)
+                : new SentValue(name, WebUtility.HtmlDecode(value), SentPlace.Member);
+            return Compound(sent, value);
         });
     }
 
     /// <returns>What takes its place; null if it stays.</returns>
-    private string? InJson(JsonNode? json, string name)
+    private string? InJson(JsonNode? json, string name, string owner)
     {
         if (json is JsonObject members)
             foreach (var (key, value) in members.ToList())
-                if (InJson(value, key) is { } replaced) members[key] = replaced;
+                if (InJson(value, key, name) is { } replaced) members[key] = replaced;
         for (var i = 0; json is JsonArray items && i < items.Count; i++)
-            if (InJson(items[i], name) is { } replaced) items[i] = replaced;
+            if (InJson(items[i], name, owner) is { } replaced) items[i] = replaced;
         if (json?.GetValueKind() is not (JsonValueKind.String or JsonValueKind.Number)) return null;
 
-        var (written, text) = ($"{json}", Text(new(name, $"{json}"), $"{json}"));
+        var written = $"{json}";
+        var sent = new SentValue(name, written, SentPlace.Member) { Owner = owner };
+        var isNumber = json.GetValueKind() == JsonValueKind.Number;
+        var text = isNumber ? Text(sent, written) : Compound(sent, written);
         if (text == written) return null;
 
         // In quotes, only this function keeps a number a number.
-        return json.GetValueKind() == JsonValueKind.Number ? $"${{json({text[2..^1]} + 0)}}" : text;
+        return isNumber ? $"${{json({text[2..^1]} + 0)}}" : text;
     }
 
     /// <param name="isPlain">Whether it is a value itself, so that the job does not escape its parts.</param>
     private string InUrl(string url, bool isPlain = false)
     {
         if (Url().Match(url) is not { Success: true, Groups: var parts }) return url;
-        return parts["server"].Value + Segment().Replace(parts["path"].Value, found => Part(found, "/", "/"))
-            + Pair().Replace(parts["query"].Value, found => Part(found, "", "=")) + parts["fragment"].Value;
 
-        string Part(Match found, string start, string end)
+        var path = Segment().Replace(parts["path"].Value, found => Part(found, SentPlace.Path));
+        var query = Pair().Replace(parts["query"].Value, found => Part(found, SentPlace.Query));
+        return parts["server"].Value + path + query + parts["fragment"].Value;
+
+        string Part(Match found, SentPlace place)
         {
             var (name, written) = (found.Groups["name"].Value, found.Value);
-            var value = end == "=" ? WebUtility.UrlDecode(written) : Uri.UnescapeDataString(written);
-            var before = name == "" ? "/" : $"{start}{name}{end}";
-            return isPlain && value != written ? written : Text(new(name, value, Before: before), written);
+            var isQuery = place == SentPlace.Query;
+            var value = isQuery ? WebUtility.UrlDecode(written) : Uri.UnescapeDataString(written);
+            if (isPlain && value != written) return written;
+
+            var sent = new SentValue(WebUtility.UrlDecode(name), value, place);
+            return isQuery && !isPlain ? Compound(sent, written) : Text(sent, written);
         }
     }
 
@@ -127,6 +173,13 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     [GeneratedRegex("(?<=(?<name>[^/]*)/)[^/]+")]
     private static partial Regex Segment();
 
+    [GeneratedRegex(@"(?<=(/|%2[Ff])(?<name>[\w.-]{0,128})(/|%2[Ff]))[\w.-]+")]
+    private static partial Regex EncodedSegment();
+
+    // It begins after an escape, and not in the middle of one.
+    [GeneratedRegex(@"(?<=\A|[^\w%\\.-]|%[0-9A-Fa-f]{2}|\\[nrt])(?=[\w-]{0,64}\d)[\w-]{5,128}(?![\w-])")]
+    private static partial Regex LongWord();
+
     [GeneratedRegex(@"(?<=(\A|[?&])(?<name>[^?&=]{1,128})=)[^&]*")]
     private static partial Regex Pair();
 
@@ -136,9 +189,10 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     [GeneratedRegex(@"(?<!\$)\$\{")]
     private static partial Regex Placeholder();
 
-    // A string of JSON, or the text of an element.
+    // A string or a number of JSON, or the text of an element.
     [GeneratedRegex(
         """(?<="(?<name>[\w-]{1,128})" ?: ?")(?<json>([^"\\]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})+)(?=")"""
+            + """|(?<="(?<name>[\w-]{1,128})" ?: ?)\d+(?=[,}\s])"""
             + "|(?<=<(?<name>[\\w:-]{1,128})( [^<>]{0,400})?>)[^<]+(?=</)")]
     private static partial Regex Member();
 

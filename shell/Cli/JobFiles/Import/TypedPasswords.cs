@@ -17,14 +17,14 @@ internal sealed partial class TypedPasswords
     private static readonly string[] Switches = ["", "0", "1", "true", "false", "on", "off", "yes", "no"];
 
     private readonly Dictionary<string, string> _variableOf = [];
-    private readonly JsonObject _variables = [];
+    private readonly JsonObject _variables;
     private readonly List<(string Name, string Value)> _found = [];
     private readonly string _jobText;
     private readonly string _prefix;
 
     private TypedPasswords(JsonObject job, string? file)
     {
-        _jobText = job.ToJsonString();
+        (_jobText, _variables) = (job.ToJsonString(), job["variables"]?.AsObject() ?? []);
         // Jobs must not share a variable, or one job's password would go to the other's server.
         var name = Path.GetFileNameWithoutExtension(file) ?? $"{job["name"]}";
         var word = NotInName().Replace(name, "_").Trim('_').ToUpperInvariant();
@@ -39,7 +39,8 @@ internal sealed partial class TypedPasswords
         var workflow = job["workflows"]![0]!;
         if (workflow["http"] is JsonObject shared) passwords.TakeFromShared(shared);
         passwords.TakeFromSteps(workflow["steps"]!.AsArray());
-        if (passwords._found.Count > 0) job.Insert(job.Count - 1, "variables", passwords._variables);
+        if (passwords._found.Count > 0 && passwords._variables.Parent is null)
+            job.Insert(job.Count - 1, "variables", passwords._variables);
         return passwords._found;
     }
 
@@ -54,17 +55,11 @@ internal sealed partial class TypedPasswords
 
     private void TakeFromSteps(JsonArray steps)
     {
-        foreach (var step in steps.OfType<JsonObject>())
+        foreach (var step in ConvertedJob.ListRequests(steps))
         {
-            if (step["parallel"] is JsonArray inner) TakeFromSteps(inner);
-
             var request = step["webSocket"] as JsonObject ?? step;
             TakeFromRequest(request);
-            if ((string?)request["send"] is not { } message) continue;
-
-            var asBody = new JsonObject { ["body"] = message };
-            SentValues.Replace(asBody, FindVariable);
-            request["send"] = (string?)asBody["body"];
+            SentValues.ReplaceInMessage(request, FindVariable);
         }
     }
 
@@ -100,7 +95,7 @@ internal sealed partial class TypedPasswords
     private string? FindVariable(SentValue sent)
     {
         // The segment after /password/ is a route.
-        if (sent.Before?.EndsWith('/') == true || !PasswordName().IsMatch(sent.Name)) return null;
+        if (sent.Place is SentPlace.Path or SentPlace.Word || !PasswordName().IsMatch(sent.Name)) return null;
         return Switches.Contains(sent.Value, StringComparer.OrdinalIgnoreCase) ? null : Declare(sent.Value);
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.JobFiles.Import;
+using Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.JobFiles.Import;
 

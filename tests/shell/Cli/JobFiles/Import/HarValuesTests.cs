@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Shell.Cli.JobFiles.Import;
+using Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 using Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
 

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
-namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>A request of a HAR file and its answer. Fields that begin with _ are the browsers' own.</summary>
-internal sealed class HarEntry
+internal sealed partial class HarEntry
 {
     private static readonly string[] StaticTypes =
         ["image/", "font/", "audio/", "video/", "text/css", "text/javascript", "application/javascript",
@@ -63,25 +65,46 @@ internal sealed class HarEntry
     public bool IsCached => Status != 304 && (
         _entry["_fromCache"].Text is not (null or "" or "false")
         || _entry["_fetchType"].Text is "Memory Cache" or "Disk Cache" or "Service Worker"
+        || IsOfFirefoxCache
         || Response["_fetchedViaServiceWorker"].Text == "true"
         || Response["headers"].Pairs.Any(pair => RecordedRequest.Is(pair.Name, "Non-Authoritative-Reason"))
         || (Response["bodySize"].Number <= 0 && Response["content"]["size"].Number > 0
             && Response["_transferSize"].Number == 0));
 
-    public bool IsStatic => Method is "GET" or "HEAD" && (
-        StaticTypes.Any(known => Type.StartsWith(known, StringComparison.OrdinalIgnoreCase))
-        || StaticEndings.Contains(Path.GetExtension(Url!.Path).ToLowerInvariant()));
+    /// <summary>Whether it is an image, a font, a style or a script that is the same for all users.</summary>
+    public bool IsStatic => Method is "GET" or "HEAD" && !IsWebSocket && !HasNonce
+        && (StaticTypes.Any(known => Type.StartsWith(known, StringComparison.OrdinalIgnoreCase))
+            || (StaticEndings.Contains(Path.GetExtension(Url!.Path).ToLowerInvariant()) && !IsJson));
+
+    /// <summary>Whether it may make or change something. Some applications do that with links.</summary>
+    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS") || HasNonce;
+
+    /// <summary>Safari records a form and its redirect as one GET, which keeps the form's body.</summary>
+    public bool IsLostPost => Method == "GET" && Request["postData"]["text"].Text is { Length: > 0 };
+
+    public bool LacksBody => Status == 200 && Method != "HEAD" && Body == ""
+        && (IsPage || (IsJson && Response["content"]["size"].Number > 0));
 
     public bool IsPage => !IsRedirect && Type.Contains("html", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The body of the response; empty if the recording lacks it.</summary>
     public string Body => field ??= ReadBody();
 
+    public PageUrl PageUrl => new(Url!.Server.Scheme == "https", Url.Authority, Url.Target);
+
     public string? Location => !IsRedirect ? null : Header("Location") ?? Response["redirectURL"].Text;
 
     private string Type => Response["content"]["mimeType"].Text ?? "";
 
-    private string? Header(string name) =>
+    private bool IsJson => Type.Contains("json", StringComparison.OrdinalIgnoreCase);
+
+    private bool HasNonce => Url?.Query is { } query && NonceField().IsMatch(query);
+
+    // Firefox has no field that names its cache.
+    private bool IsOfFirefoxCache => _entry["serverIPAddress"].Text is null or ""
+        && Request["headersSize"].Number == 0 && Response["headersSize"].Number == 0;
+
+    public string? Header(string name) =>
         Response["headers"].Pairs.FirstOrDefault(pair => RecordedRequest.Is(pair.Name, name)).Value;
 
     private string ReadBody()
@@ -93,4 +116,7 @@ internal sealed class HarEntry
             ? Encoding.UTF8.GetString(bytes, 0, count)
             : "";
     }
+
+    [GeneratedRegex("(nonce|csrf|xsrf)[^&=]{0,20}=[^&]", RegexOptions.IgnoreCase)]
+    private static partial Regex NonceField();
 }

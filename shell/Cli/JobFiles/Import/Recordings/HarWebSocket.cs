@@ -2,13 +2,13 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Terminal;
 
-namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>Converts a recorded WebSocket: one step opens it, and the next ones send its messages.</summary>
 internal static class HarWebSocket
 {
     // A lively WebSocket must leave room for the requests after it.
-    private const int MessagesMax = 8;
+    private const int MessagesMax = 64;
 
     private static readonly string[] OfHandshake =
     [
@@ -46,12 +46,14 @@ internal static class HarWebSocket
             else steps.Add(new JsonObject { ["webSocket"] = last });
         }
 
-        job.Note(steps.Count + leftOut == 0
-            ? $"the recording has no message that the browser sent over the WebSocket {name}"
-            : $"the job sends the messages of the WebSocket {name} right after opening it, uncompressed");
+        if (steps.Count > 0)
+            job.Note($"the job sends the messages of the WebSocket {name} right after opening it, "
+                + "uncompressed");
+        else if (leftOut == 0)
+            job.Note($"the recording has no message that the browser sent over the WebSocket {name}");
         if (leftOut > 0)
-            job.Note($"left out {Figures.Counted(leftOut, "message")} of the WebSocket {name}; the job has "
-                + $"the first {MessagesMax} text messages");
+            job.Note($"left out {Figures.Counted(leftOut, "message")} of the WebSocket {name}; a job sends "
+                + $"no binary ones, and convert keeps {MessagesMax} of the others");
         return steps;
     }
 }

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>Tells the cookies that the job gets from its own answers from those that it must bring.</summary>
 internal sealed class HarCookies(ConvertedJob job)

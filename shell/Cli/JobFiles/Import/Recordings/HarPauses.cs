@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>Finds the pauses of a recording: the times in which the user waited for no request.</summary>
 /// <remarks>Nobody waits for a request that stays open in the background, such as a long poll.</remarks>
@@ -20,16 +20,17 @@ internal sealed class HarPauses(ConvertedJob job)
 
     /// <summary>Takes the next request, by the order of their starts.</summary>
     /// <param name="before">The step that gets the pause so far, if this request is a step.</param>
-    public void Add(HarEntry entry, bool isStep, JsonObject? before)
+    public void Add(HarExchange exchange, bool isStep, JsonObject? before)
     {
-        var start = entry.Start - DateTimeOffset.UnixEpoch;
+        var entry = exchange.First;
+        var (start, end) = (entry.Start - DateTimeOffset.UnixEpoch, exchange.End - DateTimeOffset.UnixEpoch);
         if (entry.Start != default) Reach(start);
         if (isStep) Think(before);
         if (entry.Start == default) return;
-        if (isStep) _endOfStep = start + entry.Time;
+        if (isStep) _endOfStep = end;
         // The job does not wait for a request that it leaves out.
         if ((isStep || !entry.IsSlow) && _open.Count < OpenMax)
-            _open.Add(new Request(entry, start, start + entry.Time, isStep));
+            _open.Add(new Request(entry, start, end, isStep));
     }
 
     private void Reach(TimeSpan now)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>A value of a HAR file. Recorders leave out what they like, so a missing one is empty.</summary>
 internal readonly struct HarValue(JsonElement element)

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>Finds the bytes that a recorded request had as its body.</summary>
 /// <remarks>Recorders drop files and damage binary data. The length that was sent shows it.</remarks>

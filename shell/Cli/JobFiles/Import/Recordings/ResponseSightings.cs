@@ -1,0 +1,134 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
+
+/// <summary>Goes through a recorded response once, and finds the values that requests send.</summary>
+/// <param name="sent">All values that the recording sends.</param>
+internal sealed partial class ResponseSightings(RecordedStep step, HashSet<string> sent)
+{
+    private readonly List<Sighting> _found = [];
+
+    // The way to the current value of the JSON. An item of a list has no name.
+    private readonly List<(string? Name, int Index)> _path = [];
+
+    private HarEntry Entry => step.Exchange.Last;
+
+    private string KindOfRequest => field ??= ValueShapes.FindKind(step.Exchange.First.Url!.Path);
+
+    public List<Sighting> List()
+    {
+        AddJson();
+        // Safari has only the URL that the form has led to.
+        var isRedirected = step.Exchange.Entries.Count > 1 || step.Exchange.First.IsLostPost;
+        if (isRedirected) AddUrl(Entry.Url!.Target, Entry.Url.Target, new() { ["url"] = true });
+        if (Entry.Header("Location") is { } location && step.Writes)
+            AddUrl(location, location, new() { ["header"] = "Location" });
+
+        foreach (var (name, value) in step.Page?.HiddenIds.Where(id => sent.Contains(id.Value)) ?? [])
+        {
+            _found.Add(new Sighting(value, step, step.Page!.FindHidden(name, value), SightingRole.Id)
+            {
+                Kind = ValueShapes.FindKind(name, Entry.Url!.Path),
+                IsInList = step.Page.IsInList(name),
+            });
+        }
+
+        return _found;
+    }
+
+    private void AddJson()
+    {
+        if (Entry.Body.AsSpan().TrimStart() is not ['{' or '[', ..]) return;
+        try
+        {
+            using var json = JsonDocument.Parse(Entry.Body);
+            AddValues(json.RootElement);
+        }
+        // It is not JSON, or a name has half a character.
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            _found.Clear();
+        }
+    }
+
+    private void AddValues(JsonElement json)
+    {
+        if (json.ValueKind == JsonValueKind.Array)
+        {
+            foreach (var (index, item) in json.EnumerateArray().Index()) Enter(null, index, item);
+        }
+        else if (json.ValueKind == JsonValueKind.Object)
+        {
+            foreach (var member in json.EnumerateObject()) Enter(member.Name, 0, member.Value);
+        }
+        else if (json.ValueKind is JsonValueKind.String or JsonValueKind.Number
+            && new HarValue(json).Text is { } text)
+        {
+            AddLeaf(text);
+        }
+    }
+
+    private void Enter(string? name, int index, JsonElement value)
+    {
+        _path.Add((name, index));
+        AddValues(value);
+        _path.RemoveAt(_path.Count - 1);
+    }
+
+    private void AddLeaf(string value)
+    {
+        var isInList = _path.Exists(part => part.Name is null);
+        if (step.Writes && !isInList && ValueShapes.IsUrl(value)) AddUrl(value, Entry.Body, []);
+        if (!sent.Contains(value)) return;
+
+        var names = _path.Select(part => part.Name).OfType<string>().Reverse().ToList();
+        var name = names.FirstOrDefault("");
+        var role = ValueShapes.NamesId(name) ? SightingRole.Id
+            : step.Writes && !isInList && ValueShapes.NamesFile(name) ? SightingRole.Name
+            : SightingRole.Token;
+        if (role == SightingRole.Token && !ValueShapes.IsToken(value)) return;
+        if (!names.TrueForAll(ValueShapes.IsPlain)) return;
+
+        var path = string.Concat(_path.Select(part => part.Name is not { } member ? $"[{part.Index}]"
+            : Word().IsMatch(member) ? $".{member}"
+            : $"['{member}']"));
+        _found.Add(new Sighting(value, step, new() { ["json"] = $"${path}" }, role)
+        {
+            Kind = ValueShapes.FindKind(names) is not "" and var named ? named : KindOfRequest,
+            IsInList = isInList,
+        });
+    }
+
+    /// <param name="text">What the extract looks at.</param>
+    /// <param name="part">The fields of the extract that name this text.</param>
+    private void AddUrl(string url, string text, JsonObject part)
+    {
+        foreach (var found in UrlPart().Matches(url).Where(match => sent.Contains(match.Groups["id"].Value)))
+        {
+            var (name, value) = (found.Groups["name"].Value, found.Groups["id"].Value);
+            if (!ValueShapes.LooksLikeId(value)) continue;
+
+            var escaped = Regex.Escape(name);
+            // JSON can have a backslash before each slash.
+            string[] starts =
+                found.Groups["path"].Success ? [$"/{escaped}/", $@"/{escaped}\\/"] : [$"[?&]{escaped}="];
+            var pattern = starts.Select(start => $@"{start}([\w-]+)")
+                .FirstOrDefault(one => TextSources.Gives(one, text, value));
+            if (pattern is null) continue;
+
+            var source = part.DeepClone().AsObject();
+            source["regex"] = pattern;
+            var kind = ValueShapes.FindKind(name, url.Split('?')[0]);
+            _found.Add(new Sighting(value, step, source, SightingRole.Id) { Kind = kind });
+        }
+    }
+
+    [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_]*\z")]
+    private static partial Regex Word();
+
+    [GeneratedRegex(
+        @"(?<=(?<path>/)(?<name>[A-Za-z][\w.-]{0,60})/|[?&](?<name>[A-Za-z][\w.-]{0,60})=)(?<id>[\w-]+)")]
+    private static partial Regex UrlPart();
+}
