@@ -7,8 +7,8 @@ namespace Hyperscale.Det.Jobs.Scenarios.Http;
 /// <param name="Target">Path and query, as a request line has them.</param>
 public sealed record PageUrl(bool IsTls, string Host, string Target)
 {
-    // Browsers escape these in a path, and not in a query.
-    private const string MarksOfPath = "^`{|}";
+    // Browsers escape the apostrophe only in a query, and the others only in a path.
+    private const string Marks = "'^`{|}";
 
     /// <summary>Such as <c>https://shop.test:8443</c>.</summary>
     public string Server => $"{Scheme}://{Host}";
@@ -36,10 +36,10 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     public PageUrl? Resolve(string reference)
     {
         var text = reference.Trim(' ', '\t', '\n', '\f', '\r');
-        var hasMarks = text.AsSpan().ContainsAny(MarksOfPath);
+        var hasMarks = text.AsSpan().ContainsAny(Marks);
         if (!hasMarks && Redirect.IsPlainTarget(text)) return this with { Target = text };
         text = text.Replace("\n", "", StringComparison.Ordinal).Replace("\r", "", StringComparison.Ordinal);
-        return Resolve(Encoding.UTF8.GetBytes(hasMarks ? EscapePath(text) : text));
+        return Resolve(Encoding.UTF8.GetBytes(hasMarks ? EscapeMarks(text) : text));
     }
 
     /// <summary>The same for a Location header.</summary>
@@ -58,12 +58,14 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     /// <param name="href">Of its base element; null without one.</param>
     public PageUrl WithBase(string? href) => (href is null ? null : Resolve(href)) ?? this;
 
-    private static string EscapePath(string reference)
+    private static string EscapeMarks(string reference)
     {
         var end = reference.IndexOfAny(['?', '#']) is >= 0 and var at ? at : reference.Length;
         var path = reference[..end].Select(letter =>
-            MarksOfPath.Contains(letter, StringComparison.Ordinal) ? $"%{(int)letter:X2}" : $"{letter}");
-        return string.Concat(path) + reference[end..];
+            letter != '\'' && Marks.Contains(letter, StringComparison.Ordinal)
+                ? $"%{(int)letter:X2}"
+                : $"{letter}");
+        return string.Concat(path) + reference[end..].Replace("'", "%27", StringComparison.Ordinal);
     }
 
     private static string DefaultPort(bool isTls) => isTls ? ":443" : ":80";

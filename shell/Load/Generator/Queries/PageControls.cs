@@ -94,7 +94,7 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
             IHtmlInputElement { Type: "file" } => [new(name, "", FieldKind.Upload)],
             IHtmlInputElement { Type: "hidden" } hidden => [new(name, hidden.Value, FieldKind.Hidden)],
             IHtmlInputElement { Type: not ("submit" or "image" or "button" or "reset") } input =>
-                [new(name, input.Value)],
+                [new(name, InputValues.Clean(input))],
             _ when field == button =>
                 [new(name, field.GetAttribute("value") ?? (field is IHtmlInputElement ? "Submit" : ""))],
             _ => unsent,

@@ -83,7 +83,7 @@ internal static partial class Viewport
 
     // A feature in brackets, or a type of media.
     [GeneratedRegex(
-        @"\(\s*(?<name>[\w-]+)\s*(?<sign>[:<>]?=?)\s*(?<value>[\w.-]*)\s*\)|\b(all|screen|print|speech)\b",
+        @"\(\s*(?<name>[\w-]+)\s*(?<sign>[:<>]?=?)\s*(?<value>[\w.-]*)\s*\)|\b(?!(and|not|only)\b)[a-z]+",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Condition();
 }

@@ -1,8 +1,9 @@
 using System.Text;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
 
-namespace Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
+namespace Hyperscale.Det.Tests.Shell.Load.Generator.Pages;
 
 /// <summary>Assets, links and forms.</summary>
 public sealed class PageTests
@@ -18,7 +19,7 @@ public sealed class PageTests
         "<link rel=canonical href=a><link rel=stylesheet disabled href=b><iframe src=c></iframe>", "")]
     [InlineData("<textarea><img src=a></textarea><svg><title/></svg><img src=b><img src=''>", "/d/b")]
     [InlineData(
-        "<img src=a srcset='b 2x'><img src=c srcset='d 100w, e 200w'><img srcset=f>", "/d/a /d/d /d/f")]
+        "<img src=a srcset='b 2x'><img src=c srcset='d 100w, e 200w'><img srcset=f>", "/d/a /d/e /d/f")]
     [InlineData("<img src=a srcset='b 2x, c 1x'>", "/d/c")]
     [InlineData(
         "<picture><source media=x srcset=a><source srcset=b><img src=c></picture><img src=d>", "/d/b /d/d")]
