@@ -166,7 +166,7 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     }
 
     [GeneratedRegex(
-        @"\A(?<server>\$\{TARGET\}|(http|ws)s?://[^/?]+)?(?<path>/[^?#\s]*)"
+        @"\A(?<server>(\$\{\w+\})+|(http|ws)s?://[^/?]+)?(?<path>/[^?#\s]*|(?<=\}))"
             + @"(?<query>\?[^#\s]*)?(?<fragment>#\S*)?\z")]
     private static partial Regex Url();
 

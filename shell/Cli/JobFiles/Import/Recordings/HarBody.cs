@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 /// <remarks>Recorders drop files and damage binary data. The length that was sent shows it.</remarks>
 internal static partial class HarBody
 {
-    public static void AddTo(RecordedRequest request, HarValue recorded, ConvertedJob job)
+    /// <returns>False if the recording has lost it.</returns>
+    public static bool TryAddTo(RecordedRequest request, HarValue recorded, ConvertedJob job)
     {
         var data = recorded["postData"];
         var header = request.Header("Content-Length");
@@ -27,10 +28,12 @@ internal static partial class HarBody
         {
             job.Note($"{request}: the recording does not have the body; save it as a file and name that in "
                 + "bodyFile");
+            return false;
         }
 
         // Some recorders count their own text for bodySize. So it can show a loss, but not the encoding.
         Check(request, length ?? recorded["bodySize"].Number, job);
+        return true;
     }
 
     private static void Check(RecordedRequest request, double? length, ConvertedJob job)

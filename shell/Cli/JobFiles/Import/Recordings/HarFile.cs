@@ -182,8 +182,10 @@ internal sealed class HarFile
         if (entry is { Status: 304, IsStatic: false })
             _job.Note("some steps ask only whether the browser's copy is still good; to load it as a new "
                 + "visitor does, remove If-None-Match and If-Modified-Since");
-        HarBody.AddTo(request, entry.Request, _job);
-        return RequestParts.StepOf(request, _job);
+        var hasBody = HarBody.TryAddTo(request, entry.Request, _job);
+        var step = RequestParts.StepOf(request, _job);
+        if (!hasBody) step["undecided"] = "the recording has lost its body";
+        return step;
     }
 
     // The URL is what the browser sent. The list should only repeat its query.

@@ -12,12 +12,10 @@ internal sealed partial class HarValues
     private const int PagesMax = 3;
     private const int NamedIdsMax = 3;
 
-    // The other variables of a job are for passwords.
-    private const int UuidsMax = JobLimits.VariablesMax - 8;
-
     private readonly ConvertedJob _job;
     private readonly SightingIndex _index;
     private readonly RecordedIds _ids;
+    private readonly DrawnUuids _uuids;
     private readonly HashSet<string> _inWrittenPaths = [];
     private readonly Dictionary<string, int> _names =
         new() { ["vu"] = 1, ["run"] = 1, ["item"] = 1, ["TARGET"] = 1 };
@@ -28,10 +26,8 @@ internal sealed partial class HarValues
     // The source of each token that was sent; null if the user or the browser made it up.
     private readonly Dictionary<string, (Sighting Found, bool IsEncoded)?> _tokens = [];
 
-    // The variable for each UUID that the browser has drawn.
-    private readonly Dictionary<string, string> _uuids = [];
-
-    // Of the current step.
+    // These two are of the current step.
+    private readonly Dictionary<string, string> _types = [];
     private readonly SortedSet<string> _doubtful = new(StringComparer.Ordinal);
 
     private HarValues(IReadOnlyList<RecordedStep> steps, ConvertedJob job)
@@ -39,6 +35,8 @@ internal sealed partial class HarValues
         var values = new HashSet<string>();
         foreach (var step in steps)
         {
+            if (step.Exchange.First.Url is { } url && ValueShapes.HasDate(url.Path))
+                values.UnionWith([url.Origin + url.Path, url.Path]);
             Replace(step, sent =>
             {
                 values.Add(sent.Value);
@@ -48,7 +46,7 @@ internal sealed partial class HarValues
         }
 
         (_job, _index) = (job, new SightingIndex(values));
-        _ids = new RecordedIds(_index);
+        (_ids, _uuids) = (new RecordedIds(_index), new DrawnUuids(job, TakeName));
     }
 
     /// <summary>Puts placeholders into the steps, and extracts into the earlier ones.</summary>
@@ -66,6 +64,8 @@ internal sealed partial class HarValues
 
     private void Take(RecordedStep step)
     {
+        FollowDatedUrl(step);
+        FindTypes(step);
         Replace(step, sent => sent.Value == "" ? null : FindFormula(sent, step));
         if (_doubtful.Count > 0)
         {
@@ -82,18 +82,49 @@ internal sealed partial class HarValues
         if (_pages.Count > PagesMax) _pages.RemoveAt(PagesMax);
     }
 
+    // The URL of a new article has the day on which it was made.
+    private void FollowDatedUrl(RecordedStep step)
+    {
+        var url = step.Exchange.First.Url!;
+        if (!ValueShapes.HasDate(url.Path) || (string?)step.Json["url"] is not { } written) return;
+
+        var query = written.Split('?', 2) is [_, var fields] ? $"?{fields}" : "";
+        if (FindToken(new("link", url.Origin + url.Path, SentPlace.Word), step) is { } whole)
+            step.Json["url"] = $"${{{whole}}}{query}";
+        else if (FindToken(new("path", url.Path, SentPlace.Word), step) is { } path)
+            step.Json["url"] = $"{_job.StartOf(url)}${{{path}}}{query}";
+    }
+
+    // With object_type=issue, object_id is the id of an issue.
+    private void FindTypes(RecordedStep step)
+    {
+        _types.Clear();
+        Replace(step, sent =>
+        {
+            if (sent.Name.EndsWith("type", StringComparison.OrdinalIgnoreCase))
+                _types[ValueShapes.FindKind(sent.Name[..^"type".Length])] = ValueShapes.FindKind(sent.Value);
+            return null;
+        });
+    }
+
     private string? FindFormula(SentValue sent, RecordedStep step)
     {
         var kind = sent.Place == SentPlace.Path
             ? ValueShapes.FindKind(sent.Name)
             : ValueShapes.FindKind(sent.Name, sent.Owner, step.Exchange.First.Url!.Path);
+        if (_types.GetValueOrDefault(kind) is { } type && _ids.HasMade(sent.Value, type)) kind = type;
+
+        var isUnseen = !_ids.WasSent(sent.Value) && !_index.MayHave(sent.Value);
+        var drawn = _uuids.Find(sent.Value)
+            ?? (isUnseen ? _uuids.Draw(sent, step, _inWrittenPaths.Contains(sent.Value)) : null);
         if (sent.Place != SentPlace.Word && !sent.IsInReferer) _ids.OnSent(sent.Value, kind);
-        if (FindUuid(sent, step) is { } variable) return variable;
+        if (drawn is not null) return drawn;
         if (Extract(_ids.FindMade(sent, kind), sent, step) is { } made) return made;
         if (sent.Place == SentPlace.Word) return null;
 
         var hidden = sent.Place == SentPlace.Field ? FindHidden(sent) : null;
-        if (!_ids.IsId(sent, kind)) return Extract(hidden, sent, step) ?? FindToken(sent, step);
+        if (!_ids.IsId(sent, kind))
+            return Extract(hidden ?? _ids.FindLinked(sent), sent, step) ?? FindToken(sent, step);
 
         var isChosen = sent.Place == SentPlace.Field
             && _pages.Exists(page => page.Page!.Offers(sent.Name, sent.Value));
@@ -122,23 +153,6 @@ internal sealed partial class HarValues
         var place = sent.Place == SentPlace.Path ? $"/{sent.Name}/{value}" : $"{sent.Name} {value}";
         if (mayChange) _doubtful.Add(RawText.Shown(RawText.Mended(place)).Replace("${", "$ {", default));
         return null;
-    }
-
-    /// <summary>A browser can choose the id of a new item itself. Then each iteration draws its own.
-    /// </summary>
-    private string? FindUuid(SentValue sent, RecordedStep step)
-    {
-        var value = sent.Value;
-        if (_uuids.TryGetValue(value, out var known)) return known;
-
-        var isDrawn = step.Writes && _inWrittenPaths.Contains(value) && Guid.TryParseExact(value, "D", out _)
-            && step.Exchange.First.Method is "POST" or "PUT"
-            && !_index.MayHave(value) && !_ids.IsForeign(value, "");
-        if (!isDrawn || _uuids.Count == UuidsMax) return null;
-
-        var name = _uuids[value] = TakeName(sent.Name);
-        _job.Variables[name] = new JsonObject { ["uuid"] = true };
-        return name;
     }
 
     private Sighting? FindHidden(SentValue sent)
@@ -193,7 +207,8 @@ internal sealed partial class HarValues
         var name = extracts.FirstOrDefault(extract => JsonNode.DeepEquals(extract.Value, written)).Key;
         if (name is null)
         {
-            if (extracts.Count == JobLimits.StepPartsMax) return null;
+            // A missing value fails its step, and a Referer is not worth that.
+            if (sent.IsInReferer || extracts.Count == JobLimits.StepPartsMax) return null;
             extracts[name = TakeName(sent.Name)] = written.DeepClone();
             if (extracts.Parent is null) step.Json["extract"] = extracts;
         }

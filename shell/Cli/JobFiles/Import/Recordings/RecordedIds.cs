@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>Decides where an id of a recording comes from, so that a job changes only what it has made.
@@ -20,6 +22,11 @@ internal sealed class RecordedIds(SightingIndex index)
         _sent.Add(value);
         _sentByStep.Add((value, kind));
     }
+
+    public bool WasSent(string value) => _sent.Contains(value);
+
+    public bool HasMade(string value, string kind) =>
+        _made.GetValueOrDefault(value)?.Exists(made => made.Kind == kind) == true;
 
     /// <summary>The current step has got its response.</summary>
     public void OnResponse(RecordedStep step, List<Sighting> found)
@@ -49,6 +56,8 @@ internal sealed class RecordedIds(SightingIndex index)
     /// <summary>Whether the value stands for an item in this place.</summary>
     public bool IsId(SentValue sent, string kind)
     {
+        if (ValueShapes.IsFixedName(sent)) return false;
+
         var ids = index.List(sent.Value).Where(sighting => sighting.Role == SightingRole.Id);
         return sent.Place switch
         {
@@ -71,6 +80,15 @@ internal sealed class RecordedIds(SightingIndex index)
             alike = [.. _made.GetValueOrDefault(value) ?? [], .. ids];
         return alike.Find(id => !id.IsInList) ?? alike.FirstOrDefault();
     }
+
+    /// <summary>For a query such as <c>p=7</c>, whose name tells nothing. It has the id of a response that
+    /// links to it.</summary>
+    public Sighting? FindLinked(SentValue sent) =>
+        sent.Place != SentPlace.Query || !ValueShapes.IsNumber(sent.Value)
+            ? null
+            : index.List(sent.Value).FirstOrDefault(id => id is { Role: SightingRole.Id, IsInList: false }
+                && !IsForeign(id.Value, id.Kind)
+                && Regex.IsMatch(id.Step.Exchange.Last.Body, $@"\?{Regex.Escape(sent.Name)}={id.Value}\b"));
 
     /// <summary>A request has named an item that the job does not make. Responses that repeat its id later
     /// are no better source.</summary>

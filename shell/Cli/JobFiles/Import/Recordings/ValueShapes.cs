@@ -23,6 +23,14 @@ internal static partial class ValueShapes
     public static bool NamesFile(string name) =>
         name.ToLowerInvariant() is "name" or "path" or "file" or "filename" or "handle";
 
+    /// <summary>Whether it is a word of the application, such as the key to sort by, and no item's id.
+    /// </summary>
+    public static bool IsFixedName(SentValue sent) => sent.Value is "default" or "current" or "me" or "self"
+        || (sent.Name.EndsWith("key", StringComparison.OrdinalIgnoreCase) && sent.Place != SentPlace.Path
+            && sent.Value.All(letter => char.IsAsciiLetter(letter) || letter == '_'));
+
+    public static bool HasDate(string path) => Date().IsMatch(path);
+
     public static bool NamesToken(string name) => TokenName().IsMatch(name);
 
     /// <summary>Whether no two things share the value by chance.</summary>
@@ -63,6 +71,9 @@ internal static partial class ValueShapes
 
     [GeneratedRegex(@"(\A|[_-])(?i:key|number|slug)s?\z|[a-z](Key|Number)s?\z")]
     private static partial Regex KeyName();
+
+    [GeneratedRegex(@"/20\d\d/\d\d?/")]
+    private static partial Regex Date();
 
     [GeneratedRegex("token|csrf|xsrf|nonce|sectok|authorization|form_?key", RegexOptions.IgnoreCase)]
     private static partial Regex TokenName();

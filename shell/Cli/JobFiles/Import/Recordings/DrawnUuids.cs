@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
+
+/// <summary>A browser draws UUIDs for new items and for requests. Each iteration must draw its own, or all
+/// users would share one item.</summary>
+/// <param name="takeName">Gives a free name like this one.</param>
+internal sealed partial class DrawnUuids(ConvertedJob job, Func<string, string> takeName)
+{
+    // The other variables of a job are for passwords.
+    private const int VariablesMax = JobLimits.VariablesMax - 8;
+    private const int SharedLength = 28;
+
+    private readonly Dictionary<string, string> _formulas = [];
+    private string? _lastVariable;
+
+    /// <summary>Null if the browser has not drawn it.</summary>
+    public string? Find(string value) => _formulas.GetValueOrDefault(value);
+
+    /// <summary>For a value that no earlier request or response has had. It may also be a constant of a
+    /// script, such as the id of a client.</summary>
+    /// <param name="isInWrittenPath">Whether some write has it in its path.</param>
+    public string? Draw(SentValue sent, RecordedStep step, bool isInWrittenPath)
+    {
+        if (!step.Writes || !Guid.TryParseExact(sent.Value, "D", out _)) return null;
+
+        var isOfItem = ValueShapes.NamesFile(sent.Name) || ValueShapes.FindKind(sent.Name) == "";
+        var isStored = isInWrittenPath
+            || (isOfItem && step.Exchange.Last.Body.Contains(sent.Value, StringComparison.Ordinal));
+        var isNew = isStored && step.Exchange.First.Method is "POST" or "PUT";
+        if (!isNew && !RequestName().IsMatch(sent.Name)) return null;
+
+        if (_formulas.Count >= VariablesMax)
+        {
+            return _formulas[sent.Value] =
+                $"concat(slice({_lastVariable}, 0, {SharedLength}), '{sent.Value[SharedLength..]}')";
+        }
+
+        _lastVariable = takeName(sent.Name);
+        job.Variables[_lastVariable] = new JsonObject { ["uuid"] = true };
+        return _formulas[sent.Value] = _lastVariable;
+    }
+
+    [GeneratedRegex("idempot|request|correlation|mutation|transaction", RegexOptions.IgnoreCase)]
+    private static partial Regex RequestName();
+}
