@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 
-namespace Hyperscale.Det.Past;
+namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>What the gates of the previous release cannot read in a job.</summary>
 internal static class NewFeatures

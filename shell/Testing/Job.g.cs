@@ -373,6 +373,20 @@ public sealed class Step : JobPart
     /// Default: false.</summary>
     public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
 
+    /// <summary>The URLs of further assets, which styles and scripts load.</summary>
+    public IReadOnlyList<string>? MoreAssets
+    {
+        get => Get<IReadOnlyList<string>?>("moreAssets");
+        set => Set("moreAssets", value);
+    }
+
+    /// <summary>Loads no asset whose URL has one of these texts; * stands for any text.</summary>
+    public IReadOnlyList<string>? SkipAssets
+    {
+        get => Get<IReadOnlyList<string>?>("skipAssets");
+        set => Set("skipAssets", value);
+    }
+
     /// <summary>Reads the response as events.</summary>
     public EventStream? Stream { get => Get<EventStream?>("stream"); set => Set("stream", value); }
 
@@ -394,6 +408,9 @@ public sealed class Step : JobPart
 
     /// <summary>Sends the step even after a failure. Default: false.</summary>
     public bool? Always { get => Get<bool?>("always"); set => Set("always", value); }
+
+    /// <summary>A question that convert could not answer.</summary>
+    public string? Undecided { get => Get<string?>("undecided"); set => Set("undecided", value); }
 
     /// <summary>Repeats the step for each item of this list.</summary>
     public JobValue? ForEach { get => Get<JobValue?>("forEach"); set => Set("forEach", value); }
@@ -813,6 +830,20 @@ public sealed class HttpSettings : JobPart
     /// <summary>Loads a page's images, scripts and styles; a list allows more hosts, also for clicks.
     /// Default: false.</summary>
     public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
+
+    /// <summary>The URLs of further assets, which styles and scripts load.</summary>
+    public IReadOnlyList<string>? MoreAssets
+    {
+        get => Get<IReadOnlyList<string>?>("moreAssets");
+        set => Set("moreAssets", value);
+    }
+
+    /// <summary>Loads no asset whose URL has one of these texts; * stands for any text.</summary>
+    public IReadOnlyList<string>? SkipAssets
+    {
+        get => Get<IReadOnlyList<string>?>("skipAssets");
+        set => Set("skipAssets", value);
+    }
 
     /// <summary>The HTTP version. Default: 1.1.</summary>
     public HttpSettingsVersion? Version

@@ -36,6 +36,7 @@ internal sealed class BrowsedSite(ulong seed) : ISite
             "p/" => Page(url),
             "go/" => Of(303, "", ("Location", $"/p/{_rng.Below(3)}/x/index?saved={++_count}")),
             "flaky/" when _rng.Chance(1, 6) => Of(500, "{}"),
+            "api/" when url.Segments[2] == "use" => Of(200, "<p>used</p>", ("Content-Type", "text/html")),
             _ => Data(),
         };
     }
@@ -87,7 +88,7 @@ internal sealed class BrowsedSite(ulong seed) : ISite
             own.Pick(["get", "application/x-www-form-urlencoded", "multipart/form-data"]),
             [("token", $"t{++_count} &é"), ("text", "old"), ("on", "on"), ("size", "m"), ("do", "go")]);
 
-        var html = (from == url ? "" : "<base href=/b/c/>")
+        var html = (from == url ? "<!doctype html>" : "<html><base href=/b/c/>")
             + string.Concat(assets.Select(one => Tag(Written(from, one))))
             + $"<a class=next href=' {Written(from, meaning.Link)}#top'><b>next</b></a>"
             + Form(meaning, from);
@@ -103,6 +104,7 @@ internal sealed class BrowsedSite(ulong seed) : ISite
         <input type=hidden name=token
             value="{page.Fields[0].Value.Replace("&", "&amp;", StringComparison.Ordinal)}">
         <textarea name=text>old</textarea><input type=checkbox name=on checked><input type=checkbox name=off>
+        <input type=checkbox name=unticked checked>
         <input name=locked value=1 disabled><select name=size><option>s<option selected>m</select>
         <button name=do value=go>go</button><button name=do value=stop>stop</button></form>
         """;

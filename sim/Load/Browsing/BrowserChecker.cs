@@ -29,7 +29,8 @@ internal sealed class BrowserChecker(BrowsedSite site) : ILoadChecker
         var faults =
             outcome.Wire.Violations.Concat(OfSockets(outcome, workflow)).Concat(OfLeastCounts(outcome));
         if (outcome.IsLossless && outcome.Log.All(one => one.Answered is not null))
-            faults = faults.Concat(OfUsers(outcome, workflow)).Concat(OfCounts(outcome));
+            faults = faults.Concat(OfUsers(outcome, workflow)).Concat(OfCounts(outcome))
+                .Concat(OfNamedAssets(outcome));
         return faults.FirstOrDefault();
     }
 
@@ -81,6 +82,26 @@ internal sealed class BrowserChecker(BrowsedSite site) : ILoadChecker
         return (stats.Requests, stats.Errors, plotted) == (requests, errors, requests)
             ? faults
             : faults.Append("the totals are not the sum of the steps");
+    }
+
+    private static IEnumerable<string> OfNamedAssets(LoadOutcome outcome)
+    {
+        var named = outcome.Report.Totals.Stats.Assets;
+        var statuses = outcome.Log.Where(BrowserLog.IsAsset).ToLookup(
+            logged => BrowserLog.UrlOf(logged).GetLeftPart(UriPartial.Path),
+            logged => logged.Response!.Status);
+        foreach (var asset in named)
+        {
+            var (asked, failed) = (statuses[asset.Url].Count(), statuses[asset.Url].Count(IsFailure));
+            if (asset.Requests > asked || asset.Errors > failed)
+                yield return $"{asset.Url} has {asset.Requests} requests and {asset.Errors} errors, but the "
+                    + $"log {asked} and {failed}";
+        }
+
+        if (statuses.Any(asset => asset.Any(IsFailure)) && named.All(asset => asset.Errors == 0))
+            yield return "assets have failed, but the report names none of them";
+
+        static bool IsFailure(int status) => status >= 400;
     }
 
     private IEnumerable<string> OfUsers(LoadOutcome outcome, JsonNode workflow)

@@ -113,7 +113,9 @@ internal sealed partial class BrowserWalk(
         if (site.MeaningOf(last.Response!) is { } page)
         {
             _page = (url, page);
-            if (hasAssets) time += LoadAssets(url, page, $"{(assets as JsonArray)?[0]}", out lacksAssets);
+            var listed = (step["moreAssets"]?.AsArray() ?? []).Select(asset => new Uri(url, $"{asset}"));
+            var otherHost = $"{(assets as JsonArray)?[0]}";
+            if (hasAssets) time += LoadAssets(url, [.. page.Assets, .. listed], otherHost, out lacksAssets);
         }
 
         if (hasAssets && !_isInSetup) groups.Add($"{name} with assets", _hasFailed || lacksAssets, time);
@@ -130,6 +132,8 @@ internal sealed partial class BrowserWalk(
         Demand(logged, "the method", isPosted ? "POST" : "GET", request.Method);
         Demand(logged, "the Referer", from.AbsoluteUri, request.Header("Referer"));
         Demand(logged, "the Origin", isPosted ? $"http://{from.Host}" : null, request.Header("Origin"));
+        Demand(logged, "Sec-Fetch-Mode", "navigate", request.Header("Sec-Fetch-Mode"));
+        Demand(logged, "Accept-Encoding", "gzip, deflate, br", request.Header("Accept-Encoding"));
         var type = request.Header("Content-Type")?.Split(';')[0];
         Demand(logged, "the type", isPosted ? page.Encoding : null, type);
 
@@ -143,16 +147,17 @@ internal sealed partial class BrowserWalk(
         return logged;
     }
 
-    private Took LoadAssets(Uri from, PageMeaning page, string otherHost, out bool hasFailed)
+    private Took LoadAssets(Uri from, List<Uri> assets, string otherHost, out bool hasFailed)
     {
         var (seen, first) = (new HashSet<Uri>(), new List<LoggedRequest>());
         var wanted = new PriorityQueue<(Uri Url, Window When, bool IsFirst), (Kernel.Instant, int)>(
-            page.Assets.Select((url, i) => ((url, log.Ready, true), (default(Kernel.Instant), i))));
+            assets.Select((url, i) => ((url, log.Ready, true), (default(Kernel.Instant), i))));
         hasFailed = false;
         while (wanted.TryDequeue(out var next, out var place))
         {
             var (url, when, isFirst) = next;
-            if ((url.Host != from.Host && url.Host != otherHost) || !seen.Add(url)) continue;
+            var isAllowed = url.Host == from.Host || url.Host == otherHost;
+            if (!isAllowed || IsSkipped(url) || !seen.Add(url)) continue;
 
             var isFresh = _cache.IsFresh(url, when);
             var logged =
@@ -168,6 +173,8 @@ internal sealed partial class BrowserWalk(
             Demand(logged, "If-None-Match", _cache.TagOf(url), logged.Request.Header("If-None-Match"));
             var referer = url.Host == from.Host ? from.AbsoluteUri : $"http://{from.Host}/";
             Demand(logged, "the Referer", referer, logged.Request.Header("Referer"));
+            var relation = url.Host == from.Host ? "same-origin" : "cross-site";
+            Demand(logged, "Sec-Fetch-Site", relation, logged.Request.Header("Sec-Fetch-Site"));
             _cache.Take(url, logged.Response!, log.Got(logged));
             hasFailed |= logged.Response!.Status >= 400;
             if (isFirst) first.Add(logged);
@@ -180,6 +187,9 @@ internal sealed partial class BrowserWalk(
             throw BrowserLog.Disagree($"the asset {BrowserLog.UrlOf(further)} of {from} was not due");
         return log.EndBatch(first);
     }
+
+    private bool IsSkipped(Uri url) => (workflow["http"]!["skipAssets"]?.AsArray() ?? []).Any(part =>
+        Regex.IsMatch(url.AbsoluteUri, string.Join(".*", $"{part}".Split('*').Select(Regex.Escape))));
 
     private Uri UrlOf(JsonObject step, string item) => new(_values.Append(new("item", item)).Aggregate(
         (string)step["url"]!, (url, value) =>

@@ -31,6 +31,9 @@ internal sealed class BrowsingJobs(Rng rng)
         JsonArray steps = [Page(), .. List(depth: 0)];
         if (rng.Chance(1, 3)) steps.Add((JsonNode)Step("/api/clean", ("always", true)));
         workflow["steps"] = steps;
+        if (rng.Chance(1, 3)) http["skipAssets"] = new JsonArray(rng.Pick(["/a/missing/", "/a/*/1?"]));
+        if (rng.Chance(1, 3)) steps[0]!["moreAssets"] = new JsonArray("/a/brief/font", "../../../a/old/1");
+        steps[0]!["assets"] = http["assets"]!.DeepClone();
 
         var job = new JsonObject { ["name"] = "browse", ["variables"] = new JsonObject { ["v"] = "none" } };
         job["workflows"] = new JsonArray(workflow);
@@ -45,7 +48,7 @@ internal sealed class BrowsingJobs(Rng rng)
         0 => [Thinking(rng.Chance(1, 2) ? Page() : Page(("assets", DrawAssets())))],
         1 => [Step(null, ("click", "a.next b"))],
         2 => [Step(null, ("click", rng.Pick(["#f", "[value=go]"])),
-            ("form", new JsonObject { ["text"] = "a ${v}" }))],
+            ("form", new JsonObject { ["text"] = "a ${v}", ["unticked"] = new JsonArray() }))],
         3 => [Page(Extract("next", "link", "a.next")), Step("${next}"), Api()],
         4 => [Step("/go/on", Extract("v", "url", true), Extract("v", "regex", "saved=(.*)"), Saved()), Api()],
         5 => [Parallel(), Api()],

@@ -104,6 +104,7 @@ internal static partial class JobGens
         from timeline in Gen.Frequency((3, Gen.Const(Det.Results.Measurement.Timeline.Empty)), (1, Timeline))
         from notes in SampleGens.Notes
         from failures in SampleGens.Failures
+        from assets in SampleGens.Assets
         select new AttemptStats(requests, errors, dropped, bytes, succeeded, kinds)
         {
             Failed = failed,
@@ -115,6 +116,7 @@ internal static partial class JobGens
             Checks = checks,
             Timeline = timeline,
             Notes = notes,
+            Assets = assets,
             Failures = failures,
             Unsent = cpu is { } time ? new UnsentLoad(
                 time, time / 2, time / 3, time / 5, time / 7, dropped, Stalled: time / 9) : null,

@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 
@@ -34,4 +35,11 @@ internal static class SampleGens
 
     public static readonly Gen<IReadOnlyList<FailureSample>> Failures =
         Failure.List[0, 2].Select(failures => FailureSample.Merge(failures, []));
+
+    public static readonly Gen<IReadOnlyList<AssetStats>> Assets = (
+        from file in Gen.Int[0, 3]
+        from requests in Gen.Long[1, 100]
+        from errors in Gen.Long[0, requests]
+        select new AssetStats($"http://a.test/{file}", requests, errors, errors > 0 ? "HTTP 404" : "", 700))
+        .List[0, 2].Select(AssetStats.KeepWorst);
 }

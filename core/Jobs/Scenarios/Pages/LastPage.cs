@@ -90,7 +90,7 @@ internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
         var charset = BodyCharset.OfForm(control.Charsets, html.Type, html.Body);
         return request with
         {
-            Entries = FormFilling.Fill(fields, typed, emptied).ConvertAll(entry => Named(entry, charset)),
+            Entries = [.. FormFilling.Fill(fields, typed, emptied).Select(entry => Named(entry, charset))],
             Charset = charset,
             UnknownField = typed.Select(entry => entry.Name).Concat(emptied)
                 .FirstOrDefault(name => fields.All(field => field.Name != name)),

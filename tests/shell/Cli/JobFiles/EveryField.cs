@@ -106,7 +106,10 @@ internal static class EveryField
                 },
                 { "url": "${TARGET}/a", "body": [1], "think": ["1s", "2s"] },
                 { "forEach": [1], "steps": [{ "url": "${TARGET}/m", "extract": { "x": { "xpath": "a" } } }] },
-                { "click": "a", "assets": ["cdn.example"], "extract": { "y": { "link": "a" } } },
+                {
+                  "click": "a", "assets": ["cdn.example"], "moreAssets": ["/a.woff2"],
+                  "skipAssets": ["/ads/"], "extract": { "y": { "link": "a" } }
+                },
                 {
                   "name": "at once", "parallel": true,
                   "steps": [{ "url": "${TARGET}/n", "extract": { "z": { "url": true } } }]

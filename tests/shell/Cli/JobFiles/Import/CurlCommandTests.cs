@@ -117,7 +117,7 @@ public sealed class CurlCommandTests
     [InlineData("http://a.test/<id>/x", "left out <id")]
     [InlineData("-d two words", "takes 'words' for a URL")]
     [InlineData("ftp://a.test", "left out ftp://a.test, which is not an http or https URL")]
-    [InlineData("http://a.test/[1-999999999999]", "more than 64 requests")]
+    [InlineData("http://a.test/[1-999999999999]", "more than 1000 requests")]
     [InlineData("http://a.test/?a[b]=1", "without --globoff")]
     [InlineData("\nInvoke-WebRequest -Uri x", "choose Copy as cURL")]
     [InlineData(

@@ -63,15 +63,16 @@ public sealed class HarFileTests
     [Fact]
     public void A_request_that_agrees_with_itself_gets_no_note() => Assert.Single(Of(Entry(
         "http://a.test/?a=%C3%A9+b&c&d=%2B",
-        request: "'bodySize':2,'postData':{'mimeType':'text/plain','text':'é'},'queryString':["
+        request: "'method':'POST','bodySize':2,'postData':{'mimeType':'text/plain','text':'é'},"
+            + "'queryString':["
             + "{'name':'a','value':'é b'},{'name':'c','value':''},{'name':'d','value':'%2B'}]")).Notes);
 
     [Fact]
     public void A_first_redirect_stays_unless_it_is_from_another_server()
     {
         var job = Of(
-            Entry("http://a.test/", status: 301), Entry("https://a.test/login", status: 302),
-            Entry("https://a.test/home"), Entry("https://a.test:81/"));
+            Entry("http://a.test/", status: 301), Entry("https://a.test/login", 2, status: 302),
+            Entry("https://a.test/home", 4), Entry("https://a.test:81/", 6));
 
         AssertSteps("{'url':'${TARGET}/login','expect':[302]},{'url':'${TARGET}/home'}", job);
         Assert.Contains("(http://a.test, https://a.test:81)", job.Notes[0]);
@@ -80,16 +81,15 @@ public sealed class HarFileTests
     [Fact]
     public void Other_hosts_stay_if_they_are_named() => AssertSteps(
         "{'url':'http://a.test/'},{'url':'${TARGET}/'}",
-        Of(new(["a.test"], false), "b.test", [Entry("http://a.test/"), Entry("http://b.test:81/")]));
+        Of(new(["a.test"], false), "b.test", [Entry("http://a.test/"), Entry("http://b.test:81/", 2)]));
 
     [Fact]
     public void A_long_recording_keeps_all_its_requests()
     {
-        var job =
-            Of([.. Enumerable.Range(0, JobLimits.StepsMax + 3).Select(i => Entry($"http://a.test/{i}"))]);
+        var entries = Enumerable.Range(0, JobLimits.StepsMax).Select(i => Entry($"http://a.test/{i}", 2 * i));
+        var job = Of([.. entries]);
 
-        Assert.Equal(
-            JobLimits.StepsMax + 3, Assert.Single(ConvertedJobs.StepsOf(job))!["forEach"]!.AsArray().Count);
+        Assert.Equal(JobLimits.StepsMax, ConvertedJobs.StepsOf(job).Count);
         ConvertedJobs.AssertValid(job);
     }
 
@@ -140,6 +140,20 @@ public sealed class HarFileTests
         "stream of events")]
     public void What_the_job_cannot_keep_is_told(string request, string more, string note) => Assert.Contains(
         Of(Entry("http://a.test/", request: request, more: more)).Notes, told => told.Contains(note));
+
+    [Fact]
+    public void Calls_that_overlap_stay_parallel() => AssertSteps(
+        "{'parallel':true,'steps':[{'url':'${TARGET}/a','expect':[200]},"
+            + "{'url':'${TARGET}/b','expect':[200]}]},{'url':'${TARGET}/c'}",
+        Of(Entry("http://a.test/a", 0, 20), Entry("http://a.test/b", 5, 20), Entry("http://a.test/c", 22)));
+
+    [Theory]
+    [InlineData("'_fromCache':'memory'")]
+    [InlineData("'_fetchType':'Disk Cache'")]
+    [InlineData("'response':{'status':200,'headersSize':0}")]
+    public void What_any_browser_took_from_its_cache_is_no_load(string mark) => AssertSteps(
+        "{'url':'${TARGET}/a'}",
+        Of(Entry("http://a.test/a"), Entry("http://a.test/a", 5, request: "'headersSize':0", more: mark)));
 
     [Fact]
     public void A_websocket_opens_and_sends_its_texts()

@@ -22,7 +22,7 @@ public sealed class HarValuesTests
         Form, "n=~&a=(")]
     [InlineData("GET", Html, "<meta name=csrf content=#>", "/save?t=#", "", "")]
     [InlineData("GET", Html, "<script>a = { user: 12, key: '#' }</script>", "/save", Json, """{"key":"#"}""")]
-    [InlineData("GET", Json, """{"items":[{"id":0},{"id":~}]}""", "/items/~", Json, """{"itemId":~}""")]
+    [InlineData("POST", Json, """{"item":{"id":~}}""", "/items/~", Json, """{"itemId":~}""")]
     [InlineData("POST", Json, """{"next":"/issues/~"}""", "/issues/~/comments", "", "")]
     [InlineData("POST", Json, """{"next":"/issues/~"}""", "/go", Form, "to=%2Fissues%2F~")]
     [InlineData("POST", "Location: /orders?id=~", "", "/orders?id=~&page=1", "", "")]
@@ -62,7 +62,7 @@ public sealed class HarValuesTests
         StringComparison.Ordinal);
 
     [Fact]
-    public void Assets_fold_into_their_page_and_other_static_files_into_one_step()
+    public void Static_files_are_assets_of_their_page_also_if_it_does_not_name_them()
     {
         var job = Convert(
         [
@@ -71,10 +71,11 @@ public sealed class HarValuesTests
             .. Enumerable.Range(0, 150).Select(i => Entry("GET", $"/{i}.woff", "", "", "font/woff", "")),
         ]);
 
-        var steps = ConvertedJobs.StepsOf(job);
-        Assert.Equal(2, steps.Count);
-        Assert.Equal(("true", "true"), ($"{steps[0]!["assets"]}", $"{steps[1]!["parallel"]}"));
-        Assert.Equal(151, new VirtualTarget(_ => ScriptedResponse.Ok).RunJob(Once(job)).Requests);
+        var site = new VirtualTarget(_ => ScriptedResponse.Ok);
+        var stats = site.RunJob(Once(job));
+
+        Assert.Equal(150, Assert.Single(ConvertedJobs.StepsOf(job))!["moreAssets"]!.AsArray().Count);
+        Assert.Equal((1, 151), (stats.Requests, site.Requests.Count));
     }
 
     private static string Old(string text) => Filled(text, "5f0c2d9e7b1a", "17");

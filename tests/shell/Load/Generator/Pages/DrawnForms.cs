@@ -27,14 +27,16 @@ internal sealed partial class DrawnForms(Random random)
         "<fieldset disabled><legend><input name=NAME></legend><input name=NAME></fieldset>",
         "<fieldset disabled><fieldset><legend><input name=NAME></legend></fieldset></fieldset>",
         "<noscript><input name=NAME></noscript>", "<template><input name=NAME></template>",
-        "<output name=NAME>1</output>", "<form novalidate action=inner>", "<div hidden><input name=NAME></div>",
+        "<output name=NAME>1</output>", "<form novalidate action=inner>",
+        "<div hidden><input name=NAME></div>",
     ];
 
     private static readonly string[] Options =
     [
         "<option>  a   b </option>", "<option value=TEXT>c</option>", "<option selected>d</option>",
         "<option disabled>e</option>", "<option selected disabled>f</option>", "<option value=''>g</option>",
-        "<optgroup disabled><option>h</option></optgroup>", "<optgroup><option selected>i</option></optgroup>",
+        "<optgroup disabled><option>h</option></optgroup>",
+        "<optgroup><option selected>i</option></optgroup>",
     ];
 
     // Real pages close a form early, or put fields outside of it.

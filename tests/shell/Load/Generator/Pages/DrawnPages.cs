@@ -8,7 +8,8 @@ internal sealed partial class DrawnPages(Random random)
 {
     private static readonly string[] Pieces =
     [
-        "<img src=\"U\">", "<IMG SRC=\" U \">", "<input type=image src=\"U\">", "<video poster=\"U\"></video>",
+        "<img src=\"U\">", "<IMG SRC=\" U \">", "<input type=image src=\"U\">",
+        "<video poster=\"U\"></video>",
         "<img src=\"U\" srcset=\"U 2x\">", "<img src=\"U\" srcset=\"U 2x,U 1x\">", "<img srcset=\"U\">",
         "<img srcset=\"U 1.5x, U 3x\">", "<img srcset=\"U, U 2x\">", "<img src=\"U\" srcset=\"\">",
         "<img src=\"U\" srcset=\"U 16w, U 640w,\n U 1920w, U 3840w\" sizes=\"SIZES\">",
@@ -35,7 +36,8 @@ internal sealed partial class DrawnPages(Random random)
     private static readonly string[] Media =
     [
         "print", "screen", "all", "x", "(min-width: 800px)", "(max-width: 800px)", "(min-width: 90em)",
-        "screen and (max-width: 1280px)", "only screen and (min-width:1281px)", "not print", "(width >= 600px)",
+        "screen and (max-width: 1280px)", "only screen and (min-width:1281px)", "not print",
+        "(width >= 600px)",
         "print, (min-width: 1px)", "(prefers-color-scheme: dark)", "(orientation: landscape)",
         "(min-width: 600px) and (max-width: 900px)",
     ];

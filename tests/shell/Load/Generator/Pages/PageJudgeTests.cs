@@ -33,7 +33,8 @@ public sealed partial class PageJudgeTests
     {
         var forms = new DrawnForms(new Random(seed));
         await CompareAsync(forms.Next, "{ url: @/d/page }, { click: '#c' }", page => Task.WhenAll(
-            page.WaitForNavigationAsync(), page.EvaluateExpressionAsync("document.getElementById('c').click()")));
+            page.WaitForNavigationAsync(),
+            page.EvaluateExpressionAsync("document.getElementById('c').click()")));
     }
 
     private static string Describe(IEnumerable<ScriptedRequest> requests)

@@ -26,6 +26,8 @@ public sealed class PageTests
     [InlineData("<video poster=a src=b></video><input type=image src='é 1'>", "/d/a /d/%C3%A9%201")]
     [InlineData(
         "<img src=//other.test/a><img src=http://shop.test:81/b><img src=//shop.test@other.test/c>", "")]
+    [InlineData("<img srcset='/w=1,q=2/a 1x,/w=2,q=2/a 2x'><img src=\"{b}?'\">", "/w=1,q=2/a /d/%7Bb%7D?%27")]
+    [InlineData("<img srcset='a 320w, b 640w, c 1280w' sizes='(max-width: 600px) 100vw, 600px'>", "/d/b")]
     public void A_page_loads_what_it_names(string html, string paths)
     {
         var target = Serving(html);
@@ -82,6 +84,55 @@ public sealed class PageTests
     }
 
     [Fact]
+    public void A_result_names_the_asset_that_fails()
+    {
+        var job = new YamlJob(Visit, Load: "vus: 1, iterations: 3");
+        var stats = job.RunOn(Serving("<img src=a><img src=404>"));
+
+        var failed = Assert.Single(stats.Assets, asset => asset.Errors > 0);
+        Assert.Equal(("http://shop.test/d/404", 3, 3), (failed.Url, failed.Requests, failed.Errors));
+    }
+
+    [Fact]
+    public void A_job_lists_some_assets_and_skips_others()
+    {
+        var target = Serving("<img src=a.png><img src=ads/b.png><img src=c.GIF>");
+        new YamlJob("{ url: @/d/page, moreAssets: [/f.woff2, a.png], skipAssets: [/ads/, '/d/*.gif'] }")
+            .RunOn(target);
+
+        Assert.Equal(["/d/a.png", "/f.woff2"], target.Requests.Skip(1).Select(TargetOf));
+    }
+
+    [Theory]
+    [InlineData("{ url: @/d/page }", "")]
+    [InlineData(Visit, "document image")]
+    [InlineData("{ url: @/d/page }, { url: @/api, body: { a: 1 } }, { click: a }", "document empty document")]
+    public void Only_a_user_with_assets_or_clicks_asks_as_a_browser(string steps, string destinations)
+    {
+        var target = Serving("<img src=a><a href=b></a>");
+        new YamlJob(steps).RunOn(target);
+
+        var asked = target.Requests.Where(request => HeaderOf(request, "User-Agent") is not null).ToList();
+        var told = asked.Select(request => HeaderOf(request, "Sec-Fetch-Dest"));
+        Assert.Equal(destinations, string.Join(' ', told));
+        Assert.All(asked, request => Assert.Equal("gzip, deflate, br", HeaderOf(request, "Accept-Encoding")));
+    }
+
+    [Theory]
+    [InlineData("", "#c", "/d/x")]
+    [InlineData("HX-Request: yes", "#c", "/d/x")]
+    [InlineData("HX-Request: yes", "#new", "/d/y")]
+    public void A_piece_of_HTML_adds_to_the_page(string header, string selector, string clicked)
+    {
+        var target = new VirtualTarget(request => Html(
+            request.Number == 1 ? "<!doctype html><a id=c href=x></a>" : "<a id=new href=y></a>"));
+        var call = $"{{ url: @/api/rows, headers: {{ {header} }} }}";
+        new YamlJob($"{{ url: @/d/page }}, {call}, {{ click: '{selector}' }}").RunOn(target);
+
+        Assert.Equal(clicked, TargetOf(target.Requests[2]));
+    }
+
+    [Fact]
     public void A_page_with_too_many_assets_fails()
     {
         var target = Serving(string.Concat(Enumerable.Range(0, 1001).Select(i => $"<img src=a{i}>")));
@@ -129,6 +180,12 @@ public sealed class PageTests
         + "<input type=range name=a><input type=range name=b min=1 max=4><input type=color name=c>"
         + "<input type=number name=n value=x><input type=email name=e value=' a '>",
         "", "GET /d/page?r=2&a=50&b=3&c=%23000000&n=&e=a")]
+    [InlineData(
+        "<form id=c><input type=hidden name=n value=0><input type=checkbox name=n value=1 checked></form>",
+        ", form: { n: [] }", "GET /d/page?n=0")]
+    [InlineData("<div><form id=c></div><input name=a value=1></form><input name=b>", "", "GET /d/page?a=1")]
+    [InlineData(
+        "<form id=c accept-charset=latin1><input name=a value=ü日>", "", "GET /d/page?a=%FC%26%2326085%3B")]
     public void A_click_sends_what_a_browser_does(string html, string fields, string sent)
     {
         var target = Serving(html);
@@ -155,6 +212,9 @@ public sealed class PageTests
     [InlineData("<p id=c>", "its element is <p>, and no link, form or submit button")]
     [InlineData("<a id=c href=javascript:go()>", "it leads to no http or https URL")]
     [InlineData("<form><button id=c disabled>", "the button is disabled")]
+    [InlineData("<form id=c method=dialog>", "its form only closes a dialog")]
+    [InlineData(
+        "<a id=c href=#>", "it leads to a place in the same page, so only a script can send a request")]
     public void A_click_that_does_nothing_is_an_error_of_its_page(string html, string reason)
     {
         var stats = new YamlJob("{ url: @/d/page }, { name: c, click: '#c' }").RunOn(Serving(html));
@@ -186,6 +246,10 @@ public sealed class PageTests
         Assert.Contains(message, new YamlJob(steps).Fault(), StringComparison.Ordinal);
 
     private static string TargetOf(ScriptedRequest request) => request.Line.Split(' ')[1];
+
+    private static string? HeaderOf(ScriptedRequest request, string name) => request.Text.Split("\r\n")
+        .SingleOrDefault(line => line.StartsWith($"{name}: ", StringComparison.Ordinal))
+        ?[(name.Length + 2)..];
 
     private static ScriptedResponse Html(string html, int cookie = 0)
     {

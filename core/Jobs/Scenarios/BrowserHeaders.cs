@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 
-namespace Hyperscale.Det.Jobs.Scenarios.Pages;
+namespace Hyperscale.Det.Jobs.Scenarios;
 
 /// <summary>Who sends a request.</summary>
 public enum RequestRole : byte
