@@ -50,6 +50,7 @@ public sealed class RollingUpgradeTests
             if (node.StartsWith("manager", StringComparison.Ordinal))
                 managersNewAt = new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
             await Task.Delay(3000, Cancellation);
+            if (node == "gate-2") await AssertWaitsForUpgradeAsync(http, cluster.Urls[1]);
         }
 
         // All nodes know the command by now.
@@ -74,6 +75,19 @@ public sealed class RollingUpgradeTests
         var taken = list.Where(job => !(job.Submitted < excusedUntil && LackedWorkers(job))).ToList();
         Assert.All(taken, job => Assert.True(job.State == JobState.Completed, $"{job.Id}: {job.Reason}"));
         Assert.Equal(jobs.Order(), taken.Select(job => job.Id).Order());
+    }
+
+    /// <summary>The last old gate could not read the entry of a job with a new feature.</summary>
+    private static async Task AssertWaitsForUpgradeAsync(HttpClient http, string gate)
+    {
+        const string NewJob = """
+            { "name": "new", "workflows": [ { "name": "w", "kind": "http", "vus": 1, "iterations": 1,
+              "steps": [ { "url": "http://127.0.0.1:9/", "moreAssets": ["/a.png"] } ] } ] }
+            """;
+        using var content = new StringContent(NewJob, Encoding.UTF8, "application/json");
+        using var answer = await http.PostAsync($"{gate}/v1/jobs", content, Cancellation);
+        var text = await answer.Content.ReadAsStringAsync(Cancellation);
+        Assert.True((int)answer.StatusCode is 503 or 504, text);
     }
 
     /// <summary>Up to 0.8.1, a new primary on a busy machine gave its workers up too soon.</summary>
