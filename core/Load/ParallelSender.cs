@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Kernel;
@@ -18,6 +19,7 @@ internal sealed class ParallelSender(
     // Whether it waits for a tick to start more of them.
     private bool _startsMore;
     private AssetCache? _cache;
+    private PageUrl? _open;
 
     // The last servers that have chosen HTTP/2.
     private List<string>? _http2Servers;
@@ -29,7 +31,11 @@ internal sealed class ParallelSender(
     public SeenRequest DescribePage(string? error) =>
         new SeenRequests(load.Load.Program, iteration).Unanswered(error) with { Taken = [] };
 
-    public void BeginVisit() => _cache?.Clear();
+    public void BeginVisit()
+    {
+        _cache?.Clear();
+        _open = null;
+    }
 
     public bool MayGoOn(Instant at) => timer.MayGoOn(at);
 
@@ -81,7 +87,12 @@ internal sealed class ParallelSender(
         var request = iteration.Current.Step.Request;
         if (request.AssetHosts is null || (!view.IsPage && request.MoreAssets.Count == 0)) return null;
 
-        var page = new PageAssets(view.Site.ToUrl(), request, _cache ??= new AssetCache(), view.Cookies);
+        // What a piece of HTML names belongs to the page that the script has put it in.
+        var url = view.Site.ToUrl();
+        var isPiece = iteration.Current.Role == RequestRole.Script && !HtmlPieces.IsWhole(view.Body);
+        if (!isPiece || _open?.HasServerOf(url) != true) _open = url;
+
+        var page = new PageAssets(_open, request, _cache ??= new AssetCache(), view.Cookies);
         var wanted = page.FindAll(view, load.Parts, load.Now);
         if (wanted.Count > JobLimits.ParallelMax)
             faults = faults with { Whole = RequestErrors.TooManyAssets };

@@ -6,7 +6,9 @@ namespace Hyperscale.Det.Shell.Cli.Reports;
 /// <summary>Names the assets that fail most, and the slowest ones.</summary>
 internal static class AssetLines
 {
-    /// <param name="countMax">Of each kind.</param>
+    private const int FailedMin = 3;
+
+    /// <param name="countMax">Of each kind. A few failed ones are named in any case.</param>
     public static IEnumerable<string> Of(ReportJson report, int countMax)
     {
         var assets = report.Assets ?? [];
@@ -15,6 +17,6 @@ internal static class AssetLines
                 + $"{Figures.Count(asset.Errors)} of {Figures.Counted(asset.Requests, "request")}");
         var slow = assets.Where(asset => asset.Errors < asset.Requests)
             .Select(asset => $"slowest asset: {asset.Url}, mean {Figures.Milliseconds(asset.MeanMs)} ms");
-        return failed.Take(countMax).Concat(slow.Take(countMax));
+        return failed.Take(Math.Max(countMax, FailedMin)).Concat(slow.Take(countMax));
     }
 }

@@ -173,7 +173,7 @@ internal sealed partial class BrowserWalk(
             Demand(logged, "If-None-Match", _cache.TagOf(url), logged.Request.Header("If-None-Match"));
             var referer = url.Host == from.Host ? from.AbsoluteUri : $"http://{from.Host}/";
             Demand(logged, "the Referer", referer, logged.Request.Header("Referer"));
-            var relation = url.Host == from.Host ? "same-origin" : "cross-site";
+            var relation = url.Host == from.Host ? "same-origin" : "same-site";
             Demand(logged, "Sec-Fetch-Site", relation, logged.Request.Header("Sec-Fetch-Site"));
             _cache.Take(url, logged.Response!, log.Got(logged));
             hasFailed |= logged.Response!.Status >= 400;

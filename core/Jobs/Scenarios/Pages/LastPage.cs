@@ -53,7 +53,7 @@ internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
         var html = new Html(
             response.Site.ToUrl(), response.Body.ToArray(), response.Header("Content-Type"),
             IsOwn: !response.IsFromOtherHost);
-        var isWhole = step.Request.Click is not null || BeginsDocument(response.Body);
+        var isWhole = step.Request.Click is not null || HtmlPieces.IsWhole(response.Body);
         var isBeside = _page is not null && html.Url.HasServerOf(_page.Url);
         if (_page is null || (!isOfScript && (isWhole || !isBeside)))
             (_page, _piece, _parsed) = (html, null, html);
@@ -95,14 +95,6 @@ internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
             UnknownField = typed.Select(entry => entry.Name).Concat(emptied)
                 .FirstOrDefault(name => fields.All(field => field.Name != name)),
         };
-    }
-
-    // A comment or a warning of the server may come first.
-    private static bool BeginsDocument(ReadOnlySpan<byte> body)
-    {
-        var start = Encoding.Latin1.GetString(body[..Math.Min(body.Length, 1024)]);
-        return start.Contains("<!doctype", StringComparison.OrdinalIgnoreCase)
-            || start.Contains("<html", StringComparison.OrdinalIgnoreCase);
     }
 
     private static string? FindFault(PageControl control, PageUrl? url, PageUrl page, bool isFilled)

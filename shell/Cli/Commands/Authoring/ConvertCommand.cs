@@ -160,7 +160,9 @@ internal static class ConvertCommand
             NewFile.Write(output, text);
             job.Folder.Write();
             if (passwords.Count > 0) SecretsFile.Write(output, passwords);
-            context.Out.WriteLine($"{output}: written; check it with: hyperscale validate {output}");
+            context.Out.WriteLine(questions.Count > 0
+                ? $"{output}: written, but it does not run until you have decided"
+                : $"{output}: written; check it with: hyperscale validate {output}");
         }
 
         if (faults.Count > 0 || isTooLarge)

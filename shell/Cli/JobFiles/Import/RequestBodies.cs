@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 
@@ -9,7 +10,7 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
 
 /// <summary>Writes a body as a field of a step. An object is easier to change than a text, so it is chosen
 /// where it sends the same bytes.</summary>
-internal static class RequestBodies
+internal static partial class RequestBodies
 {
     public const string Form = "application/x-www-form-urlencoded";
     public const string Json = "application/json";
@@ -36,10 +37,16 @@ internal static class RequestBodies
             Form => ("form", Form, FormOf(body)),
             _ => ("body", null, null),
         };
-        if (value is null) return ("body", text);
+        // Only a text has room for a placeholder in a name.
+        if (value is null || IdInName().IsMatch(body)) return ("body", text);
         if (type == implied) request.Headers.RemoveAt(request.Headers.FindIndex(IsType));
         return (name, value);
     }
+
+    /// <summary>As in <c>qty[17]=2</c> and <c>{"17":2}</c>.</summary>
+    [GeneratedRegex(
+        """(?<=%5B|\w\[)\d{2,}(?=%5D|\][\[=])|(?<=[{,]\s{0,40}")(\d{2,}|[0-9a-f-]{36})(?=" ?:)""")]
+    public static partial Regex IdInName();
 
     private static bool IsType((string Name, string Value) header) =>
         RecordedRequest.Is(header.Name, "Content-Type");

@@ -28,6 +28,9 @@ internal sealed record SentValue(string Name, string Value, SentPlace Place)
     /// <summary>The name of the object of JSON that has it.</summary>
     public string Owner { get; init; } = "";
 
+    /// <summary>Whether it is a key or an item of a list, and so has no name of its own.</summary>
+    public bool IsBare { get; init; }
+
     /// <summary>Whether it only tells which page is open.</summary>
     public bool IsInReferer { get; init; }
 }
@@ -91,9 +94,11 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
                 new(found.Groups["name"].Value, found.Value, SentPlace.Path), found.Value));
         }
 
-        return LongWord().Replace(written, word => word.Length == written.Length
-            ? word.Value
-            : Text(new(sent.Name, word.Value, SentPlace.Word), word.Value));
+        return InnerValue().Replace(written, inner => Text(
+            inner.Groups["name"] is { Success: true } name ? new(name.Value, inner.Value, SentPlace.Member)
+            : inner.Groups["marked"].Success ? sent with { Value = inner.Value }
+            : new SentValue(sent.Name, inner.Value, SentPlace.Word),
+            inner.Value));
     }
 
     private void ReplaceBody(JsonObject step, string type)
@@ -113,7 +118,7 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
 
         var (pattern, isForm) = type.StartsWith(RequestBodies.Form, StringComparison.Ordinal) ? (Pair(), true)
             : (type.StartsWith("multipart/", StringComparison.Ordinal) ? Part() : Member(), false);
-        step["body"] = pattern.Replace($"{body}", found =>
+        var replaced = pattern.Replace($"{body}", found =>
         {
             var (name, value) = (found.Groups["name"].Value, found.Value);
             var sent = isForm ? new(WebUtility.UrlDecode(name), WebUtility.UrlDecode(value), SentPlace.Field)
@@ -122,20 +127,22 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
                 : new SentValue(name, WebUtility.HtmlDecode(value), SentPlace.Member);
             return Compound(sent, value);
         });
+        step["body"] = RequestBodies.IdInName().Replace(
+            replaced, key => Text(new("", key.Value, SentPlace.Member) { IsBare = true }, key.Value));
     }
 
     /// <returns>What takes its place; null if it stays.</returns>
-    private string? InJson(JsonNode? json, string name, string owner)
+    private string? InJson(JsonNode? json, string name, string owner, bool isItem = false)
     {
         if (json is JsonObject members)
             foreach (var (key, value) in members.ToList())
                 if (InJson(value, key, name) is { } replaced) members[key] = replaced;
         for (var i = 0; json is JsonArray items && i < items.Count; i++)
-            if (InJson(items[i], name, owner) is { } replaced) items[i] = replaced;
+            if (InJson(items[i], name, owner, isItem: true) is { } replaced) items[i] = replaced;
         if (json?.GetValueKind() is not (JsonValueKind.String or JsonValueKind.Number)) return null;
 
         var written = $"{json}";
-        var sent = new SentValue(name, written, SentPlace.Member) { Owner = owner };
+        var sent = new SentValue(name, written, SentPlace.Member) { Owner = owner, IsBare = isItem };
         var isNumber = json.GetValueKind() == JsonValueKind.Number;
         var text = isNumber ? Text(sent, written) : Compound(sent, written);
         if (text == written) return null;
@@ -161,8 +168,18 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
             if (isPlain && value != written) return written;
 
             var sent = new SentValue(WebUtility.UrlDecode(name), value, place);
-            return isQuery && !isPlain ? Compound(sent, written) : Text(sent, written);
+            if (!isQuery) return InSegment(sent, written);
+            return isPlain ? Text(sent, written) : Compound(sent, written);
         }
+    }
+
+    private string InSegment(SentValue sent, string written)
+    {
+        var whole = Text(sent, written);
+        if (whole != written || Placeholder().IsMatch(written)) return whole;
+        return IdInSegment().Replace(written, id => Text(
+            new(id.Groups["name"].Success ? id.Groups["name"].Value : sent.Name, id.Value, SentPlace.Path),
+            id.Value));
     }
 
     [GeneratedRegex(
@@ -176,9 +193,19 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
     [GeneratedRegex(@"(?<=(/|%2[Ff])(?<name>[\w.-]{0,128})(/|%2[Ff]))[\w.-]+")]
     private static partial Regex EncodedSegment();
 
-    // It begins after an escape, and not in the middle of one.
-    [GeneratedRegex(@"(?<=\A|[^\w%\\.-]|%[0-9A-Fa-f]{2}|\\[nrt])(?=[\w-]{0,64}\d)[\w-]{5,128}(?![\w-])")]
-    private static partial Regex LongWord();
+    // As in 7.json, 7:archive and Items(7).
+    [GeneratedRegex(
+        @"\A[\w-]+(?=\.(json|xml|js|html?)\z|:[A-Za-z]+\z)|(?<=\A(?<name>\w+)\('?)[\w-]+(?='?\)\z)")]
+    private static partial Regex IdInSegment();
+
+    // A number after a name as in "id: 7", or after a mark as in "eq.7". Or a long word, which begins after
+    // an escape, and not in the middle of one.
+    [GeneratedRegex(
+        """(?<=\b(?<name>(\w{1,40}_)?id|\w{1,40}I[dD])\\?"? ?: ?\\?"?)\d+(?![\w.-])"""
+            + @"|(?<=\A[a-z]{2,20}[.:-])(?<marked>\d+)\z"
+            + @"|(?<=\A|[^\w%\\.-]|%[0-9A-Fa-f]{2}|\\[nrt])(?!\A[\w-]+\z)(?=[\w-]{0,64}\d)"
+            + @"[\w-]{5,128}(?![\w-])")]
+    private static partial Regex InnerValue();
 
     [GeneratedRegex(@"(?<=(\A|[?&])(?<name>[^?&=]{1,128})=)[^&]*")]
     private static partial Regex Pair();

@@ -59,7 +59,8 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
         fault = method == "dialog" ? "its form only closes a dialog" : "";
         if (fault != "") return null;
 
-        var entries = fields.SelectMany(field => ListEntries(field, button)).ToList();
+        var entries =
+            fields.SelectMany(field => ListEntries(field, button).Concat(ListDirection(field))).ToList();
         return new PageControl(Setting("action") is { Length: > 0 } action ? action : null, entries)
         {
             Encoding = (method, type) switch
@@ -100,6 +101,11 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
             _ => unsent,
         };
     }
+
+    private static IEnumerable<FormEntry> ListDirection(IElement field) =>
+        field.GetAttribute("dirname") is { Length: > 0 } name && !IsDisabled(field)
+            ? [new(name, field.Closest("[dir]")?.GetAttribute("dir") == "rtl" ? "rtl" : "ltr")]
+            : [];
 
     private static bool IsChosen(IHtmlOptionElement option) => option.IsSelected && !option.IsDisabled
         && option.ParentElement is not IHtmlOptionsGroupElement { IsDisabled: true };

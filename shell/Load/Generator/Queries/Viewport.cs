@@ -50,7 +50,6 @@ internal static partial class Viewport
     {
         foreach (var size in sizes?.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries) ?? [])
         {
-            // What is computed, as with calc, counts as the whole width.
             var cut = size.IndexOf("calc(", StringComparison.Ordinal) is >= 0 and var at
                 ? at
                 : size.LastIndexOfAny([' ', ')']) + 1;
@@ -70,6 +69,8 @@ internal static partial class Viewport
 
     private static double? ReadLength(string text) => text switch
     {
+        // The other terms are mostly margins.
+        ['c', 'a', 'l', 'c', '(', ..] => ReadLength(text.Split('(', ' ', ')')[1]),
         [.., 'p', 'x'] => ReadNumber(text[..^2]),
         [.., 'v', 'w'] => ReadNumber(text[..^2]) * Width / 100,
         [.., 'e', 'm'] => ReadNumber(text[..^2].TrimEnd('r')) * PixelsOfEm,

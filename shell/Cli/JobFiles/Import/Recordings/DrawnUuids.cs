@@ -29,7 +29,11 @@ internal sealed partial class DrawnUuids(ConvertedJob job, Func<string, string> 
         var isOfItem = ValueShapes.NamesFile(sent.Name) || ValueShapes.FindKind(sent.Name) == "";
         var isStored = isInWrittenPath
             || (isOfItem && step.Exchange.Last.Body.Contains(sent.Value, StringComparison.Ordinal));
-        var isNew = isStored && step.Exchange.First.Method is "POST" or "PUT";
+        // A write to an id that it does not create is about an item that was there.
+        var request = step.Exchange.First;
+        var isNew = request.Url!.Path.Contains(sent.Value, StringComparison.Ordinal)
+            ? request.Status == 201
+            : isStored && request.Method == "POST" && !step.Removes;
         if (!isNew && !RequestName().IsMatch(sent.Name)) return null;
 
         if (_formulas.Count >= VariablesMax)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Jobs.Scenarios.Http;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Load.Generator.Queries;
 
@@ -14,6 +15,7 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
 {
     private readonly ResponseQueries _queries = new();
     private readonly HashSet<PageUrl> _named = [];
+    private PageUrl? _open;
 
     /// <summary>Adds the files that a step loads after its response, or after those of its group.</summary>
     public static void AddListed(RecordedStep step, IEnumerable<RecordedUrl> files, ConvertedJob job)
@@ -37,8 +39,10 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
         // Its assets are found when the job runs.
         if (entry.LacksBody) AllowHost(step.Json, "");
 
-        var (page, references) = (entry.PageUrl, new List<NamedAsset>());
-        var from = page.WithBase(_queries.FindAssets(Encoding.UTF8.GetBytes(entry.Body), references));
+        var (html, references) = (Encoding.UTF8.GetBytes(entry.Body), new List<NamedAsset>());
+        var isPiece = entry.IsOfScript && !HtmlPieces.IsWhole(html);
+        var page = _open = isPiece && _open?.HasServerOf(entry.PageUrl) == true ? _open : entry.PageUrl;
+        var from = page.WithBase(_queries.FindAssets(html, references));
         var named = references.Select(asset => from.Resolve(asset.Reference)).OfType<PageUrl>()
             .Where(url => url.Host == page.Host || IsKept(url));
         foreach (var url in named)

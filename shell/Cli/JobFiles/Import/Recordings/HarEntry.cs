@@ -77,15 +77,21 @@ internal sealed partial class HarEntry
             || (StaticEndings.Contains(Path.GetExtension(Url!.Path).ToLowerInvariant()) && !IsJson));
 
     /// <summary>Whether it may make or change something. Some applications do that with links.</summary>
-    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS") || HasNonce;
+    public bool Writes => HasNonce || (Method is not ("GET" or "HEAD" or "OPTIONS") && !IsGraphQlQuery);
+
+    /// <summary>The body of the request, as the recording has it.</summary>
+    public string Sent => field ??= Request["postData"]["text"].Text ?? "";
 
     /// <summary>Safari records a form and its redirect as one GET, which keeps the form's body.</summary>
-    public bool IsLostPost => Method == "GET" && Request["postData"]["text"].Text is { Length: > 0 };
+    public bool IsLostPost => Method == "GET" && Sent != "";
 
     public bool LacksBody => Status == 200 && Method != "HEAD" && Body == ""
-        && (IsPage || (IsJson && Response["content"]["size"].Number > 0));
+        && (Response["content"]["size"].Number > 0 ? IsPage || IsJson : IsPage && !IsToldEmpty);
 
     public bool IsPage => !IsRedirect && Type.Contains("html", StringComparison.OrdinalIgnoreCase);
+
+    public bool IsOfScript => Request["headers"].Pairs.Any(header => RecordedRequest.Is(header.Name, "Accept")
+        && !header.Value.Contains("html", StringComparison.Ordinal));
 
     /// <summary>The body of the response; empty if the recording lacks it.</summary>
     public string Body => field ??= ReadBody();
@@ -99,6 +105,13 @@ internal sealed partial class HarEntry
     private bool IsJson => Type.Contains("json", StringComparison.OrdinalIgnoreCase);
 
     private bool HasNonce => Url?.Query is { } query && NonceField().IsMatch(query);
+
+    // A script's write may well get nothing back, unlike a visit.
+    private bool IsToldEmpty =>
+        Header("Content-Length") == "0" || (Writes && Response["content"]["size"].Number == 0);
+
+    private bool IsGraphQlQuery =>
+        GraphQlQuery().IsMatch(Sent) && !Sent.Contains("mutation", StringComparison.Ordinal);
 
     // Firefox has no field that names its cache.
     private bool IsOfFirefoxCache => _entry["serverIPAddress"].Text is null or ""
@@ -119,4 +132,7 @@ internal sealed partial class HarEntry
 
     [GeneratedRegex("(nonce|csrf|xsrf)[^&=]{0,20}=[^&]", RegexOptions.IgnoreCase)]
     private static partial Regex NonceField();
+
+    [GeneratedRegex(@"""query"" ?: ?""(\s|\\n)*(query\b|\{)")]
+    private static partial Regex GraphQlQuery();
 }

@@ -26,6 +26,9 @@ internal sealed class HarFile
     private readonly List<RecordedStep> _steps = [];
     private readonly List<string> _withoutBody = [];
 
+    // Of the last WebSocket. Each follows the last request that began before it.
+    private readonly Queue<RecordedMessage> _unsent = [];
+
     // What is left out, by reason.
     private readonly OrderedDictionary<string, List<string>> _leftOut = [];
 
@@ -50,6 +53,7 @@ internal sealed class HarFile
             .OrderBy(entry => entry.IsRedirect).FirstOrDefault()?.Url!.Origin;
         var file = new HarFile(choice, job);
         HarExchange.List(entries, entry => file.FindLack(entry) is null).ForEach(file.Add);
+        file.SendMessages(before: null);
         HarValues.Connect(file._steps, job);
         HarGroups.AddTo(job, file._steps);
         file.Tell(isOfChrome: log["creator"]["name"].Text == "WebInspector");
@@ -64,15 +68,19 @@ internal sealed class HarFile
     }
 
     /// <summary>Many applications refuse a form by showing it again, in place of a redirect.</summary>
-    private static void CheckArrival(JsonObject step, RecordedUrl from, RecordedUrl to)
+    private static void CheckArrival(RecordedStep step, RecordedUrl from)
     {
-        // From its first digit on, a URL may be another one next time.
-        var start = string.Concat(to.Target.TakeWhile(letter => !char.IsAsciiDigit(letter) && letter != '%'));
+        // From its slug or its first digit on, a URL may be another one next time.
+        var to = step.Exchange.Last.Url!;
+        var fixedPart = step.Slug is { } slug
+            ? to.Path[..to.Path.LastIndexOf(slug, StringComparison.Ordinal)]
+            : to.Target;
+        var start = string.Concat(fixedPart.TakeWhile(letter => !char.IsAsciiDigit(letter) && letter != '%'));
         if (start.IndexOf('=', StringComparison.Ordinal) is >= 0 and var end) start = start[..(end + 1)];
         if (!ValueShapes.IsPlain(start) || from.Target.Contains(start, StringComparison.Ordinal)) return;
 
         var arrived = new JsonObject { ["url"] = true, ["contains"] = start };
-        step["check"] = new JsonObject { ["is redirected"] = arrived };
+        step.Json["check"] = new JsonObject { ["is redirected"] = arrived };
     }
 
     private void Add(HarExchange exchange)
@@ -82,7 +90,7 @@ internal sealed class HarFile
         var isNamed = reason is null && _assets.IsNamed(exchange);
         var isListed = reason is null && !isNamed && IsListable(exchange);
         var isStep = reason is null && !isNamed && !isListed;
-        _pauses.Add(exchange, isStep, before?.LastJson);
+        _pauses.Add(exchange, isStep, before?.Json);
         if (reason is not null)
         {
             _leftOut.TryAdd(reason, []);
@@ -111,21 +119,33 @@ internal sealed class HarFile
             ? LostPosts.FindAction(entry, _steps.FindLast(step => step.Exchange.Last.IsPage))
             : null;
         var json = StepOf(entry, action is null ? new(entry.Method, entry.Url!) : new("POST", action));
-        var messages = entry.IsWebSocket ? HarWebSocket.Sending(entry, _job) : [];
-        var step = new RecordedStep(exchange, json) { Messages = messages };
+        // A user has one WebSocket at a time.
+        SendMessages(before: entry.IsWebSocket ? null : entry.Start);
+        var step = new RecordedStep(exchange, json);
         _steps.Add(step);
-        if (entry.IsWebSocket) return;
+        if (entry.IsWebSocket)
+        {
+            HarWebSocket.Sending(entry, _job).ForEach(_unsent.Enqueue);
+            return;
+        }
 
         json["expect"] = last.Status == 304 ? new JsonArray(200, 304) : new JsonArray(last.Status);
         var redirects = action is null ? exchange.Entries.Count - 1 : UsualRedirectsMax;
         if (redirects > 0) json["redirects"] = redirects;
-        if (redirects > 0 && step.Writes) CheckArrival(json, action ?? entry.Url!, last.Url!);
+        if (redirects > 0 && step.Writes) CheckArrival(step, action ?? entry.Url!);
         if (exchange.Entries.MaxBy(one => one.Time) is { IsSlow: true } slowest)
             json["timeout"] = $"{(int)(2 * slowest.Time.TotalSeconds) + 1}s";
         if (entry.IsLostPost) TellOfLostPost(step, action);
         if (last.LacksBody) _withoutBody.Add(last.Url!.Path);
         if (!_choice.IsStaticLeftOut) _assets.TakePage(step);
         foreach (var sent in exchange.Entries) _job.RunTime += sent.Time;
+    }
+
+    private void SendMessages(DateTimeOffset? before)
+    {
+        var seconds = (before - DateTimeOffset.UnixEpoch)?.TotalSeconds ?? double.PositiveInfinity;
+        while (_unsent.TryPeek(out var next) && next.Seconds <= seconds)
+            _steps[^1].Messages.Add(_unsent.Dequeue().Step);
     }
 
     private void TellOfLostPost(RecordedStep step, RecordedUrl? action)
@@ -138,7 +158,7 @@ internal sealed class HarFile
         }
 
         _job.NoteLoss($"{lost}; give the step the method POST, the form's URL and redirects");
-        step.Ask("the recording has lost the POST that had this body");
+        RecordedStep.Ask(step.Json, "the recording has lost the POST that had this body");
     }
 
     private string? ReasonToLeaveOut(HarExchange exchange) => exchange.Last switch

@@ -30,13 +30,14 @@ internal static class HarGroups
             job.Add(group is [var only]
                 ? only.Json
                 : new JsonObject { ["parallel"] = true, ["steps"] = new JsonArray(members) });
-            group[0].Messages.ForEach(job.Add);
+            group[^1].Messages.ForEach(job.Add);
         }
     }
 
     // A call that starts before any other has ended cannot have waited for one.
     private static bool Joins(RecordedStep step, List<RecordedStep> group) =>
         MayBeParallel(step) && MayBeParallel(group[0]) && !group[^1].Json.ContainsKey("think")
+        && group[^1].Messages is []
         && step.Exchange.First.Start - group[^1].Exchange.First.Start < Together
         && group.TrueForAll(
             other => step.Exchange.First.Start < other.Exchange.End && !step.Sources.Contains(other));

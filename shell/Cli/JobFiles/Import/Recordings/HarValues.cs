@@ -26,9 +26,10 @@ internal sealed partial class HarValues
     // The source of each token that was sent; null if the user or the browser made it up.
     private readonly Dictionary<string, (Sighting Found, bool IsEncoded)?> _tokens = [];
 
-    // These two are of the current step.
+    // These three are of the current request or message.
     private readonly Dictionary<string, string> _types = [];
     private readonly SortedSet<string> _doubtful = new(StringComparer.Ordinal);
+    private (bool Changes, bool Removes, string Path) _act;
 
     private HarValues(IReadOnlyList<RecordedStep> steps, ConvertedJob job)
     {
@@ -62,24 +63,46 @@ internal sealed partial class HarValues
         foreach (var message in step.Messages) SentValues.ReplaceInMessage(message["webSocket"]!, formulaOf);
     }
 
+    private static void CheckCount(JsonObject step, string name, JsonObject source, int count)
+    {
+        var check = source.DeepClone().AsObject();
+        check["count"] = count;
+        (step["check"] ??= new JsonObject())[$"has no other {name}"] = check;
+    }
+
     private void Take(RecordedStep step)
     {
         FollowDatedUrl(step);
         FindTypes(step);
-        Replace(step, sent => sent.Value == "" ? null : FindFormula(sent, step));
-        if (_doubtful.Count > 0)
-        {
-            var more = _doubtful.Count > NamedIdsMax ? $" and {_doubtful.Count - NamedIdsMax} more" : "";
-            step.Ask($"it writes with the recorded {string.Join(", ", _doubtful.Take(NamedIdsMax))}{more}, "
-                + "and so may change what the job has not made");
-            _doubtful.Clear();
-        }
+        var isSocket = step.Exchange.First.IsWebSocket;
+        _act = (step.MayChange, step.Removes, step.Exchange.First.Url!.Path);
+        var request = step.Json["webSocket"] as JsonObject ?? step.Json;
+        SentValues.Replace(request, sent => FindFormula(sent, step));
+        AskIfInDoubt(step.Json);
 
-        if (step.Exchange.First.IsWebSocket) return;
-
-        _ids.OnResponse(step, _index.Add(step));
+        if (!isSocket) _ids.OnResponse(step, _index.Add(step));
         if (step.Page is not null) _pages.Insert(0, step);
         if (_pages.Count > PagesMax) _pages.RemoveAt(PagesMax);
+
+        foreach (var message in step.Messages)
+        {
+            // Messages have no methods, and many number themselves with a field "id".
+            var text = $"{message["webSocket"]!["send"]}";
+            _act = (ValueShapes.TellsChange(text), ValueShapes.TellsRemoval(text), "");
+            SentValues.ReplaceInMessage(message["webSocket"]!, sent => FindFormula(sent, step));
+            AskIfInDoubt(message);
+        }
+    }
+
+    private void AskIfInDoubt(JsonObject step)
+    {
+        if (_doubtful.Count == 0) return;
+
+        var more = _doubtful.Count > NamedIdsMax ? $" and {_doubtful.Count - NamedIdsMax} more" : "";
+        var named = string.Join(", ", _doubtful.Take(NamedIdsMax));
+        RecordedStep.Ask(
+            step, $"it writes with the recorded {named}{more}, and so may change what the job has not made");
+        _doubtful.Clear();
     }
 
     // The URL of a new article has the day on which it was made.
@@ -109,9 +132,11 @@ internal sealed partial class HarValues
 
     private string? FindFormula(SentValue sent, RecordedStep step)
     {
+        if (sent.Value == "") return null;
+
         var kind = sent.Place == SentPlace.Path
             ? ValueShapes.FindKind(sent.Name)
-            : ValueShapes.FindKind(sent.Name, sent.Owner, step.Exchange.First.Url!.Path);
+            : ValueShapes.FindKind(sent.Name, sent.Owner, _act.Path);
         if (_types.GetValueOrDefault(kind) is { } type && _ids.HasMade(sent.Value, type)) kind = type;
 
         var isUnseen = !_ids.WasSent(sent.Value) && !_index.MayHave(sent.Value);
@@ -119,16 +144,28 @@ internal sealed partial class HarValues
             ?? (isUnseen ? _uuids.Draw(sent, step, _inWrittenPaths.Contains(sent.Value)) : null);
         if (sent.Place != SentPlace.Word && !sent.IsInReferer) _ids.OnSent(sent.Value, kind);
         if (drawn is not null) return drawn;
-        if (Extract(_ids.FindMade(sent, kind), sent, step) is { } made) return made;
-        if (sent.Place == SentPlace.Word) return null;
+        if (Extract(_ids.FindMade(sent, kind), sent, step) is { } made)
+        {
+            step.IsAboutOwn |= sent is { Place: SentPlace.Path or SentPlace.Query, IsInReferer: false };
+            return made;
+        }
 
-        var hidden = sent.Place == SentPlace.Field ? FindHidden(sent) : null;
-        if (!_ids.IsId(sent, kind))
-            return Extract(hidden ?? _ids.FindLinked(sent), sent, step) ?? FindToken(sent, step);
+        return sent.Place == SentPlace.Word ? null : FindOther(sent, kind, step);
+    }
 
-        var isChosen = sent.Place == SentPlace.Field
-            && _pages.Exists(page => page.Page!.Offers(sent.Name, sent.Value));
-        return isChosen ? null : FindId(sent, kind, hidden ?? _ids.Find(sent.Value, kind), step);
+    /// <summary>For a value whose name and kind fit nothing that the job has made.</summary>
+    private string? FindOther(SentValue sent, string kind, RecordedStep step)
+    {
+        var isField = sent.Place == SentPlace.Field;
+        if (isField && _pages.Exists(page => page.Page!.Offers(sent.Name, sent.Value))) return null;
+
+        var hidden = isField ? FindHidden(sent) : null;
+        var isInRow = isField && _pages.Exists(page => page.Page!.HasInRow(sent.Name, sent.Value));
+        var equal = _act.Changes && sent.Place != SentPlace.Path ? _ids.FindEqual(sent) : null;
+        if (isInRow && equal is null) _ids.OnForeign(sent.Value, kind);
+        if (isInRow) return FindId(sent, kind, equal ?? hidden, step);
+        if (_ids.IsId(sent, kind)) return FindId(sent, kind, hidden ?? _ids.Find(sent.Value, kind), step);
+        return Extract(equal ?? hidden ?? _ids.FindLinked(sent), sent, step) ?? FindToken(sent, step);
     }
 
     /// <summary>For an id that no write has answered with.</summary>
@@ -136,11 +173,12 @@ internal sealed partial class HarValues
     {
         var value = sent.Value;
         if (found is null && ValueShapes.IsToken(value)) found = FindTokenSource(value)?.Found;
-        var isOwn = found is { IsInList: false } && !_ids.IsForeign(value, kind);
-        var mayChange = step.Writes && !sent.IsInReferer;
+        var isOwn = found is { IsInList: false } && !_ids.IsForeign(value, kind)
+            && (!_act.Removes || found.Step.Writes || found.Step.IsAboutOwn);
+        var mayChange = _act.Changes && !sent.IsInReferer;
         if ((isOwn || !mayChange) && Extract(found, sent, step) is { } name)
         {
-            if (!isOwn && !sent.IsInReferer) _ids.OnForeign(value, kind);
+            if (!isOwn && !sent.IsInReferer) OnForeign(sent, kind, step);
             return name;
         }
 
@@ -149,24 +187,22 @@ internal sealed partial class HarValues
             || (ValueShapes.NamesOnlyId(sent.Name) && (ValueShapes.IsNumber(value) || _index.MayHave(value)));
         if (!isOfItem || sent.IsInReferer) return FindToken(sent, step);
 
-        _ids.OnForeign(value, kind);
+        OnForeign(sent, kind, step);
         var place = sent.Place == SentPlace.Path ? $"/{sent.Name}/{value}" : $"{sent.Name} {value}";
         if (mayChange) _doubtful.Add(RawText.Shown(RawText.Mended(place)).Replace("${", "$ {", default));
         return null;
     }
 
-    private Sighting? FindHidden(SentValue sent)
+    private void OnForeign(SentValue sent, string kind, RecordedStep step)
     {
-        foreach (var step in _pages)
-        {
-            if (step.Page!.FindHidden(sent.Name, sent.Value) is not { } source) continue;
-
-            var isInList = step.Page.IsInList(sent.Name);
-            return new Sighting(sent.Value, step, source, SightingRole.Id) { IsInList = isInList };
-        }
-
-        return null;
+        _ids.OnForeign(sent.Value, kind);
+        step.IsAboutOthers |= !step.Writes;
     }
+
+    private Sighting? FindHidden(SentValue sent) =>
+        _pages.Find(step => step.Page!.FindHidden(sent.Name, sent.Value) is not null) is { } found
+            ? found.Page!.Describe(sent.Name, sent.Value, found)
+            : null;
 
     private string? FindToken(SentValue sent, RecordedStep step)
     {
@@ -211,6 +247,7 @@ internal sealed partial class HarValues
             if (sent.IsInReferer || extracts.Count == JobLimits.StepPartsMax) return null;
             extracts[name = TakeName(sent.Name)] = written.DeepClone();
             if (extracts.Parent is null) step.Json["extract"] = extracts;
+            if (found is { IsInList: false, Matches: { } count }) CheckCount(step.Json, name, source, count);
         }
 
         user.Sources.Add(step);

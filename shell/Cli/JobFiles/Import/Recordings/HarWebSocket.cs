@@ -4,7 +4,10 @@ using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
-/// <summary>Converts a recorded WebSocket: one step opens it, and the next ones send its messages.</summary>
+/// <param name="Seconds">When it was sent, since 1970; 0 if the recording does not say.</param>
+internal sealed record RecordedMessage(double Seconds, JsonObject Step);
+
+/// <summary>Converts a recorded WebSocket: one step opens it, and later ones send its messages.</summary>
 internal static class HarWebSocket
 {
     // A lively WebSocket must leave room for the requests after it.
@@ -26,9 +29,9 @@ internal static class HarWebSocket
     }
 
     /// <summary>A step for each text that the browser sent. It waits if an answer followed.</summary>
-    public static List<JsonObject> Sending(HarEntry entry, ConvertedJob job)
+    public static List<RecordedMessage> Sending(HarEntry entry, ConvertedJob job)
     {
-        var (steps, leftOut, name) = (new List<JsonObject>(), 0, RawText.Shown(entry.Url!.Path));
+        var (steps, leftOut, name) = (new List<RecordedMessage>(), 0, RawText.Shown(entry.Url!.Path));
         JsonObject? last = null;
         foreach (var message in entry.Messages.Items)
         {
@@ -43,12 +46,12 @@ internal static class HarWebSocket
                 && text?.Length <= JobLimits.BodyLengthMax && job.TryHold(text);
             last = isKept ? new JsonObject { ["send"] = text } : null;
             if (last is null) leftOut++;
-            else steps.Add(new JsonObject { ["webSocket"] = last });
+            else steps.Add(new(message["time"].Number ?? 0, new JsonObject { ["webSocket"] = last }));
         }
 
         if (steps.Count > 0)
-            job.Note($"the job sends the messages of the WebSocket {name} right after opening it, "
-                + "uncompressed");
+            job.Note($"the job sends the messages of the WebSocket {name} uncompressed, and without pauses "
+                + "between them");
         else if (leftOut == 0)
             job.Note($"the recording has no message that the browser sent over the WebSocket {name}");
         if (leftOut > 0)

@@ -53,6 +53,12 @@ internal sealed class RecordedIds(SightingIndex index)
             : ValueShapes.IsRare(sent.Value)
                 || (IsId(sent, kind) && ValueShapes.AreAlike(kind, made.Kind, sent.Value)));
 
+    /// <summary>For a write with a value whose name tells nothing. One digit is too often equal by chance.
+    /// </summary>
+    public Sighting? FindEqual(SentValue sent) => sent.Value.Length > 1 || sent.IsBare
+        ? _made.GetValueOrDefault(sent.Value)?.Find(made => made.Role == SightingRole.Id)
+        : null;
+
     /// <summary>Whether the value stands for an item in this place.</summary>
     public bool IsId(SentValue sent, string kind)
     {
@@ -61,10 +67,12 @@ internal sealed class RecordedIds(SightingIndex index)
         var ids = index.List(sent.Value).Where(sighting => sighting.Role == SightingRole.Id);
         return sent.Place switch
         {
-            SentPlace.Word or SentPlace.Header => false,
+            SentPlace.Word => false,
+            SentPlace.Header => ValueShapes.NamesOnlyId(sent.Name) && IsOfKind(kind),
             SentPlace.Path => ValueShapes.LooksLikeId(sent.Value) || IsOfKind(kind),
             SentPlace.Query or SentPlace.Field or SentPlace.Member =>
-                ValueShapes.NamesId(sent.Name) || IsOfKind(ValueShapes.FindKind(sent.Name)),
+                ValueShapes.NamesId(sent.Name) || IsOfKind(ValueShapes.FindKind(sent.Name))
+                || (sent.IsBare && ids.Any()),
         };
 
         bool IsOfKind(string named) => named != "" && ids.Any(id => id.Kind == named);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using AngleSharp.Html.Parser;
@@ -10,10 +11,12 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 internal sealed record RecordedForm(string Id, string Action, bool IsPosted, HashSet<string> Names);
 
 /// <summary>The fields of a recorded page, and the extracts that give their values.</summary>
-internal sealed class RecordedPage
+internal sealed partial class RecordedPage
 {
     private readonly Dictionary<string, List<HiddenField>> _hidden = [];
     private readonly HashSet<(string Name, string Value)> _choices = [];
+    private readonly HashSet<(string Name, string Value)> _inRows = [];
+    private readonly Dictionary<IElement, HashSet<string>> _linkedByRow = [];
     private readonly Dictionary<string, JsonObject> _named = [];
     private readonly Dictionary<IElement, RecordedForm> _forms = [];
 
@@ -36,6 +39,7 @@ internal sealed class RecordedPage
 
         Forms = [.. _forms.Values];
         _forms.Clear();
+        _linkedByRow.Clear();
     }
 
     public IReadOnlyList<RecordedForm> Forms { get; }
@@ -50,9 +54,19 @@ internal sealed class RecordedPage
     /// <summary>Whether a user can choose this value in a menu or with a radio button.</summary>
     public bool Offers(string name, string value) => _choices.Contains((name, value));
 
-    /// <summary>Whether hidden fields of this name have several values, as in the rows of a list.</summary>
-    public bool IsInList(string name) =>
-        _hidden.TryGetValue(name, out var same) && same.Exists(field => field.Value != same[0].Value);
+    /// <summary>Whether a box or a hidden field has this number for the item of its row.</summary>
+    public bool HasInRow(string name, string value) => _inRows.Contains((name, value));
+
+    /// <summary>For a hidden field with this value.</summary>
+    public Sighting Describe(string name, string value, RecordedStep step)
+    {
+        var same = _hidden[name];
+        return new Sighting(value, step, FindHidden(name, value), SightingRole.Id)
+        {
+            IsInList = step.IsAboutOthers || HasInRow(name, value) || same.Exists(one => one.Value != value),
+            Matches = ValueShapes.NamesId(name) ? same.Count : null,
+        };
+    }
 
     /// <summary>The extract for a <c>meta</c> or an <c>input</c> with this value; null without one.</summary>
     public JsonObject? FindNamed(string value) => _named.GetValueOrDefault(value);
@@ -86,11 +100,30 @@ internal sealed class RecordedPage
         if (element is IHtmlSelectElement select)
             _choices.UnionWith(select.Options.Select(option => (name, option.Value)));
         if (element is IHtmlInputElement { Type: "radio" } radio) _choices.Add((name, radio.Value));
+        if (element is IHtmlInputElement { Type: "hidden" or "checkbox" } input && IsIdOfRow(input, name))
+            _inRows.Add((name, input.Value));
         if (element is not IHtmlInputElement { Type: "hidden" }) return;
         if (element.GetAttribute("value") is not { } value) return;
 
         _hidden.TryAdd(name, []);
         _hidden[name].Add(new HiddenField(value, form));
+    }
+
+    private bool IsIdOfRow(IHtmlInputElement input, string name)
+    {
+        if (!ValueShapes.LooksLikeId(input.Value)) return false;
+        var row = input.Ancestors<IElement>().FirstOrDefault(outer => outer.LocalName is "tr" or "li");
+        if (row is null) return false;
+        if (ValueShapes.NamesId(name)) return true;
+
+        if (!_linkedByRow.TryGetValue(row, out var linked))
+        {
+            var links = row.Descendants<IHtmlAnchorElement>().Select(link => link.GetAttribute("href") ?? "");
+            _linkedByRow[row] = linked =
+                [.. links.SelectMany(link => LinkedId().Matches(link)).Select(id => id.Value)];
+        }
+
+        return linked.Contains(input.Value);
     }
 
     private RecordedForm? FindForm(IElement field)
@@ -101,6 +134,9 @@ internal sealed class RecordedPage
         var (action, isPosted) = (form.GetAttribute("action") ?? "", RecordedRequest.Is(form.Method, "post"));
         return _forms[form] = new RecordedForm(form.Id ?? "", action, isPosted, []);
     }
+
+    [GeneratedRegex(@"(?<=/|id=)[\w-]+")]
+    private static partial Regex LinkedId();
 
     private sealed record HiddenField(string Value, RecordedForm? Form);
 }

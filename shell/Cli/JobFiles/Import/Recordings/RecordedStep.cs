@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
@@ -9,8 +10,8 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
 
     public JsonObject Json => json;
 
-    /// <summary>The steps that send the messages of its WebSocket.</summary>
-    public List<JsonObject> Messages { get; init; } = [];
+    /// <summary>The steps for the messages of a WebSocket that the browser has sent after it.</summary>
+    public List<JsonObject> Messages { get; } = [];
 
     /// <summary>What styles and scripts have loaded after it.</summary>
     public List<RecordedUrl> Assets { get; } = [];
@@ -20,16 +21,35 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
 
     public bool Writes => exchange.First.Writes || exchange.First.IsLostPost;
 
+    /// <summary>Older applications change items with links, which lead back to the list.</summary>
+    public bool MayChange => Writes || ValueShapes.TellsRemoval(exchange.First.Url!.Target)
+        || (exchange.Entries.Count > 1 && exchange.First.Url!.Query is not null);
+
+    public bool Removes => exchange.First.Method == "DELETE"
+        || ValueShapes.TellsRemoval(exchange.First.Url!.Target + " " + exchange.First.Sent);
+
+    /// <summary>Whether its response is about an item of the job: it opens the form for a new one, or its
+    /// URL has the id of one.</summary>
+    public bool IsAboutOwn { get => field || ValueShapes.TellsNew(exchange.Last.Url!.Path); set; }
+
+    /// <summary>Whether its URL has the id of an item that the job does not make.</summary>
+    public bool IsAboutOthers { get; set; }
+
+    /// <summary>The word at the end of its redirect, if the server has made that of what the user typed.
+    /// </summary>
+    public string? Slug => Writes && exchange.Entries.Count > 1
+        && exchange.Last.Url!.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) is [.., _, var last]
+        && Regex.IsMatch(exchange.First.Sent, $@"(?i)(=|\r\n|"":"")({Regex.Escape(last.Split('-')[0])})\b")
+            ? last
+            : null;
+
     /// <summary>Null if it is no page, or the recording lacks its body.</summary>
     public RecordedPage? Page => field ??=
         exchange.Last is { IsPage: true, Body: not "" and var html } ? new RecordedPage(html) : null;
 
-    /// <summary>The one that gets the pause after it.</summary>
-    public JsonObject LastJson => Messages is [.., var message] ? message : json;
-
     /// <summary>The job does not run until its user has answered.</summary>
-    public void Ask(string question) =>
-        json["undecided"] = json["undecided"] is { } earlier ? $"{earlier}; {question}" : question;
+    public static void Ask(JsonObject step, string question) =>
+        step["undecided"] = step["undecided"] is { } earlier ? $"{earlier}; {question}" : question;
 
     public override string ToString() => $"{new RecordedRequest(exchange.First.Method, exchange.First.Url!)}";
 }

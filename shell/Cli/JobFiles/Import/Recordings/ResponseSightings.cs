@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs.Scenarios.Pages;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
@@ -8,10 +10,14 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 /// <param name="sent">All values that the recording sends.</param>
 internal sealed partial class ResponseSightings(RecordedStep step, HashSet<string> sent)
 {
+    private static readonly string[] Locations = ["Location", "HX-Redirect", "HX-Location", "HX-Push-Url"];
+
     private readonly List<Sighting> _found = [];
 
     // The way to the current value of the JSON. An item of a list has no name.
     private readonly List<(string? Name, int Index)> _path = [];
+
+    private int _placesOfMade;
 
     private HarEntry Entry => step.Exchange.Last;
 
@@ -23,19 +29,42 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
         // Safari has only the URL that the form has led to.
         var isRedirected = step.Exchange.Entries.Count > 1 || step.Exchange.First.IsLostPost;
         if (isRedirected) AddUrl(Entry.Url!.Target, Entry.Url.Target, new() { ["url"] = true });
-        if (Entry.Header("Location") is { } location && step.Writes)
-            AddUrl(location, location, new() { ["header"] = "Location" });
+        if (step.Writes) AddAnswer(isRedirected);
 
         foreach (var (name, value) in step.Page?.HiddenIds.Where(id => sent.Contains(id.Value)) ?? [])
         {
-            _found.Add(new Sighting(value, step, step.Page!.FindHidden(name, value), SightingRole.Id)
-            {
-                Kind = ValueShapes.FindKind(name, Entry.Url!.Path),
-                IsInList = step.Page.IsInList(name),
-            });
+            var kind = ValueShapes.FindKind(name, Entry.Url!.Path);
+            _found.Add(step.Page!.Describe(name, value, step) with { Kind = kind });
         }
 
-        return _found;
+        return step.IsAboutOthers ? _found.ConvertAll(found => found with { IsInList = true }) : _found;
+    }
+
+    // A write can also answer with a header, with the row of the new item, or with only its id.
+    private void AddAnswer(bool isRedirected)
+    {
+        foreach (var name in Locations)
+        {
+            if (Entry.Header(name) is { } location) AddUrl(location, location, new() { ["header"] = name });
+        }
+
+        var (body, before) = (Entry.Body, _found.Count);
+        if (body.Trim().Trim('"') is var id && sent.Contains(id) && ValueShapes.LooksLikeId(id))
+        {
+            var whole = new JsonObject { ["regex"] = @"([\w-]+)" };
+            _found.Add(new Sighting(id, step, whole, SightingRole.Id) { Kind = KindOfRequest });
+            return;
+        }
+
+        if (isRedirected || !Entry.IsPage || HtmlPieces.IsWhole(Encoding.UTF8.GetBytes(body))) return;
+
+        AddUrl(body, body, []);
+        for (var i = before; i < _found.Count; i++)
+        {
+            var matches = Regex.Matches(body, $"{_found[i].Source!["regex"]}");
+            var isInList = matches.Any(match => match.Groups[1].Value != _found[i].Value);
+            _found[i] = _found[i] with { IsInList = isInList, Matches = matches.Count };
+        }
     }
 
     private void AddJson()
@@ -44,6 +73,9 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
         try
         {
             using var json = JsonDocument.Parse(Entry.Body);
+            // PostgREST answers with a list of what it has made.
+            if (Entry.Status == 201 && json.RootElement is { ValueKind: JsonValueKind.Array } list)
+                _placesOfMade = list.GetArrayLength() == 1 ? 1 : 0;
             AddValues(json.RootElement);
         }
         // It is not JSON, or a name has half a character.
@@ -79,7 +111,7 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
 
     private void AddLeaf(string value)
     {
-        var isInList = _path.Exists(part => part.Name is null);
+        var isInList = _path.Count(part => part.Name is null) > _placesOfMade;
         if (step.Writes && !isInList && ValueShapes.IsUrl(value)) AddUrl(value, Entry.Body, []);
         if (!sent.Contains(value)) return;
 
@@ -105,10 +137,12 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
     /// <param name="part">The fields of the extract that name this text.</param>
     private void AddUrl(string url, string text, JsonObject part)
     {
-        foreach (var found in UrlPart().Matches(url).Where(match => sent.Contains(match.Groups["id"].Value)))
+        // A pattern gives only its first match.
+        var parts = UrlPart().Matches(url).DistinctBy(match => match.Groups["name"].Value);
+        foreach (var found in parts.Where(match => sent.Contains(match.Groups["id"].Value)))
         {
             var (name, value) = (found.Groups["name"].Value, found.Groups["id"].Value);
-            if (!ValueShapes.LooksLikeId(value)) continue;
+            if (!ValueShapes.LooksLikeId(value) && value != step.Slug) continue;
 
             var escaped = Regex.Escape(name);
             // JSON can have a backslash before each slash.
@@ -120,7 +154,8 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
 
             var source = part.DeepClone().AsObject();
             source["regex"] = pattern;
-            var kind = ValueShapes.FindKind(name, url.Split('?')[0]);
+            var before = url[..found.Index].Split('"', '\'', ' ')[^1];
+            var kind = ValueShapes.FindKind(name, before.Split('?')[0]);
             _found.Add(new Sighting(value, step, source, SightingRole.Id) { Kind = kind });
         }
     }

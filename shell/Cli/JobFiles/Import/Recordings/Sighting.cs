@@ -21,4 +21,8 @@ internal sealed record Sighting(string Value, RecordedStep Step, JsonObject? Sou
 
     /// <summary>Whether it is found by its place in a list, where another item can be next time.</summary>
     public bool IsInList { get; init; }
+
+    /// <summary>How often the response has its source; null if that cannot vary. A list with one row looks
+    /// like a single item, but has more matches once other users add to it.</summary>
+    public int? Matches { get; init; }
 }

@@ -29,6 +29,15 @@ internal static partial class ValueShapes
         || (sent.Name.EndsWith("key", StringComparison.OrdinalIgnoreCase) && sent.Place != SentPlace.Path
             && sent.Value.All(letter => char.IsAsciiLetter(letter) || letter == '_'));
 
+    /// <summary>Whether a URL or a message has a verb that removes an item.</summary>
+    public static bool TellsRemoval(string text) => Removal().IsMatch(text);
+
+    /// <summary>Whether a message has a verb that changes or removes an item.</summary>
+    public static bool TellsChange(string text) => TellsRemoval(text) || Change().IsMatch(text);
+
+    /// <summary>Whether it is the path of the form for a new item.</summary>
+    public static bool TellsNew(string path) => NewItem().IsMatch(path);
+
     public static bool HasDate(string path) => Date().IsMatch(path);
 
     public static bool NamesToken(string name) => TokenName().IsMatch(name);
@@ -74,6 +83,15 @@ internal static partial class ValueShapes
 
     [GeneratedRegex(@"/20\d\d/\d\d?/")]
     private static partial Regex Date();
+
+    [GeneratedRegex("(?<![a-z])(?i:del|delete|remove|destroy|trash)(?![a-z])")]
+    private static partial Regex Removal();
+
+    [GeneratedRegex("(?<![a-z])(?i:update|edit|save|set|toggle|move|rename|archive|mutation)(?![a-z])")]
+    private static partial Regex Change();
+
+    [GeneratedRegex("(?<![a-z])(?i:new|add|create)(?![a-z])")]
+    private static partial Regex NewItem();
 
     [GeneratedRegex("token|csrf|xsrf|nonce|sectok|authorization|form_?key", RegexOptions.IgnoreCase)]
     private static partial Regex TokenName();

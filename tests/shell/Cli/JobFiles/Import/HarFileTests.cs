@@ -173,6 +173,23 @@ public sealed class HarFileTests
     }
 
     [Fact]
+    public void A_message_follows_the_request_that_made_its_item()
+    {
+        const string Messages = "'_webSocketMessages':["
+            + "{'type':'send','time':2,'data':'<id>17</id><delete/>'},"
+            + "{'type':'send','time':3,'data':'<id>18</id><delete/>'}]";
+        var job = Of(
+            Entry("ws://a.test/", status: 101, more: Messages),
+            Entry(
+                "http://a.test/items", 1000, request: "'method':'POST'",
+                more: "'response':{'status':200,'content':{'text':'{\\'id\\':17}'}}"));
+
+        var steps = ConvertedJobs.StepsOf(job);
+        Assert.Equal("<id>${id}</id><delete/>", $"{steps[2]!["webSocket"]!["send"]}");
+        Assert.Same(steps[3], Assert.Single(steps, step => step!["undecided"] is not null));
+    }
+
+    [Fact]
     public void No_value_in_any_field_ends_the_conversion()
     {
         string[] values =

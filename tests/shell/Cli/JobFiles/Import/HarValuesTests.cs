@@ -49,7 +49,7 @@ public sealed class HarValuesTests
     public void What_the_user_has_typed_or_chosen_stays()
     {
         var job = Convert(
-            Entry("POST", "/login", Form, "name=anna2024x", Html, "Hello anna2024x <a href=/items/7>"),
+            Entry("POST", "/login", Form, "name=anna2024x", Html, "<html>Hello anna2024x <a href=/items/7>"),
             Entry("GET", "/items/7?page=1&by=anna2024x", "", "", Json, """{"id":1}"""),
             Entry("GET", "/api/v1?page=1", "", "", "", ""));
 

@@ -27,10 +27,18 @@ public sealed class RecordedIdsTests
     [InlineData("POST /posts => {'link':'http://shop.test/2027/01/~/sale/'} | GET /2027/01/~/sale/?a=1")]
     [InlineData("POST /posts => {'link':'/2027/01/~/sale/'} | GET /2027/01/~/sale/")]
     [InlineData("GET /spaces => [{'id':'default','key':'name'}] | PUT /spaces/default {'key':'name'}")]
+    [InlineData("POST /items => {'id':~} | PUT /items/~.json | POST /items/~:archive | DELETE /Items(~)")]
+    [InlineData("POST /items => [{'id':~}] | DELETE /items?id=eq.~")]
+    [InlineData("POST /items => {'id':1~} | POST /cart {'qty':{'1~':2}} | POST /cart qty%5B1~%5D=2")]
+    [InlineData("POST /items => {'id':1~} | POST /remove {'selected':[1~]} | POST /star n=1~")]
+    [InlineData("POST /items => {'id':~} | POST /graphql {'query':'mutation{remove(id:~)}'}")]
+    [InlineData("POST /todos => <li><b hx-delete=/todos/~></b></li> | DELETE /todos/~")]
+    [InlineData("POST /items => ~ | DELETE /items/~")]
+    [InlineData("POST /items => {'id':~} | GET /delete.php?id=~")]
     public void A_replay_uses_the_id_of_its_own_item(string visit)
     {
         var replayed = Read(visit, "42");
-        var site = new VirtualTarget(request => Respond(replayed[request.Number - 1].Response));
+        var site = new VirtualTarget(request => Respond(request, replayed[request.Number - 1].Response));
 
         var stats = site.RunJob(Convert(visit));
 
@@ -48,11 +56,49 @@ public sealed class RecordedIdsTests
     [InlineData(
         "GET / => <input type=hidden name=id value=3><input type=hidden name=id value=~> | POST /x id=~")]
     [InlineData($"GET /items => [{{'id':'{Uuid}'}}] | PUT /items/{Uuid} {{}}")]
+    [InlineData($"POST /tasks/{Uuid}/done")]
+    [InlineData("GET /items => [{'id':3}] | GET /items/3 => {'draft_id':~} | DELETE /drafts/~")]
+    [InlineData("GET /posts/sale => <input type=hidden name=id value=~> | POST /delete id=~")]
+    [InlineData("GET / => <li><input type=hidden name=id value=~> | POST /done id=~")]
+    [InlineData("GET / => <li><input type=checkbox name=pick value=~><a href=/post/~/></a> | POST / pick=~")]
+    [InlineData("GET /items => [{'id':1~}] | POST /archive {'selected':[1~]}")]
+    [InlineData("GET /delete.php?id=~")]
     public void A_write_to_an_item_that_was_there_waits_for_a_decision(string visit)
     {
         var steps = Convert(visit)["workflows"]![0]!["steps"]!.AsArray();
 
         Assert.Same(steps[^1], Assert.Single(steps, step => step!["undecided"] is not null));
+    }
+
+    [Fact]
+    public void A_query_of_GraphQL_is_no_write()
+    {
+        var job = Convert("GET /items => [{'id':~}] | POST /graphql {'query':'{item(id:~){name}}'}");
+
+        Assert.DoesNotContain("undecided", job.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_slug_comes_from_the_redirect()
+    {
+        var job =
+            Convert("POST /posts/new title=Sale => /posts/sale/ | GET /posts/sale/ | DELETE /posts/sale/");
+        var site = new VirtualTarget(
+            request => Respond(request, request.Number == 1 ? "/posts/sale-2/" : "{}"));
+
+        Assert.Equal(0, site.RunJob(job).Errors);
+        Assert.Equal("DELETE /posts/sale-2/ HTTP/1.1", site.Requests[^1].Line);
+    }
+
+    [Fact]
+    public void A_page_that_turns_out_to_be_a_list_ends_the_iteration()
+    {
+        const string Row = "<div><input type=hidden name=id value=~></div>";
+        var job = Convert($"POST /add => {Row} | POST /done id=~");
+        var site = new VirtualTarget(request => Respond(request, Row.Replace('~', '9') + Row));
+
+        Assert.Equal(1, site.RunJob(job).Errors);
+        Assert.Single(site.Requests);
     }
 
     [Theory]
@@ -62,7 +108,7 @@ public sealed class RecordedIdsTests
     [InlineData($"POST /login client_id={Uuid}", false)]
     public void A_UUID_that_the_browser_has_drawn_is_drawn_again(string visit, bool isDrawn)
     {
-        var site = new VirtualTarget(_ => ScriptedResponse.Ok);
+        var site = new VirtualTarget(request => Respond(request, "{}"));
         site.RunJob(Convert(visit));
 
         Assert.Equal(isDrawn, !Assert.Single(site.Requests).Text.Contains(Uuid, StringComparison.Ordinal));
@@ -96,18 +142,27 @@ public sealed class RecordedIdsTests
         _ => "application/x-www-form-urlencoded",
     };
 
-    private static ScriptedResponse Respond(string response) => new(response[0] == '/'
-        ? $"HTTP/1.1 303 X\r\nLocation: {response}\r\nContent-Length: 0\r\n\r\n"
-        : $"HTTP/1.1 200 X\r\nContent-Type: {TypeOf(response)}\r\nContent-Length: {response.Length}\r\n\r\n"
+    private static int GetStatus(string method, string response) =>
+        method == "PUT" || (method == "POST" && response[0] == '[') ? 201 : 200;
+
+    private static ScriptedResponse Respond(ScriptedRequest request, string response)
+    {
+        if (response[0] == '/')
+            return new($"HTTP/1.1 303 X\r\nLocation: {response}\r\nContent-Length: 0\r\n\r\n");
+
+        var head = $"HTTP/1.1 {GetStatus(request.Line.Split(' ')[0], response)} X";
+        return new($"{head}\r\nContent-Type: {TypeOf(response)}\r\nContent-Length: {response.Length}\r\n\r\n"
             + response);
+    }
 
     private static object Record(Exchange exchange)
     {
         var (method, target, body, text) = exchange;
         var postData = body == "" ? null : new { mimeType = TypeOf(body), text = body };
+        var status = GetStatus(method, text);
         object response = text[0] == '/'
             ? new { status = 303, headers = new[] { new { name = "Location", value = text } } }
-            : new { status = 200, content = new { mimeType = TypeOf(text), text } };
+            : new { status, content = new { mimeType = TypeOf(text), text } };
         return new { request = new { method, url = $"http://shop.test{target}", postData }, response };
     }
 

@@ -8,6 +8,7 @@ internal sealed partial class DrawnForms(Random random)
     private static readonly string[] Fields =
     [
         "<input name=NAME>", "<input name=NAME value=TEXT>", "<input value=TEXT>",
+        "<input name=NAME dirname=d>",
         "<input type=hidden name=NAME value=TEXT>", "<input type=hidden name=_charset_>",
         "<input type=PASSWORD name=NAME value=TEXT>", "<input type=nonsense name=NAME value=TEXT>",
         "<input type=email name=NAME value=' a@b.test '>", "<input type=url name=NAME value=' /a\n'>",

@@ -45,7 +45,7 @@ internal sealed partial class DrawnPages(Random random)
     private static readonly string[] Sizes =
     [
         "", "100vw", "50vw", "300px", "(max-width: 600px) 100vw, 600px", "(min-width: 1000px) 20rem, 100vw",
-        "(max-width: 1024px) 100vw, 1024px",
+        "(max-width: 1024px) 100vw, 1024px", "calc(50vw - 2rem)",
     ];
 
     private static readonly string[] Urls =

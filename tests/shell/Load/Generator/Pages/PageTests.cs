@@ -133,6 +133,16 @@ public sealed class PageTests
     }
 
     [Fact]
+    public void The_assets_of_a_piece_are_relative_to_its_page()
+    {
+        var target = new VirtualTarget(request => Html(request.Number == 2 ? "<img src=a>" : "<html>"));
+        new YamlJob($"{Visit}, {{ url: @/api/rows, assets: true, headers: {{ HX-Request: yes }} }}")
+            .RunOn(target);
+
+        Assert.Equal("/d/a", TargetOf(target.Requests[^1]));
+    }
+
+    [Fact]
     public void A_page_with_too_many_assets_fails()
     {
         var target = Serving(string.Concat(Enumerable.Range(0, 1001).Select(i => $"<img src=a{i}>")));
