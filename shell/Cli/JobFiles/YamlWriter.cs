@@ -3,12 +3,14 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles;
 
 /// <summary>Writes JSON as YAML that people like to read.</summary>
-internal sealed partial class YamlWriter
+/// <param name="isDense">Whether each step takes only one line.</param>
+internal sealed partial class YamlWriter(bool isDense)
 {
     /// <summary>JSON in one line, with as few escapes as a job file's reader writes.</summary>
     public static readonly JsonSerializerOptions Readable = new()
@@ -22,11 +24,19 @@ internal sealed partial class YamlWriter
     /// <param name="comments">One line each, above the document.</param>
     public static string Write(JsonObject document, params IEnumerable<string> comments)
     {
-        var writer = new YamlWriter();
+        var text = new YamlWriter(isDense: false).Document(document, comments);
+        // Indentation is half of a long recording, and counts against the size of a job file.
+        return Encoding.UTF8.GetByteCount(text) <= JobLimits.SpecBytesMax
+            ? text
+            : new YamlWriter(isDense: true).Document(document, comments);
+    }
+
+    private string Document(JsonObject document, IEnumerable<string> comments)
+    {
         foreach (var comment in comments)
-            writer._text.Append("# ").Append(NotInComments().Replace(comment, " ")).Append('\n');
-        writer.Fields(document, "");
-        return writer._text.ToString();
+            _text.Append("# ").Append(NotInComments().Replace(comment, " ")).Append('\n');
+        Fields(document, "");
+        return _text.ToString();
     }
 
     // Each field begins where its line has been indented already.
@@ -55,7 +65,9 @@ internal sealed partial class YamlWriter
                 foreach (var item in items)
                 {
                     _text.Append(indent).Append("  -");
-                    if (item is JsonObject { Count: > 0 } first)
+                    if (isDense && items.Parent is JsonObject && items.GetPropertyName() == "steps")
+                        _text.Append(' ').Append(item?.ToJsonString(Readable)).Append('\n');
+                    else if (item is JsonObject { Count: > 0 } first)
                     {
                         _text.Append(' ');
                         Fields(first, $"{indent}    ");

@@ -198,10 +198,10 @@ internal sealed partial class SentValues(Func<SentValue, string?> formulaOf)
         @"\A[\w-]+(?=\.(json|xml|js|html?)\z|:[A-Za-z]+\z)|(?<=\A(?<name>\w+)\('?)[\w-]+(?='?\)\z)")]
     private static partial Regex IdInSegment();
 
-    // A number after a name as in "id: 7", or after a mark as in "eq.7". Or a long word, which begins after
+    // An id after a name as in "id: 7", or after a mark as in "eq.7". Or a long word, which begins after
     // an escape, and not in the middle of one.
     [GeneratedRegex(
-        """(?<=\b(?<name>(\w{1,40}_)?id|\w{1,40}I[dD])\\?"? ?: ?\\?"?)\d+(?![\w.-])"""
+        """(?<=\b(?<name>(\w{1,40}_)?id|\w{1,40}I[dD])\\?"? ?: ?\\?"?)(?=[\w-]{0,64}\d)[\w-]+(?![\w.-])"""
             + @"|(?<=\A[a-z]{2,20}[.:-])(?<marked>\d+)\z"
             + @"|(?<=\A|[^\w%\\.-]|%[0-9A-Fa-f]{2}|\\[nrt])(?!\A[\w-]+\z)(?=[\w-]{0,64}\d)"
             + @"[\w-]{5,128}(?![\w-])")]

@@ -6,8 +6,7 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>A browser draws UUIDs for new items and for requests. Each iteration must draw its own, or all
 /// users would share one item.</summary>
-/// <param name="takeName">Gives a free name like this one.</param>
-internal sealed partial class DrawnUuids(ConvertedJob job, Func<string, string> takeName)
+internal sealed partial class DrawnUuids(ConvertedJob job, RecordedExtracts extracts)
 {
     // The other variables of a job are for passwords.
     private const int VariablesMax = JobLimits.VariablesMax - 8;
@@ -42,7 +41,7 @@ internal sealed partial class DrawnUuids(ConvertedJob job, Func<string, string> 
                 $"concat(slice({_lastVariable}, 0, {SharedLength}), '{sent.Value[SharedLength..]}')";
         }
 
-        _lastVariable = takeName(sent.Name);
+        _lastVariable = extracts.TakeName(sent.Name);
         job.Variables[_lastVariable] = new JsonObject { ["uuid"] = true };
         return _formulas[sent.Value] = _lastVariable;
     }

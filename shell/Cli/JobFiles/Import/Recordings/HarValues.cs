@@ -1,12 +1,10 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Hyperscale.Det.Jobs;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 
 /// <summary>Finds the values of a recording that came from earlier responses, and makes extracts of them.
 /// </summary>
-internal sealed partial class HarValues
+internal sealed class HarValues
 {
     // A form can come from an older page, as after the back button.
     private const int PagesMax = 3;
@@ -17,8 +15,7 @@ internal sealed partial class HarValues
     private readonly RecordedIds _ids;
     private readonly DrawnUuids _uuids;
     private readonly HashSet<string> _inWrittenPaths = [];
-    private readonly Dictionary<string, int> _names =
-        new() { ["vu"] = 1, ["run"] = 1, ["item"] = 1, ["TARGET"] = 1 };
+    private readonly RecordedExtracts _extracts = new();
 
     // The newest comes first.
     private readonly List<RecordedStep> _pages = [];
@@ -47,7 +44,7 @@ internal sealed partial class HarValues
         }
 
         (_job, _index) = (job, new SightingIndex(values));
-        (_ids, _uuids) = (new RecordedIds(_index), new DrawnUuids(job, TakeName));
+        (_ids, _uuids) = (new RecordedIds(_index), new DrawnUuids(job, _extracts));
     }
 
     /// <summary>Puts placeholders into the steps, and extracts into the earlier ones.</summary>
@@ -60,14 +57,8 @@ internal sealed partial class HarValues
     private static void Replace(RecordedStep step, Func<SentValue, string?> formulaOf)
     {
         SentValues.Replace(step.Json["webSocket"] as JsonObject ?? step.Json, formulaOf);
+        if (step.Filed is { } filed) SentValues.Replace(filed, formulaOf);
         foreach (var message in step.Messages) SentValues.ReplaceInMessage(message["webSocket"]!, formulaOf);
-    }
-
-    private static void CheckCount(JsonObject step, string name, JsonObject source, int count)
-    {
-        var check = source.DeepClone().AsObject();
-        check["count"] = count;
-        (step["check"] ??= new JsonObject())[$"has no other {name}"] = check;
     }
 
     private void Take(RecordedStep step)
@@ -78,6 +69,7 @@ internal sealed partial class HarValues
         _act = (step.MayChange, step.Removes, step.Exchange.First.Url!.Path);
         var request = step.Json["webSocket"] as JsonObject ?? step.Json;
         SentValues.Replace(request, sent => FindFormula(sent, step));
+        if (step.Filed is { } filed) SentValues.Replace(filed, DoubtIfMade);
         AskIfInDoubt(step.Json);
 
         if (!isSocket) _ids.OnResponse(step, _index.Add(step));
@@ -92,6 +84,20 @@ internal sealed partial class HarValues
             SentValues.ReplaceInMessage(message["webSocket"]!, sent => FindFormula(sent, step));
             AskIfInDoubt(message);
         }
+    }
+
+    // A file has no placeholders.
+    private string? DoubtIfMade(SentValue sent)
+    {
+        var kind = ValueShapes.FindKind(sent.Name, sent.Owner, _act.Path);
+        if (_ids.FindMade(sent, kind) is { Role: SightingRole.Id }) Doubt(sent);
+        return null;
+    }
+
+    private void Doubt(SentValue sent)
+    {
+        var place = sent.Place == SentPlace.Path ? $"/{sent.Name}/{sent.Value}" : $"{sent.Name} {sent.Value}";
+        _doubtful.Add(RawText.Shown(RawText.Mended(place.Trim())).Replace("${", "$ {", default));
     }
 
     private void AskIfInDoubt(JsonObject step)
@@ -144,7 +150,7 @@ internal sealed partial class HarValues
             ?? (isUnseen ? _uuids.Draw(sent, step, _inWrittenPaths.Contains(sent.Value)) : null);
         if (sent.Place != SentPlace.Word && !sent.IsInReferer) _ids.OnSent(sent.Value, kind);
         if (drawn is not null) return drawn;
-        if (Extract(_ids.FindMade(sent, kind), sent, step) is { } made)
+        if (_extracts.Use(_ids.FindMade(sent, kind), sent, step) is { } made)
         {
             step.IsAboutOwn |= sent is { Place: SentPlace.Path or SentPlace.Query, IsInReferer: false };
             return made;
@@ -165,7 +171,8 @@ internal sealed partial class HarValues
         if (isInRow && equal is null) _ids.OnForeign(sent.Value, kind);
         if (isInRow) return FindId(sent, kind, equal ?? hidden, step);
         if (_ids.IsId(sent, kind)) return FindId(sent, kind, hidden ?? _ids.Find(sent.Value, kind), step);
-        return Extract(equal ?? hidden ?? _ids.FindLinked(sent), sent, step) ?? FindToken(sent, step);
+        return _extracts.Use(equal ?? hidden ?? _ids.FindLinked(sent), sent, step)
+            ?? FindToken(sent, step);
     }
 
     /// <summary>For an id that no write has answered with.</summary>
@@ -176,7 +183,7 @@ internal sealed partial class HarValues
         var isOwn = found is { IsInList: false } && !_ids.IsForeign(value, kind)
             && (!_act.Removes || found.Step.Writes || found.Step.IsAboutOwn);
         var mayChange = _act.Changes && !sent.IsInReferer;
-        if ((isOwn || !mayChange) && Extract(found, sent, step) is { } name)
+        if ((isOwn || !mayChange) && _extracts.Use(found, sent, step) is { } name)
         {
             if (!isOwn && !sent.IsInReferer) OnForeign(sent, kind, step);
             return name;
@@ -188,8 +195,7 @@ internal sealed partial class HarValues
         if (!isOfItem || sent.IsInReferer) return FindToken(sent, step);
 
         OnForeign(sent, kind, step);
-        var place = sent.Place == SentPlace.Path ? $"/{sent.Name}/{value}" : $"{sent.Name} {value}";
-        if (mayChange) _doubtful.Add(RawText.Shown(RawText.Mended(place)).Replace("${", "$ {", default));
+        if (mayChange) Doubt(sent);
         return null;
     }
 
@@ -212,11 +218,12 @@ internal sealed partial class HarValues
         if (ValueShapes.IsUrl(sent.Value))
         {
             var answered = _index.List(sent.Value).FirstOrDefault(one => one.Step.Writes && !one.IsInList);
-            return Extract(answered, sent, step);
+            return _extracts.Use(answered, sent, step);
         }
 
         var isFirst = !_tokens.ContainsKey(sent.Value);
-        if (FindTokenSource(sent.Value) is var (found, isEncoded) && Extract(found, sent, step) is { } name)
+        if (FindTokenSource(sent.Value) is var (found, isEncoded)
+            && _extracts.Use(found, sent, step) is { } name)
             return isEncoded ? $"urlDecode({name})" : name;
         if (isFirst && ValueShapes.NamesToken(sent.Name))
             _job.Note($"{step}: sends the recorded value of {RawText.Shown(sent.Name)}, because no earlier "
@@ -232,36 +239,4 @@ internal sealed partial class HarValues
         var encoded = Uri.EscapeDataString(token);
         return _tokens[token] = encoded != token && _index.FindToken(encoded) is { } raw ? (raw, true) : null;
     }
-
-    /// <returns>The name of the value; null without a source, or if its step has no room for it.</returns>
-    private string? Extract(Sighting? found, SentValue sent, RecordedStep user)
-    {
-        if (found is not { Source: { } source, Step: var step }) return null;
-
-        var written = source is { Count: 1 } && source["json"] is { } path ? path : source;
-        var extracts = step.Json["extract"]?.AsObject() ?? [];
-        var name = extracts.FirstOrDefault(extract => JsonNode.DeepEquals(extract.Value, written)).Key;
-        if (name is null)
-        {
-            // A missing value fails its step, and a Referer is not worth that.
-            if (sent.IsInReferer || extracts.Count == JobLimits.StepPartsMax) return null;
-            extracts[name = TakeName(sent.Name)] = written.DeepClone();
-            if (extracts.Parent is null) step.Json["extract"] = extracts;
-            if (found is { IsInList: false, Matches: { } count }) CheckCount(step.Json, name, source, count);
-        }
-
-        user.Sources.Add(step);
-        return name;
-    }
-
-    private string TakeName(string wanted)
-    {
-        var stem = NotInName().Replace(wanted, "_").Trim('_') is [>= 'A', ..] and var word ? word : "value";
-        var name = stem = stem[..Math.Min(stem.Length, 40)];
-        while (!_names.TryAdd(name, 1)) name = $"{stem}{++_names[stem]}";
-        return name;
-    }
-
-    [GeneratedRegex("[^A-Za-z0-9]+")]
-    private static partial Regex NotInName();
 }

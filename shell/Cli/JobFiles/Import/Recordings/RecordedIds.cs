@@ -72,7 +72,7 @@ internal sealed class RecordedIds(SightingIndex index)
             SentPlace.Path => ValueShapes.LooksLikeId(sent.Value) || IsOfKind(kind),
             SentPlace.Query or SentPlace.Field or SentPlace.Member =>
                 ValueShapes.NamesId(sent.Name) || IsOfKind(ValueShapes.FindKind(sent.Name))
-                || (sent.IsBare && ids.Any()),
+                || ((sent.IsBare || ValueShapes.IsRare(sent.Value)) && ids.Any()),
         };
 
         bool IsOfKind(string named) => named != "" && ids.Any(id => id.Kind == named);

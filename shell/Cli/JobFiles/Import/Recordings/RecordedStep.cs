@@ -43,6 +43,11 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
             ? last
             : null;
 
+    /// <summary>A step with the body that this one has in a file; null without such a body.</summary>
+    public JsonObject? Filed => json.ContainsKey("bodyFile") && Writes
+        ? new() { ["body"] = RequestParts.Literal(exchange.First.Sent) }
+        : null;
+
     /// <summary>Null if it is no page, or the recording lacks its body.</summary>
     public RecordedPage? Page => field ??=
         exchange.Last is { IsPage: true, Body: not "" and var html } ? new RecordedPage(html) : null;

@@ -86,10 +86,15 @@ public sealed class HarFileTests
     [Fact]
     public void A_long_recording_keeps_all_its_requests()
     {
-        var entries = Enumerable.Range(0, JobLimits.StepsMax).Select(i => Entry($"http://a.test/{i}", 2 * i));
+        var rows = string.Join(',', Enumerable.Repeat(@"{\'a\':1}", 35));
+        var request =
+            $@"'method':'PUT','postData':{{'mimeType':'application/json','text':'[[[[[[{rows}]]]]]]'}}";
+        var entries = Enumerable.Range(0, JobLimits.StepsMax)
+            .Select(i => Entry("http://a.test/rows", 2 * i, request: request));
         var job = Of([.. entries]);
 
         Assert.Equal(JobLimits.StepsMax, ConvertedJobs.StepsOf(job).Count);
+        ConvertedJobs.AssertSameInYaml(job);
         ConvertedJobs.AssertValid(job);
     }
 

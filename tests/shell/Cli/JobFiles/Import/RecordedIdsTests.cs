@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.JobFiles.Import.Recordings;
 using Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Tests.Shell.Load.Targets;
@@ -63,11 +64,24 @@ public sealed class RecordedIdsTests
     [InlineData("GET / => <li><input type=checkbox name=pick value=~><a href=/post/~/></a> | POST / pick=~")]
     [InlineData("GET /items => [{'id':1~}] | POST /archive {'selected':[1~]}")]
     [InlineData("GET /delete.php?id=~")]
+    [InlineData("GET /items => [{'id':'k3j4h5g~'}] | POST /star {'what':'k3j4h5g~'}")]
+    [InlineData("GET /items => [{'id':'k3j4h5g~'}] | POST /graphql {'query':'mutation{star(id:k3j4h5g~)}'}")]
+    [InlineData(
+        "GET / => <input type=hidden name=n value=3><input type=hidden name=n value=1~> | POST / n=1~")]
     public void A_write_to_an_item_that_was_there_waits_for_a_decision(string visit)
     {
         var steps = Convert(visit)["workflows"]![0]!["steps"]!.AsArray();
 
         Assert.Same(steps[^1], Assert.Single(steps, step => step!["undecided"] is not null));
+    }
+
+    [Fact]
+    public void A_body_that_goes_into_a_file_cannot_have_the_new_id()
+    {
+        var text = new string('x', JobLimits.BodyLengthMax);
+
+        A_write_to_an_item_that_was_there_waits_for_a_decision(
+            $"POST /items => {{'id':~}} | POST /items {{'id':~,'text':'{text}'}}");
     }
 
     [Fact]
