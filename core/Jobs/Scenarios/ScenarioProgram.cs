@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Http;
-using Hyperscale.Det.Jobs.Scenarios.Pages;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios;

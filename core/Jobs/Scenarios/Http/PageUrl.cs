@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Http;
@@ -8,7 +9,7 @@ namespace Hyperscale.Det.Jobs.Scenarios.Http;
 public sealed record PageUrl(bool IsTls, string Host, string Target)
 {
     // Browsers escape the apostrophe only in a query, and the others only in a path.
-    private const string Marks = "'^`{|}";
+    private static readonly SearchValues<char> Marks = SearchValues.Create("'^`{|}");
 
     /// <summary>Such as <c>https://shop.test:8443</c>.</summary>
     public string Server => $"{Scheme}://{Host}";
@@ -62,9 +63,7 @@ public sealed record PageUrl(bool IsTls, string Host, string Target)
     {
         var end = reference.IndexOfAny(['?', '#']) is >= 0 and var at ? at : reference.Length;
         var path = reference[..end].Select(letter =>
-            letter != '\'' && Marks.Contains(letter, StringComparison.Ordinal)
-                ? $"%{(int)letter:X2}"
-                : $"{letter}");
+            letter != '\'' && Marks.Contains(letter) ? $"%{(int)letter:X2}" : $"{letter}");
         return string.Concat(path) + reference[end..].Replace("'", "%27", StringComparison.Ordinal);
     }
 

@@ -23,27 +23,35 @@ internal sealed partial class DrawnUuids(ConvertedJob job, RecordedExtracts extr
     /// <param name="isInWrittenPath">Whether some write has it in its path.</param>
     public string? Draw(SentValue sent, RecordedStep step, bool isInWrittenPath)
     {
-        if (!step.Writes || !Guid.TryParseExact(sent.Value, "D", out _)) return null;
+        if (!Guid.TryParseExact(sent.Value, "D", out _)) return null;
 
+        // A server drops a WebSocket when another one comes with the same session.
+        var isDrawn = step.Exchange.First.IsWebSocket
+            ? sent.Name.StartsWith("session", StringComparison.OrdinalIgnoreCase)
+            : step.Writes && (RequestName().IsMatch(sent.Name) || IsOfNewItem(sent, step, isInWrittenPath));
+        return isDrawn ? _formulas[sent.Value] = Declare(sent) : null;
+    }
+
+    private static bool IsOfNewItem(SentValue sent, RecordedStep step, bool isInWrittenPath)
+    {
         var isOfItem = ValueShapes.NamesFile(sent.Name) || ValueShapes.FindKind(sent.Name) == "";
         var isStored = isInWrittenPath
             || (isOfItem && step.Exchange.Last.Body.Contains(sent.Value, StringComparison.Ordinal));
         // A write to an id that it does not create is about an item that was there.
         var request = step.Exchange.First;
-        var isNew = request.Url!.Path.Contains(sent.Value, StringComparison.Ordinal)
+        return request.Url!.Path.Contains(sent.Value, StringComparison.Ordinal)
             ? request.Status == 201
             : isStored && request.Method == "POST" && !step.Removes;
-        if (!isNew && !RequestName().IsMatch(sent.Name)) return null;
+    }
 
+    private string Declare(SentValue sent)
+    {
         if (_formulas.Count >= VariablesMax)
-        {
-            return _formulas[sent.Value] =
-                $"concat(slice({_lastVariable}, 0, {SharedLength}), '{sent.Value[SharedLength..]}')";
-        }
+            return $"concat(slice({_lastVariable}, 0, {SharedLength}), '{sent.Value[SharedLength..]}')";
 
         _lastVariable = extracts.TakeName(sent.Name);
         job.Variables[_lastVariable] = new JsonObject { ["uuid"] = true };
-        return _formulas[sent.Value] = _lastVariable;
+        return _lastVariable;
     }
 
     [GeneratedRegex("idempot|request|correlation|mutation|transaction", RegexOptions.IgnoreCase)]

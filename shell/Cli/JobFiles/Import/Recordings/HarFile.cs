@@ -126,6 +126,7 @@ internal sealed class HarFile
         if (entry.IsWebSocket)
         {
             HarWebSocket.Sending(entry, _job).ForEach(_unsent.Enqueue);
+            step.HasMessages = _unsent.Count > 0;
             return;
         }
 

@@ -57,7 +57,8 @@ internal sealed partial class RecordedPage
     /// <summary>Whether a box or a hidden field has this number for the item of its row.</summary>
     public bool HasInRow(string name, string value) => _inRows.Contains((name, value))
         || (value.Length > 1 && ValueShapes.IsNumber(value) && _hidden.TryGetValue(name, out var same)
-            && same.Exists(field => field.Value == value) && same.Exists(field => field.Value != value));
+            && same.Exists(field => field.Value == value)
+            && same.Exists(field => field.Value != value && ValueShapes.IsNumber(field.Value)));
 
     /// <summary>For a hidden field with this value.</summary>
     public Sighting Describe(string name, string value, RecordedStep step)

@@ -21,8 +21,11 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
 
     public bool Writes => exchange.First.Writes || exchange.First.IsLostPost;
 
+    /// <summary>Whether it opens a WebSocket over which the job sends something.</summary>
+    public bool HasMessages { get; set; }
+
     /// <summary>Older applications change items with links, which lead back to the list.</summary>
-    public bool MayChange => Writes || ValueShapes.TellsRemoval(exchange.First.Url!.Target)
+    public bool MayChange => Writes || HasMessages || ValueShapes.TellsRemoval(exchange.First.Url!.Target)
         || (exchange.Entries.Count > 1 && exchange.First.Url!.Query is not null);
 
     public bool Removes => exchange.First.Method == "DELETE"

@@ -195,6 +195,18 @@ public sealed class HarFileTests
     }
 
     [Fact]
+    public void A_websocket_has_its_own_session_and_sends_nothing_to_an_item_that_was_there()
+    {
+        var job = Of(Entry(
+            "ws://a.test/rooms/17?session_id=0b9f6c1e-52d7-4c0a-9e57-1f3a8d2b6c44", status: 101,
+            more: "'_webSocketMessages':[{'type':'send','data':'hi'}]"));
+
+        var opening = ConvertedJobs.StepsOf(job)[0]!;
+        Assert.Equal("${TARGET}/rooms/17?session_id=${session_id}", $"{opening["webSocket"]!["url"]}");
+        Assert.Contains("/rooms/17", $"{opening["undecided"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void No_value_in_any_field_ends_the_conversion()
     {
         string[] values =
