@@ -59,8 +59,12 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
         fault = method == "dialog" ? "its form only closes a dialog" : "";
         if (fault != "") return null;
 
-        var entries =
-            fields.SelectMany(field => ListEntries(field, button).Concat(ListDirection(field))).ToList();
+        // The library would let a radio button outside of a form that was closed early untick one within.
+        var ticked = fields
+            .Where(field => field is IHtmlInputElement { Type: "radio", IsDefaultChecked: true })
+            .GroupBy(radio => radio.GetAttribute("name")).Select(same => same.Last()).ToHashSet();
+        var entries = fields
+            .SelectMany(field => ListEntries(field, button, ticked).Concat(ListDirection(field))).ToList();
         return new PageControl(Setting("action") is { Length: > 0 } action ? action : null, entries)
         {
             Encoding = (method, type) switch
@@ -76,7 +80,7 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
         string? Setting(string name) => button?.GetAttribute($"form{name}") ?? form.GetAttribute(name);
     }
 
-    private static IEnumerable<FormEntry> ListEntries(IElement field, IElement? button)
+    private static IEnumerable<FormEntry> ListEntries(IElement field, IElement? button, HashSet<IElement> ticked)
     {
         var name = field.GetAttribute("name") ?? "";
         if (field == button && field is IHtmlInputElement { Type: "image" })
@@ -85,13 +89,16 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
 
         FormEntry[] unsent = [new(name, "") { IsSent = false }];
         if (IsDisabled(field)) return unsent;
+
+        var isTicked =
+            ticked.Contains(field) || field is IHtmlInputElement { Type: "checkbox", IsChecked: true };
         return field switch
         {
             IHtmlSelectElement select => select.Options.Where(IsChosen)
                 .Select(option => new FormEntry(name, option.Value)).DefaultIfEmpty(unsent[0]),
             IHtmlTextAreaElement area => [new(name, area.Value)],
             IHtmlInputElement { Type: "checkbox" or "radio" } box =>
-                [new(name, box.GetAttribute("value") ?? "on", FieldKind.Box) { IsSent = box.IsChecked }],
+                [new(name, box.GetAttribute("value") ?? "on", FieldKind.Box) { IsSent = isTicked }],
             IHtmlInputElement { Type: "file" } => [new(name, "", FieldKind.Upload)],
             IHtmlInputElement { Type: "hidden" } hidden => [new(name, hidden.Value, FieldKind.Hidden)],
             IHtmlInputElement { Type: not ("submit" or "image" or "button" or "reset") } input =>

@@ -18,6 +18,7 @@ internal sealed class StepRequest
     private readonly byte[] _fixedHeaders;
     private readonly (bool IsBearer, SlotText Value)? _auth;
     private readonly PlacedText? _cookie;
+    private readonly RequestRole _role;
     private readonly bool _hasHost;
     private readonly bool _hasLength;
     private readonly bool _isTypedByValue;
@@ -36,7 +37,7 @@ internal sealed class StepRequest
     {
         var texts = step.Request;
         (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
-        (SignsBody, NeedsPage) = (step.SignsBody, step.NeedsPage);
+        (SignsBody, NeedsPage, _role) = (step.SignsBody, step.NeedsPage, step.Role);
         ReadsJson = ResponseSyntax.SourcesOf(Step)
             .Any(one => one is ResponseSource.Json or ResponseSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
@@ -49,7 +50,7 @@ internal sealed class StepRequest
         _body = [.. body?.Pieces ?? []];
         // RFC 9110, 8.6: these say that they have no body.
         _hasLength = body is not null || Spec.Method is "POST" or "PUT" or "PATCH" or "QUERY";
-        var headers = HeadersOf(texts, body, hasPauses, step.Role);
+        var headers = HeadersOf(texts, body, hasPauses);
         _isTypedByValue =
             body is { IsTypedByValue: true } && !headers.Exists(h => Is(h.Name, "Content-Type"));
         // A request has one line of cookies, so the visitor's follow the step's own.
@@ -186,7 +187,7 @@ internal sealed class StepRequest
     }
 
     private List<(string Name, SlotText Value)> HeadersOf(
-        PreparedRequest texts, StepBody? body, bool hasPauses, RequestRole role)
+        PreparedRequest texts, StepBody? body, bool hasPauses)
     {
         var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
         var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
@@ -194,7 +195,7 @@ internal sealed class StepRequest
         else if (Spec is { Body: RequestBody.Multipart, Click: null }
             && headers[typed].Value.Fixed is { } own)
             headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
-        foreach (var (name, value) in BrowserHeaders.List(Step, role))
+        foreach (var (name, value) in BrowserHeaders.List(Step, _role))
             if (!headers.Exists(header => Is(header.Name, name))) headers.Add((name, SlotText.Of(value)));
         // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
         if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))
@@ -221,7 +222,13 @@ internal sealed class StepRequest
         if (Is(header, "Host: ") || Is(header, "Authorization: ") || Is(header, "Proxy-Authorization: "))
             return hop.IsOwnServer;
         if (!hop.IsOwnHost && SecretNames.Contains(header[..^": ".Length])) return false;
-        return hop.KeepsMethod || !header.StartsWith("Content-", StringComparison.OrdinalIgnoreCase);
+        if (hop.KeepsMethod) return true;
+
+        // A browser names the origin of a form only while it posts.
+        var isOfPost = header.StartsWith("Content-", StringComparison.OrdinalIgnoreCase)
+            || (_role == RequestRole.Navigation
+                && header.StartsWith("Origin:", StringComparison.OrdinalIgnoreCase));
+        return !isOfPost;
     }
 
     private static bool Is(string a, string b) => a.Equals(b, StringComparison.OrdinalIgnoreCase);

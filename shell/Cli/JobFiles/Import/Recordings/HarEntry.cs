@@ -29,6 +29,7 @@ internal sealed partial class HarEntry
         var isSocket = url.StartsWith("ws", StringComparison.OrdinalIgnoreCase);
         Url = RecordedUrl.Parse(isSocket ? $"http{url[2..]}" : url);
         IsWebSocket = isSocket || Status == 101;
+        Writes = HasNonce || (Method is not ("GET" or "HEAD" or "OPTIONS") && !IsGraphQlQuery);
     }
 
     public DateTimeOffset Start { get; }
@@ -77,7 +78,7 @@ internal sealed partial class HarEntry
             || (StaticEndings.Contains(Path.GetExtension(Url!.Path).ToLowerInvariant()) && !IsJson));
 
     /// <summary>Whether it may make or change something. Some applications do that with links.</summary>
-    public bool Writes => HasNonce || (Method is not ("GET" or "HEAD" or "OPTIONS") && !IsGraphQlQuery);
+    public bool Writes { get; }
 
     /// <summary>The body of the request, as the recording has it.</summary>
     public string Sent => field ??= Request["postData"]["text"].Text ?? "";

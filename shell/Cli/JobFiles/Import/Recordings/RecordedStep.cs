@@ -19,7 +19,7 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
     /// <summary>The steps whose values it sends.</summary>
     public HashSet<RecordedStep> Sources { get; } = [];
 
-    public bool Writes => exchange.First.Writes || exchange.First.IsLostPost;
+    public bool Writes { get; } = exchange.First.Writes || exchange.First.IsLostPost;
 
     /// <summary>Whether it opens a WebSocket over which the job sends something.</summary>
     public bool HasMessages { get; set; }
@@ -28,7 +28,7 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
     public bool MayChange => Writes || HasMessages || ValueShapes.TellsRemoval(exchange.First.Url!.Target)
         || (exchange.Entries.Count > 1 && exchange.First.Url!.Query is not null);
 
-    public bool Removes => exchange.First.Method == "DELETE"
+    public bool Removes { get; } = exchange.First.Method == "DELETE"
         || ValueShapes.TellsRemoval(exchange.First.Url!.Target + " " + exchange.First.Sent);
 
     /// <summary>Whether its response is about an item of the job: it opens the form for a new one, or its

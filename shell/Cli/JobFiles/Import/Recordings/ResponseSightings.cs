@@ -17,7 +17,8 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
     // The way to the current value of the JSON. An item of a list has no name.
     private readonly List<(string? Name, int Index)> _path = [];
 
-    private int _placesOfMade;
+    private int _listDepth;
+    private int _listsOfMade;
 
     private HarEntry Entry => step.Exchange.Last;
 
@@ -75,7 +76,7 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
             using var json = JsonDocument.Parse(Entry.Body);
             // PostgREST answers with a list of what it has made.
             if (Entry.Status == 201 && json.RootElement is { ValueKind: JsonValueKind.Array } list)
-                _placesOfMade = list.GetArrayLength() == 1 ? 1 : 0;
+                _listsOfMade = list.GetArrayLength() == 1 ? 1 : 0;
             AddValues(json.RootElement);
         }
         // It is not JSON, or a name has half a character.
@@ -89,7 +90,9 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
     {
         if (json.ValueKind == JsonValueKind.Array)
         {
+            _listDepth++;
             foreach (var (index, item) in json.EnumerateArray().Index()) Enter(null, index, item);
+            _listDepth--;
         }
         else if (json.ValueKind == JsonValueKind.Object)
         {
@@ -111,16 +114,17 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
 
     private void AddLeaf(string value)
     {
-        var isInList = _path.Count(part => part.Name is null) > _placesOfMade;
-        if (step.Writes && !isInList && ValueShapes.IsUrl(value)) AddUrl(value, Entry.Body, []);
+        var isOfWrite = step.Writes && _listDepth <= _listsOfMade;
+        if (isOfWrite && ValueShapes.IsUrl(value)) AddUrl(value, Entry.Body, []);
         if (!sent.Contains(value)) return;
 
-        var names = _path.Select(part => part.Name).OfType<string>().Reverse().ToList();
-        var name = names.FirstOrDefault("");
+        var name = _path.FindLast(part => part.Name is not null).Name ?? "";
         var role = ValueShapes.NamesId(name) ? SightingRole.Id
-            : step.Writes && !isInList && ValueShapes.NamesFile(name) ? SightingRole.Name
+            : isOfWrite && ValueShapes.NamesFile(name) ? SightingRole.Name
             : SightingRole.Token;
         if (role == SightingRole.Token && !ValueShapes.IsToken(value)) return;
+
+        var names = _path.Select(part => part.Name).OfType<string>().Reverse().ToList();
         if (!names.TrueForAll(ValueShapes.IsPlain)) return;
 
         var path = string.Concat(_path.Select(part => part.Name is not { } member ? $"[{part.Index}]"
@@ -129,7 +133,7 @@ internal sealed partial class ResponseSightings(RecordedStep step, HashSet<strin
         _found.Add(new Sighting(value, step, new() { ["json"] = $"${path}" }, role)
         {
             Kind = ValueShapes.FindKind(names) is not "" and var named ? named : KindOfRequest,
-            IsInList = isInList,
+            IsInList = _listDepth > _listsOfMade,
         });
     }
 

@@ -88,6 +88,8 @@ internal sealed partial class Replays(Func<ScriptedRequest, ScriptedResponse> sc
         // These two depend on how curl was built.
         "user-agent" when value.StartsWith("curl/", StringComparison.Ordinal) => "curl",
         "accept-encoding" when value.StartsWith("deflate, gzip", StringComparison.Ordinal) => "curl's",
+        // A job that reads responses does not ask for zstd.
+        "accept-encoding" => value.Replace(", zstd", "", StringComparison.Ordinal),
         _ => value,
     };
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Jobs.Scenarios;
+namespace Hyperscale.Det.Jobs.Scenarios.Formulas;
 
 /// <summary>Writes a time in UTC: in a format with a name, or by a pattern such as <c>dd.MM.yyyy</c>.
 /// </summary>
