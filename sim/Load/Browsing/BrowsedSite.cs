@@ -88,9 +88,11 @@ internal sealed class BrowsedSite(ulong seed) : ISite
             own.Pick(["get", "application/x-www-form-urlencoded", "multipart/form-data"]),
             [("token", $"t{++_count} &é"), ("text", "old"), ("on", "on"), ("size", "m"), ("do", "go")]);
 
+        // A link to a place in the same page would send nothing.
+        var place = meaning.Link == url ? "" : "#top";
         var html = (from == url ? "<!doctype html>" : "<html><base href=/b/c/>")
             + string.Concat(assets.Select(one => Tag(Written(from, one))))
-            + $"<a class=next href=' {Written(from, meaning.Link)}#top'><b>next</b></a>"
+            + $"<a class=next href=' {Written(from, meaning.Link)}{place}'><b>next</b></a>"
             + Form(meaning, from);
         var response =
             Of(200, html, ("Content-Type", "text/html; charset=utf-8"), ("Set-Cookie", "sid=1; Path=/"));

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Load.Jobs;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
@@ -100,7 +101,9 @@ internal sealed class Verdicts(UserLog user, UserValues values, Interpretation f
         if (received is null) return false;
         if (JobScript.DurationOf(check["latency"]) is not { } limit) return _rules.Passes(check, received);
         var vague = Timing.Grain + user.Timing.Stalled(begin.From, end.To + Timing.Grain);
-        if (end.To - begin.From + vague < limit) return true;
+        // The kernel does not stamp a close, so a body that ends with one lasts until the loop notices it.
+        var latest = Instant.Later(end.To + vague, user.Timing.Noticed(end.To));
+        if (latest - begin.From < limit) return true;
         return end.From - begin.To - vague > limit ? false : null;
     }
 

@@ -80,7 +80,8 @@ internal sealed class PageControls(IReadOnlyList<IElement> page, FormOwners owne
         string? Setting(string name) => button?.GetAttribute($"form{name}") ?? form.GetAttribute(name);
     }
 
-    private static IEnumerable<FormEntry> ListEntries(IElement field, IElement? button, HashSet<IElement> ticked)
+    private static IEnumerable<FormEntry> ListEntries(
+        IElement field, IElement? button, HashSet<IElement> ticked)
     {
         var name = field.GetAttribute("name") ?? "";
         if (field == button && field is IHtmlInputElement { Type: "image" })
