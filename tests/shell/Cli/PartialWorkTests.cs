@@ -49,7 +49,7 @@ public sealed class PartialWorkTests : IDisposable
     [InlineData("curl -d a=1", 2, "lacks a request or its data")]
     [InlineData("curl http://a.test/b -d a=1 -F b=2", 2, "lacks a request or its data")]
     [InlineData("curl http://a.test/b -d @-", 2, "lacks a request or its data")]
-    [InlineData("curl http://a.test/[1-9999]", 2, "lacks a request or its data")]
+    [InlineData("curl http://a.test/[1-9999]", 2, "stands for more than 1000 requests")]
     [InlineData("curl http://a.test/b -X 'NO GOOD'", 2, "cannot run yet")]
     public async Task A_converted_job_that_is_not_whole_is_written_and_2(
         string command, int code, string told)

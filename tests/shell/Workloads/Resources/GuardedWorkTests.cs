@@ -155,7 +155,8 @@ public sealed class GuardedWorkTests
     private static (int Samples, long AgeMs) FirstOver(ResourceKill kill)
     {
         var first = kill.Samples.Count - 1;
-        while (first > 0 && kill.Samples[first - 1].Raw >= kill.KillAt) first--;
+        // A sample that meets a fork can be too low, and the guard filters out a single one.
+        while (kill.Samples.Take(first).TakeLast(2).Any(sample => sample.Raw >= kill.KillAt)) first--;
         return (kill.Samples.Count - first, kill.Samples[first].AgeMs);
     }
 
