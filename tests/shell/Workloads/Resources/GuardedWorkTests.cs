@@ -155,17 +155,17 @@ public sealed class GuardedWorkTests
     private static (int Samples, long AgeMs) FirstOver(ResourceKill kill)
     {
         var first = kill.Samples.Count - 1;
-        // A sample that meets a fork can be too low, and the guard filters out a single one.
-        while (kill.Samples.Take(first).TakeLast(2).Any(sample => sample.Raw >= kill.KillAt)) first--;
+        while (first > 0 && kill.Samples[first - 1].Raw >= kill.KillAt) first--;
         return (kill.Samples.Count - first, kill.Samples[first].AgeMs);
     }
 
     private static string Mark() => $"{71 + Random.Shared.Next(20)}.{Random.Shared.Next(1, 1_000_000_000)}";
 
-    // Grows to 70 MB in steps of 4 and stays there, below the kernel's limit.
+    // Grows to 70 MB in steps of 4 and stays there, below the kernel's limit. In another locale, gawk would
+    // also keep a wide copy of the text.
     private static WorkflowSpec Leak(string before, int mebibytes) => Within(
         mebibytes,
-        before + "exec awk 'BEGIN{s=\"x\"; while(length(s)<4000000) s=s s; "
+        before + "LC_ALL=C exec awk 'BEGIN{s=\"x\"; while(length(s)<4000000) s=s s; "
             + "for(i=0;i<15;i++){a[i]=s i; system(\"sleep 0.1\")}; system(\"sleep 20\")}'");
 
     private static WorkflowSpec Within(int mebibytes, string script) => Attempts.Shell(script) with
