@@ -87,11 +87,8 @@ internal sealed class ParallelSender(
         var request = iteration.Current.Step.Request;
         if (request.AssetHosts is null || (!view.IsPage && request.MoreAssets.Count == 0)) return null;
 
-        // What a piece of HTML names belongs to the page that the script has put it in.
-        var url = view.Site.ToUrl();
-        var isPiece = iteration.Current.Role == RequestRole.Script && !HtmlPieces.IsWhole(view.Body);
-        if (!isPiece || _open?.HasServerOf(url) != true) _open = url;
-
+        var isOfScript = iteration.Current.Role == RequestRole.Script;
+        _open = HtmlPieces.FindPage(_open, view.Site.ToUrl(), isOfScript, view.Body);
         var page = new PageAssets(_open, request, _cache ??= new AssetCache(), view.Cookies);
         var wanted = page.FindAll(view, load.Parts, load.Now);
         if (wanted.Count > JobLimits.ParallelMax)

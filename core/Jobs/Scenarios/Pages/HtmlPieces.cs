@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Pages;
 
@@ -7,6 +8,11 @@ public static class HtmlPieces
 {
     // A comment or a warning of the server may come first.
     private const int StartLength = 1024;
+
+    /// <summary>The page that a response's assets belong to. For a piece, that is the open one.</summary>
+    /// <param name="url">Of the response.</param>
+    public static PageUrl FindPage(PageUrl? open, PageUrl url, bool isOfScript, ReadOnlySpan<byte> body) =>
+        isOfScript && open is not null && open.HasServerOf(url) && !IsWhole(body) ? open : url;
 
     public static bool IsWhole(ReadOnlySpan<byte> body)
     {

@@ -40,8 +40,7 @@ internal sealed class HarAssets(ConvertedJob job, IReadOnlyList<string> hosts)
         if (entry.LacksBody) AllowHost(step.Json, "");
 
         var (html, references) = (Encoding.UTF8.GetBytes(entry.Body), new List<NamedAsset>());
-        var isPiece = entry.IsOfScript && !HtmlPieces.IsWhole(html);
-        var page = _open = isPiece && _open?.HasServerOf(entry.PageUrl) == true ? _open : entry.PageUrl;
+        var page = _open = HtmlPieces.FindPage(_open, entry.PageUrl, entry.IsOfScript, html);
         var from = page.WithBase(_queries.FindAssets(html, references));
         var named = references.Select(asset => from.Resolve(asset.Reference)).OfType<PageUrl>()
             .Where(url => url.Host == page.Host || IsKept(url));

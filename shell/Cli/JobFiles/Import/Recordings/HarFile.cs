@@ -205,7 +205,7 @@ internal sealed class HarFile
                 + "visitor does, remove If-None-Match and If-Modified-Since");
         var hasBody = HarBody.TryAddTo(request, entry.Request, _job);
         var step = RequestParts.StepOf(request, _job);
-        if (!hasBody) step["undecided"] = "the recording has lost its body";
+        if (!hasBody) RecordedStep.Ask(step, "the recording has lost its body");
         return step;
     }
 

@@ -40,11 +40,7 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
 
     /// <summary>The word at the end of its redirect, if the server has made that of what the user typed.
     /// </summary>
-    public string? Slug => Writes && exchange.Entries.Count > 1
-        && exchange.Last.Url!.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) is [.., _, var last]
-        && Regex.IsMatch(exchange.First.Sent, $@"(?i)(=|\r\n|"":"")({Regex.Escape(last.Split('-')[0])})\b")
-            ? last
-            : null;
+    public string? Slug { get; } = FindSlug(exchange);
 
     /// <summary>A step with the body that this one has in a file; null without such a body.</summary>
     public JsonObject? Filed => json.ContainsKey("bodyFile") && Writes
@@ -60,4 +56,16 @@ internal sealed class RecordedStep(HarExchange exchange, JsonObject json)
         step["undecided"] = step["undecided"] is { } earlier ? $"{earlier}; {question}" : question;
 
     public override string ToString() => $"{new RecordedRequest(exchange.First.Method, exchange.First.Url!)}";
+
+    private static string? FindSlug(HarExchange exchange)
+    {
+        if (exchange.Entries.Count == 1 || exchange.First is { Writes: false, IsLostPost: false })
+            return null;
+
+        var segments = exchange.Last.Url!.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        if (segments is not [.., _, var last]) return null;
+
+        var firstWord = Regex.Escape(last.Split('-')[0]);
+        return Regex.IsMatch(exchange.First.Sent, $@"(?i)(=|\r\n|"":"")({firstWord})\b") ? last : null;
+    }
 }
