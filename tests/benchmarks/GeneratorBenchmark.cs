@@ -1,12 +1,8 @@
-using System.Globalization;
-
 namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>How fast and how exact a worker's load generator is, beside other generators.</summary>
 internal sealed class GeneratorBenchmark : IBenchmark
 {
-    private const int WrongUse = 2;
-
     private static readonly string[] Scripts = [ProgramRace.Script, ProgramRace.Page];
 
     private static readonly string[] Names =
@@ -22,12 +18,13 @@ internal sealed class GeneratorBenchmark : IBenchmark
 
     public int Run(string[] options)
     {
-        var chosen = ValueOf(options, "--case")?.Split(',');
+        var given = new BenchmarkOptions(options);
+        var chosen = given.ValueOf("--case")?.Split(',');
         var (isExact, isPortable) = (options.Contains("--exact"), options.Contains("--portable"));
-        var (seconds, rounds) = (NumberOf(options, "--seconds"), NumberOf(options, "--rounds"));
-        var program = FileOf(options, "--program") ?? GateCluster.Program;
-        var other = FileOf(options, "--against");
-        if (FaultOf(options, chosen, seconds, rounds) is { } wrong) return Refuse(wrong);
+        var (seconds, rounds) = (given.NumberOf("--seconds"), given.NumberOf("--rounds"));
+        var program = given.FileOf("--program") ?? GateCluster.Program;
+        var other = given.FileOf("--against");
+        if (FaultOf(options, chosen, seconds, rounds) is { } wrong) return BenchmarkOptions.Refuse(wrong);
         var cases = GeneratorRace.Cases.Where(one => chosen?.Contains(one.Name) != false).ToList();
         var hasMemory = chosen?.Contains(GeneratorMemory.Case) == true;
         var isPinned = isPortable || options.Contains("--pinned");
@@ -36,7 +33,8 @@ internal sealed class GeneratorBenchmark : IBenchmark
         string[] needed = isExact ? ["wrk", "k6"]
             : isPortable ? ["nginx"]
             : ["nginx", .. cases.Select(one => one.Peer), hasMemory || hasScript ? "k6" : "nginx"];
-        if (Launcher.FaultOf([program, other ?? program, .. needed]) is { } fault) return Refuse(fault);
+        if (Launcher.FaultOf([program, other ?? program, .. needed]) is { } fault)
+            return BenchmarkOptions.Refuse(fault);
 
         // A system's own settings can choose a curve that makes each handshake several times slower.
         Environment.SetEnvironmentVariable("OPENSSL_CONF", "/dev/null");
@@ -88,20 +86,4 @@ internal sealed class GeneratorBenchmark : IBenchmark
             ? $"--portable has no case '{alone}'"
             : null;
     }
-
-    private static string? FileOf(string[] options, string option) =>
-        ValueOf(options, option) is { } file ? Path.Combine(Environment.CurrentDirectory, file) : null;
-
-    private static int Refuse(string fault)
-    {
-        Console.Error.WriteLine(fault);
-        return WrongUse;
-    }
-
-    private static string? ValueOf(string[] options, string option) =>
-        Array.IndexOf(options, option) is >= 0 and var at ? options.ElementAtOrDefault(at + 1) ?? "" : null;
-
-    private static int? NumberOf(string[] options, string option) =>
-        ValueOf(options, option) is not { } text ? null
-        : int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

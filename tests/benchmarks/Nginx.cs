@@ -15,6 +15,10 @@ internal sealed class Nginx : IDisposable
     /// <summary>Of <c>/page</c>, each <c>/assets/N.png</c> from 0.</summary>
     public const int Assets = 40;
 
+    /// <summary>The folder whose files it serves with the type and encoding that their endings name.
+    /// </summary>
+    public const string Drawn = "drawn";
+
     private const int LargeBytes = 100_000;
     private const int ConnectionsMax = 131_072;
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
@@ -148,7 +152,7 @@ internal sealed class Nginx : IDisposable
           client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
           uwsgi_temp_path temp; scgi_temp_path temp;
           access_log off; log_format resumed $ssl_session_reused;
-          keepalive_requests 1000000000; keepalive_timeout 10m;
+          keepalive_requests 1000000000; keepalive_timeout 10m; client_max_body_size 0;
           open_file_cache max=8; output_buffers 1 128k; root .;
           ssl_certificate server.pem; ssl_certificate_key server.key; ssl_protocols TLSv1.3;
           server {
@@ -164,6 +168,11 @@ internal sealed class Nginx : IDisposable
               return 200 '{"id":2,"name":"cup"}';
             }
             location = /page { default_type text/html; }
+            location /{{Drawn}}/ {
+              types { application/json json gzip br; text/html html; text/xml xml; text/event-stream sse; }
+              charset utf-8; sendfile on;
+              location ~ \.(gzip|br)$ { add_header Content-Encoding $1; }
+            }
             location /assets/ { return 200 ok; }
             location = /status { stub_status; }
           }

@@ -45,6 +45,15 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
         return this;
     }
 
+    /// <summary>For another thread. Both have the same regular expressions, as each takes megabytes.
+    /// </summary>
+    public ResponseParts CopyWith(IResponseQueries own)
+    {
+        var copy = new ResponseParts(own);
+        foreach (var (pattern, regex) in _patterns) copy._patterns.Add(pattern, regex);
+        return copy;
+    }
+
     /// <summary>Null unless a query took too long since the last call. Its rule then proves nothing.
     /// </summary>
     internal string? TakeOverdue()

@@ -7,6 +7,7 @@ using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator.Loop;
+using Hyperscale.Det.Shell.Load.Generator.Queries;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Shell.Load.Generator.Tables;
@@ -47,8 +48,14 @@ internal sealed class HttpLoad : IDisposable
         _shown = new ShownRequests(scenario, onEach);
 
         var loops = Math.Clamp(_load.Config.CountLoops(), host.LoopsMin, LoadLoop.CountMax);
-        _loops = [.. Enumerable.Range(0, loops).Select(index =>
-            new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown))];
+        var steps = _load.Program.Scenario.Steps;
+        var parts = new ResponseParts().ReadyFor(steps);
+        _loops =
+        [
+            .. Enumerable.Range(0, loops).Select(index => new LoadLoop(
+                _origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown,
+                parts.CopyWith(ResponseQueries.ReadyFor(steps)))),
+        ];
         var plan = new ThreadPlan(
             _load.Config.Cores, Math.Min(loops, host.Processors), _load.Config.HasRate,
             config.Workflow.Budget is not null);

@@ -26,8 +26,8 @@ public static class JsonSearch
             foreach (var part in path.Parts)
             {
                 var isThere = part.Name is null
-                    ? ToElement(ref reader, part.Index)
-                    : ToMember(ref reader, part.Name);
+                    ? ToElement(ref reader, ref json, part.Index)
+                    : ToMember(ref reader, ref json, part.Name);
                 if (!isThere) return null;
             }
 
@@ -67,6 +67,9 @@ public static class JsonSearch
     /// <summary>Whether it is the beginning of an object or a list that never ends.</summary>
     public static bool IsCut(ReadOnlySpan<byte> json)
     {
+        if (json.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] && JsonBrackets.FindEnd(json) >= 0)
+            return false;
+
         var reader = new Utf8JsonReader(json, isFinalBlock: false, new JsonReaderState(Options));
         try
         {
@@ -87,7 +90,7 @@ public static class JsonSearch
         return new FoundValue(Encoding.UTF8.GetString(json[start..(int)reader.BytesConsumed]), IsJson: true);
     }
 
-    private static bool ToMember(ref Utf8JsonReader reader, string name)
+    private static bool ToMember(ref Utf8JsonReader reader, ref ReadOnlySpan<byte> json, string name)
     {
         if (reader.TokenType != JsonTokenType.StartObject) return false;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
@@ -95,34 +98,47 @@ public static class JsonSearch
             var isFound = reader.ValueTextEquals(name);
             reader.Read();
             if (isFound) return true;
-            reader.Skip();
+            Skip(ref reader, ref json);
         }
 
         return false;
     }
 
-    private static bool ToElement(ref Utf8JsonReader reader, int index)
+    private static bool ToElement(ref Utf8JsonReader reader, ref ReadOnlySpan<byte> json, int index)
     {
         if (reader.TokenType != JsonTokenType.StartArray) return false;
-        if (index < 0) index += CountOf(reader);
+        if (index < 0) index += CountOf(reader, json);
         if (index < 0) return false;
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             if (index-- == 0) return true;
-            reader.Skip();
+            Skip(ref reader, ref json);
         }
 
         return false;
     }
 
+    /// <summary>Goes to the end of an object or a list, without reading what is in it.</summary>
+    /// <param name="json">What the reader reads.</param>
+    private static void Skip(ref Utf8JsonReader reader, ref ReadOnlySpan<byte> json)
+    {
+        if (reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray)) return;
+
+        var value = json[(int)reader.TokenStartIndex..];
+        var end = JsonBrackets.FindEnd(value);
+        json = end < 0 ? [] : value[end..];
+        reader = new Utf8JsonReader(json, isFinalBlock: true, reader.CurrentState);
+        reader.Read();
+    }
+
     // The reader is a copy.
-    private static int CountOf(Utf8JsonReader reader)
+    private static int CountOf(Utf8JsonReader reader, ReadOnlySpan<byte> json)
     {
         var count = 0;
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             count++;
-            reader.Skip();
+            Skip(ref reader, ref json);
         }
 
         return count;

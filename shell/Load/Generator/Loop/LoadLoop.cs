@@ -2,7 +2,6 @@ using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Load.Generator.Queries;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
@@ -64,12 +63,12 @@ internal sealed class LoadLoop : IDisposable
     /// <param name="index">Among the <paramref name="loops"/> of the load.</param>
     /// <param name="requests">Of each step, only for this loop.</param>
     public LoadLoop(
-        Origins origins, SharedLoad load, int index, int loops, StepRequest[] requests, ShownRequests shown)
+        Origins origins, SharedLoad load, int index, int loops, StepRequest[] requests, ShownRequests shown,
+        ResponseParts parts)
     {
         (Origins, Requests, _shown) = (origins, requests, shown);
         (Host, Sockets) = (origins.Host, origins.Host.Sockets);
         var scenario = load.Program.Scenario;
-        var parts = new ResponseParts(ResponseQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
         _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
         (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Config.IsOnce);
         Sources = new SourceAddresses(Sockets, scenario.SourceAddresses, index, _machine.OnNote);

@@ -4,7 +4,9 @@ using AngleSharp.Css.Dom;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using AngleSharp.Html.Parser;
+using AngleSharp.Text;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Shell.Load.Generator.Queries.Excerpts;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 
@@ -19,33 +21,64 @@ internal sealed partial class CssQueries : IQueryLanguage
 
     private readonly HtmlParser _parser;
     private readonly ParsedQueries<ISelector> _selectors = new(SelectorOf);
+    private readonly ParsedQueries<SelectorNeeds> _needs = new(query => (SelectorNeeds.Find(query), null));
 
-    // Of the page that is being parsed.
+    // These three are of the page that is being parsed.
     private FormOwners? _owners;
+    private IElement? _last;
+    private int _count;
 
-    public CssQueries() =>
-        _parser = new(new HtmlParserOptions { OnCreated = (element, at) => _owners?.OnCreated(element, at) });
+    public CssQueries() => _parser = new(new HtmlParserOptions { OnCreated = OnCreated });
 
     public string? FaultOf(string query) => _selectors[query].Fault;
 
     public IParsedBody? Parse(ReadOnlySpan<byte> body, string? type, out string? fault)
     {
         if (body.StartsWith("\uFEFF"u8)) body = body[3..];
-        var text = Encoding.UTF8.GetString(body);
         type = type?.Split(';')[0].Trim().ToLowerInvariant();
         var isXml = type is "text/xml" or "application/xml" or [.., '+', 'x', 'm', 'l'];
-        if (isXml || (type != "text/html" && LooksLikeXml(text)))
+        if (type != "text/html" && Encoding.UTF8.GetString(body) is var text && (isXml || LooksLikeXml(text)))
         {
             var xml = XmlPage.Read(text, _parser.ParseDocument(""), _selectors, out fault);
             // XHTML has the entities of HTML, which only its DTD names.
             if (xml is not null || (isXml && type != "application/xhtml+xml")) return xml;
         }
 
-        var owners = _owners = new FormOwners(text);
-        var elements = ElementsOf(_parser.ParseDocument(text).DocumentElement);
-        _owners = null;
-        fault = elements is null ? $"the HTML has more than {DepthMax} levels" : null;
-        return elements is null ? null : new Page(elements, owners, _selectors);
+        fault = null;
+        return new HtmlPage(body.ToArray(), this);
+    }
+
+    /// <summary>Null if the selector is malformed, or needs the whole page.</summary>
+    public SelectorNeeds? FindNeeds(string query) => FaultOf(query) is null ? _needs[query].Parsed : null;
+
+    /// <summary>Null if it has more than <see cref="DepthMax"/> levels.</summary>
+    public HtmlTree? BuildTree(string html)
+    {
+        var owners = _owners = new FormOwners(html);
+        try
+        {
+            var elements = ElementsOf(_parser.ParseDocument(html).DocumentElement);
+            return elements is null ? null : new HtmlTree(elements, owners, _selectors);
+        }
+        catch (InsufficientExecutionStackException)
+        {
+            return null;
+        }
+        finally
+        {
+            (_owners, _last) = (null, null);
+        }
+    }
+
+    // The parser's time for a tag grows with the depth, so it must not read a deep page to its end.
+    private void OnCreated(IElement element, TextPosition at)
+    {
+        if (_owners is null) return;
+        if (++_count % DepthMax == 0 && _last?.Ancestors().Count() > DepthMax)
+            throw new InsufficientExecutionStackException();
+
+        _last = element;
+        _owners.OnCreated(element, at);
     }
 
     // It has a declaration, or its first element is none of HTML.
@@ -77,30 +110,5 @@ internal sealed partial class CssQueries : IQueryLanguage
         }
 
         return elements;
-    }
-
-    // A browser shows the blanks of these elements, or hands them on.
-    private static string TextOf(IElement element) => element.LocalName is "pre" or "textarea" or "script"
-        ? element.TextContent
-        : string.Join(' ', element.TextContent.Split(Blanks, StringSplitOptions.RemoveEmptyEntries));
-
-    private sealed class Page(List<IElement> elements, FormOwners owners, ParsedQueries<ISelector> selectors)
-        : IParsedBody
-    {
-        public string? Find(string query, string? attribute, List<FoundValue> found, int countMax) =>
-            TimedSelectors.Find(
-                selectors[query].Parsed, elements,
-                element => attribute is null ? TextOf(element) : element.GetAttribute(attribute), found,
-                countMax);
-
-        public PageControl? Click(string query, out string fault)
-        {
-            var match = (IElement?)null;
-            fault = TimedSelectors.Find(selectors[query].Parsed, elements, Take, [], countMax: 1)
-                ?? PageControl.NoElement;
-            return match is null ? null : new PageControls(elements, owners).Click(match, out fault);
-
-            string Take(IElement element) => (match = element).LocalName;
-        }
     }
 }

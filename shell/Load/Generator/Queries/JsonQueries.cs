@@ -25,7 +25,7 @@ internal sealed partial class JsonQueries : IQueryLanguage
         MaxDepth = DepthMax + 1,
     };
 
-    private readonly ParsedQueries<JsonPath> _paths = new(PathOf);
+    private readonly ParsedQueries<ParsedPath> _paths = new(PathOf);
 
     // The library's table of functions is not for several threads, so this runs once and before any path.
     static JsonQueries()
@@ -43,7 +43,8 @@ internal sealed partial class JsonQueries : IQueryLanguage
         if (body.StartsWith("\uFEFF"u8)) body = body[3..];
         try
         {
-            return new Document(JsonNode.Parse(body, null, new() { MaxDepth = DepthMax }), _paths);
+            return new Document(
+                JsonDocument.Parse(body.ToArray(), new() { MaxDepth = DepthMax }).RootElement, _paths);
         }
         catch (JsonException)
         {
@@ -52,14 +53,14 @@ internal sealed partial class JsonQueries : IQueryLanguage
         }
     }
 
-    private static (JsonPath?, string?) PathOf(string query)
+    private static (ParsedPath?, string?) PathOf(string query)
     {
         try
         {
             // Faults name places in the path as it was written.
             var written = JsonPath.Parse(query);
             var timed = Token().Replace(query, found => found.Value == "?" ? "?in_time(1) && " : found.Value);
-            return (timed == query ? written : JsonPath.Parse(timed), null);
+            return (new(timed == query ? written : JsonPath.Parse(timed), QuickJsonPath.Find(written)), null);
         }
         catch (PathParseException e)
         {
@@ -75,6 +76,20 @@ internal sealed partial class JsonQueries : IQueryLanguage
     private static FoundValue ValueOf(JsonNode? node) => node?.GetValueKind() == JsonValueKind.String
         ? new FoundValue(node.GetValue<string>())
         : new FoundValue(node?.ToJsonString(AsWritten) ?? "null", IsJson: true);
+
+    private static FoundValue ValueOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.String => new FoundValue(value.GetString()!),
+        JsonValueKind.Object or JsonValueKind.Array => ValueOf(NodeOf(value)),
+        _ => new FoundValue(value.GetRawText(), IsJson: true),
+    };
+
+    private static JsonNode? NodeOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => JsonObject.Create(value),
+        JsonValueKind.Array => JsonArray.Create(value),
+        _ => JsonValue.Create(value),
+    };
 
     // Each further descent visits a node once for each node above it.
     private static double VisitsOf(JsonNode? node, int depth, int descents) =>
@@ -95,14 +110,27 @@ internal sealed partial class JsonQueries : IQueryLanguage
         public bool Evaluate(JsonNode? _) => QueryClock.Check();
     }
 
-    private sealed class Document(JsonNode? root, ParsedQueries<JsonPath> paths) : IParsedBody
+    /// <param name="Quick">Null if only the library can follow it.</param>
+    private sealed record ParsedPath(JsonPath OfLibrary, QuickJsonPath? Quick);
+
+    private sealed class Document(JsonElement document, ParsedQueries<ParsedPath> paths) : IParsedBody
     {
+        private JsonNode? _root;
+
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
         {
-            var (path, fault) = paths[query];
-            if (path is null) return $"the path with its values is not valid ({fault})";
+            var (parsed, fault) = paths[query];
+            if (parsed is not var (path, quick)) return $"the path with its values is not valid ({fault})";
             try
             {
+                var values = new List<JsonElement>();
+                if (quick?.TryAdd(document, values) == true)
+                {
+                    found.AddRange(values.Take(countMax - found.Count).Select(ValueOf));
+                    return null;
+                }
+
+                var root = _root ??= NodeOf(document);
                 if (query.AsSpan().Count("..") > 1
                     && Token().Matches(query).Count(token => token.Value == "..") is > 1 and var descents
                     && VisitsOf(root, descents - 1, descents) > VisitsMax) return IResponseQueries.Overdue;

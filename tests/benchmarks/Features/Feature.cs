@@ -1,0 +1,69 @@
+namespace Hyperscale.Det.Benchmarks.Features;
+
+/// <summary>One feature of job files, and the cheapest way to do the same in k6.</summary>
+/// <remarks><c>@/</c> stands for the folder of the drawn bodies, and <c>ROOT</c> for a URL that takes
+/// anything.</remarks>
+/// <param name="Steps">In YAML.</param>
+/// <param name="OfK6">An expression of JavaScript that is true if it has worked.</param>
+internal sealed record Feature(string Name, string Steps, string OfK6)
+{
+    private const string Items = "items.json";
+    private const string Cards = "cards.html";
+    private const string Orders = "orders.xml";
+
+    public static IReadOnlyList<Feature> All { get; } =
+    [
+        new("body not read", "{ url: '@/items.json' }", "http.get('@/items.json', dropped).status"),
+        Checking("text", Items, "text: the end", "body.includes('the end')"),
+        Extracting("json, first member", Items, "json: $.token", "json('token')"),
+        Extracting("json, last member", Items, "json: $.last", "json('last')"),
+        Extracting("json, wildcard", Items, "json: '$.items[*].id', match: random", "json('items.#.id')"),
+        Extracting(
+            "json, filter", Items, "json: '$.items[?@.price < 10].id', match: random",
+            "json('items.#(price<10)#.id')"),
+        Extracting("json, descendant", Items, "json: $..last", "json('@dig:last')"),
+        Checking(
+            "json, check of all", Items, "json: '$.items[*].price', above: 0, match: all",
+            "json('items.#(price<=0)#').length === 0"),
+        Extracting("gzip", "items.gzip", "json: $.token", "json('token')"),
+        Extracting("brotli", "items.br", "json: $.token", "json('token')"),
+        Extracting("regex, in the head", Cards, "regex: 'content=\"(\\w+)\"'", "body.match(/content=\"(\\w+)\"/)"),
+        Extracting("regex, at the end", Cards, "regex: 'value=\"(\\w+)\"'", "body.match(/value=\"(\\w+)\"/)"),
+        Extracting(
+            "regex, all links", Cards, "regex: 'href=\"([^\"]+)\"', match: random",
+            "body.match(/href=\"([^\"]+)\"/g)"),
+        Selecting("css, in the head", Cards, "meta[name=csrf-token]", "content"),
+        Selecting("css, at the end", Cards, "input[name=csrf]", "value"),
+        Selecting("css, last row", "rows.html", "tr:last-child input", "value"),
+        Extracting("css, first text", Cards, "css: .card .price", "html().find('.card .price').first().text()"),
+        Extracting(
+            "css, all links", Cards, "css: a.item, attribute: href, match: random",
+            "html().find('a.item').last().attr('href')"),
+        Extracting("css on XML", Orders, "css: total", "html().find('total').text()"),
+        Extracting("xpath", Orders, "xpath: //total", "html().find('total').text()"),
+        Clicking("click on a link", Cards, "#next", "clickLink"),
+        Clicking("click on a form", Cards, "#buy", "submitForm"),
+        Clicking("click beside checkboxes", "rows.html", "#buy", "submitForm"),
+        new("stream", "{ url: '@/events.sse', stream: true, check: { c: { text: done } } }",
+            "http.get('@/events.sse').body.split('\\n\\n').some(event => event === 'data: done')"),
+        new("body from a file", "{ url: ROOT, bodyFile: items.json }", "http.post('ROOT', file).status"),
+        new("multipart", "{ url: ROOT, multipart: [{ name: f, file: items.json }] }",
+            "http.post('ROOT', { f: http.file(file, 'items.json') }).status"),
+    ];
+
+    private static Feature Extracting(string name, string file, string source, string ofResponse) => new(
+        name, $"{{ url: '@/{file}', extract: {{ v: {{ {source} }} }} }}",
+        $"http.get('@/{file}').{ofResponse}");
+
+    private static Feature Checking(string name, string file, string check, string ofResponse) => new(
+        name, $"{{ url: '@/{file}', check: {{ c: {{ {check} }} }} }}", $"http.get('@/{file}').{ofResponse}");
+
+    private static Feature Selecting(string name, string file, string selector, string attribute) =>
+        Extracting(
+            name, file, $"css: '{selector}', attribute: {attribute}",
+            $"html().find('{selector}').attr('{attribute}')");
+
+    private static Feature Clicking(string name, string file, string selector, string method) => new(
+        name, $"{{ url: '@/{file}' }}, {{ click: '{selector}' }}",
+        $"http.get('@/{file}').{method}({{ selector: '{selector}', formSelector: '{selector}' }}).status");
+}

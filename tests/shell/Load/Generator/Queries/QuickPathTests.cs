@@ -1,0 +1,68 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using CsCheck;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Shell.Load.Generator.Queries;
+
+namespace Hyperscale.Det.Tests.Shell.Load.Generator.Queries;
+
+/// <summary>The quick ways through JSON find what the libraries find.</summary>
+public sealed class QuickPathTests
+{
+    private static readonly string[] Leaves =
+    [
+        "1", "2", "2.0", "-0.5", "1e1", "true", "false", "null", "\"x\"", "\"\\u0078\"", "\"1\"", "\"]}\"",
+        "\"\\\\\"", "\"\\\"[\\\\\\\"\"", $"\"{new string('é', 29)}\"",
+    ];
+
+    private static readonly Gen<string> Documents = Gen.Recursive<string>((depth, inner) => depth > 3
+        ? Gen.OneOf<string>(Leaves)
+        : Gen.OneOf(
+            Gen.OneOf<string>(Leaves),
+            inner.Array[0, 4].Select(items => $"[{string.Join(", ", items)}]"),
+            inner.Array[0, 3].Select(values =>
+                $"{{{string.Join(',', values.Select((value, place) => $"\"{"bac"[place]}\": {value}"))}}}")));
+
+    private static readonly Gen<string> Segments = Gen.OneOf<string>(
+        ".a", ".b", "['c']", "[0]", "[-1]", "[*]", ".*", "..a", "..*", "..[1]", "[?@.a < 2]", "[?(@.b >= 2.0)]",
+        "[?@ == 'x']", "[?@.a.b != \"x\"]", "[?@.b == true && @.a <= 10]", "..[?@.a != 1]", "[?@ > -0.5]");
+
+    [Fact]
+    public void A_common_path_finds_what_the_library_finds() => Gen.Select(Documents, Segments.Array[1, 3])
+        .Where((_, segments) => segments.Count(segment => segment.StartsWith("..", StringComparison.Ordinal)) < 2)
+        .Sample(
+            (json, segments) =>
+            {
+                var path = Json.Path.JsonPath.Parse($"${string.Concat(segments)}");
+                var found = new List<JsonElement>();
+
+                Assert.True(QuickJsonPath.Find(path)!.TryAdd(JsonElement.Parse(json), found));
+                Assert.Equal(
+                    path.Evaluate(JsonNode.Parse(json)).Matches.Select(match => Write(match.Value)),
+                    found.Select(value => Write(JsonNode.Parse(value.GetRawText()))));
+            },
+            iter: 5000);
+
+    [Fact]
+    public void A_simple_path_skips_any_value() => Documents.Sample(
+        json => Assert.Equal(
+            "found",
+            JsonSearch.Find(Encoding.UTF8.GetBytes($"[{json},{{\"a\":{json},\"z\":\"found\"}}]"),
+            JsonPath.TryParse("$[-1].z")!)),
+        iter: 2000);
+
+    [Fact]
+    public void A_list_is_cut_wherever_it_ends_too_soon() => Documents.Sample(
+        json =>
+        {
+            var bytes = Encoding.UTF8.GetBytes($"[{json}]");
+
+            Assert.Equal(
+                [bytes.Length],
+                Enumerable.Range(1, bytes.Length).Where(length => !JsonSearch.IsCut(bytes.AsSpan(0, length))));
+        },
+        iter: 300);
+
+    private static string Write(JsonNode? value) => value?.ToJsonString() ?? "null";
+}
