@@ -49,18 +49,19 @@ internal sealed class HtmlPage(byte[] page, CssQueries library) : IParsedBody
     /// </summary>
     private IEnumerable<HtmlTree?> ListTrees(string query, ElementUse use, bool wantsOne)
     {
-        var (needs, countMax) = (_whole.IsBuilt ? null : library.FindNeeds(query), wantsOne ? FirstFew : int.MaxValue);
-        for (; needs is not null; countMax = int.MaxValue)
+        var needs = _whole.IsBuilt ? null : library.FindNeeds(query);
+        for (var countMax = wantsOne ? FirstFew : int.MaxValue; needs is not null; countMax = int.MaxValue)
         {
             _outline ??= new HtmlOutline(page);
             if (HtmlExcerpt.Make(_outline, needs, use, countMax) is not { } excerpt) break;
             if (!excerpt.MayMatch) yield break;
 
             // Many rules together are served better by one tree.
-            _spent += excerpt.Html.Length + CostOfTree;
+            var html = excerpt.Write();
+            _spent += html.Length + CostOfTree;
             if (_spent > page.Length + (2 * CostOfTree)) break;
 
-            yield return library.BuildTree(excerpt.Html);
+            yield return library.BuildTree(html);
             if (!excerpt.IsPartial) yield break;
         }
 

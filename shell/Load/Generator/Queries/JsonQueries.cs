@@ -60,7 +60,8 @@ internal sealed partial class JsonQueries : IQueryLanguage
             // Faults name places in the path as it was written.
             var written = JsonPath.Parse(query);
             var timed = Token().Replace(query, found => found.Value == "?" ? "?in_time(1) && " : found.Value);
-            return (new(timed == query ? written : JsonPath.Parse(timed), QuickJsonPath.Find(written)), null);
+            var quick = QuickJsonPath.Find(written, query);
+            return (new ParsedPath(timed == query ? written : JsonPath.Parse(timed), quick), null);
         }
         catch (PathParseException e)
         {

@@ -9,9 +9,9 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 internal sealed partial class QuickJsonPath
 {
     private const string Comparison = """
-        @(?<path>(\.[A-Za-z_][A-Za-z0-9_]*)*)
-        ( (?<sign>[=!<>]=|[<>]) (?<value>-?(0|[1-9][0-9]{0,17})(\.[0-9]{1,9})?)
-        | (?<sign>[=!]=) (?<value>true|false|'[^'"\\\p{C}]*'|"[^'"\\\p{C}]*") )
+        \s*@(?<path>(\.[A-Za-z_][A-Za-z0-9_]*)*)\s*
+        ( (?<sign>[=!<>]=|[<>])\s*(?<value>-?(0|[1-9][0-9]{0,17})(\.[0-9]{1,9})?)
+        | (?<sign>[=!]=)\s*(?<value>true|false|'[^'"\\\p{C}]*'|"[^'"\\\p{C}]*") )\s*
         """;
 
     private const string Comparisons = $"{Comparison}(&&{Comparison})*";
@@ -21,9 +21,15 @@ internal sealed partial class QuickJsonPath
     private QuickJsonPath(Segment[] segments) => _segments = segments;
 
     /// <summary>Null for other paths.</summary>
-    public static QuickJsonPath? Find(JsonPath path)
+    /// <param name="written">The library does not show the parts of its filters.</param>
+    public static QuickJsonPath? Find(JsonPath path, string written)
     {
-        var segments = path.Segments.Select(FindSegment).OfType<Segment>().ToArray();
+        var filters = new Queue<Match>(Filter().Matches(written));
+        var hasOnlyThese = filters.Count == written.AsSpan().Count('?') && filters.Count
+            == path.Segments.Sum(segment => segment.Selectors.OfType<FilterSelector>().Count());
+        if (!hasOnlyThese) return null;
+
+        var segments = path.Segments.Select(part => FindSegment(part, filters)).OfType<Segment>().ToArray();
         // Several descents need the library's limit on work.
         var isQuick = segments.Length == path.Segments.Length && segments.Count(one => one.Descends) < 2;
         return isQuick ? new QuickJsonPath(segments) : null;
@@ -61,13 +67,13 @@ internal sealed partial class QuickJsonPath
         return !segment.Descends || TryAddChildren(value, found, depth, []);
     }
 
-    private static Segment? FindSegment(PathSegment segment) => segment.Selectors switch
+    private static Segment? FindSegment(PathSegment segment, Queue<Match> filters) => segment.Selectors switch
     {
         [NameSelector selector] => new(segment.IsRecursive) { Name = ToUtf8(selector.Name) },
         [IndexSelector selector] => new(segment.IsRecursive) { Index = selector.Index },
         [WildcardSelector] => new(segment.IsRecursive),
-        [FilterSelector selector] when Filter().Match($"{selector}") is { Success: true } filter =>
-            new(segment.IsRecursive) { Conditions = ReadConditions(filter.Groups) },
+        [FilterSelector] =>
+            new(segment.IsRecursive) { Conditions = ReadConditions(filters.Dequeue().Groups) },
         _ => null,
     };
 
@@ -124,7 +130,7 @@ internal sealed partial class QuickJsonPath
     }
 
     [GeneratedRegex(
-        $@"\A\?({Comparisons}|\({Comparisons}\))\z",
+        $@"\[\s*\?({Comparisons}|\s*\({Comparisons}\)\s*)\]",
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Filter();
 

@@ -57,6 +57,9 @@ internal sealed class HtmlOutline
     /// <summary>Where the outline stops.</summary>
     public int Rest { get; }
 
+    /// <summary>Whether it has reached the end of the page.</summary>
+    public bool IsComplete => Rest == Page.Length;
+
     private HtmlTag OpenTag => _open < 0 ? HtmlTag.Plain : Elements[_open].Tag;
 
     private TagKinds Within => _open < 0 ? TagKinds.None : Elements[_open].Within;
@@ -99,8 +102,8 @@ internal sealed class HtmlOutline
         var tag = element.Tag;
         if (tag.Is(TagKinds.Odd) || tag.Is(Within & NeverInItself) || _depth >= CssQueries.DepthMax / 2)
             return -1;
-        while (OpenTag.Enders.Length > 0 && Has(OpenTag.Enders, tag)) Close(element.Start, lacksEndTag: true);
 
+        EndBefore(element);
         var isPlaced = tag.Parents.Length > 0 ? Has(tag.Parents, OpenTag) : !OpenTag.Is(TagKinds.Strict);
         if (!isPlaced || (tag.Is(TagKinds.Block) && (Within & TagKinds.Paragraph) != 0)) return -1;
         // In the head, only a noscript stays open.
@@ -116,6 +119,17 @@ internal sealed class HtmlOutline
         return next;
     }
 
+    // The start of a row ends the open paragraph, cell and row.
+    private void EndBefore(in OutlinedElement next)
+    {
+        for (var outer = _open; outer >= 0 && Elements[outer].Tag.Enders.Length > 0;)
+        {
+            var isEnded = Has(Elements[outer].Tag.Enders, next.Tag);
+            outer = Elements[outer].Parent;
+            while (isEnded && _open != outer) Close(next.Start, lacksEndTag: true);
+        }
+    }
+
     private int BeginInSvg(OutlinedElement element, bool isSelfClosing)
     {
         var isOfHtml = element.Tag.Is(TagKinds.Block | TagKinds.OfText);
@@ -129,7 +143,8 @@ internal sealed class HtmlOutline
     private bool TryTakeFrame(OutlinedElement element, bool isEnd)
     {
         // Pages often leave their last paragraph open.
-        if (_open >= 0 && !(isEnd && _isInBody && (Within & TagKinds.Svg) == 0)) return false;
+        if (_isInBody) return isEnd && (Within & TagKinds.Svg) == 0;
+        if (_open >= 0) return false;
 
         if (element.Tag.Name == "head") _isAfterHead |= isEnd;
         else if (isEnd) BeginBody(element.Start);

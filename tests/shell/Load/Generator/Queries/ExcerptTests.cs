@@ -50,7 +50,7 @@ public sealed class ExcerptTests
 
     [Fact(Explicit = true)]
     public void So_it_is_for_many_more_pages() =>
-        Gen.Select(Gen.Int, Selectors).Sample((seed, selector) => Compare(Draw(seed), selector), time: 30);
+        Gen.Select(Gen.Int, Selectors).Sample((seed, selector) => Compare(Draw(seed), selector), iter: 100_000);
 
     [Fact]
     public void An_excerpt_has_the_form_that_is_sent() =>
@@ -64,7 +64,7 @@ public sealed class ExcerptTests
 
         var excerpt = HtmlExcerpt.Make(outline, SelectorNeeds.Find("a.item")!, ElementUse.Attribute, 1);
 
-        Assert.Equal("<body><table><tr><td><a href=a class=item></a></td></tr></table>", excerpt!.Html);
+        Assert.Equal("<body><table><tr><td><a href=a class=item></a></td></tr></table>", excerpt!.Write());
     }
 
     private static void Compare(string html, string selector)

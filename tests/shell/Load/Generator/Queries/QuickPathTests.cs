@@ -34,10 +34,10 @@ public sealed class QuickPathTests
         .Sample(
             (json, segments) =>
             {
-                var path = Json.Path.JsonPath.Parse($"${string.Concat(segments)}");
-                var found = new List<JsonElement>();
+                var written = $"${string.Concat(segments)}";
+                var (path, found) = (Json.Path.JsonPath.Parse(written), new List<JsonElement>());
 
-                Assert.True(QuickJsonPath.Find(path)!.TryAdd(JsonElement.Parse(json), found));
+                Assert.True(QuickJsonPath.Find(path, written)!.TryAdd(JsonElement.Parse(json), found));
                 Assert.Equal(
                     path.Evaluate(JsonNode.Parse(json)).Matches.Select(match => Write(match.Value)),
                     found.Select(value => Write(JsonNode.Parse(value.GetRawText()))));
