@@ -18,8 +18,6 @@ internal static class WorkloadConfigs
     private static readonly string[] RuntimeSettings =
     [
         "DOTNET_gcServer=0", "DOTNET_gcConcurrent=0", "DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0",
-        // A large object gets new pages from the system each time, which costs more than to read a body.
-        "DOTNET_GCLOHThreshold=0x300000",
         // A portable socket only notes the time, which needs no second thread.
         "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1",
     ];

@@ -21,6 +21,10 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
     private readonly List<(IParsedBody? Body, string? Fault)> _xml = [];
     private string? _text;
 
+    // The body again. A new string for each large one would cost more than the search.
+    private char[] _letters = [];
+    private int? _letterCount;
+
     // The shortest body on which each query took too long. All users of a thread wait for a query.
     private readonly SortedMap<string, int> _overdueFrom = [];
     private bool _wasOverdue;
@@ -65,10 +69,10 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
     /// <summary>The next search is in another response.</summary>
     public void Forget()
     {
-        _json.Clear();
-        _html.Clear();
-        _xml.Clear();
-        (_text, _wasOverdue) = (null, false);
+        Release(_json);
+        Release(_html);
+        Release(_xml);
+        (_text, _letterCount, _wasOverdue) = (null, null, false);
     }
 
     /// <summary>The first match of a source without a query in a whole body; null if there is none.
@@ -196,10 +200,28 @@ public sealed class ResponseParts(IResponseQueries? queries = null)
         return known[number].Body;
     }
 
+    private static void Release(List<(IParsedBody? Body, string? Fault)> parsed)
+    {
+        foreach (var (body, _) in parsed) body?.Release();
+        parsed.Clear();
+    }
+
     private string? FirstMatch(string pattern, ReadOnlySpan<byte> body)
     {
-        var text = _text ??= Encoding.UTF8.GetString(body);
-        return RegexOf(pattern).Match(text) is { Success: true } match ? TextOf(match, text) : null;
+        if (_letters.Length < body.Length) _letters = new char[body.Length + (body.Length / 4)];
+        var letters = _letters.AsSpan(0, _letterCount ??= Encoding.UTF8.GetChars(body, _letters));
+        var regex = RegexOf(pattern);
+        foreach (var place in regex.EnumerateMatches(letters))
+        {
+            // Only a search in a string gives groups. Anchors look one letter back, and two ahead.
+            var start = Math.Max(0, place.Index - 1);
+            var text = new string(letters[start..Math.Min(place.Index + place.Length + 2, letters.Length)]);
+            var match = regex.Match(text, place.Index - start);
+            if (match.Length != place.Length) match = regex.Match(text = new string(letters), place.Index);
+            return TextOf(match, text);
+        }
+
+        return null;
     }
 
     private Regex RegexOf(string pattern)

@@ -41,6 +41,11 @@ public interface IParsedBody
         fault = "the page is not HTML";
         return null;
     }
+
+    /// <summary>No further query comes, so the next body may have its memory.</summary>
+    void Release()
+    {
+    }
 }
 
 /// <summary>A match in a response.</summary>

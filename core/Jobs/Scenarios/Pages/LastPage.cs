@@ -132,10 +132,11 @@ internal sealed class LastPage(ResponseParts parts, NamedHosts hosts)
         if (!isParsed) parts.Forget();
         parts.Begin();
         var parsed = parts.ParseHtml(html.Body, html.Type);
-        if (!isParsed) parts.Forget();
         fault = parts.Fault ?? "";
         var control = parsed?.Click(query, out fault);
-        return (control, control is null ? html.Url : html.Url.WithBase(ResponseParts.FindBase(parsed)));
+        var from = control is null ? html.Url : html.Url.WithBase(ResponseParts.FindBase(parsed));
+        if (!isParsed) parts.Forget();
+        return (control, from);
     }
 
     /// <param name="IsOwn">Whether it is from the host that its step names.</param>

@@ -39,14 +39,19 @@ internal sealed partial class CssQueries : IQueryLanguage
         var isXml = type is "text/xml" or "application/xml" or [.., '+', 'x', 'm', 'l'];
         if (type != "text/html" && Encoding.UTF8.GetString(body) is var text && (isXml || LooksLikeXml(text)))
         {
-            var xml = XmlPage.Read(text, _parser.ParseDocument(""), _selectors, out fault);
+            var xml = XmlPage.Read(text, this, out fault);
             // XHTML has the entities of HTML, which only its DTD names.
             if (xml is not null || (isXml && type != "application/xhtml+xml")) return xml;
         }
 
         fault = null;
-        return new HtmlPage(body.ToArray(), this);
+        return new HtmlPage(new BodyCopy(body), this);
     }
+
+    public IDocument CreateDocument() => _parser.ParseDocument("");
+
+    /// <summary>Null if it is malformed.</summary>
+    public ISelector? FindSelector(string query) => _selectors[query].Parsed;
 
     /// <summary>Null if the selector is malformed, or needs the whole page.</summary>
     public SelectorNeeds? FindNeeds(string query) => FaultOf(query) is null ? _needs[query].Parsed : null;
@@ -85,7 +90,7 @@ internal sealed partial class CssQueries : IQueryLanguage
     private bool LooksLikeXml(string text) =>
         FirstTag().Match(text) is { Success: true, Groups: [_, { Value: var name }] }
         && (name == "" || name.Contains(':', StringComparison.Ordinal)
-            || _parser.ParseDocument("").CreateElement(name) is IHtmlUnknownElement);
+            || CreateDocument().CreateElement(name) is IHtmlUnknownElement);
 
     [GeneratedRegex(@"\A\s*<(?:\?xml|([A-Za-z_][A-Za-z0-9_.:-]*))")]
     private static partial Regex FirstTag();

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 
 /// <summary>A page for selectors. To build its whole tree costs as much as hundreds of requests, so the
 /// library gets only an excerpt where that gives the same.</summary>
-internal sealed class HtmlPage(byte[] page, CssQueries library) : IParsedBody
+internal sealed class HtmlPage(BodyCopy page, CssQueries library) : IParsedBody
 {
     private static readonly string TooDeep = $"the HTML has more than {CssQueries.DepthMax} levels";
 
@@ -45,6 +45,12 @@ internal sealed class HtmlPage(byte[] page, CssQueries library) : IParsedBody
         return null;
     }
 
+    public void Release()
+    {
+        _outline?.Release();
+        page.Release();
+    }
+
     /// <summary>The next one is needed only if the last has no match. Null stands for one that is too deep.
     /// </summary>
     private IEnumerable<HtmlTree?> ListTrees(string query, ElementUse use, bool wantsOne)
@@ -52,20 +58,20 @@ internal sealed class HtmlPage(byte[] page, CssQueries library) : IParsedBody
         var needs = _whole.IsBuilt ? null : library.FindNeeds(query);
         for (var countMax = wantsOne ? FirstFew : int.MaxValue; needs is not null; countMax = int.MaxValue)
         {
-            _outline ??= new HtmlOutline(page);
+            _outline ??= new HtmlOutline(page.Bytes);
             if (HtmlExcerpt.Make(_outline, needs, use, countMax) is not { } excerpt) break;
             if (!excerpt.MayMatch) yield break;
 
             // Many rules together are served better by one tree.
             var html = excerpt.Write();
             _spent += html.Length + CostOfTree;
-            if (_spent > page.Length + (2 * CostOfTree)) break;
+            if (_spent > page.Bytes.Count + (2 * CostOfTree)) break;
 
             yield return library.BuildTree(html);
             if (!excerpt.IsPartial) yield break;
         }
 
-        if (!_whole.IsBuilt) _whole = (library.BuildTree(Encoding.UTF8.GetString(page)), true);
+        if (!_whole.IsBuilt) _whole = (library.BuildTree(Encoding.UTF8.GetString(page.Bytes)), true);
         yield return _whole.Tree;
     }
 }

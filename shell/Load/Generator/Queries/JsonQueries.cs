@@ -41,13 +41,14 @@ internal sealed partial class JsonQueries : IQueryLanguage
     {
         fault = null;
         if (body.StartsWith("\uFEFF"u8)) body = body[3..];
+        var copy = new BodyCopy(body);
         try
         {
-            return new Document(
-                JsonDocument.Parse(body.ToArray(), new() { MaxDepth = DepthMax }).RootElement, _paths);
+            return new Document(JsonDocument.Parse(copy.Bytes, new() { MaxDepth = DepthMax }), copy, _paths);
         }
         catch (JsonException)
         {
+            copy.Release();
             fault = $"the body is not JSON, or has more than {DepthMax} levels";
             return null;
         }
@@ -114,9 +115,16 @@ internal sealed partial class JsonQueries : IQueryLanguage
     /// <param name="Quick">Null if only the library can follow it.</param>
     private sealed record ParsedPath(JsonPath OfLibrary, QuickJsonPath? Quick);
 
-    private sealed class Document(JsonElement document, ParsedQueries<ParsedPath> paths) : IParsedBody
+    private sealed class Document(JsonDocument document, BodyCopy copy, ParsedQueries<ParsedPath> paths)
+        : IParsedBody
     {
         private JsonNode? _root;
+
+        public void Release()
+        {
+            document.Dispose();
+            copy.Release();
+        }
 
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
         {
@@ -125,13 +133,13 @@ internal sealed partial class JsonQueries : IQueryLanguage
             try
             {
                 var values = new List<JsonElement>();
-                if (quick?.TryAdd(document, values) == true)
+                if (quick?.TryAdd(document.RootElement, values) == true)
                 {
                     found.AddRange(values.Take(countMax - found.Count).Select(ValueOf));
                     return null;
                 }
 
-                var root = _root ??= NodeOf(document);
+                var root = _root ??= NodeOf(document.RootElement);
                 if (query.AsSpan().Count("..") > 1
                     && Token().Matches(query).Count(token => token.Value == "..") is > 1 and var descents
                     && VisitsOf(root, descents - 1, descents) > VisitsMax) return IResponseQueries.Overdue;

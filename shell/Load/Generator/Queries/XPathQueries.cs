@@ -69,7 +69,7 @@ internal sealed partial class XPathQueries : IQueryLanguage
         {
             get
             {
-                Used.Add(base.Prefix);
+                if (base.Prefix != "") Used.Add(base.Prefix);
                 return base.Prefix;
             }
         }

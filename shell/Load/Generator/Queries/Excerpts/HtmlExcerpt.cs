@@ -10,14 +10,19 @@ internal enum ElementUse : byte { Attribute, Text, Click }
 internal sealed class HtmlExcerpt
 {
     private readonly HtmlOutline _outline;
+    private readonly SelectorNeeds _needs;
+    private readonly SiblingPlaces? _places;
     private readonly Kept[] _kept;
     private int _candidates;
 
     // The end of the last form whose fields are kept.
     private int _formsEnd;
 
-    private HtmlExcerpt(HtmlOutline outline) =>
-        (_outline, _kept) = (outline, new Kept[outline.Elements.Length]);
+    private HtmlExcerpt(HtmlOutline outline, SelectorNeeds needs)
+    {
+        (_outline, _needs, _kept) = (outline, needs, new Kept[outline.Elements.Length]);
+        _places = needs.NamesPlaces ? new SiblingPlaces(outline) : null;
+    }
 
     private enum Kept : byte { Not, Tags, Whole }
 
@@ -33,26 +38,31 @@ internal sealed class HtmlExcerpt
     public static HtmlExcerpt? Make(HtmlOutline outline, SelectorNeeds needs, ElementUse use, int countMax)
     {
         // A late tag of these gives its attributes to the element around all others.
-        var rest = outline.Page.AsSpan(outline.Rest);
+        var rest = outline.Page[outline.Rest..];
         if (HtmlBytes.Contains(rest, "<body"u8) || HtmlBytes.Contains(rest, "<html"u8)) return null;
+        if (needs.NamesPlaces && (!outline.IsComplete || outline.HasMovedImage)) return null;
 
-        var excerpt = new HtmlExcerpt(outline);
+        var excerpt = new HtmlExcerpt(outline, needs);
         if (use == ElementUse.Click && excerpt.HasFieldThatNamesForm()) return null;
-        // The rest may move elements, and so change which match is the first.
-        if (!excerpt.TryKeepCandidates(needs, use, outline.IsComplete ? countMax : int.MaxValue)) return null;
+        // The rest may move elements, and so change which match is the first. Siblings may match too.
+        var mayStop = outline.IsComplete && !needs.NamesPlaces;
+        if (!excerpt.TryKeepCandidates(use, mayStop ? countMax : int.MaxValue)) return null;
+        if (!excerpt.MayMatch) return excerpt;
 
         if (!outline.IsComplete) excerpt.KeepOpen(use);
-        if (excerpt.MayMatch)
-            excerpt.KeepAround(needs, keepsAll: needs.NamesParent || use == ElementUse.Click);
+        excerpt.KeepAround(keepsAll: needs.NamesParent || needs.NamesPlaces || use == ElementUse.Click);
+        foreach (var part in needs.Matched.Concat(needs.Around).Where(part => part.Place != 0))
+            excerpt.KeepSiblings(part);
         return excerpt;
     }
 
     public string Write()
     {
         var (html, open, written) = (new ArrayBufferWriter<byte>(1024), new Stack<int>(), 0);
-        var (page, rest) = (_outline.Page, _outline.Rest);
+        var page = _outline.Page;
+        var rest = _outline.Rest;
         // The doctype decides how classes are compared.
-        html.Write(page.AsSpan(0, Elements.IsEmpty ? rest : Elements[0].Start));
+        html.Write(page[..(Elements.IsEmpty ? rest : Elements[0].Start)]);
         for (var i = 0; i < _kept.Length; i++)
         {
             if (_kept[i] == Kept.Not || Elements[i].Start < written) continue;
@@ -60,32 +70,38 @@ internal sealed class HtmlExcerpt
             ref readonly var element = ref Elements[i];
             WriteEnds(html, open, until: element.Start);
             written = Math.Min(_kept[i] == Kept.Whole ? element.End : element.EndOfTag, rest);
-            html.Write(written == element.Start ? "<body>"u8 : page.AsSpan(element.Start..written));
+            if (element.EndOfTag == element.Start) WriteTag(html, "<"u8, element);
+            html.Write(page[element.Start..written]);
             if (written < element.End || element.LacksEndTag) open.Push(i);
         }
 
         WriteEnds(html, open, until: rest);
-        html.Write(page.AsSpan(rest));
+        html.Write(page[rest..]);
         return Encoding.UTF8.GetString(html.WrittenSpan);
     }
 
     private void WriteEnds(ArrayBufferWriter<byte> html, Stack<int> open, int until)
     {
         while (open.TryPeek(out var last) && Elements[last].End <= until)
-        {
-            var name = Elements[open.Pop()].Start + 1;
-            html.Write("</"u8);
-            html.Write(_outline.Page.AsSpan(name..HtmlBytes.FindEndOfName(_outline.Page, name)));
-            html.Write(">"u8);
-        }
+            WriteTag(html, "</"u8, Elements[open.Pop()]);
     }
 
-    private bool TryKeepCandidates(SelectorNeeds needs, ElementUse use, int countMax)
+    private void WriteTag(ArrayBufferWriter<byte> html, ReadOnlySpan<byte> start, in OutlinedElement element)
+    {
+        var tag = TagOf(element);
+        html.Write(start);
+        html.Write(
+            tag.IsEmpty ? Encoding.ASCII.GetBytes(element.Tag.Name) : tag[1..HtmlBytes.FindEndOfName(tag, 1)]);
+        html.Write(">"u8);
+    }
+
+    private bool TryKeepCandidates(ElementUse use, int countMax)
     {
         for (var i = 0; i < _kept.Length && !IsPartial; i++)
         {
-            if (!Meets(Elements[i], needs.Matched)) continue;
+            if (!Meets(i, _needs.Matched)) continue;
             if (Elements[i].Tag.Is(TagKinds.Frame)) return false;
+            if (_needs.NamesPlaces && _needs.Matched.Length == 1 && !IsPlacedWithin(i)) continue;
 
             IsPartial = ++_candidates > countMax && Elements[i].Start >= _formsEnd;
             if (IsPartial) break;
@@ -119,7 +135,7 @@ internal sealed class HtmlExcerpt
             if (Elements[i].Tag.Is(TagKinds.Field)) _kept[i] = Kept.Whole;
     }
 
-    private void KeepAround(SelectorNeeds needs, bool keepsAll)
+    private void KeepAround(bool keepsAll)
     {
         var hasKept = new bool[_kept.Length];
         var elements = Elements;
@@ -127,17 +143,53 @@ internal sealed class HtmlExcerpt
         {
             ref readonly var element = ref elements[i];
             var isNeeded = hasKept[i]
-                ? keepsAll || element.Tag.Is(TagKinds.Context) || Meets(element, needs.Around)
+                ? keepsAll || element.Tag.Is(TagKinds.Context) || Meets(i, _needs.Around)
                 : element.Tag.Is(TagKinds.Frame);
             if (isNeeded && _kept[i] == Kept.Not) _kept[i] = Kept.Tags;
             if (element.Parent >= 0 && (hasKept[i] || _kept[i] != Kept.Not)) hasKept[element.Parent] = true;
         }
     }
 
-    private bool Meets(in OutlinedElement element, TagNeeds[] choices)
+    private void KeepSiblings(TagNeeds part)
     {
-        foreach (var needs in choices)
-            if (needs.AreMetBy(element.Key, TagOf(element))) return true;
+        var parents = new HashSet<int>();
+        for (var i = 0; i < _kept.Length; i++)
+        {
+            if (_kept[i] != Kept.Not && part.AreMetBy(Elements[i].Key, TagOf(Elements[i])))
+                parents.Add(Elements[i].Parent);
+        }
+
+        for (var i = 0; i < _kept.Length; i++)
+        {
+            var isNeeded = _places!.Decides(i, part.Place) && parents.Contains(Elements[i].Parent);
+            if (isNeeded && _kept[i] == Kept.Not) _kept[i] = Kept.Tags;
+        }
+    }
+
+    // Of all inputs, only those of one row can match "tr:last-child input".
+    private bool IsPlacedWithin(int number)
+    {
+        foreach (var part in _needs.Around)
+        {
+            if (part.Place == 0 || part.Name == "") continue;
+
+            var outer = Elements[number].Parent;
+            while (outer >= 0 && !Meets(outer, part)) outer = Elements[outer].Parent;
+            if (outer < 0) return false;
+        }
+
+        return true;
+    }
+
+    private bool Meets(int number, params ReadOnlySpan<TagNeeds> choices)
+    {
+        ref readonly var element = ref Elements[number];
+        foreach (var part in choices)
+        {
+            if (part.AreMetBy(element.Key, TagOf(element))
+                && (part.Place == 0 || _places!.MayBeAt(number, part.Place))) return true;
+        }
+
         return false;
     }
 
@@ -147,10 +199,10 @@ internal sealed class HtmlExcerpt
         foreach (ref readonly var element in Elements)
             if (element.Tag.Is(TagKinds.Field) && HtmlBytes.Contains(TagOf(element), "form="u8)) return true;
 
-        var rest = _outline.Page.AsSpan(_outline.Rest);
+        var rest = _outline.Page[_outline.Rest..];
         return HtmlBytes.Contains(rest, "form="u8) || HtmlBytes.Contains(rest, "form ="u8);
     }
 
     private ReadOnlySpan<byte> TagOf(in OutlinedElement element) =>
-        _outline.Page.AsSpan(element.Start..element.EndOfTag);
+        _outline.Page[element.Start..element.EndOfTag];
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -5,12 +6,19 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries.Excerpts;
 
 /// <summary>What a start tag must have so that a part of a selector can match it. The library decides
 /// whether it does.</summary>
-/// <param name="Key">Of its name; null for any.</param>
-internal sealed record TagNeeds(ulong? Key, byte[][] Words)
+/// <param name="Name">In lower case; empty for any.</param>
+internal sealed record TagNeeds(string Name, byte[][] Words)
 {
+    public const int Last = -1;
+
+    private readonly ulong? _key = Name == "" ? null : HtmlTag.KeyOf(Name);
+
+    /// <summary>Among the children of its parent: from 1, or <see cref="Last"/>. 0 stands for any.</summary>
+    public int Place { get; init; }
+
     public bool AreMetBy(ulong key, ReadOnlySpan<byte> tag)
     {
-        if (Key is { } wanted && wanted != key) return false;
+        if (_key is { } wanted && wanted != key) return false;
         foreach (var word in Words)
         {
             // An entity can stand for a letter.
@@ -21,7 +29,8 @@ internal sealed record TagNeeds(ulong? Key, byte[][] Words)
     }
 }
 
-/// <summary>Of a selector that looks only at an element and at those around it.</summary>
+/// <summary>Of a selector that looks only at an element, at those around it, and at their places.
+/// </summary>
 /// <param name="Matched">For the element itself, one for each selector of a list.</param>
 /// <param name="NamesParent">Whether it has a <c>&gt;</c>.</param>
 internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Around, bool NamesParent)
@@ -30,8 +39,11 @@ internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Arou
 
     private const string Part = $$"""
         (?<part>(?=[^\s,>])(?>[A-Za-z]{{Name}}|[A-Za-z*])?
-            (?>[.\#]{{Name}}|\[{{Name}}([~|^$*]?=({{Name}}|'[^'\\]*'|"[^"\\]*"))?\])*(?=[\s,>]|\z))
+            (?>[.\#]{{Name}}|\[{{Name}}([~|^$*]?=({{Name}}|'[^'\\]*'|"[^"\\]*"))?\])*)
+        (?<place>:(first-child|last-child|nth-child\([1-9][0-9]{0,5}\))|)(?=[\s,>]|\z)
         """;
+
+    public bool NamesPlaces { get; } = Matched.Concat(Around).Any(part => part.Place != 0);
 
     /// <summary>Null for other selectors.</summary>
     public static SelectorNeeds? Find(string selector)
@@ -39,20 +51,29 @@ internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Arou
         if (Selectors().Match(selector) is not { Success: true } match) return null;
 
         var (matched, around) = (new List<TagNeeds>(), new List<TagNeeds>());
-        foreach (Capture part in match.Groups["part"].Captures)
+        foreach (var (part, place) in match.Groups["part"].Captures.Zip(match.Groups["place"].Captures))
         {
-            var isLast = selector.AsSpan(part.Index + part.Length).TrimStart() is [] or [',', ..];
+            var isLast = selector.AsSpan(place.Index + place.Length).TrimStart() is [] or [',', ..];
             var name = TagName().Match(part.Value).Value.ToLowerInvariant();
-            byte[][] words =
-                [.. Word().Matches(part.Value, name.Length).Select(word => Encoding.ASCII.GetBytes(word.Value))];
-            // The parser makes these where the page has no tag for them.
-            if (isLast && name is "html" or "head" or "body" or "tbody" or "colgroup") return null;
-            if (isLast && name == "" && words is []) return null;
-            (isLast ? matched : around).Add(new TagNeeds(name == "" ? null : HtmlTag.KeyOf(name), words));
+            var words = Word().Matches(part.Value, name.Length)
+                .Select(word => Encoding.ASCII.GetBytes(word.Value)).ToArray();
+            // The parser makes these also where the page has no tag for them.
+            var mayBeFrame = name is "html" or "head" or "body" || (name == "" && words is []);
+            if (mayBeFrame && (isLast || place.Length > 0)) return null;
+
+            (isLast ? matched : around).Add(new TagNeeds(name, words) { Place = ReadPlace(place.Value) });
         }
 
         return new([.. matched], [.. around], selector.Contains('>', StringComparison.Ordinal));
     }
+
+    private static int ReadPlace(string written) => written switch
+    {
+        "" => 0,
+        ":first-child" => 1,
+        ":last-child" => TagNeeds.Last,
+        _ => int.Parse(written.Split('(', ')')[1], CultureInfo.InvariantCulture),
+    };
 
     [GeneratedRegex(
         $@"\A\s*{Part}((?>\s*[,>]\s*|\s+){Part})*\s*\z",

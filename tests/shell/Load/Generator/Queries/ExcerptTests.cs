@@ -42,7 +42,9 @@ public sealed class ExcerptTests
 
     private static readonly Gen<string> Selectors = Gen.OneOf<string>(
         ".x", "a", "a.x", "#f", "div .x", "div > a", "p b", "body > .x", "head .x", "[k='>']", "input[name=i]",
-        "form", "button", "td.x, li", "tbody tr .x", "svg a", "option", "h2 *.x", "p", "title", "b span", "tr");
+        "form", "button", "td.x, li", "tbody tr .x", "svg a", "option", "h2 *.x", "p", "title", "b span", "tr",
+        "tr:last-child td", "li:first-child", ".x:nth-child(2)", "div:last-child > a", ".x:first-child b, p",
+        "tbody", "tbody:nth-child(2) th", "div:first-child :last-child.x");
 
     [Fact]
     public void An_excerpt_has_the_matches_of_the_page() =>
@@ -64,7 +66,21 @@ public sealed class ExcerptTests
 
         var excerpt = HtmlExcerpt.Make(outline, SelectorNeeds.Find("a.item")!, ElementUse.Attribute, 1);
 
-        Assert.Equal("<body><table><tr><td><a href=a class=item></a></td></tr></table>", excerpt!.Write());
+        Assert.Equal("<body><table><tbody><tr><td><a href=a class=item></a></td></tr></tbody></table>", excerpt!.Write());
+    }
+
+    [Theory]
+    [InlineData("b", "1 2|2")]
+    [InlineData("a > B", "3")]
+    [InlineData("r", "0 1 2 3")]
+    [InlineData("a b[k=v]", "2")]
+    public void A_selector_finds_the_same_in_a_part_of_XML(string selector, string texts)
+    {
+        var xml = """<r xmlns:s="s">0 <a><s:b>1 <b k="v">2</b></s:b> <B>3</B></a></r>"""u8;
+        var page = new CssQueries().Parse(xml, "text/xml", out _)!;
+
+        Assert.Equal(texts, Find(page, selector, attribute: null, countMax: 9));
+        Assert.Equal(texts, Find(page, $":is({selector})", attribute: null, countMax: 9));
     }
 
     private static void Compare(string html, string selector)
@@ -82,7 +98,7 @@ public sealed class ExcerptTests
 
         void Same(Func<IParsedBody, string> ask)
         {
-            var (wanted, got) = (ask(whole), ask(new HtmlPage(bytes, library)));
+            var (wanted, got) = (ask(whole), ask(new HtmlPage(new BodyCopy(bytes), library)));
             Assert.True(wanted == got, $"{selector} in {html}\nwhole:   {wanted}\nexcerpt: {got}");
         }
     }

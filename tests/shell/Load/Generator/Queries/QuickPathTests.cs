@@ -1,9 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using CsCheck;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
 using Hyperscale.Det.Shell.Load.Generator.Queries;
+using Hyperscale.Det.Tests.Shell.Load.Generator.Steps;
 
 namespace Hyperscale.Det.Tests.Shell.Load.Generator.Queries;
 
@@ -63,6 +65,23 @@ public sealed class QuickPathTests
                 Enumerable.Range(1, bytes.Length).Where(length => !JsonSearch.IsCut(bytes.AsSpan(0, length))));
         },
         iter: 300);
+
+    [Fact]
+    public void The_first_match_of_an_expression_is_that_in_the_whole_text() => Gen.Select(
+        Gen.String[Gen.Char["ab \né"], 0, 12],
+        Gen.OneOf<string>("(a.*$|a)", @"\b(b+)\b", "^(a)|(b)", "(?m)^(a+)$", @"(b)\Z|bb?", "a(.?)", "(é*)"))
+        .Sample(
+            (text, pattern) =>
+            {
+                var match = Regex.Match(text, pattern, RegexOptions.NonBacktracking);
+                var extract = new JsonObject { ["regex"] = pattern, ["default"] = "none" };
+                var steps = $"{{ url: @/, extract: {{ a: {extract.ToJsonString()} }} }}";
+
+                var scenario = new YamlJob(steps).Read([])!.Workflows[0].Scenario!;
+                Assert.Equal(
+                    match.Success ? match.Groups[1].Value : "none", OneStep.Judge(scenario, text)[0].Actual);
+            },
+            iter: 300);
 
     private static string Write(JsonNode? value) => value?.ToJsonString() ?? "null";
 }
