@@ -25,6 +25,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     private static readonly TimeSpan FlushWithin = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan DiskInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LeadersWithin = TimeSpan.FromSeconds(1);
 
     private readonly EmbeddedClusterOptions _options;
     private readonly NodeServices _services;
@@ -152,8 +153,19 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         _directory.InitOnce(
             $"{_options.Gates} gates and {_options.Datacenters} datacenters of {_options.Managers} managers",
             () => NodeDisk.Init(_plan.Nodes.Select(node => node.Settings), keepsUsed: true));
-        await Task.WhenAll(_plan.Nodes.Select(node => Task.Run(() => Start(node))).ToArray());
+        var managers = Topology.Datacenters.SelectMany(datacenter => datacenter.Managers).ToList();
+        var isServer = _plan.Nodes.ToLookup(
+            node => Topology.Gates.Contains(node.Settings.Id) || managers.Contains(node.Settings.Id));
+        await StartAllAsync(isServer[true]);
+
+        // A manager ignores workers until it leads, and they would try again only after a second.
+        for (var waiting = Stopwatch.StartNew(); waiting.Elapsed < LeadersWithin; await Task.Delay(1))
+            if (managers.Count(manager => NodeOf(manager).Condition!.Leads) >= _options.Datacenters) break;
+        await StartAllAsync(isServer[false]);
     }
+
+    private Task StartAllAsync(IEnumerable<PlannedNode> nodes) =>
+        Task.WhenAll(nodes.Select(node => Task.Run(() => Start(node))).ToArray());
 
     private void Start(PlannedNode planned)
     {

@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results.Series;
 
@@ -22,6 +23,7 @@ public sealed class NodeCondition(INode node)
     private volatile IReadOnlyList<NodeCrash> _crashes = [];
     private volatile string? _whyNotReady;
     private volatile bool _diskHangs;
+    private volatile bool _leads;
     private volatile int _waitingJobs;
     private volatile IReadOnlyList<(string Datacenter, int Cores)> _wantedCores = [];
     private volatile ShownLoads _loads = new(default, [], 0);
@@ -33,6 +35,9 @@ public sealed class NodeCondition(INode node)
 
     /// <inheritdoc cref="IServingNode.DiskHangs"/>
     public bool DiskHangs => _diskHangs;
+
+    /// <summary>Whether it is the leading manager of its datacenter.</summary>
+    public bool Leads => _leads;
 
     /// <inheritdoc cref="GateNode.WaitingJobs"/>
     public int WaitingJobs => _waitingJobs;
@@ -54,6 +59,7 @@ public sealed class NodeCondition(INode node)
     {
         _whyNotReady = (node as IServingNode)?.WhyNotReady(now);
         _diskHangs = node is IServingNode { DiskHangs: true };
+        _leads = node is ManagerNode { Leads: true };
         if (node is not GateNode gate || now < _countAt) return;
         (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
         _wantedCores = gate.CountWantedCores();

@@ -28,6 +28,7 @@ internal sealed class JobEndpoints(
     private readonly JsonResponse _json = new(options.ReadWithin);
     private readonly TokenQuotas _quotas = new(gate, options.Time);
     private readonly GateRemarks _remarks = new(options.TestTarget);
+    private readonly LiveReports _liveReports = new(options.Time);
     private readonly RequestBody _body = new(options.BodyBytesMax, options.BodyBytesTotalMax);
 
     public IReadOnlyList<ApiRoute> Routes =>
@@ -314,8 +315,9 @@ internal sealed class JobEndpoints(
 
         var reader = ReaderOf(context);
         var answer = await reader.AskAsync(new ClientRequest.GetJob(id));
+        var reports = hasReport ? _liveReports : null;
         if (answer is ClientResponse.Status { Job: var job })
-            await new JobEvents(reader, _remarks, options, context, hasReport).RunAsync(job, stopping);
+            await new JobEvents(reader, _remarks, options, context, reports).RunAsync(job, stopping);
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }

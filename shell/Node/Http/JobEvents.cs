@@ -3,11 +3,9 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
-using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Node.Json;
 
@@ -16,10 +14,9 @@ namespace Hyperscale.Det.Shell.Node.Http;
 /// <summary>One reader's server-sent events of one job, from its present state to its end.</summary>
 /// <remarks>A reader that is slower than the job sees fewer states and never an older one: nothing is queued
 /// for it, the gate is asked for the newest state once the last event has left.</remarks>
-/// <param name="hasReport">Whether each event has the merged numbers so far, the current ones and the clock.
-/// </param>
+/// <param name="reports">Null if the events have no report before the job's end.</param>
 internal sealed class JobEvents(
-    JobReader gate, GateRemarks remarks, ApiOptions options, HttpContext context, bool hasReport)
+    JobReader gate, GateRemarks remarks, ApiOptions options, HttpContext context, LiveReports? reports)
 {
     public const string LastIdHeader = "Last-Event-ID";
 
@@ -128,23 +125,29 @@ internal sealed class JobEvents(
 
     private Task SendAsync(JobStatus status, CancellationToken ending)
     {
-        var changes = hasReport ? ChangesWithReport(status) : JobJson.Changes(status);
-        return WriteAsync(
-            $"id: {JobJson.RevisionText(status.Revision)}\nevent: status\ndata: ",
-            remarks.AddTo(changes), ApiJson.Compact.StatusJson, ending);
-    }
-
-    private StatusJson ChangesWithReport(JobStatus status)
-    {
-        var report = JobReport.Of(status);
-        var changes = JobJson.ChangesWithReport(status, report, _latencies);
-        _latencies = report.Totals.Stats.Latency;
-        var now = new WallTime(options.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        return changes with
+        var head = $"id: {JobJson.RevisionText(status.Revision)}\nevent: status\ndata: ";
+        if (reports is null)
         {
-            Clock = JobClock.Of(changes, JobPlan.Of(status.Spec), options.Time),
-            Current = CurrentLoadJson.Of(status, report, now),
-        };
+            var changes = remarks.AddTo(JobJson.Changes(status));
+            return WriteAsync(head, changes, ApiJson.Compact.StatusJson, ending);
+        }
+
+        // Only the last member differs between readers.
+        var (json, latencies) = reports.Get(status, remarks);
+        var recent = _latencies is null ? null : LatencyJson.Of(latencies.Since(_latencies));
+        _latencies = latencies;
+        var end = recent is null
+            ? "}"
+            : $",\"recent\":{JsonSerializer.Serialize(recent, ApiJson.Compact.LatencyJson)}}}";
+        return WithinAsync(
+            async token =>
+            {
+                var writer = context.Response.BodyWriter;
+                writer.Write(Encoding.UTF8.GetBytes(head));
+                writer.Write(json.AsSpan(..^1));
+                await writer.WriteAsync(Encoding.UTF8.GetBytes($"{end}\n\n"), token);
+            },
+            ending);
     }
 
     private Task SendAsync(ProblemJson problem, CancellationToken ending) =>

@@ -24,13 +24,8 @@ public static class JobJson
         Of(status, hasDetails: false, FinalReport(status));
 
     /// <summary>The same with the merged numbers so far.</summary>
-    /// <param name="before">The latencies that the client saw last; null for none.</param>
-    public static StatusJson ChangesWithReport(
-        JobStatus status, JobReport report, LatencyHistogram? before) =>
-        Of(status, hasDetails: false, ReportJson.Of(status, report)) with
-        {
-            Recent = before is null ? null : LatencyJson.Of(report.Totals.Stats.Latency.Since(before)),
-        };
+    public static StatusJson ChangesWithReport(JobStatus status, JobReport report) =>
+        Of(status, hasDetails: false, ReportJson.Of(status, report));
 
     public static AcceptedJson Accepted(
         ClientResponse.Accepted accepted, JobSpec spec, IReadOnlyList<JobNote> notes) => new(

@@ -46,7 +46,8 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
         Clicking("click beside checkboxes", "rows.html", "#buy", "submitForm"),
         new("stream", "{ url: '@/events.sse', stream: true, check: { c: { text: done } } }",
             "http.get('@/events.sse').body.split('\\n\\n').some(event => event === 'data: done')"),
-        new("body from a file", "{ url: ROOT, bodyFile: items.json }", "http.post('ROOT', file).status"),
+        new("body from a file", "{ url: ROOT, bodyFile: items.json, headers: { Content-Type: text/plain } }",
+            "http.post('ROOT', file).status"),
         new("multipart", "{ url: ROOT, multipart: [{ name: f, file: items.json }] }",
             "http.post('ROOT', { f: http.file(file, 'items.json') }).status"),
     ];

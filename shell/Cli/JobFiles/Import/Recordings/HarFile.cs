@@ -90,7 +90,9 @@ internal sealed class HarFile
         var isNamed = reason is null && _assets.IsNamed(exchange);
         var isListed = reason is null && !isNamed && IsListable(exchange);
         var isStep = reason is null && !isNamed && !isListed;
-        _pauses.Add(exchange, isStep, before?.Json);
+        // A user has one WebSocket at a time.
+        if (isStep) SendMessages(before: entry.IsWebSocket ? null : entry.Start);
+        _pauses.Add(exchange, isStep, before?.Messages.LastOrDefault() ?? before?.Json);
         if (reason is not null)
         {
             _leftOut.TryAdd(reason, []);
@@ -119,8 +121,6 @@ internal sealed class HarFile
             ? LostPosts.FindAction(entry, _steps.FindLast(step => step.Exchange.Last.IsPage))
             : null;
         var json = StepOf(entry, action is null ? new(entry.Method, entry.Url!) : new("POST", action));
-        // A user has one WebSocket at a time.
-        SendMessages(before: entry.IsWebSocket ? null : entry.Start);
         var step = new RecordedStep(exchange, json);
         _steps.Add(step);
         if (entry.IsWebSocket)

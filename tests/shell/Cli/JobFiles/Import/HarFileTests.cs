@@ -195,6 +195,16 @@ public sealed class HarFileTests
     }
 
     [Fact]
+    public void The_first_message_of_a_websocket_does_not_wait_for_the_next_request()
+    {
+        const string Greeting = "'_webSocketMessages':[{'type':'send','time':1,'data':'40'}]";
+        var job =
+            Of(Entry("ws://a.test/", 1000, status: 101, more: Greeting), Entry("http://a.test/", 61_000));
+
+        Assert.Equal(["", "1m", ""], ConvertedJobs.StepsOf(job).Select(step => $"{step!["think"]}"));
+    }
+
+    [Fact]
     public void A_websocket_has_its_own_session_and_sends_nothing_to_an_item_that_was_there()
     {
         var job = Of(Entry(
