@@ -21,6 +21,7 @@ public sealed class ProcessWorkloadRunner(
 {
     private readonly object _lock = new();
     private readonly SortedDictionary<AttemptKey, WorkloadProcess> _running = [];
+    private readonly SharedTables _tables = new();
     private long _leaseEnd = WorkloadLease.Endless;
     private volatile bool _isDisposed;
 
@@ -54,7 +55,10 @@ public sealed class ProcessWorkloadRunner(
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             var process = new WorkloadProcess(
-                program, attempt, workflow, memoryLimit, enforcer, Deliver, Files, Rules);
+                program, attempt, workflow, memoryLimit, enforcer, Deliver, Files, Rules)
+            {
+                Tables = _tables,
+            };
             Invariant.Holds(_running.TryAdd(attempt, process));
             process.RenewLease(_leaseEnd);
             process.Start();

@@ -89,6 +89,8 @@ internal sealed class WorkloadProcess
     /// <summary>Ends once the tree is gone and its end was told.</summary>
     public Task Gone => _gone.Task;
 
+    public required SharedTables Tables { get; init; }
+
     public void Start() => new Thread(Run) { IsBackground = true, Name = $"workload {_attempt}" }.Start();
 
     public void Stop(WorkloadSignal signal)
@@ -169,6 +171,7 @@ internal sealed class WorkloadProcess
             var hasDirectory = _workflow.Files.Count > 0 || (isCommand && _rules.GivesDirectory(_workflow));
             if (_fault is null && hasDirectory)
                 directory = _files!.MakeWorkDirectory(_workflow.Files, areCopies: isCommand, user);
+            if (directory is not null && !isCommand) Tables.AddTo(directory, _workflow);
             if (_fault is null) RunProcess(directory);
         }
         catch (ProgramStartException e)

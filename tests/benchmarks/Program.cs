@@ -6,7 +6,7 @@ IBenchmark[] benchmarks =
     new WalBenchmark(), new SubmissionsBenchmark(), new FailoverBenchmark(),
     new GeneratorBenchmark(), new SnapshotBenchmark(), new OverloadBenchmark(), new GrowthBenchmark(),
     new IdleBenchmark(), new ArchiveBenchmark(), new LargeJobsBenchmark(), new SimulatorBenchmark(),
-    new FeaturesBenchmark(),
+    new FeaturesBenchmark(), new CommandsBenchmark(),
 ];
 var chosen = args.Length == 0 ? null : Array.Find(benchmarks, benchmark => benchmark.Name == args[0]);
 if (chosen is not null) return chosen.Run(args[1..]);

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Load.Previews;
 /// <summary>What a preview assumes.</summary>
 /// <param name="Latency">Of every response.</param>
 /// <param name="RowsOf">The rows of a data file, each with the columns of the table.</param>
-public sealed record PreviewSetting(Duration Latency, Func<ProgramTable, TypedValue[][]> RowsOf)
+public sealed record PreviewSetting(Duration Latency, Func<ProgramTable, IReadOnlyList<TypedValue[]>> RowsOf)
 {
     public static readonly Duration UsualLatency = Duration.FromMilliseconds(50);
 

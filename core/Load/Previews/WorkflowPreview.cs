@@ -74,7 +74,7 @@ public sealed record WorkflowPreview(
         where table.Data.Pick == RowPick.Unique
         let numbers = table.IsPerUser ? free.Users : free.RunNumbers
         select new RowsNeeded(
-            table.Data, setting.RowsOf(table).Length,
+            table.Data, setting.RowsOf(table).Count,
             numbers == 0 ? 0 : (table.Lane?.NumberOf(numbers - 1) + 1) ?? numbers, table.Lane is not null)
         {
             DependsOnLatency = table.IsPerUser

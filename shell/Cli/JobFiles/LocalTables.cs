@@ -24,7 +24,7 @@ internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
     }
 
     /// <exception cref="CliException">The file is not on this machine.</exception>
-    public TypedValue[][] RowsOf(ProgramTable used) => Find(used)?.Rows ?? throw new CliException(
+    public IReadOnlyList<TypedValue[]> RowsOf(ProgramTable used) => Find(used)?.Rows ?? throw new CliException(
         ExitCode.Usage,
         $"{Figures.Clean(used.Data.File)}: only the cluster has this file; remove it from 'files' and put it "
         + "beside the job");

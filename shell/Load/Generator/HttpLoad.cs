@@ -37,7 +37,9 @@ internal sealed class HttpLoad : IDisposable
         _host = host;
         _load = new SharedLoad(
             config.ToLoad(scenario) with { IsOnce = onEach is not null },
-            table => DataTable.Read(table, files.Read(table.Data.File)).Rows,
+            table => host.ReadFile(config.FilesDirectory, DataTable.NamePacked(table)) is { } packed
+                ? new PackedRows(packed)
+                : DataTable.Read(table, files.Read(table.Data.File)).Rows,
             () => new AtomicCount());
         var tls = standIn?.Tls ?? (scenario.Tls is null
             ? TlsSettings.Default

@@ -54,7 +54,7 @@ internal sealed class MachineLoad : DrivenLoad
         .Concat(scenario.Data.Where(one => one.Pick == RowPick.Unique).Select(one => $"{one.Name}.id"))
         .Where(name => !scenario.IsPerUser(name));
 
-    private static TypedValue[][] RowsOf(SimProcess process, ProgramTable table)
+    private static IReadOnlyList<TypedValue[]> RowsOf(SimProcess process, ProgramTable table)
     {
         var file = process.Workflow.Files.Single(one => one.Name == table.Data.File);
         return DataTable.Read(table, process.Host.Files.ContentOf(file.Id)!).Rows;

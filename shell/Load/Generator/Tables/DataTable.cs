@@ -1,7 +1,7 @@
+using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Tables;
@@ -12,8 +12,16 @@ namespace Hyperscale.Det.Shell.Load.Generator.Tables;
 /// <param name="Rows">Each has a value for every column that was asked for.</param>
 /// <param name="Warnings">Each names values that may not be what the user meant, a line, and the cure.
 /// </param>
-public sealed record DataTable(TypedValue[][] Rows, IReadOnlyList<string> Warnings)
+public sealed record DataTable(PackedRows Rows, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Under this name, a worker puts the <see cref="PackedRows"/> beside the file.</summary>
+    public static string NamePacked(ProgramTable used)
+    {
+        string?[] parts =
+            [used.Data.File, used.Data.Encoding, .. used.Columns.Select(column => column.Column)];
+        return $"#{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))))}";
+    }
+
     /// <inheritdoc cref="Read(string, byte[], IReadOnlyList{string}, string)"/>
     public static DataTable Read(ProgramTable used, byte[] saved) =>
         Read(used.Data.File, saved, [.. used.Columns.Select(column => column.Column)], used.Data.Encoding);

@@ -10,7 +10,7 @@ internal enum Doubt : byte { Empty, Damaged, OuterSpace, ColumnName }
 /// <param name="columns">Those that the job uses. A column's number is its place here.</param>
 internal sealed class TableBuilder(string file, IReadOnlyList<string> columns)
 {
-    private readonly List<TypedValue[]> _rows = [];
+    private readonly PackedRows.Writer _rows = new(columns.Count);
     private readonly List<string> _warnings = [];
     private readonly SortedDictionary<(int Column, Doubt Doubt), Finding> _findings = [];
 
@@ -47,7 +47,7 @@ internal sealed class TableBuilder(string file, IReadOnlyList<string> columns)
     {
         if (_rows.Count == 0) throw new InvalidDataException($"{file} has no rows");
         var doubts = _findings.Select(one => Describe(one.Key.Doubt, columns[one.Key.Column], one.Value));
-        return new DataTable([.. _rows], [.. _warnings, .. doubts]);
+        return new DataTable(_rows.Finish(), [.. _warnings, .. doubts]);
     }
 
     private int FindColumn(List<string> names, string column)

@@ -152,7 +152,7 @@ public sealed class DataTableTests
             : $"id,{string.Join(',', numbers)}\n{string.Join('\n', numbers)}");
         var before = GC.GetAllocatedBytesForCurrentThread();
 
-        Assert.Equal(3000, DataTable.Read("f", saved, ["id"]).Rows.Length);
+        Assert.Equal(3000, DataTable.Read("f", saved, ["id"]).Rows.Count);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100 * saved.Length);
     }
