@@ -19,7 +19,8 @@ public sealed class SharedLoad
     /// <param name="rowsOf">The rows of a data file, each with the columns of the table.</param>
     /// <param name="newCount">Null if one thread runs all machines.</param>
     public SharedLoad(
-        LoadConfig config, Func<ProgramTable, IReadOnlyList<TypedValue[]>> rowsOf, Func<SharedCount>? newCount = null)
+        LoadConfig config, Func<ProgramTable, IReadOnlyList<TypedValue[]>> rowsOf,
+        Func<SharedCount>? newCount = null)
     {
         Invariant.Holds(config.Vus is null != config.RateMillis is null);
         Config = config;

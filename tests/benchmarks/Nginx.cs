@@ -171,6 +171,7 @@ internal sealed class Nginx : IDisposable
             location /{{Drawn}}/ {
               types { application/json json gzip br; text/html html; text/xml xml; text/event-stream sse; }
               charset utf-8; sendfile on;
+              location ~ ^(.*)/moved$ { return 302 $1/items.json; }
               location ~ \.(gzip|br)$ { add_header Content-Encoding $1; }
             }
             location /assets/ { return 200 ok; }

@@ -24,8 +24,9 @@ internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
     }
 
     /// <exception cref="CliException">The file is not on this machine.</exception>
-    public IReadOnlyList<TypedValue[]> RowsOf(ProgramTable used) => Find(used)?.Rows ?? throw new CliException(
-        ExitCode.Usage,
-        $"{Figures.Clean(used.Data.File)}: only the cluster has this file; remove it from 'files' and put it "
-        + "beside the job");
+    public IReadOnlyList<TypedValue[]> RowsOf(ProgramTable used) =>
+        Find(used)?.Rows ?? throw new CliException(
+            ExitCode.Usage,
+            $"{Figures.Clean(used.Data.File)}: only the cluster has this file; remove it from 'files' and "
+            + "put it beside the job");
 }

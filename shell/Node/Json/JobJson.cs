@@ -6,7 +6,6 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
 

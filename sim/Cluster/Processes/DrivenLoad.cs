@@ -28,7 +28,8 @@ internal abstract class DrivenLoad
     private bool _isOver;
 
     protected DrivenLoad(
-        AttemptKey attempt, WorkflowSpec workflow, ulong seed, Func<ProgramTable, IReadOnlyList<TypedValue[]>> readRows)
+        AttemptKey attempt, WorkflowSpec workflow, ulong seed,
+        Func<ProgramTable, IReadOnlyList<TypedValue[]>> readRows)
     {
         var order = HttpLoadConfig.Of(
             workflow, attempt.Workflow, attempt.Slot.Slot, attempt.Slot.Epoch, attempt.Attempt,

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Jobs.Scenarios.Formulas;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
 using Hyperscale.Det.Shell.Load.Generator.Tables;
@@ -54,7 +53,7 @@ internal sealed class MachineLoad : DrivenLoad
         .Concat(scenario.Data.Where(one => one.Pick == RowPick.Unique).Select(one => $"{one.Name}.id"))
         .Where(name => !scenario.IsPerUser(name));
 
-    private static IReadOnlyList<TypedValue[]> RowsOf(SimProcess process, ProgramTable table)
+    private static PackedRows RowsOf(SimProcess process, ProgramTable table)
     {
         var file = process.Workflow.Files.Single(one => one.Name == table.Data.File);
         return DataTable.Read(table, process.Host.Files.ContentOf(file.Id)!).Rows;

@@ -104,7 +104,7 @@ internal sealed class CommandsBenchmark : IBenchmark
         File.WriteAllLines(Path.Combine(folder, "users.csv"), rows.Prepend("id,name"));
 
         var listed = string.Join(", ", Enumerable.Range(0, steps / 4).Select(number =>
-            $"{{ name: s{number}, url: '{url}login?u=${{users.name}}', extract: {{ t{number}: $.token }} }}"));
+            $"{{ name: s{number}, url: '{url}login?u=${{users.name}}', extract: {{ t: $.token }} }}"));
         var workflows = Enumerable.Range(0, 4).Select(number =>
             $"  - {{ name: w{number}, kind: http, vus: 1, iterations: 1, steps: [{listed}] }}");
         File.WriteAllLines(

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Benchmarks.Features;
 internal sealed class DrawnBodies(int seed, int bytes)
 {
     private static readonly string[] Words =
-        ["red", "cotton", "shirt", "summer", "light", "Größe", "handmade", "warm", "cup", "for", "and", "tea"];
+        ["red", "cotton", "shirt", "summer", "light", "Größe", "handmade", "warm", "cup", "for", "tea"];
 
     private readonly Random _random = new(seed);
 
@@ -22,8 +22,10 @@ internal sealed class DrawnBodies(int seed, int bytes)
             Path.Combine(folder, "orders.xml"),
             $"""<?xml version="1.0"?><orders>{Repeat(Order, "\n")}<total>7</total></orders>""");
         File.WriteAllText(Path.Combine(folder, "events.sse"), Repeat(Event, "") + "data: done\n\n");
-        Pack(Path.Combine(folder, "items.gzip"), json, file => new GZipStream(file, CompressionLevel.Optimal));
-        Pack(Path.Combine(folder, "items.br"), json, file => new BrotliStream(file, CompressionLevel.Optimal));
+        Pack(
+            Path.Combine(folder, "items.gzip"), json, file => new GZipStream(file, CompressionLevel.Optimal));
+        Pack(
+            Path.Combine(folder, "items.br"), json, file => new BrotliStream(file, CompressionLevel.Optimal));
     }
 
     private static void Pack(string path, string text, Func<Stream, Stream> packer)

@@ -27,7 +27,8 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
             "json('items.#(price<=0)#').length === 0"),
         Extracting("gzip", "items.gzip", "json: $.token", "json('token')"),
         Extracting("brotli", "items.br", "json: $.token", "json('token')"),
-        Extracting("regex, in the head", Cards, "regex: 'content=\"(\\w+)\"'", "body.match(/content=\"(\\w+)\"/)"),
+        Extracting(
+            "regex, in the head", Cards, "regex: 'content=\"(\\w+)\"'", "body.match(/content=\"(\\w+)\"/)"),
         Extracting("regex, at the end", Cards, "regex: 'value=\"(\\w+)\"'", "body.match(/value=\"(\\w+)\"/)"),
         Extracting(
             "regex, all links", Cards, "regex: 'href=\"([^\"]+)\"', match: random",
@@ -35,7 +36,8 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
         Selecting("css, in the head", Cards, "meta[name=csrf-token]", "content"),
         Selecting("css, at the end", Cards, "input[name=csrf]", "value"),
         Selecting("css, last row", "rows.html", "tr:last-child input", "value"),
-        Extracting("css, first text", Cards, "css: .card .price", "html().find('.card .price').first().text()"),
+        Extracting(
+            "css, first text", Cards, "css: .card .price", "html().find('.card .price').first().text()"),
         Extracting(
             "css, all links", Cards, "css: a.item, attribute: href, match: random",
             "html().find('a.item').last().attr('href')"),
@@ -46,6 +48,15 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
         Clicking("click beside checkboxes", "rows.html", "#buy", "submitForm"),
         new("stream", "{ url: '@/events.sse', stream: true, check: { c: { text: done } } }",
             "http.get('@/events.sse').body.split('\\n\\n').some(event => event === 'data: done')"),
+        new("assets", "{ url: '@/cards.html', assets: true }",
+            "http.get('@/cards.html').html().find('img, script, link').size() === 0"),
+        new("parallel", "{ url: '@/items.json', repeat: 10, parallel: true }",
+            "http.batch(Array(10).fill(['GET', '@/items.json', null, dropped])).length"),
+        new("redirect", "{ url: '@/moved', redirects: 1 }", "http.get('@/moved', dropped).status"),
+        new("form", "{ url: ROOT, form: { user: 'u${vu}', n: '${run}' } }",
+            "http.post('ROOT', { user: `u${__VU}`, n: __ITER }).status"),
+        new("json body with a formula", "{ url: ROOT, body: { sum: '${sha256(run)}' } }",
+            "http.post('ROOT', JSON.stringify({ sum: sha256(`${__ITER}`, 'hex') })).status"),
         new("body from a file", "{ url: ROOT, bodyFile: items.json, headers: { Content-Type: text/plain } }",
             "http.post('ROOT', file).status"),
         new("multipart", "{ url: ROOT, multipart: [{ name: f, file: items.json }] }",

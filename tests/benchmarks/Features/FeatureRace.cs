@@ -39,6 +39,7 @@ internal sealed class FeatureRace(string folder, string url, string root, int se
         File.WriteAllText(script, $$"""
             import http from 'k6/http';
             import { check } from 'k6';
+            import { sha256 } from 'k6/crypto';
             export const options = { vus: {{Users}}, {{load}},
               thresholds: { checks: ['rate==1'], http_req_failed: ['rate==0'] } };
             const file = {{file}}, dropped = { responseType: 'none' }, worked = { worked: found => !!found };

@@ -11,7 +11,8 @@ internal sealed class HtmlTree(List<IElement> elements, FormOwners owners, Parse
     public string? Find(string query, string? attribute, List<FoundValue> found, int countMax) =>
         TimedSelectors.Find(
             selectors[query].Parsed, elements,
-            element => attribute is null ? TextOf(element) : element.GetAttribute(attribute), found, countMax);
+            element => attribute is null ? TextOf(element) : element.GetAttribute(attribute), found,
+            countMax);
 
     public PageControl? Click(string query, out string fault)
     {

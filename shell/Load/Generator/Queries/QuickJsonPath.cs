@@ -51,7 +51,8 @@ internal sealed partial class QuickJsonPath
         if (segment.Name is { } name)
         {
             if (!TryGetMember(value, name, out var member)) return false;
-            if (member.ValueKind != JsonValueKind.Undefined && !TryAdd(member, found, depth + 1)) return false;
+            if (member.ValueKind != JsonValueKind.Undefined && !TryAdd(member, found, depth + 1))
+                return false;
         }
         else if (segment.Index is { } index)
         {
@@ -158,7 +159,8 @@ internal sealed partial class QuickJsonPath
             foreach (var name in Names)
                 if (!TryGetMember(value, name, out value)) return null;
             if (value.ValueKind != Wanted.ValueKind) return Sign == "!=";
-            if (_number is not { } wanted) return (_text is null || value.ValueEquals(_text)) == (Sign == "==");
+            if (_number is not { } wanted)
+                return (_text is null || value.ValueEquals(_text)) == (Sign == "==");
             if (!value.TryGetDecimal(out var number)) return null;
 
             var order = number.CompareTo(wanted);

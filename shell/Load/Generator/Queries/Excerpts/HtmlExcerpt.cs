@@ -90,8 +90,8 @@ internal sealed class HtmlExcerpt
     {
         var tag = TagOf(element);
         html.Write(start);
-        html.Write(
-            tag.IsEmpty ? Encoding.ASCII.GetBytes(element.Tag.Name) : tag[1..HtmlBytes.FindEndOfName(tag, 1)]);
+        if (tag.IsEmpty) Encoding.ASCII.GetBytes(element.Tag.Name, html);
+        else html.Write(tag[1..HtmlBytes.FindEndOfName(tag, 1)]);
         html.Write(">"u8);
     }
 

@@ -23,6 +23,12 @@ internal sealed class HtmlOutline
 {
     private const TagKinds NeverInItself = TagKinds.Link | TagKinds.Button | TagKinds.Form | TagKinds.Heading;
 
+    // What is deeper goes to the library, which has the limit for pages.
+    private const int DepthMax = 256;
+
+    // A tag can imply further elements, and the text after it a body.
+    private const int ElementsOfTagMax = 4;
+
     private static readonly HtmlTag Body = HtmlTag.Find(HtmlTag.KeyOf("body"));
     private static readonly HtmlTag Table = HtmlTag.Find(HtmlTag.KeyOf("table"));
     private static readonly HtmlTag Rows = HtmlTag.Find(HtmlTag.KeyOf("tbody"));
@@ -42,8 +48,9 @@ internal sealed class HtmlOutline
     public HtmlOutline(ArraySegment<byte> bytes)
     {
         ReadOnlySpan<byte> page = _page = bytes;
-        // A tag can imply one further element.
-        _elements = ArrayPool<OutlinedElement>.Shared.Rent((2 * page.Count((byte)'<')) + 1);
+        // The outline stops when it is full, which takes a page of hardly anything but tags.
+        var tags = Math.Min(page.Count((byte)'<'), page.Length / 8);
+        _elements = ArrayPool<OutlinedElement>.Shared.Rent(tags + (2 * ElementsOfTagMax));
         while ((page[Rest..] is [(byte)'<', ..] ? 0 : page[Rest..].IndexOf((byte)'<')) is >= 0 and var gap)
         {
             TakeText(Rest, gap);
@@ -91,7 +98,7 @@ internal sealed class HtmlOutline
     /// <returns>The place after the tag; -1 if the outline stops before it.</returns>
     private int Take(ReadOnlySpan<byte> page, int at)
     {
-        if (at + 2 >= page.Length) return -1;
+        if (at + 2 >= page.Length || _count + ElementsOfTagMax > _elements.Length) return -1;
         if (page[at + 1] is (byte)'!' or (byte)'?') return HtmlBytes.FindEndOfComment(page, at);
 
         var isEnd = page[at + 1] == '/';
@@ -114,7 +121,7 @@ internal sealed class HtmlOutline
     private int Begin(in OutlinedElement element, bool isSelfClosing)
     {
         var tag = element.Tag;
-        if (tag.Is(TagKinds.Odd) || tag.Is(Within & NeverInItself) || _depth >= CssQueries.DepthMax / 2)
+        if (tag.Is(TagKinds.Odd) || tag.Is(Within & NeverInItself) || _depth >= DepthMax)
             return -1;
 
         EndBefore(element);
@@ -150,7 +157,7 @@ internal sealed class HtmlOutline
     private int BeginInSvg(OutlinedElement element, bool isSelfClosing)
     {
         var isOfHtml = element.Tag.Is(TagKinds.Block | TagKinds.OfText);
-        if (isOfHtml || WithHtmlInSvg.Contains(_elements[_open].Key) || _depth >= CssQueries.DepthMax / 2)
+        if (isOfHtml || WithHtmlInSvg.Contains(_elements[_open].Key) || _depth >= DepthMax)
             return -1;
 
         Add(element with { Tag = HtmlTag.Plain, Within = TagKinds.None }, isSelfClosing);

@@ -57,11 +57,11 @@ internal sealed class HtmlTag
         Mark(TagKinds.Raw, "script style textarea title iframe noembed");
         Mark(TagKinds.OfHead, "base link meta script style title noscript");
         Mark(TagKinds.Frame, "html head body");
-        Mark(TagKinds.Odd, "applet basefont bgsound frame frameset image isindex keygen listing marquee math");
-        Mark(TagKinds.Odd, "menuitem nobr noframes plaintext rb rp rt rtc search template xmp");
-        Mark(TagKinds.Block, "address article aside blockquote center details dialog dir div dl dd dt fieldset");
-        Mark(TagKinds.Block, "figcaption figure footer form h1 h2 h3 h4 h5 h6 header hgroup hr li main menu");
-        Mark(TagKinds.Block, "nav ol p pre section summary table ul");
+        Mark(TagKinds.Odd, "applet basefont bgsound frame frameset image isindex keygen listing marquee");
+        Mark(TagKinds.Odd, "math menuitem nobr noframes plaintext rb rp rt rtc search template xmp");
+        Mark(TagKinds.Block, "address article aside blockquote center details dialog dir div dl dd dt");
+        Mark(TagKinds.Block, "fieldset figcaption figure footer form h1 h2 h3 h4 h5 h6 header hgroup hr li");
+        Mark(TagKinds.Block, "main menu nav ol p pre section summary table ul");
         Mark(TagKinds.OfText, "b big br code em embed font i img meta ruby s small span strike strong sub");
         Mark(TagKinds.OfText, "sup tt u var");
         Mark(TagKinds.Strict, $"table {Sections} tr colgroup select optgroup option");

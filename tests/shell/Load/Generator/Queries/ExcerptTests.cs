@@ -13,26 +13,34 @@ public sealed class ExcerptTests
     // Each @ stands for attributes, and each ~ for content.
     private static readonly string[] Regular =
     [
-        "<div@>~</div>", "<div@>~~</div>", "<span@>~</span>", "<a@ href=N>tN</a>", "<a@ href=N>~</a>", "<p@>~</p>",
+        "<div@>~</div>", "<div@>~~</div>", "<span@>~</span>", "<a@ href=N>tN</a>", "<a@ href=N>~</a>",
+        "<p@>~</p>",
         "<P@>tN", "<b@>~</b>", "<h2@>~</h2>", "<ul@><li@>~<li@>~</li></ul>", "<dl><dt@>~<dd@>~</dl>", "tN < ",
-        "<table@><tr@><td@>~<td>~</td><tr><th@>~</table>", "<table><thead><tr><td@>~<tbody><tr@><td>~</table>",
+        "<table@><tr@><td@>~<td>~</td><tr><th@>~</table>",
+        "<table><thead><tr><td@>~<tbody><tr@><td>~</table>",
         "<form@ action=N>~~<button@ name=b value=N>~</button></form>", "<input@ name=i value=N>", "<br/>",
-        "<fieldset disabled><legend>~</legend>~</fieldset>", "<select@ name=s><option@>N<option selected>N</select>",
+        "<fieldset disabled><legend>~</legend>~</fieldset>",
+        "<select@ name=s><option@>N<option selected>N</select>",
         "<textarea@ name=t><a class=x></textarea>", "<script@>'<a class=x>'</script>", "<!-- <a class=x> -->",
-        "<svg@><g@><path@/><a@>tN</a></g><title@>tN</title></svg>", "<noscript@>~</noscript>", "<pre@>\ntN ~</pre>",
+        "<svg@><g@><path@/><a@>tN</a></g><title@>tN</title></svg>", "<noscript@>~</noscript>",
+        "<pre@>\ntN ~</pre>",
         "<meta@>", "<x-y@>~</x-y>", "<div@/>~</div>", "<input type=radio name=r value=N checked>",
     ];
 
     private static readonly string[] Irregular =
     [
-        "</div>", "</p>", "</a>", "</b>", "</form>", "<b@>", "<a@ href=N>", "<td@>", "<li@>", "<table@>~", "<form@>",
+        "</div>", "</p>", "</a>", "</b>", "</form>", "<b@>", "<a@ href=N>", "<td@>", "<li@>", "<table@>~",
+        "<form@>",
         "<template>~</template>", "<body@>", "</body>", "</head>", "<select>~", "<svg>~", "<math><mi@>", "<",
-        "<script><!--<script></script>", "<!--->", "<!-- --!>", "<i a = '>'@>", "<input form=f name=o value=N>",
-        "<svg><foreignObject>~</foreignObject></svg>", "<svg><![CDATA[<a class=x>]]></svg>", "<title>", "<tr@>",
+        "<script><!--<script></script>", "<!--->", "<!-- --!>", "<i a = '>'@>",
+        "<input form=f name=o value=N>",
+        "<svg><foreignObject>~</foreignObject></svg>", "<svg><![CDATA[<a class=x>]]></svg>", "<title>",
+        "<tr@>",
     ];
 
     private static readonly string[] Attributes =
-        ["", "", "", " class=x", " class='y x'", " CLASS=\"X\"", " class=xy", " id=f", " class='&#120;'", " k='>'"];
+        ["", "", "", " class=x", " class='y x'", " CLASS=\"X\"", " class=xy", " id=f", " class='&#120;'",
+            " k='>'"];
 
     private static readonly string[] Starts =
     [
@@ -41,8 +49,10 @@ public sealed class ExcerptTests
     ];
 
     private static readonly Gen<string> Selectors = Gen.OneOf<string>(
-        ".x", "a", "a.x", "#f", "div .x", "div > a", "p b", "body > .x", "head .x", "[k='>']", "input[name=i]",
-        "form", "button", "td.x, li", "tbody tr .x", "svg a", "option", "h2 *.x", "p", "title", "b span", "tr",
+        ".x", "a", "a.x", "#f", "div .x", "div > a", "p b", "body > .x", "head .x", "[k='>']",
+        "input[name=i]",
+        "form", "button", "td.x, li", "tbody tr .x", "svg a", "option", "h2 *.x", "p", "title", "b span",
+        "tr",
         "tr:last-child td", "li:first-child", ".x:nth-child(2)", "div:last-child > a", ".x:first-child b, p",
         "tbody", "tbody:nth-child(2) th", "div:first-child :last-child.x");
 
@@ -52,7 +62,8 @@ public sealed class ExcerptTests
 
     [Fact(Explicit = true)]
     public void So_it_is_for_many_more_pages() =>
-        Gen.Select(Gen.Int, Selectors).Sample((seed, selector) => Compare(Draw(seed), selector), iter: 100_000);
+        Gen.Select(Gen.Int, Selectors).Sample(
+            (seed, selector) => Compare(Draw(seed), selector), iter: 100_000);
 
     [Fact]
     public void An_excerpt_has_the_form_that_is_sent() =>
@@ -66,7 +77,19 @@ public sealed class ExcerptTests
 
         var excerpt = HtmlExcerpt.Make(outline, SelectorNeeds.Find("a.item")!, ElementUse.Attribute, 1);
 
-        Assert.Equal("<body><table><tbody><tr><td><a href=a class=item></a></td></tr></tbody></table>", excerpt!.Write());
+        Assert.Equal("<body><table><tbody><tr><td><a href=a class=item></a></td></tr></tbody></table>",
+            excerpt!.Write());
+    }
+
+    [Theory]
+    [InlineData(500, "deep")]
+    [InlineData(200_000, "the HTML has more than 512 levels")]
+    public void A_page_that_is_too_deep_is_refused_before_its_end(int levels, string found)
+    {
+        var html = Encoding.UTF8.GetBytes($"{string.Concat(Enumerable.Repeat("<div>", levels))}<b>deep");
+        var page = new CssQueries().Parse(html, "text/html", out _)!;
+
+        Assert.Equal(found, Find(page, "b", attribute: null, countMax: 1));
     }
 
     [Theory]
@@ -107,7 +130,8 @@ public sealed class ExcerptTests
     {
         var found = new List<FoundValue>();
         QueryClock.Begin();
-        return page.Find(selector, attribute, found, countMax) ?? string.Join('|', found.Select(one => one.Text));
+        return page.Find(selector, attribute, found, countMax)
+            ?? string.Join('|', found.Select(one => one.Text));
     }
 
     private static string Click(IParsedBody page, string selector) =>
@@ -126,7 +150,8 @@ public sealed class ExcerptTests
             '@' => Attributes[random.Next(Attributes.Length)],
             'N' => $"{++number}",
             '~' when depth > 3 || random.Next(6) == 0 => "",
-            '~' => Fill(random.GetItems(random.Next(100) < oddPercent ? Irregular : Regular, 1)[0], depth + 1),
+            '~' =>
+                Fill(random.GetItems(random.Next(100) < oddPercent ? Irregular : Regular, 1)[0], depth + 1),
             _ => $"{letter}",
         }));
     }

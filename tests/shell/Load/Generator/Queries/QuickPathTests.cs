@@ -27,12 +27,14 @@ public sealed class QuickPathTests
                 $"{{{string.Join(',', values.Select((value, place) => $"\"{"bac"[place]}\": {value}"))}}}")));
 
     private static readonly Gen<string> Segments = Gen.OneOf<string>(
-        ".a", ".b", "['c']", "[0]", "[-1]", "[*]", ".*", "..a", "..*", "..[1]", "[?@.a < 2]", "[?(@.b >= 2.0)]",
+        ".a", ".b", "['c']", "[0]", "[-1]", "[*]", ".*", "..a", "..*", "..[1]", "[?@.a < 2]",
+        "[?(@.b >= 2.0)]",
         "[?@ == 'x']", "[?@.a.b != \"x\"]", "[?@.b == true && @.a <= 10]", "..[?@.a != 1]", "[?@ > -0.5]");
 
     [Fact]
     public void A_common_path_finds_what_the_library_finds() => Gen.Select(Documents, Segments.Array[1, 3])
-        .Where((_, segments) => segments.Count(segment => segment.StartsWith("..", StringComparison.Ordinal)) < 2)
+        .Where((_, segments) =>
+            segments.Count(segment => segment.StartsWith("..", StringComparison.Ordinal)) < 2)
         .Sample(
             (json, segments) =>
             {
@@ -62,7 +64,8 @@ public sealed class QuickPathTests
 
             Assert.Equal(
                 [bytes.Length],
-                Enumerable.Range(1, bytes.Length).Where(length => !JsonSearch.IsCut(bytes.AsSpan(0, length))));
+                Enumerable.Range(1, bytes.Length).Where(
+                    length => !JsonSearch.IsCut(bytes.AsSpan(0, length))));
         },
         iter: 300);
 
