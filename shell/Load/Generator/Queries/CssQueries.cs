@@ -14,8 +14,9 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 /// nothing is loaded.</summary>
 internal sealed partial class CssQueries : IQueryLanguage
 {
-    // As in Chromium. The library calls itself for each level.
-    internal const int DepthMax = 512;
+    // A list whose rows forget an end tag gets deeper with each. The library calls itself for each level.
+    internal const int DepthMax = 2000;
+    private const int MeasuresEvery = 512;
 
     internal static readonly char[] Blanks = [' ', '\t', '\n', '\f', '\r'];
 
@@ -28,7 +29,9 @@ internal sealed partial class CssQueries : IQueryLanguage
     private IElement? _last;
     private int _count;
 
-    public CssQueries() => _parser = new(new HtmlParserOptions { OnCreated = OnCreated });
+    // At its own limit, the library would only make the tree flat, and go on at the same cost.
+    public CssQueries() =>
+        _parser = new(new HtmlParserOptions { OnCreated = OnCreated, MaximumDepth = int.MaxValue });
 
     public string? FaultOf(string query) => _selectors[query].Fault;
 
@@ -79,7 +82,7 @@ internal sealed partial class CssQueries : IQueryLanguage
     private void OnCreated(IElement element, TextPosition at)
     {
         if (_owners is null) return;
-        if (++_count % DepthMax == 0 && _last?.Ancestors().Count() > DepthMax)
+        if (++_count % MeasuresEvery == 0 && _last?.Ancestors().Count() > DepthMax)
             throw new InsufficientExecutionStackException();
 
         _last = element;

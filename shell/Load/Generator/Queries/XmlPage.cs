@@ -10,6 +10,9 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 /// <c>e7</c>, in the document and in the selector.</remarks>
 internal sealed partial class XmlPage(CssQueries library) : IParsedBody
 {
+    // The library calls itself for each level.
+    private const int DepthMax = 512;
+
     private const string Name = @"(?>(?:[\w-]|\\.)+)";
     private const string Quoted = """ "(?>[^"\\]|\\.)*" | '(?>[^'\\]|\\.)*' """;
     private const string Prefix = $@"(?:(?<prefix>{Name}|\*)?\|(?!=))?";
@@ -35,7 +38,7 @@ internal sealed partial class XmlPage(CssQueries library) : IParsedBody
         var page = new XmlPage(library);
         try
         {
-            fault = page.TryTake(reader) ? null : $"the XML has more than {CssQueries.DepthMax} levels";
+            fault = page.TryTake(reader) ? null : $"the XML has more than {DepthMax} levels";
         }
         catch (XmlException e)
         {
@@ -69,7 +72,7 @@ internal sealed partial class XmlPage(CssQueries library) : IParsedBody
         var open = -1;
         while (reader.Read())
         {
-            if (reader.Depth > CssQueries.DepthMax) return false;
+            if (reader.Depth > DepthMax) return false;
             if (reader.NodeType == XmlNodeType.Element)
             {
                 var isEmpty = reader.IsEmptyElement;

@@ -82,8 +82,8 @@ public sealed class ExcerptTests
     }
 
     [Theory]
-    [InlineData(500, "deep")]
-    [InlineData(200_000, "the HTML has more than 512 levels")]
+    [InlineData(1990, "deep")]
+    [InlineData(200_000, "the HTML has more than 2000 levels")]
     public void A_page_that_is_too_deep_is_refused_before_its_end(int levels, string found)
     {
         var html = Encoding.UTF8.GetBytes($"{string.Concat(Enumerable.Repeat("<div>", levels))}<b>deep");
