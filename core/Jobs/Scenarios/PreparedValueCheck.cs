@@ -122,12 +122,17 @@ internal sealed class PreparedBounds(IReadOnlyList<NumberBound> bounds, Scenario
     private readonly ImmutableArray<(NumberRelation Relation, SlotText Number)> _bounds =
         [.. bounds.Select(bound => (bound.Relation, program.Prepare(bound.Number)))];
 
+    // A check can compare thousands of matches with each.
+    private readonly ImmutableArray<decimal?> _written =
+        [.. bounds.Select(bound => ConditionSide.NumberOf(bound.Number.Written))];
+
     /// <summary>False also if a bound's value is no number.</summary>
     public bool Allow(decimal number, SlotValues values)
     {
-        foreach (var (relation, text) in _bounds)
+        for (var i = 0; i < _bounds.Length; i++)
         {
-            var bound = ConditionSide.NumberOf(text.Fill(values));
+            var (relation, text) = _bounds[i];
+            var bound = _written[i] ?? ConditionSide.NumberOf(text.Fill(values));
             var holds = relation switch
             {
                 NumberRelation.Above => number > bound,
