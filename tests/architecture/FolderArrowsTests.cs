@@ -47,8 +47,8 @@ public sealed partial class FolderArrowsTests
             friend => ShellAssemblies.IsInProgram(friend.AssemblyName));
         Assert.Equal(
             [
-                "BeforeAfterIteration", "DataTable", "HttpLoadCommand", "RequestRules", "ResponseQueries",
-                "SingleIteration", "TlsErrors",
+                "BeforeAfterIteration", "DataTable", "HttpLoadCommand", "PackedRows", "RequestRules",
+                "ResponseQueries", "SingleIteration", "TlsErrors",
             ],
             generator.GetExportedTypes().Select(type => type.Name).Order(StringComparer.Ordinal));
     }

@@ -35,7 +35,7 @@ internal sealed partial class QuickJsonPath
         return isQuick ? new QuickJsonPath(segments) : null;
     }
 
-    /// <returns>False if the document has something that only the library decides.</returns>
+    /// <returns>False if a filter meets a number that only the library can judge.</returns>
     /// <exception cref="InvalidOperationException">A text is invalid Unicode.</exception>
     public bool TryAdd(JsonElement value, List<JsonElement> found, int depth = 0)
     {
@@ -50,7 +50,7 @@ internal sealed partial class QuickJsonPath
         var segment = _segments[depth];
         if (segment.Name is { } name)
         {
-            if (!TryGetMember(value, name, out var member)) return false;
+            var member = FindMember(value, name);
             if (member.ValueKind != JsonValueKind.Undefined && !TryAdd(member, found, depth + 1))
                 return false;
         }
@@ -88,19 +88,14 @@ internal sealed partial class QuickJsonPath
 
     private static byte[] ToUtf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
-    /// <returns>False if the name is there twice.</returns>
-    private static bool TryGetMember(JsonElement value, byte[] name, out JsonElement member)
+    /// <summary>The first of that name, as for a simple path; undefined without one.</summary>
+    private static JsonElement FindMember(JsonElement value, byte[] name)
     {
-        member = default;
-        if (value.ValueKind != JsonValueKind.Object) return true;
+        if (value.ValueKind != JsonValueKind.Object) return default;
 
-        var count = 0;
         foreach (var property in value.EnumerateObject())
-        {
-            if (property.NameEquals(name)) (member, count) = (property.Value, count + 1);
-        }
-
-        return count < 2;
+            if (property.NameEquals(name)) return property.Value;
+        return default;
     }
 
     private bool TryAddChildren(JsonElement value, List<JsonElement> found, int depth, Condition[] conditions)
@@ -156,8 +151,7 @@ internal sealed partial class QuickJsonPath
         /// <summary>Null if only the library can say.</summary>
         public bool? Holds(JsonElement value)
         {
-            foreach (var name in Names)
-                if (!TryGetMember(value, name, out value)) return null;
+            foreach (var name in Names) value = FindMember(value, name);
             if (value.ValueKind != Wanted.ValueKind) return Sign == "!=";
             if (_number is not { } wanted)
                 return (_text is null || value.ValueEquals(_text)) == (Sign == "==");

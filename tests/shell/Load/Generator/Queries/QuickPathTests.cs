@@ -49,6 +49,16 @@ public sealed class QuickPathTests
             iter: 5000);
 
     [Fact]
+    public void A_name_that_is_there_twice_hides_no_other_match()
+    {
+        var body = new JsonQueries().Parse("""{"o":{"a":1,"a":2},"z":{"a":3}}"""u8, type: null, out _)!;
+        var found = new List<FoundValue>();
+
+        Assert.Null(body.Find("$..a", attribute: null, found, countMax: 9));
+        Assert.Equal(["1", "3"], found.Select(value => value.Text));
+    }
+
+    [Fact]
     public void A_simple_path_skips_any_value() => Documents.Sample(
         json => Assert.Equal(
             "found",
