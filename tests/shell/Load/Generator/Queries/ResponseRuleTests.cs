@@ -50,7 +50,7 @@ public sealed class ResponseRuleTests
 
     [Theory]
     [InlineData("$..id", Page, "the body is not JSON")]
-    [InlineData("$..a", """{ "a": 1, "a": 2 }""", "a name twice")]
+    [InlineData("$..a..b", """{ "a": 1, "a": 2 }""", "a name twice")]
     [InlineData("$.huge[?@ > 1]", Shop, "cannot compare")]
     [InlineData("$.items[${drawn}]", Shop, "neither a word nor a number")]
     public void An_extract_that_cannot_look_says_why(string path, string body, string reason)
