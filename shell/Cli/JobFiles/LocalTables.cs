@@ -8,17 +8,16 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 /// <summary>The data files of a job that are on this machine. The same columns are read once.</summary>
 internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
 {
-    private readonly Dictionary<(string File, string Columns), DataTable> _tables = [];
+    private readonly Dictionary<string, DataTable> _tables = [];
 
     /// <summary>Null if only the gates have the file.</summary>
     /// <exception cref="InvalidDataException">It is no table, or lacks a column.</exception>
     /// <exception cref="IOException"/>
     public DataTable? Find(ProgramTable used)
     {
-        var columns = used.Columns.Select(column => column.Column);
-        var key = (used.Data.File, string.Join('\n', columns.Prepend(used.Data.Encoding)));
+        var key = DataTable.NamePacked(used);
         if (_tables.TryGetValue(key, out var table)) return table;
-        return files.FirstOrDefault(file => file.Description.Name == key.File) is { } found
+        return files.FirstOrDefault(file => file.Description.Name == used.Data.File) is { } found
             ? _tables[key] = DataTable.Read(used, File.ReadAllBytes(found.Path))
             : null;
     }

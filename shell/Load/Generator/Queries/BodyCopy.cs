@@ -6,16 +6,13 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 /// queries.</summary>
 internal readonly struct BodyCopy
 {
-    private readonly byte[] _buffer;
-
     public BodyCopy(ReadOnlySpan<byte> body)
     {
-        _buffer = ArrayPool<byte>.Shared.Rent(body.Length);
-        body.CopyTo(_buffer);
-        Bytes = new ArraySegment<byte>(_buffer, 0, body.Length);
+        Bytes = new ArraySegment<byte>(ArrayPool<byte>.Shared.Rent(body.Length), 0, body.Length);
+        body.CopyTo(Bytes);
     }
 
     public ArraySegment<byte> Bytes { get; }
 
-    public void Release() => ArrayPool<byte>.Shared.Return(_buffer);
+    public void Release() => ArrayPool<byte>.Shared.Return(Bytes.Array!);
 }
