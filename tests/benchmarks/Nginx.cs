@@ -167,6 +167,11 @@ internal sealed class Nginx : IDisposable
               if ($http_authorization != "Bearer t0k3n") { return 401; }
               return 200 '{"id":2,"name":"cup"}';
             }
+            location = /cookies {
+              add_header Set-Cookie "session=$request_id; Path=/; HttpOnly; SameSite=Lax";
+              add_header Set-Cookie "cart=$request_id; Max-Age=3600";
+              return 200 ok;
+            }
             location = /page { default_type text/html; }
             location /{{Drawn}}/ {
               types { application/json json gzip br; text/html html; text/xml xml; text/event-stream sse; }

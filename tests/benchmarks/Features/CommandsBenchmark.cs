@@ -17,6 +17,8 @@ internal sealed class CommandsBenchmark : IBenchmark
         "validate JOB", "preview JOB", "try JOB", "run JOB --out FOLDER", "convert FOLDER/visit.har",
         "compare FOLDER/report.json FOLDER/report.json", "submit JOB GATE", "route JOB GATE", "jobs GATE",
         "status ID GATE", "watch ID GATE", "explain ID GATE", "report ID FOLDER/report.html GATE",
+        "cancel ID GATE", "doctor", "schema", "setup FOLDER/cluster.yaml --out NEW", "config check NODE",
+        "token ci --file NEW", "backup --config NODE NEW",
     ];
 
     private static readonly string[] Routes =
@@ -56,7 +58,9 @@ internal sealed class CommandsBenchmark : IBenchmark
             MarkdownTable.Row($"`{call}`", $"{usual:N0}", $"{large:N0}", $"{large / usual:F1}");
         }
 
-        Console.WriteLine($"\nThe data file has {RowsForStep} rows for each step. The seed is {seed}.");
+        Console.WriteLine(
+            $"\nThe data file has {RowsForStep} rows, and the cluster file a worker, for each step. "
+            + $"The seed is {seed}.");
         return 0;
     }
 
@@ -65,12 +69,15 @@ internal sealed class CommandsBenchmark : IBenchmark
         var job = Path.Combine(folder, "job.yaml");
         var report = Launcher.Unpinned.Run(program, "run", job, "--json", "--out", folder, "--gate", gate);
         var id = JsonElement.Parse(report).GetProperty("id").GetString()!;
+        var node = SetUpGate(program, folder);
         var times = new Dictionary<string, double>();
         foreach (var command in Commands)
         {
             var words = command.Split(' ').Select(word => word switch
             {
                 "JOB" => job,
+                "NODE" => node,
+                "NEW" => Path.Combine(folder, Path.GetRandomFileName()),
                 "ID" => id,
                 "GATE" => $"--gate={gate}",
                 _ => word.Replace("FOLDER", folder, StringComparison.Ordinal),
@@ -88,6 +95,16 @@ internal sealed class CommandsBenchmark : IBenchmark
         var settings = new RunOptions { Cluster = new ClusterAddress(gate) };
         times["LoadTest.RunAsync"] = Time(() => LoadTest.RunAsync(JobSource.FromFile(job), settings).Wait());
         return times;
+    }
+
+    /// <returns>Its node file.</returns>
+    private static string SetUpGate(string program, string folder)
+    {
+        Launcher.Unpinned.Run(program, "setup", Path.Combine(folder, "cluster.yaml"));
+        var node = Directory.GetFiles(
+            Path.Combine(folder, "bundles"), "g.json", SearchOption.AllDirectories)[0];
+        Launcher.Unpinned.Run(program, "init", "--config", node);
+        return node;
     }
 
     private static double Time(Action call) => Turns.Median(Enumerable.Range(0, Rounds), _ =>
@@ -110,6 +127,14 @@ internal sealed class CommandsBenchmark : IBenchmark
         File.WriteAllLines(
             Path.Combine(folder, "job.yaml"),
             ["name: commands", "data: { users: users.csv }", "workflows:", .. workflows]);
+
+        var workers = Enumerable.Range(1, steps).Select(number => $"w{number}: 127.0.1.{number}");
+        File.WriteAllText(Path.Combine(folder, "cluster.yaml"), $$"""
+            clusterId: commands
+            cores: 4
+            gates: { g: 127.0.0.1 }
+            datacenters: { east: { managers: { m: 127.0.0.2 }, workers: { {{string.Join(", ", workers)}} } } }
+            """);
 
         var entries = Enumerable.Range(0, steps).Select(_ => new
         {

@@ -16,6 +16,9 @@ internal sealed class DrawnBodies(int seed, int bytes)
         Directory.CreateDirectory(folder);
         var json = $$"""{"token":"a1b2","items":[{{Repeat(Item, ",")}}],"last":"the end"}""";
         File.WriteAllText(Path.Combine(folder, "items.json"), json);
+        var lines = Enumerable.Range(0, 50).Select(
+            number => $$"""{"user":"u${vu}","item":{{Item(number)}}}""");
+        File.WriteAllText(Path.Combine(folder, "template.json"), $"[{string.Join(',', lines)}]");
         File.WriteAllText(Path.Combine(folder, "cards.html"), Page($"<main>{Repeat(Card, "\n")}</main>"));
         File.WriteAllText(Path.Combine(folder, "rows.html"), Page($"<table>{Repeat(Row, "\n")}</table>"));
         File.WriteAllText(

@@ -1,8 +1,8 @@
 namespace Hyperscale.Det.Benchmarks.Features;
 
 /// <summary>One feature of job files, and the cheapest way to do the same in k6.</summary>
-/// <remarks><c>@/</c> stands for the folder of the drawn bodies, and <c>ROOT</c> for a URL that takes
-/// anything.</remarks>
+/// <remarks><c>@/</c> stands for the folder of the drawn bodies, <c>ROOT</c> for a URL that takes anything,
+/// and <c>ECHO</c> for a WebSocket that returns each message.</remarks>
 /// <param name="Steps">In YAML.</param>
 /// <param name="OfK6">An expression of JavaScript that is true if it has worked.</param>
 internal sealed record Feature(string Name, string Steps, string OfK6)
@@ -10,6 +10,10 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
     private const string Items = "items.json";
     private const string Cards = "cards.html";
     private const string Orders = "orders.xml";
+
+    /// <summary>Whether the size of the drawn bodies matters.</summary>
+    public bool HasSize =>
+        Steps.Contains("@/", StringComparison.Ordinal) || Steps.Contains(Items, StringComparison.Ordinal);
 
     public static IReadOnlyList<Feature> All { get; } =
     [
@@ -22,6 +26,17 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
             "json, filter", Items, "json: '$.items[?@.price < 10].id', match: random",
             "json('items.#(price<10)#.id')"),
         Extracting("json, descendant", Items, "json: $..last", "json('@dig:last')"),
+        Extracting("json, slice", Items, "json: '$.items[:5].id', match: random", "json('items.#.id')"),
+        Extracting(
+            "json, filter with or", Items,
+            "json: '$.items[?@.price < 10 || @.price > 80].id', match: random",
+            "json('[items.#(price<10)#.id,items.#(price>80)#.id]')"),
+        Extracting(
+            "json, filter by presence", Items, "json: '$.items[?@.tags[0]].id', match: random",
+            "json('items.#(tags.0)#.id')"),
+        Extracting(
+            "json, filter by pattern", Items, "json: '$.items[?search(@.name, \"[a-z]\")].id', match: random",
+            "json('items.#(name%\"*\")#.id')"),
         Checking(
             "json, check of all", Items, "json: '$.items[*].price', above: 0, match: all",
             "json('items.#(price<=0)#').length === 0"),
@@ -36,6 +51,10 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
         Selecting("css, in the head", Cards, "meta[name=csrf-token]", "content"),
         Selecting("css, at the end", Cards, "input[name=csrf]", "value"),
         Selecting("css, last row", "rows.html", "tr:last-child input", "value"),
+        Selecting("css, sibling", Cards, "input[name=csrf] + input", "value"),
+        Selecting("css, has", Cards, "form:has(button)", "action"),
+        Selecting("css, contains", Cards, "a:contains(\"Next\")", "href"),
+        Selecting("css, only a position", Cards, "nav > :first-child", "href"),
         Extracting(
             "css, first text", Cards, "css: .card .price", "html().find('.card .price').first().text()"),
         Extracting(
@@ -57,6 +76,17 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
             "http.post('ROOT', { user: `u${__VU}`, n: __ITER }).status"),
         new("json body with a formula", "{ url: ROOT, body: { sum: '${sha256(run)}' } }",
             "http.post('ROOT', JSON.stringify({ sum: sha256(`${__ITER}`, 'hex') })).status"),
+        new("body from a template", "{ url: ROOT, bodyTemplate: template.json }",
+            "http.post('ROOT', template.replaceAll('${vu}', __VU)).status"),
+        new("forEach", "{ url: 'ROOT?n=${item}', forEach: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] }",
+            "[1, 2, 3, 4, 5, 6, 7, 8, 9, 10].every(n => http.get(http.url`ROOT?n=${n}`, dropped).status)"),
+        new("cookies", "{ url: ROOTcookies }, { url: ROOTcookies, extract: { v: { cookie: cart } } }",
+            "http.get('ROOTcookies', dropped).status && http.get('ROOTcookies', dropped).cookies.cart"),
+        new("webSocket, one message", "{ webSocket: { url: ECHO, send: 'n${vu}', await: 'n${vu}' } }",
+            "echo('ECHO', 1)"),
+        new("webSocket, 100 messages",
+            "{ webSocket: { url: ECHO } }, { webSocket: { send: 'n${vu}', await: 'n${vu}' }, repeat: 100 }",
+            "echo('ECHO', 100)"),
         new("body from a file", "{ url: ROOT, bodyFile: items.json, headers: { Content-Type: text/plain } }",
             "http.post('ROOT', file).status"),
         new("multipart", "{ url: ROOT, multipart: [{ name: f, file: items.json }] }",

@@ -10,7 +10,7 @@ internal readonly record struct IterationCost(double Microseconds, double Mebiby
 /// <summary>Runs a feature with the whole program, and then with k6, against the same nginx.</summary>
 /// <param name="folder">Has the drawn bodies, and gets the job and the script.</param>
 /// <param name="url">Of that folder.</param>
-internal sealed class FeatureRace(string folder, string url, string root, int seconds)
+internal sealed class FeatureRace(string folder, string url, string root, string echo, int seconds)
 {
     private const int Users = 4;
 
@@ -38,11 +38,18 @@ internal sealed class FeatureRace(string folder, string url, string root, int se
         var file = steps.OfK6.Contains("file", StringComparison.Ordinal) ? "open('items.json', 'b')" : "null";
         File.WriteAllText(script, $$"""
             import http from 'k6/http';
+            import ws from 'k6/ws';
             import { check } from 'k6';
             import { sha256 } from 'k6/crypto';
             export const options = { vus: {{Users}}, {{load}},
               thresholds: { checks: ['rate==1'], http_req_failed: ['rate==0'] } };
             const file = {{file}}, dropped = { responseType: 'none' }, worked = { worked: found => !!found };
+            const template = open('template.json');
+            const echo = (url, count) => ws.connect(url, socket => {
+              socket.on('open', () => socket.send(`n${__VU}`));
+              socket.on('message', text => text.includes(`n${__VU}`) && --count > 0
+                ? socket.send(`n${__VU}`) : socket.close());
+            }).status === 101;
             export default function () { check({{Fill(steps.OfK6)}}, worked); }
             export const handleSummary = data => ({ stdout: `${data.metrics.iterations.values.count}` });
             """);
@@ -60,6 +67,8 @@ internal sealed class FeatureRace(string folder, string url, string root, int se
         return new IterationCost((cost.CpuMicroseconds - start) / iterations, cost.Mebibytes);
     }
 
-    private string Fill(string text) =>
-        text.Replace("@/", url, StringComparison.Ordinal).Replace("ROOT", root, StringComparison.Ordinal);
+    private string Fill(string text) => text
+        .Replace("@/", url, StringComparison.Ordinal)
+        .Replace("ROOT", root, StringComparison.Ordinal)
+        .Replace("ECHO", echo, StringComparison.Ordinal);
 }

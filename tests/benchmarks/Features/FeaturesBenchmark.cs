@@ -18,11 +18,15 @@ internal sealed class FeaturesBenchmark : IBenchmark
             return BenchmarkOptions.Refuse(fault);
 
         var seed = given.NumberOf("--seed") ?? Random.Shared.Next();
+        var seconds = given.NumberOf("--seconds") ?? 2;
         var parts = given.ValueOf("--only")?.Split(',') ?? [""];
         var features = Feature.All.Where(feature => parts.Any(feature.Name.Contains)).ToList();
         using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-load-").FullName);
         using var nginx = owned.Own(new Nginx(owned.Next(0), Launcher.Unpinned));
         nginx.Value.AwaitReady();
+        var port = FreePorts.Take(1)[0];
+        using var echo = owned.Own(ChildProcess.Start(program, ["target", "--port", $"{port}"], $":{port}"));
+        echo.Value.AwaitReady(TimeSpan.FromSeconds(30));
 
         var rows = new List<Row>();
         foreach (var kilobytes in (given.ValueOf("--kilobytes") ?? "1,100,1000").Split(',').Select(int.Parse))
@@ -30,10 +34,11 @@ internal sealed class FeaturesBenchmark : IBenchmark
             var (path, root) = ($"{Nginx.Drawn}/{kilobytes}/", nginx.Value.Plain);
             var folder = Path.Combine(owned.Next(0), path);
             new DrawnBodies(seed, kilobytes * 1000).WriteTo(folder);
-            var race = new FeatureRace(folder, root + path, root, given.NumberOf("--seconds") ?? 2);
+            var race = new FeatureRace(folder, root + path, root, $"ws://127.0.0.1:{port}/", seconds);
             rows.AddRange(features.Select(feature => new Row(
                 feature.Name, kilobytes, race.RunOurs(program, feature), race.RunK6(feature),
                 other is null ? null : race.RunOurs(other, feature))));
+            features.RemoveAll(feature => !feature.HasSize);
         }
 
         Show(rows, seed);

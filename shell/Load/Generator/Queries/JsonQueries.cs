@@ -54,13 +54,37 @@ internal sealed partial class JsonQueries : IQueryLanguage
         }
     }
 
+    /// <summary>Each filter looks at the time first, and each negation stands in parentheses: the library
+    /// reads <c>!a &amp;&amp; b</c> as <c>!(a &amp;&amp; b)</c>.</summary>
+    internal static string RewriteForLibrary(string query)
+    {
+        var (depth, negatedAt) = (0, new Stack<int>());
+        return Token().Replace(query, token =>
+        {
+            var closing = "";
+            var endsOperand = token.Value is "&&" or "||" or "," or ")" or "]";
+            for (; endsOperand && negatedAt.TryPeek(out var last) && last == depth; negatedAt.Pop())
+                closing += ")";
+
+            if (token.Value is "(" or "[") depth++;
+            if (token.Value is ")" or "]") depth--;
+            if (token.Value == "!") negatedAt.Push(depth);
+            return token.Value switch
+            {
+                "?" => "?in_time(1) && ",
+                "!" => "(!",
+                _ => closing + token.Value,
+            };
+        });
+    }
+
     private static (ParsedPath?, string?) PathOf(string query)
     {
         try
         {
             // Faults name places in the path as it was written.
             var written = JsonPath.Parse(query);
-            var timed = Token().Replace(query, found => found.Value == "?" ? "?in_time(1) && " : found.Value);
+            var timed = RewriteForLibrary(query);
             var quick = QuickJsonPath.Find(written, query);
             return (new ParsedPath(timed == query ? written : JsonPath.Parse(timed), quick), null);
         }
@@ -99,7 +123,8 @@ internal sealed partial class JsonQueries : IQueryLanguage
         + (node as JsonArray ?? (node as JsonObject)?.Select(member => member.Value) ?? [])
             .Sum(child => VisitsOf(child, depth + 1, descents));
 
-    [GeneratedRegex("""'(\\.|[^'\\])*'|"(\\.|[^"\\])*"|\?|\.\.""", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        """'(\\.|[^'\\])*'|"(\\.|[^"\\])*"|\.\.|&&|\|\||!=|[?!,()[\]]""", RegexOptions.ExplicitCapture)]
     private static partial Regex Token();
 
     /// <summary>Each filter calls it first. The library has no other place to look at the time.</summary>

@@ -25,13 +25,18 @@ internal sealed class PatternFunction(string name, bool isWhole) : LogicalFuncti
     {
         if (TextOf(value) is not { } text || TextOf(pattern) is not { } written) return false;
         _patterns ??= new ParsedQueries<Regex>(RegexOf);
-        return _patterns[isWhole ? $@"\A(?:{written})\z" : written].Parsed?.IsMatch(text) == true;
+        return _patterns[Anchor(written, isWhole)].Parsed?.IsMatch(text) == true;
     }
+
+    /// <summary>Null if the pattern is wrong.</summary>
+    public static Regex? CreateRegex(string pattern, bool isWhole) => RegexOf(Anchor(pattern, isWhole)).Regex;
+
+    private static string Anchor(string pattern, bool isWhole) => isWhole ? $@"\A(?:{pattern})\z" : pattern;
 
     private static string? TextOf(JsonNode? node) =>
         node is JsonValue value && value.TryGetValue(out string? text) ? text : null;
 
-    private static (Regex?, string?) RegexOf(string pattern)
+    private static (Regex? Regex, string? Fault) RegexOf(string pattern)
     {
         var (translated, isInClass) = (new StringBuilder(), false);
         for (var i = 0; i < pattern.Length; i++)

@@ -101,12 +101,14 @@ internal sealed class HtmlExcerpt
         {
             if (!Meets(i, _needs.Matched)) continue;
             if (Elements[i].Tag.Is(TagKinds.Frame)) return false;
-            if (_needs.NamesPlaces && _needs.Matched.Length == 1 && !IsPlacedWithin(i)) continue;
+            if (_needs is { NamesPlaces: true, NamesSiblings: false, Matched: [_] } && !IsPlacedWithin(i))
+                continue;
 
             IsPartial = ++_candidates > countMax && Elements[i].Start >= _formsEnd;
             if (IsPartial) break;
 
-            if (_kept[i] == Kept.Not) _kept[i] = use == ElementUse.Text ? Kept.Whole : Kept.Tags;
+            var needsContent = use == ElementUse.Text || _needs.NamesContent;
+            if (_kept[i] == Kept.Not) _kept[i] = needsContent ? Kept.Whole : Kept.Tags;
             if (use == ElementUse.Click && Elements[i].Start >= _formsEnd) KeepFormOf(i);
         }
 

@@ -11,9 +11,12 @@ internal sealed record TagNeeds(string Name, byte[][] Words)
 {
     public const int Last = -1;
 
+    /// <summary>Any place, but its siblings matter.</summary>
+    public const int AfterSibling = -2;
+
     private readonly ulong? _key = Name == "" ? null : HtmlTag.KeyOf(Name);
 
-    /// <summary>Among the children of its parent: from 1, or <see cref="Last"/>. 0 stands for any.</summary>
+    /// <summary>Among the children of its parent: from 1, or a constant above. 0 stands for any.</summary>
     public int Place { get; init; }
 
     public bool AreMetBy(ulong key, ReadOnlySpan<byte> tag)
@@ -29,7 +32,7 @@ internal sealed record TagNeeds(string Name, byte[][] Words)
     }
 }
 
-/// <summary>Of a selector that looks only at an element, at those around it, and at their places.
+/// <summary>Of a selector that looks only at an element, its content, those around it, and their siblings.
 /// </summary>
 /// <param name="Matched">For the element itself, one for each selector of a list.</param>
 /// <param name="NamesParent">Whether it has a <c>&gt;</c>.</param>
@@ -37,11 +40,23 @@ internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Arou
 {
     private const string Name = @"[A-Za-z0-9_-]+";
 
-    private const string Part = $$"""
-        (?<part>(?=[^\s,>])(?>[A-Za-z]{{Name}}|[A-Za-z*])?
-            (?>[.\#]{{Name}}|\[{{Name}}([~|^$*]?=({{Name}}|'[^'\\]*'|"[^"\\]*"))?\])*)
-        (?<place>:(first-child|last-child|nth-child\([1-9][0-9]{0,5}\))|)(?=[\s,>]|\z)
+    private const string Quoted = """('[^'\\]*'|"[^"\\]*")""";
+
+    private const string Compound = $$"""
+        (?>[A-Za-z]{{Name}}|[A-Za-z*])?(?>[.\#]{{Name}}|\[{{Name}}([~|^$*]?=({{Name}}|{{Quoted}}))?\])*
         """;
+
+    // Only the matched element is kept with its content.
+    private const string Part = $$"""
+        (?<part>(?=[^\s,>+~]){{Compound}})(:not\({{Compound}}\))*
+        (?<content>:(has\((>\s*)?{{Compound}}\)|contains\(({{Name}}|{{Quoted}})\))(?=\s*(,|\z)))?
+        (?<place>:(first-child|last-child|nth-child\([1-9][0-9]{0,5}\))|)(?=[\s,>+~]|\z)
+        """;
+
+    public bool NamesContent { get; private init; }
+
+    public bool NamesSiblings { get; } = Matched.Concat(Around).Any(
+        part => part.Place == TagNeeds.AfterSibling);
 
     public bool NamesPlaces { get; } = Matched.Concat(Around).Any(part => part.Place != 0);
 
@@ -57,14 +72,19 @@ internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Arou
             var name = TagName().Match(part.Value).Value.ToLowerInvariant();
             var words = Word().Matches(part.Value, name.Length)
                 .Select(word => Encoding.ASCII.GetBytes(word.Value)).ToArray();
+            var followsSibling = selector.AsSpan(0, part.Index).TrimEnd() is [.., '+' or '~'];
+            var wantedPlace = followsSibling ? TagNeeds.AfterSibling : ReadPlace(place.Value);
             // The parser makes these also where the page has no tag for them.
             var mayBeFrame = name is "html" or "head" or "body" || (name == "" && words is []);
-            if (mayBeFrame && (isLast || place.Length > 0)) return null;
+            if (mayBeFrame && (isLast || wantedPlace != 0)) return null;
 
-            (isLast ? matched : around).Add(new TagNeeds(name, words) { Place = ReadPlace(place.Value) });
+            (isLast ? matched : around).Add(new TagNeeds(name, words) { Place = wantedPlace });
         }
 
-        return new([.. matched], [.. around], selector.Contains('>', StringComparison.Ordinal));
+        return new([.. matched], [.. around], selector.Contains('>', StringComparison.Ordinal))
+        {
+            NamesContent = match.Groups["content"].Success,
+        };
     }
 
     private static int ReadPlace(string written) => written switch
@@ -76,7 +96,7 @@ internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Arou
     };
 
     [GeneratedRegex(
-        $@"\A\s*{Part}((?>\s*[,>]\s*|\s+){Part})*\s*\z",
+        $@"\A\s*{Part}((?>\s*[,>+~]\s*|\s+){Part})*\s*\z",
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Selectors();
 

@@ -19,7 +19,8 @@ internal sealed class SiblingPlaces
     /// <summary>An element without a parent may be in the head or in the body, and so anywhere.</summary>
     /// <inheritdoc cref="TagNeeds.Place"/>
     public bool MayBeAt(int number, int place) =>
-        _outline.Elements[number].Parent is not (>= 0 and var parent)
+        place == TagNeeds.AfterSibling
+        || _outline.Elements[number].Parent is not (>= 0 and var parent)
         || _counts[number].Place == (place == TagNeeds.Last ? _counts[parent].Children : place);
 
     /// <summary>Whether its siblings would have this place without it.</summary>

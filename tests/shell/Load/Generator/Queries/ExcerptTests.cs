@@ -54,7 +54,10 @@ public sealed class ExcerptTests
         "form", "button", "td.x, li", "tbody tr .x", "svg a", "option", "h2 *.x", "p", "title", "b span",
         "tr",
         "tr:last-child td", "li:first-child", ".x:nth-child(2)", "div:last-child > a", ".x:first-child b, p",
-        "tbody", "tbody:nth-child(2) th", "div:first-child :last-child.x");
+        "tbody", "tbody:nth-child(2) th", "div:first-child :last-child.x",
+        "div + a", "p~.x", "li:first-child + li b", ".x + span:last-child", "div > b + a + .x", "td + td, h2",
+        "div:has(a)", ".x:has(> b.x)", "a:contains(t1)", "form:has([name=i]), p", "a:not(.x)",
+        "div:not(#f):not(.x) > a", "h2 + div:has(input)");
 
     [Fact]
     public void An_excerpt_has_the_matches_of_the_page() =>

@@ -29,7 +29,10 @@ public sealed class QuickPathTests
     private static readonly Gen<string> Segments = Gen.OneOf<string>(
         ".a", ".b", "['c']", "[0]", "[-1]", "[*]", ".*", "..a", "..*", "..[1]", "[?@.a < 2]",
         "[?(@.b >= 2.0)]",
-        "[?@ == 'x']", "[?@.a.b != \"x\"]", "[?@.b == true && @.a <= 10]", "..[?@.a != 1]", "[?@ > -0.5]");
+        "[?@ == 'x']", "[?@.a.b != \"x\"]", "[?@.b == true && @.a <= 10]", "..[?@.a != 1]", "[?@ > -0.5]",
+        "[?@.a]", "[?!@['b'][0]]", "[?@[1] == null]", "[?@.a != null]", "[?@.a == 1 || @.b && @.c != 2]",
+        "[?!(@.a < 2 || @.c) && (@.b)]", "[?match(@, 'x|1?')]", "[?!search(@.a, '[]é]')]",
+        "[?search(@, '(')]");
 
     [Fact]
     public void A_common_path_finds_what_the_library_finds() => Gen.Select(Documents, Segments.Array[1, 3])
@@ -38,8 +41,10 @@ public sealed class QuickPathTests
         .Sample(
             (json, segments) =>
             {
+                QueryClock.Begin();
                 var written = $"${string.Concat(segments)}";
-                var (path, found) = (Json.Path.JsonPath.Parse(written), new List<JsonElement>());
+                var path = Json.Path.JsonPath.Parse(JsonQueries.RewriteForLibrary(written));
+                var found = new List<JsonElement>();
 
                 Assert.True(QuickJsonPath.Find(path, written)!.TryAdd(JsonElement.Parse(json), found));
                 Assert.Equal(
@@ -47,6 +52,23 @@ public sealed class QuickPathTests
                     found.Select(value => Write(JsonNode.Parse(value.GetRawText()))));
             },
             iter: 5000);
+
+    [Theory]
+    [InlineData("$[?!@.gone && @.price < @.limit].id", "1")]
+    [InlineData("$[?!(@.price > @.limit) && @.gone].id", "3")]
+    [InlineData("$[?! @['gone'] || length(@) == 4, ?!@[?!@.x]].id", "1 2 3")]
+    public void A_negation_ends_with_its_operand(string path, string ids)
+    {
+        var json = """
+            [{"id":1,"price":1,"limit":2}, {"id":2,"price":3,"limit":2},
+                {"id":3,"price":1,"limit":2,"gone":1}]
+            """u8;
+        var found = new List<FoundValue>();
+        QueryClock.Begin();
+
+        Assert.Null(new JsonQueries().Parse(json, type: null, out _)!.Find(path, null, found, countMax: 9));
+        Assert.Equal(ids.Split(' '), found.Select(value => value.Text));
+    }
 
     [Fact]
     public void A_name_that_is_there_twice_hides_no_other_match()
