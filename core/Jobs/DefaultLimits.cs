@@ -13,7 +13,7 @@ public static class DefaultLimits
     {
         var own = job.Thresholds.Select(threshold => threshold.Described);
         var isReplaced = job.Thresholds.Any(threshold =>
-            threshold is { Metric: ThresholdMetric.ErrorRate, WantsLess: true, Workflow: null, Step: null });
+            threshold is { LimitsErrors: true, Workflow: null, Step: null, Stage: null });
         return isReplaced ? own : own.Append(ErrorRateText);
     }
 

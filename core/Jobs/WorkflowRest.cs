@@ -35,7 +35,10 @@ public static class WorkflowRest
         var cut = stages[passed];
         level += (long)((Int128)(cut.Level - level) * place.Nanoseconds / cut.Duration.Nanoseconds);
         List<LoadStage> rest = [cut with { Duration = cut.Duration - place }, .. stages.Skip(passed + 1)];
+        // A result without any named stage counts as one that has lost their numbers.
+        var name = stages.Select(stage => stage.Name).FirstOrDefault(known => known is not null);
+        var jump = new LoadStage(Duration.Zero, level) { Name = name };
         // Without room for the jump, the first stage rises from zero again, as it did at the start.
-        return rest.Count < JobLimits.StagesMax ? [new LoadStage(Duration.Zero, level), .. rest] : rest;
+        return rest.Count < JobLimits.StagesMax ? [jump, .. rest] : rest;
     }
 }

@@ -35,6 +35,8 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
     /// <summary>How the users or the rate change; null for a steady load.</summary>
     public LoadCurve? Curve { get; init; }
 
+    public NamedStages Stages { get; private init; } = NamedStages.None;
+
     /// <summary>Most users at once with a rate.</summary>
     public int? MaxVus { get; init; }
 
@@ -109,6 +111,7 @@ public sealed record LoadConfig(ScenarioProgram Program, Duration Duration)
             Ramp = workflow.Ramp ?? Duration.Zero,
             RateMillis = workflow.Rate?.Thousandths,
             Curve = workflow.Stages.Count == 0 ? null : new LoadCurve(workflow.Stages),
+            Stages = NamedStages.Of(workflow),
             MaxVus = workflow.MaxVus,
             Pace = workflow.Pace,
             GracefulStop = workflow.GracefulStop ?? Duration.Zero,

@@ -60,10 +60,20 @@ public sealed class LoadMachine
         _measuresLag = loop < config.Cores;
         _ramp = new VuRamp(config.Ramp, config.Vus ?? 0, config.Curve);
         var watch = config.IsOnce || config.KeepsFailures ? new RequestWatch(wantsAll: config.IsOnce) : null;
-        Meter = new LoadMeter(steps, watch) { TimerSlack = timerSlack, Waits = new(config.UserTimes) };
+        Meter = new LoadMeter(steps, watch)
+        {
+            TimerSlack = timerSlack,
+            Waits = new(config.UserTimes),
+            Stages = config.Stages.Names is [] ? null : new StageMeter(config.Stages, steps, config.WarmUp),
+        };
         Backlog = new BacklogRecorder(config.ConstantRates, config.Duration);
         _ignored = config.WarmUp > Duration.Zero ? new LoadMeter(steps) : Meter;
         KeepsMessages = steps.Any(step => step.WebSocket is { Sends.Count: 0, Awaits: not null });
+        Heartbeats =
+        [
+            .. steps.Select((step, number) =>
+                step.WebSocket?.Heartbeat is { } heartbeat ? new HeartbeatAnswer(heartbeat, number) : null),
+        ];
         LearnsProtocols = load.Program.Scenario is { Version: HttpVersion.Auto, HasParallelRequests: true };
     }
 
@@ -78,6 +88,9 @@ public sealed class LoadMachine
 
     /// <inheritdoc cref="ILoadPlan.BusyUsers"/>
     public int BusyUsers => Plan.BusyUsers;
+
+    /// <summary>Null unless somebody wants single requests. Set it before <see cref="Begin"/>.</summary>
+    public RequestLog? Log { get; set; }
 
     internal SharedLoad Load { get; }
 
@@ -117,6 +130,9 @@ public sealed class LoadMachine
     /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
     internal bool KeepsMessages { get; }
 
+    /// <summary>By step.</summary>
+    internal IReadOnlyList<HeartbeatAnswer?> Heartbeats { get; }
+
     /// <summary>Whether users must find out how many requests each server takes at once.</summary>
     internal bool LearnsProtocols { get; }
 
@@ -130,6 +146,7 @@ public sealed class LoadMachine
         (Now, _planDeadline, CountsFrom, EndsAt) = (now, now, now + config.WarmUp, now + config.Duration);
         BeganAt = now;
         Meter.Begin(wall + config.WarmUp, CountsFrom);
+        Log?.Begin(now, wall ?? default);
         _ramp.Begin(now);
         _plan = config.IsOnce ? new SingleIterationPlan(this)
             : config.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, EndsAt)

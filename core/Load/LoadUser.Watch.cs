@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
@@ -7,6 +8,9 @@ namespace Hyperscale.Det.Load;
 /// <summary>Shows single requests, if the machine's <see cref="RequestWatch"/> wants them.</summary>
 public sealed partial class LoadUser
 {
+    // Of the request that is just ending; 0 without a response.
+    private int _status;
+
     public bool MayShowSuccess =>
         _meter.Watch is { } watch && (watch.WantsAll || _iteration.HasRules || _iteration.Current.NeedsPage);
 
@@ -14,6 +18,26 @@ public sealed partial class LoadUser
 
     /// <summary>Whether it will show a response with this status, if its step judges nothing else.</summary>
     public bool WillShow(int status) => IsWatched(_iteration.ErrorOf(status));
+
+    /// <param name="meter">Has counted it.</param>
+    internal void Log(LoadMeter meter, LoggedRequest request, Instant at) => _load.Log?.Add(
+        request with
+        {
+            User = _numberInJob + 1,
+            Role = IsInSetup ? StepRole.Setup : request.Role,
+            IsWarmUp = meter != _load.Meter,
+        },
+        at);
+
+    private void Log(StepVerdict verdict, Duration? latency, Instant at)
+    {
+        if (_load.Log is null) return;
+
+        Log(_meter, new(0, Step, _status, latency, verdict.Error) { SoftError = verdict.SoftError, Trace = Trace }, at);
+        _status = 0;
+    }
+
+    private void Log(string? error, Duration? latency, Instant at) => Log(new StepVerdict(error, 0), latency, at);
 
     private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error, Trace is not null) == true;
 

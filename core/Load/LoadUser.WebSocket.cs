@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Load;
 public sealed partial class LoadUser
 {
     private EarlierMessages? _earlier;
+    private HeartbeatAnswer? _heartbeat;
     private Instant _lastMessageAt;
 
     // From the handshake to the end of the run, whatever becomes of it.
@@ -58,9 +59,27 @@ public sealed partial class LoadUser
     {
         _load.OnInput(at);
         var verdict = Judge(ResponseView.OfMessage(default, _handshake ?? Duration.Zero), at);
-        if (_handshake is not null || verdict.Error is not null) Count(verdict, _handshake ?? default, 0, at);
-        else _meter.Unanswered(Step, bytes: 0, at);
+        if (_handshake is not null || verdict.Error is not null)
+        {
+            Count(verdict, _handshake ?? default, 0, at);
+        }
+        else
+        {
+            _meter.Unanswered(Step, bytes: 0, at);
+            Log(verdict, latency: null, at);
+        }
+
         Think(at);
+    }
+
+    /// <summary>The answer to a heartbeat; null for another message. A host asks this first, because no step
+    /// sees a heartbeat.</summary>
+    public byte[]? AnswerHeartbeat(ReadOnlySpan<byte> message)
+    {
+        if (_heartbeat?.IsPing(message) != true) return null;
+
+        _load.MeterAt(_load.Now).TrafficOf(_heartbeat.Step).Sent(_heartbeat.Pong.Length);
+        return _heartbeat.Pong;
     }
 
     /// <summary>A message has come. True if the step has waited for it, and so has ended.</summary>
@@ -96,8 +115,16 @@ public sealed partial class LoadUser
     private void ReplaceWebSocket()
     {
         _earlier?.Clear();
+        _heartbeat = _load.Heartbeats[Step];
         (_hasWebSocket, _isWebSocketOpen, _webSocketEnd) = (true, false, null);
     }
+
+    /// <summary>Why the current step cannot send its binary messages; null if it can.</summary>
+    private string? FindBinaryFault() =>
+        _iteration.Current is { Step.WebSocket: { IsEncoded: true } socket, Messages: var messages }
+        && messages.Any(message => socket.Decode(message.Fill(Values)) is null)
+            ? "a binary message is not written as binary says"
+            : null;
 
     private void UseWebSocket()
     {

@@ -74,7 +74,7 @@ public sealed partial class LoadUser : IRequester
 
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
-        IsOpen = isOpen;
+        (IsOpen, _status) = (isOpen, timing.Status);
         _meter.Time(Step, timing, Trace);
         _timer.Add(timing);
     }
@@ -94,6 +94,7 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
+        Log(error: null, response.Latency, response.At);
         _timer.RecordRequest(response.Latency, response.At, hasFailed: false, response.Bytes);
         ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
@@ -127,7 +128,9 @@ public sealed partial class LoadUser : IRequester
     {
         _load.OnInput(at);
         // Without a connection it has no latency: a target that is down must not look fast.
-        _meter.Fail(Step, error, timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes, at);
+        Duration? latency = timing.HadConnection ? new(timing.Elapsed) : null;
+        _meter.Fail(Step, error, latency, timing.BodyBytes, at);
+        Log(error, latency, at);
         _timer.RecordRequest(
             new Duration(timing.Elapsed), at, hasFailed: true, timing.BodyBytes, timing.HadConnection);
         EndUnanswered(error, timing, at);
@@ -138,6 +141,7 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
         _meter.Fail(Step, error, waited, timing.BodyBytes, at);
+        Log(error, waited, at);
         _timer.RecordRequest(waited, at, hasFailed: true, timing.BodyBytes);
         EndUnanswered(error, timing, at);
     }
@@ -178,6 +182,7 @@ public sealed partial class LoadUser : IRequester
     public void OnStopped(bool wasSent, RequestTiming timing)
     {
         _isListening = false;
+        if (wasSent) Log(error: null, latency: null, _load.Now);
         if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
         else if (!IsInSetup) _meter.Drop(1, _load.Now);
         _timer.Cut(isInStep: true);
@@ -228,7 +233,7 @@ public sealed partial class LoadUser : IRequester
 
         (_emptyRuns, _hasTalked) = (0, false);
         _timer.Groups?.BeginStep(_iteration, _meter);
-        if (_iteration.Fault is { } fault)
+        if ((_iteration.Fault ?? FindBinaryFault()) is { } fault)
         {
             OnUnsendable(fault, _load.Now);
             return;
@@ -264,6 +269,7 @@ public sealed partial class LoadUser : IRequester
     internal void CountUnsent(string fault, Instant now)
     {
         var error = _meter.CountUnsent(Step, fault, isError: _iteration.HasForbiddenClick, now);
+        if (_iteration.HasForbiddenClick) Log(error, latency: null, now);
         if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
     }
 
@@ -299,6 +305,7 @@ public sealed partial class LoadUser : IRequester
         _timer.RecordRequest(latency, at, hasFailed: verdict.Error is not null, bytes);
         if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
+        Log(verdict, latency, at);
     }
 
     /// <param name="least">It thinks at least so long.</param>

@@ -10,6 +10,9 @@ namespace Hyperscale.Det.Load;
 /// </summary>
 public abstract class ParallelRequest : IRequester
 {
+    // Of the request that is just ending; 0 without a response.
+    private int _status;
+
     /// <param name="row">Of the meter.</param>
     /// <param name="server">Scheme, host and port.</param>
     private protected ParallelRequest(ParallelBatch batch, int row, string server) =>
@@ -59,7 +62,7 @@ public abstract class ParallelRequest : IRequester
 
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
-        User.IsOpen = isOpen;
+        (User.IsOpen, _status) = (isOpen, timing.Status);
         if (Batch.Load.LearnsProtocols && timing.Status != 0 && !HasLatency)
             Batch.Sender.Learn(Server, timing);
         Meter.Time(Row, timing, Trace);
@@ -94,6 +97,7 @@ public abstract class ParallelRequest : IRequester
     public void OnStopped(bool wasSent, RequestTiming timing)
     {
         var now = Batch.Load.Now;
+        if (wasSent) Log(error: null, softError: null, latency: null, now);
         if (wasSent) Meter.Unanswered(Row, timing.BodyBytes, now);
         else if (Batch.Page is null && !User.IsInSetup) Meter.Drop(1, now);
         Batch.Cut(hadMore: false);
@@ -114,8 +118,10 @@ public abstract class ParallelRequest : IRequester
     private protected abstract void OnUnanswered(string error, Instant at);
 
     /// <param name="error">Null for a success.</param>
-    private protected void Count(string? error, Duration? latency, long bytes, Instant at)
+    private protected void Count(
+        string? error, Duration? latency, long bytes, Instant at, string? softError = null)
     {
+        Log(error, softError, latency, at);
         if (error is not null) Meter.Fail(Row, error, latency, bytes, at);
         else Meter.Respond(Row, latency ?? Duration.Zero, bytes, at);
         (Length, Bytes) = (Length + (latency ?? Duration.Zero), Bytes + bytes);
@@ -137,6 +143,19 @@ public abstract class ParallelRequest : IRequester
     {
         Meter.Watch?.Count(seen, Trace is not null);
         Batch.Load.Show(this, seen, at, wasWritten);
+    }
+
+    private void Log(string? error, string? softError, Duration? latency, Instant at)
+    {
+        if (Batch.Load.Log is null) return;
+
+        var request = new LoggedRequest(0, Step, _status, latency, error)
+        {
+            Role = Batch.Page is null ? StepRole.Load : StepRole.Assets,
+            SoftError = softError,
+            Trace = Trace,
+        };
+        User.Log(Meter, request, at);
     }
 
     private void EndUnanswered(string error, Duration? latency, RequestTiming timing, Instant at)

@@ -57,7 +57,7 @@ internal sealed class ParallelStep(ParallelBatch batch, Iteration branch)
         if (IsWatched(verdict.Failure)) Show(Seen.Judged(verdict, response, view), response.At);
 
         Meter.Check(Step, verdict.FailedChecks);
-        Count(verdict.Error, response.Latency, response.Bytes, response.At);
+        Count(verdict.Error, response.Latency, response.Bytes, response.At, verdict.SoftError);
         TimeRedirects();
         End(response.At);
     }

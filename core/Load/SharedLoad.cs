@@ -76,6 +76,11 @@ public sealed class SharedLoad
             Steps = Config.IsPlain ? [] : sum.Steps,
             Notes = NoteOnAccounts() is { } note ? NoteCount.Merge(sum.Notes, [new(note, 0)]) : sum.Notes,
         };
+        var reached = Config.WarmUp + sum.Ran;
+        sum = sum with
+        {
+            Stages = [.. sum.Stages.Select(stage => stage with { Ran = Config.Stages.TimeIn(stage.Name, reached) })],
+        };
         return Budget?.AddTo(sum, hasEnded ? machines.Any(one => one.IsTimeUp == true) : null) ?? sum;
     }
 

@@ -136,6 +136,10 @@ public sealed partial record AttemptStats(
     [Field(33, CountMax = 2 * AssetStats.KeptMax)]
     public IReadOnlyList<AssetStats> Assets { get; init; } = [];
 
+    /// <summary>One for each name of a stage, also before the load comes to it.</summary>
+    [Field(34, CountMax = NamedStages.CountMax + 1)]
+    public IReadOnlyList<StageCounts> Stages { get; init; } = [];
+
     /// <summary>How many requests have a latency.</summary>
     public long Timed => Succeeded.Count + Failed.Count;
 
@@ -201,6 +205,7 @@ public sealed partial record AttemptStats(
     {
         Steps = [],
         Groups = [],
+        Stages = [],
         Checks = [],
         Timeline = Timeline.Empty,
         Notes = [],
@@ -220,6 +225,7 @@ public sealed partial record AttemptStats(
     {
         Steps = StepStats.Merge(Steps, other.Steps),
         Groups = StepStats.Merge(Groups, other.Groups),
+        Stages = StageCounts.Merge(Stages, other.Stages),
         Checks = CheckCount.Merge(Checks, other.Checks),
         Timeline = Timeline.Merge(other.Timeline),
         Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
@@ -239,6 +245,7 @@ public sealed partial record AttemptStats(
     {
         Steps = [.. Steps.Select(change)],
         Groups = [.. Groups.Select(change)],
+        Stages = [.. Stages.Select(stage => stage with { Steps = [.. stage.Steps.Select(change)] })],
         Apart = [.. Apart.Select(apart => apart with { Steps = [.. apart.Steps.Select(change)] })],
     };
 

@@ -39,6 +39,8 @@ internal static class PooledParts
             // A part that completed before it moved is in no report, so it must not be the first.
             var all = workflow.Select(read).OrderBy(one => spec.Workflows[one.Index].IsDone).ToList();
             var first = all.Select(one => one.Stats).Aggregate((a, b) => a.WithPartsOf(b));
+            // The parts run at the same time.
+            first = first with { Stages = [.. first.Stages.Select(stage => stage with { Ran = Longest(all, stage) })] };
             if (!IsWithinLimits(first)) return parts;
             if (first.Timeline.Blurs(all.Select(one => one.Stats.Timeline))) return parts;
             pooled.AddRange(workflow.Select(part =>
@@ -49,14 +51,19 @@ internal static class PooledParts
         return pooled;
     }
 
+    private static Duration Longest(List<(int Index, AttemptStats Stats)> parts, StageCounts stage) =>
+        parts.SelectMany(part => part.Stats.Stages).Where(own => own.Name == stage.Name).Max(own => own.Ran);
+
     // The gate estimates what is still to come from the steps, checks and metrics of each running part.
     private static bool NeedsEachPart(Threshold threshold) => threshold.Abort
-        && ((threshold.Step ?? threshold.OwnMetric) is not null
+        && ((threshold.WrittenStep ?? threshold.OwnMetric) is not null
             || threshold.Metric == ThresholdMetric.CheckRate);
 
     // A gate cannot read a part with larger counts.
     private static bool IsWithinLimits(AttemptStats stats) =>
         stats.Steps.Concat(stats.Groups).All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        && stats.Stages.SelectMany(stage => stage.Steps).All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        && stats.Stages.All(stage => stage.Steps.Sum(step => step.Requests) <= JobLimits.CountMax)
         && stats.Groups.Sum(group => group.Requests) <= JobLimits.CountMax
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)
         + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds + one.Runs)

@@ -32,6 +32,10 @@ public sealed partial record JudgedThreshold(
     /// <summary>The threshold itself, if the job's file does not have it.</summary>
     [Field(5)]
     public Threshold? Default { get; init; }
+
+    /// <summary>For a threshold on each step: the one whose value it has.</summary>
+    [Field(6, Max = JobLimits.NameLengthMax)]
+    public string? WorstStep { get; init; }
 }
 
 /// <summary>The stored verdict on the missing load of a workflow. Shares are in millionths.</summary>

@@ -63,6 +63,7 @@ internal static class WorkloadConfigs
                     FilesDirectory = directory,
                     AllowedTargets = rules.Targets?.Written,
                     Source = rules.SourceOf(workflow),
+                    RequestLog = rules.RequestLog,
                 };
                 return (
                     WorkloadProgram.LoadHttp,

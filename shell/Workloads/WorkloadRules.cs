@@ -33,6 +33,9 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandPolicy Comman
     /// <inheritdoc cref="HttpLoadConfig.Source"/>
     public Func<WorkflowSpec, string?> SourceOf { get; init; } = _ => null;
 
+    /// <inheritdoc cref="HttpLoadConfig.RequestLog"/>
+    public RequestLogOrder? RequestLog { get; init; }
+
     /// <summary>Whether a command gets a directory of its own, also without files.</summary>
     public bool GivesDirectory(WorkflowSpec workflow) =>
         !Commands.SharesEnvironment(workflow) || User is not null;

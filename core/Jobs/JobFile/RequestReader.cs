@@ -30,6 +30,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     public static List<int> Statuses(JsonValue list)
     {
+        if (!list.IsList) return list.Integer() is { } only ? [only] : [];
+
         var statuses = new List<int>();
         foreach (var item in list.Items("statuses from 100 to 599"))
         {
@@ -295,7 +297,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         return body;
     }
 
-    // See ClientFields.
+    // The command has put the text in; see FlowCalls.
     private RequestBody.Text? Template(JsonValue at)
     {
         const int most = JobLimits.BodyLengthMax;

@@ -120,11 +120,9 @@ internal sealed partial class StepReader
 
         switch (kind)
         {
-            case "status" when at.IsList:
+            case "status":
                 if (at.IsEmptyList) at.Fault("is empty, so no response has it; list at least one status");
                 return new ResponseTest.Status(RequestReader.Statuses(at));
-            case "status":
-                return at.Integer() is { } status ? new ResponseTest.Status([status]) : null;
             case "text":
                 return texts.Text(at) is { } text ? new ResponseTest.BodyText(text) : null;
             case "latency":

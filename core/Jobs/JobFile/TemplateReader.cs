@@ -189,7 +189,8 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target)
                     : NearestName.Hint(name, known)));
         }
         else if (dot < 0)
-            at.Fault($"uses ${{{table}}}, which is a file; name a column, such as ${{{table}.id}}");
+            at.Fault($"uses ${{{table}}}, which is a file; name a column, such as ${{{table}.id}}. "
+                + "Only the command hyperscale sends whole rows");
         else
             _used.Add(table);
     }

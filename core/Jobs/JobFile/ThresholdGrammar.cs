@@ -22,6 +22,7 @@ public static class ThresholdGrammar
         ("avgMs", ThresholdMetric.AvgMs), ("minMs", ThresholdMetric.MinMs),
         ("dropped", ThresholdMetric.Dropped), ("dropRate", ThresholdMetric.DropRate),
         ("checkRate", ThresholdMetric.CheckRate), ("iterationErrorRate", ThresholdMetric.IterationErrorRate),
+        ("errors", ThresholdMetric.Errors),
     ];
 
     // Longer operators come first.

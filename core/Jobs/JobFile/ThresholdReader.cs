@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile;
 
@@ -45,6 +46,10 @@ internal sealed class ThresholdReader
                 continue;
             }
 
+            if (fields?.Find("stage") is { } stage && threshold.Stage is { } name)
+                named = KeepWithStage(stage, name, named);
+            if (named.Count == 0) continue;
+
             NoteUnmeasured(condition, threshold, named);
             if (WeakRules.NoteOn(threshold, named) is { } weak) condition.Note(weak);
             if (threshold.Phase is { } phase) CheckPhase(condition, phase, threshold.Step, named);
@@ -56,6 +61,16 @@ internal sealed class ThresholdReader
             if (named.Any(workflow => workflow.Kind != WorkflowKind.Http)) continue;
             CheckSteps(condition, fields, threshold, [.. named.SelectMany(w => w.Scenario?.Steps ?? [])]);
         }
+    }
+
+    private static List<WorkflowSpec> KeepWithStage(JsonValue at, string name, List<WorkflowSpec> workflows)
+    {
+        var kept = workflows.FindAll(workflow => workflow.Stages.Any(stage => stage.Name == name));
+        var known = workflows.SelectMany(workflow => workflow.Stages).Select(stage => stage.Name).OfType<string>();
+        if (kept.Count == 0) at.RefuseName("the name of a stage, such as { name: peak, duration: 1m, vus: 9 }", name, known);
+        else if (!kept.Exists(workflow => NamedStages.Of(workflow).TimeIn(name, workflow.Duration) > Duration.Zero))
+            at.Fault("names a stage that takes no time, or is part of the warm-up; name another one");
+        return kept;
     }
 
     // Not a fault, because such jobs have been accepted.
@@ -109,8 +124,10 @@ internal sealed class ThresholdReader
                         : "the name of a step",
                     step, steps.Select(known => known.Name).Concat(groups));
             else if (!threshold.SuitsGroup)
-                condition.Fault("is about a group, which has only a time, errorRate, requests and rate; "
-                    + "name one of its steps");
+                condition.Fault("is about a group, which has only a time, errors, errorRate, requests and "
+                    + "rate; name one of its steps");
+            else
+                fields!.Find("stage")?.Fault("does not time groups; name one of the group's steps");
             return;
         }
 
@@ -145,16 +162,21 @@ internal sealed class ThresholdReader
     {
         if (item.Fields() is not { } fields) return null;
         var at = fields.Require("condition");
-        var metric = fields.Find("metric");
+        var (metric, step) = (fields.Find("metric"), fields.Find("step")?.Name());
         var read = at is { } condition ? Condition(condition, isOwn: metric is not null) : null;
         var threshold = fields.Plain(read ?? new Threshold(default, default, 0, "")) with
         {
             OwnMetric = metric?.Name(),
+            Step = step == Threshold.EachStep ? null : step,
+            IsForEachStep = step == Threshold.EachStep,
+            Stage = fields.Find("stage")?.Name(),
         };
         // A step without a name is called like its path, placeholders included.
         foreach (var (_, value) in fields.InOrder) value.UseText("", TextUse.Filled);
         if (read is null) return null;
-        var (step, check) = (threshold.Step, threshold.Check);
+        var check = threshold.Check;
+        if (threshold.Stage is not null && (metric is not null || !threshold.SuitsGroup))
+            fields.Find("stage")?.Fault("has only latencies, errors, errorRate, requests and rate; use one of them");
         if (metric is not null && (step ?? check) is not null)
             metric.Value.Fault("is about the whole script; remove step and check");
         else if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)

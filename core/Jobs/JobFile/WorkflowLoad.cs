@@ -113,8 +113,12 @@ internal static class WorkflowLoad
             var level = item.Require(name, $"the {name} at the end of the stage") is { } at
                 ? Level(at, isRate)
                 : null;
-            stages.Add(new LoadStage(duration ?? default, level ?? 0));
+            stages.Add(new LoadStage(duration ?? default, level ?? 0) { Name = item.Find("name")?.Name() });
+            if (load.Kind != WorkflowKind.Http) item.Find("name")?.Fault("is only for kind http; remove it");
         }
+
+        if (stages.Select(stage => stage.Name).OfType<string>().Distinct().Count() > NamedStages.CountMax)
+            list.Unreadable($"has more than {NamedStages.CountMax} names; name only those that thresholds need");
 
         var most = stages.Count == 0 ? 0 : stages.Max(stage => stage.Level);
         var sum = stages.Aggregate(Duration.Zero, (all, stage) => all + stage.Duration);

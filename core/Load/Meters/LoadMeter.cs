@@ -54,6 +54,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
 
     public WaitRecorder Waits { get; init; } = new([]);
 
+    /// <summary>Null if no stage has a name.</summary>
+    public StageMeter? Stages { get; init; }
+
     /// <summary>Hears which users make no load.</summary>
     public UserTimes UserTimes { get; private set; } = new(Instant.Never);
 
@@ -83,6 +86,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     {
         _steps[step].Respond(latency, bytes, Since(at));
         if (!_steps[step].IsLoad) return;
+        Stages?.FindRow(step, Since(at), latency)?.Respond(latency, bytes, Since(at));
         _timeline?.Request(Since(at), isError: false, latency.Nanoseconds);
         _timeline?.Answer(Since(at));
     }
@@ -92,7 +96,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     {
         _steps[step].Fail(latency, bytes, Since(at));
         var kind = CountKind(KindsOf(step), error, 1);
-        if (_steps[step].IsLoad) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
+        if (!_steps[step].IsLoad) return;
+        Stages?.FindRow(step, Since(at), latency)?.Fail(latency, bytes, Since(at));
+        _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
     }
 
     /// <summary>The values of a step, or its page, make no request.</summary>
@@ -111,7 +117,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public void Unanswered(int step, long bytes, Instant at)
     {
         _steps[step].Unanswered(bytes, Since(at));
-        if (_steps[step].IsLoad) _timeline?.Request(Since(at), isError: false, latency: null);
+        if (!_steps[step].IsLoad) return;
+        Stages?.FindRow(step, Since(at), latency: null)?.Unanswered(bytes, Since(at));
+        _timeline?.Request(Since(at), isError: false, latency: null);
     }
 
     public void Event(int step, Instant at)
@@ -232,6 +240,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         {
             KindsApart = [(StepRole.Setup, Listed(_setupKinds)), (StepRole.Assets, Listed(_assetKinds))],
             Groups = [.. _groups.Select(group => group.Copy(Since(now)))],
+            Stages = Stages?.Copy(Since(now)),
             Runs = Runs.Copy(),
         };
     }

@@ -18,6 +18,8 @@ public sealed class MeterCopy
 
     internal IReadOnlyList<StepMeter> Groups { get; init; } = [];
 
+    internal StageMeter? Stages { get; init; }
+
     internal TrafficMeter? Runs { get; init; }
 
     /// <summary>The numbers of the load are the sums of its steps.</summary>
@@ -37,6 +39,7 @@ public sealed class MeterCopy
             Checks = ChecksOf(load),
             Traffic = steps.Select(step => step.Traffic).Aggregate(Runs?.ToStats(0), TrafficStats.Merge),
             Groups = [.. Groups.Select(group => group.ToStats() with { Traffic = null })],
+            Stages = [.. Stages?.ToCounts() ?? []],
             Apart =
             [
                 .. from apart in KindsApart

@@ -232,6 +232,6 @@ public sealed class TrialJobs
     private static bool IsScaled(WorkflowSpec workflow) => workflow is not { Vus: null, Rate: null };
 
     // A condition on the amount of load would fail the low trials, or tell nothing about the target.
-    private static bool IsKept(Threshold threshold) =>
-        threshold.Metric is not (ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Sum);
+    private static bool IsKept(Threshold threshold) => threshold.Stage is null
+        && threshold.Metric is not (ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Sum);
 }

@@ -32,7 +32,7 @@ internal static class DefaultThresholds
 
         // If the sum is crossed, its steps say nothing new.
         var isSumCrossed = own.Concat(verdicts).Any(verdict =>
-            verdict is { IsCrossed: true, Threshold: { Metric: ThresholdMetric.ErrorRate, Step: null } });
+            verdict is { IsCrossed: true, Threshold: { Metric: ThresholdMetric.ErrorRate or ThresholdMetric.Errors, Step: null } });
         foreach (var errors in workflows)
         {
             var name = workflows.Count > 1 ? errors.Workflow.Name : null;

@@ -41,12 +41,20 @@ public static class LostThreshold
             : "nothing";
         var seconds = Duration.FromSeconds(after.Milliseconds / 1000);
         return JobLimits.Clip(
-            $"threshold crossed after {seconds}: {verdict.Threshold.Described}, measured {measured}");
+            $"threshold crossed after {seconds}: {verdict.Threshold.Described}, measured {measured}"
+            + (verdict.WorstStep is { } step ? $" in '{step}'" : ""));
     }
 
     private static bool IsLost(Threshold threshold, JobStatus job, List<(SlotWorkflow Run, long Left)> runs)
     {
         var spec = job.Spec;
+        if (threshold.IsForEachStep)
+            return ThresholdScope.Split(threshold, spec, runs.Select(run => run.Run))
+                .Any(single => IsCrossedNow(single, job, runs) && IsLost(single, job, runs));
+        if (threshold.Stage is { } stage)
+            return IsCrossedNow(threshold, job, runs)
+                && (threshold.StaysCrossed || runs.TrueForAll(run => run.Left == 0 || IsPast(stage, spec, run.Run)));
+        if (threshold.Metric == ThresholdMetric.Errors && threshold.WantsLess) return IsCrossedNow(threshold, job, runs);
         if (threshold.OwnMetric is not null && !IsFinal(threshold, job, runs)) return false;
         var best = runs.SelectMany(run => ThresholdScope.Of(threshold, [run.Run]).Select(scoped => scoped with
         {
@@ -59,6 +67,19 @@ public static class LostThreshold
             },
         }));
         return ThresholdVerdict.Of(threshold, ThresholdScope.Sum(spec, [.. best])).IsCrossed;
+    }
+
+    private static bool IsCrossedNow(Threshold threshold, JobStatus job, List<(SlotWorkflow Run, long Left)> runs) =>
+        ThresholdVerdict.Of(threshold, job, runs.Select(run => run.Run))
+            is { IsCrossed: true, MeasuredMillionths: not null };
+
+    /// <summary>Whether all requests of these stages have ended. A retry can go through them again.</summary>
+    private static bool IsPast(string stage, JobSpec spec, SlotWorkflow run)
+    {
+        var workflow = spec.Workflows[run.Index];
+        var stages = NamedStages.Of(workflow);
+        var ended = (workflow.WarmUp ?? Duration.Zero) + run.Stats.Ran - (workflow.Http?.Timeout ?? Duration.Zero);
+        return stages.TimeIn(stage, run.Attempts <= 1 ? ended : Duration.Zero) == stages.TimeIn(stage, workflow.Duration);
     }
 
     // Nobody knows how many values a script will add, or how large they are.
@@ -125,7 +146,7 @@ public static class LostThreshold
                 when threshold.WantsLess => now,
             ThresholdMetric.Dropped or ThresholdMetric.DropRate when !threshold.WantsLess =>
                 now with { Dropped = now.Dropped + rest },
-            ThresholdMetric.ErrorRate when !threshold.WantsLess =>
+            ThresholdMetric.ErrorRate or ThresholdMetric.Errors when !threshold.WantsLess =>
                 now with { Requests = now.Requests + rest, Errors = now.Errors + rest },
             _ => WithResponses(now, rest, BestMicroseconds(threshold)),
         };

@@ -19,7 +19,7 @@ public static class PartErrors
         [
             .. from threshold in spec.Thresholds
                where threshold.WantsLess
-               where threshold.Metric is ThresholdMetric.ErrorRate or ThresholdMetric.IterationErrorRate
+               where threshold.LimitsErrors || threshold.Metric == ThresholdMetric.IterationErrorRate
                let verdict = ThresholdVerdict.Of(threshold, job, runs)
                where verdict.MeasuredMillionths is not null
                select verdict,

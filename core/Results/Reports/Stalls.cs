@@ -181,6 +181,8 @@ internal sealed class Stalls(JobSpec job, WorkflowSpec workflow, List<SlotWorkfl
 
     private IEnumerable<Threshold> FindTimeLimits(string step) => job.Thresholds.Where(one =>
         (one.Workflow ?? workflow.Name) == workflow.Name && ThresholdVerdict.FindTimeLimit(one) is not null
+        // What must hold at the peak can be expected of less load too.
+        && (one.Stage is null || workflow.IsPeak(one.Stage))
         && (one.Step is null || one.Step == step || FindGroupsAround(step).Contains(one.Step)));
 
     private IEnumerable<string> FindGroupsAround(string name) => (workflow.Scenario?.Steps ?? [])

@@ -27,6 +27,7 @@ internal static class ThresholdScope
             {
                 Metrics = [.. stats.Metrics.Where(metric => metric.Name == name)],
             };
+        if (threshold.Stage is not null) stats = KeepStage(threshold.Stage, stats);
         List<CheckCount> checks =
         [
             .. stats.Checks.Where(check => threshold.Step is null || check.Step == threshold.Step)
@@ -42,6 +43,33 @@ internal static class ThresholdScope
         var step = stats.Steps.Concat(stats.Groups).FirstOrDefault(step => step.Name == threshold.Step);
         return step is null ? rest : RequestCounts.Plus(rest, step);
     }
+
+    /// <summary>One threshold for each step of each workflow, which it is about alone.</summary>
+    public static IEnumerable<Threshold> Split(Threshold ofEachStep, JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
+        from run in runs
+        where (ofEachStep.Workflow ?? run.Workflow) == run.Workflow
+        let workflow = spec.Workflows[run.Index]
+        where workflow.MakesLoad
+        where ofEachStep.Stage is null || workflow.Stages.Any(stage => stage.Name == ofEachStep.Stage)
+        group run.Stats.Steps.Select(step => step.Name) by run.Workflow into names
+        // A workflow without steps is one.
+        from step in names.SelectMany(part => part).Distinct().DefaultIfEmpty()
+        select ofEachStep with { IsForEachStep = false, Workflow = names.Key, Step = step };
+
+    /// <summary>Whether a datacenter has sent requests, and lacks their numbers by step or by stage. A very
+    /// large result loses them.</summary>
+    public static bool LacksParts(Threshold threshold, JobSpec spec, IEnumerable<SlotWorkflow> runs) => runs
+        .Where(run => (threshold.Workflow ?? run.Workflow) == run.Workflow)
+        .GroupBy(run => (run.Slot, run.Index - run.Part.Index))
+        .Where(parts => parts.Any(run => run.Stats.Requests > 0))
+        .Any(parts => spec.Workflows[parts.Key.Item2] is var workflow && (threshold.Stage is { } name
+            ? workflow.Stages.Any(stage => stage.Name == name) && parts.All(run => run.Stats.Stages is [])
+            : threshold.IsForEachStep && workflow.Scenario is not null && parts.All(run => run.Stats.Steps is [])));
+
+    private static AttemptStats KeepStage(string name, AttemptStats stats) =>
+        stats.Stages.FirstOrDefault(stage => stage.Name == name) is { } found
+            ? found.Steps.Aggregate(AttemptStats.None with { Ran = found.Ran, Steps = found.Steps }, RequestCounts.Plus)
+            : AttemptStats.None;
 
     // Datacenters make load at the same time. In each, workflows that depend on others come after them. There
     // is no load in their pauses. A part that has moved counts as one datacenter.

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Results.Reports;
 internal sealed class WorkflowErrors
 {
     private readonly List<Threshold> _limits;
+    private readonly List<Threshold> _ofStages;
 
     /// <param name="runs">Of the workflow with this index, and of its further parts.</param>
     public WorkflowErrors(JobStatus job, int index, List<SlotWorkflow> runs)
@@ -15,11 +16,13 @@ internal sealed class WorkflowErrors
         var own = job.Spec.Thresholds
             .Where(threshold => threshold.WantsLess && (threshold.Workflow ?? Workflow.Name) == Workflow.Name)
             .ToLookup(threshold => threshold.Metric);
-        _limits = [.. own[ThresholdMetric.ErrorRate]];
+        var limits = own[ThresholdMetric.ErrorRate].Concat(own[ThresholdMetric.Errors]).ToList();
+        _limits = limits.FindAll(threshold => threshold.Stage is null);
+        _ofStages = limits.FindAll(threshold => threshold.Stage is not null);
         JudgesIterations = own[ThresholdMetric.IterationErrorRate]
             .Any(threshold => !ThresholdVerdict.Of(threshold, job, runs).IsCrossed);
 
-        var stated = _limits.Where(threshold => threshold.Step is null)
+        var stated = _limits.Where(threshold => threshold is { Step: null, Metric: ThresholdMetric.ErrorRate })
             .OrderBy(threshold => threshold.Workflow is null ? 1 : 0)
             .ThenBy(threshold => threshold.LimitMillionths)
             .FirstOrDefault();
@@ -43,9 +46,10 @@ internal sealed class WorkflowErrors
     /// <summary>Whether each of its iterations has failed.</summary>
     public bool HasOnlyFailed => Begun > 0 && Runs.Sum(run => run.Stats.Iterations?.Failed ?? 0) >= Begun;
 
-    /// <summary>The errors of each step that has no limit of its own.</summary>
+    /// <summary>The errors of each step that has no limit of its own, outside of the stages that have one.
+    /// </summary>
     public IEnumerable<StepErrors> ListErrors() =>
-        Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step));
+        Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step)).Select(WithoutLimitedStages);
 
     public IEnumerable<StepErrors> ListRedirects() =>
         Count(counts => counts.Traffic?.UnexpectedRedirects ?? (counts as StepStats)?.ScriptRedirects ?? 0);
@@ -73,6 +77,8 @@ internal sealed class WorkflowErrors
     /// and of all errors that these stages have.</summary>
     public IEnumerable<StepErrors> EstimateAtPeak(IEnumerable<StepErrors> steps)
     {
+        if (_ofStages.Exists(limit => Workflow.IsPeak(limit.Stage))) return [];
+
         var peak = ProvenLoad.ListPeakIntervals(Workflow, Runs);
         var ofRequests = LoadGap.Share(peak.Sum(one => one.Requests), Runs.Sum(run => run.Stats.Requests));
         var ofErrors = LoadGap.Share(peak.Sum(one => one.Errors), Runs.Sum(run => run.Stats.Errors));
@@ -121,10 +127,28 @@ internal sealed class WorkflowErrors
             .Select(same => new StepErrors(same.Key, same.Sum(step => step.Requests), same.Sum(countFailed)));
     }
 
+    private StepErrors WithoutLimitedStages(StepErrors step)
+    {
+        var limited = (
+            from stage in Runs.SelectMany(run => run.Stats.Stages)
+            from row in stage.Steps
+            where (step.Step ?? row.Name) == row.Name
+            where _ofStages.Exists(limit => limit.Stage == stage.Name && (limit.Step ?? row.Name) == row.Name)
+            select row).ToList();
+        return step with
+        {
+            Requests = Math.Max(0, step.Requests - limited.Sum(row => row.Requests)),
+            Failed = Math.Max(0, step.Failed - limited.Sum(row => row.Errors)),
+        };
+    }
+
     private bool HasOwnThreshold(string? name)
     {
         // An error ends an iteration of a job file, but a script goes on.
         if (JudgesIterations && Workflow.Tool is null) return true;
+        // No other step can dilute these.
+        if (_limits.Exists(limit => limit is { IsForEachStep: true } or { Step: null, Metric: ThresholdMetric.Errors }))
+            return true;
         var groups = FindStep(name)?.Loops.Select(loop => loop.Name) ?? [];
         return _limits.Exists(limit => limit.Step is { } step && (step == name || groups.Contains(step)));
     }

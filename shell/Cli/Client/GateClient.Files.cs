@@ -18,10 +18,10 @@ internal sealed partial class GateClient
         var sent = new List<string>();
         using var renewals = new PeriodicTimer(RenewalInterval);
         var due = renewals.WaitForNextTickAsync(CancellationToken.None).AsTask();
-        foreach (var (file, path) in files.DistinctBy(file => file.Description.Sha256))
+        foreach (var file in files.DistinctBy(file => file.Description.Sha256))
         {
-            var url = $"v1/files/{file.Sha256}";
-            var sending = SendAsync(url, path, cancellation);
+            var url = $"v1/files/{file.Description.Sha256}";
+            var sending = SendAsync(url, file, cancellation);
             // A gate deletes a file that nobody has asked for within a minute, and the next one may be large.
             while (await Task.WhenAny(sending, due) != sending)
             {
@@ -34,10 +34,10 @@ internal sealed partial class GateClient
         }
     }
 
-    private async Task SendAsync(string url, string path, CancellationToken cancellation)
+    private async Task SendAsync(string url, LocalFile file, CancellationToken cancellation)
     {
         if (await HasAsync(url, cancellation)) return;
-        var bytes = await ReadAsync(path, cancellation);
+        var bytes = file.Made ?? await ReadAsync(file.Path, cancellation);
         await AskAsync(
             () => new HttpRequestMessage(HttpMethod.Put, url) { Content = new ReadOnlyMemoryContent(bytes) },
             ApiJson.Compact.FileJson, cancellation);

@@ -13,7 +13,7 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 internal static class DataFileCheck
 {
     // A file without line ends is one long list of columns.
-    private const int MessageMax = 400;
+    public const int MessageMax = 400;
 
     // Every command that reads the job waits for this preview, so it is a rough one.
     private const long TicksMax = 100_000;

@@ -33,6 +33,10 @@ internal static partial class JobSchema
         var head = new JsonObject { ["$schema"] = Draft, ["title"] = "A job of Hyperscale.Det" };
         var job = Of(JobSpecReader.Shape, head);
         job["properties"]!.AsObject().Insert(0, "$schema", new JsonObject { ["type"] = "string" });
+        // A file that is only included has no name. A job can get its workflows from such a file.
+        job.Remove("required");
+        job["if"] = Requiring("name");
+        job["then"] = new JsonObject { ["anyOf"] = new JsonArray(Requiring("workflows"), Requiring("include")) };
         var workflow = job["properties"]!["workflows"]!["items"]!;
         workflow["if"] = new JsonObject
         {

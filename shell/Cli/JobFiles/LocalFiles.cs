@@ -4,7 +4,11 @@ using System.Text.Json;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.JobFile.Parts;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Load.Generator.Tables;
 using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles;
@@ -13,10 +17,16 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 internal sealed record LocalFile(JobFileRef Description, string Path)
 {
     public bool IsScriptWithCarriageReturns { get; init; }
+
+    /// <summary>What travels in place of the file at its path; null for that file.</summary>
+    public byte[]? Made { get; init; }
+
+    /// <exception cref="IOException"/>
+    public byte[] Read() => Made ?? File.ReadAllBytes(Path);
 }
 
 /// <summary>The files beside a job file that the job uses.</summary>
-internal sealed class LocalFiles(string folder, ClientWords client)
+internal sealed class LocalFiles(string folder, ClientWords client, Func<string, FileSource> findSource)
 {
     private const int Megabyte = 1024 * 1024;
 
@@ -34,8 +44,7 @@ internal sealed class LocalFiles(string folder, ClientWords client)
         var found = new List<LocalFile>();
         foreach (var use in uses)
         {
-            var path = Path.Combine(folder, use.Name);
-            if (Describe(use.Name, path, out var fault) is { } file) found.Add(file);
+            if (Describe(use.Name, findSource(use.Name), out var fault) is { } file) found.Add(file);
             else faults.Add(new JobFault(use.Path, fault));
         }
 
@@ -88,26 +97,33 @@ internal sealed class LocalFiles(string folder, ClientWords client)
         return buffer.ToArray();
     }
 
-    private LocalFile? Describe(string name, string path, out string fault)
+    private LocalFile? Describe(string name, FileSource source, out string fault)
     {
         fault = "";
+        var path = Path.Combine(folder, source.Path);
         try
         {
             // Others may write to it meanwhile: the length and the hash are of the same bytes.
             var length = new FileInfo(path).Length;
-            if (length <= FileLimits.BytesMax)
+            var bytes = length <= FileLimits.BytesMax ? File.ReadAllBytes(path) : null;
+            if (bytes is not null && source.Rows is { } order) bytes = WholeRowFile.Write(source.Path, bytes, order);
+            if (bytes?.Length <= FileLimits.BytesMax)
             {
-                var bytes = File.ReadAllBytes(path);
                 var hash = Convert.ToHexStringLower(SHA256.HashData(bytes));
                 return new LocalFile(new JobFileRef(name, hash, bytes.Length), path)
                 {
+                    Made = source.Rows is null ? null : bytes,
                     IsScriptWithCarriageReturns = IsScript(name, bytes)
                         && bytes.AsSpan(0, bytes.AsSpan().IndexOf((byte)'\n') + 1).EndsWith("\r\n"u8),
                 };
             }
 
-            fault = $"names {path}, which has {Size(length)}; at most {Size(FileLimits.BytesMax)} are "
-                + "allowed";
+            var size = bytes is null ? Size(length) : $"{Size(bytes.Length)} as whole rows";
+            fault = $"names {path}, which has {size}; at most {Size(FileLimits.BytesMax)} are allowed";
+        }
+        catch (InvalidDataException e)
+        {
+            fault = $"cannot be used: {Figures.Clean(ClippedText.Of(e.Message, DataFileCheck.MessageMax))}";
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.JobFile.Parts;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Load.Generator.Queries;
@@ -14,10 +15,10 @@ namespace Hyperscale.Det.Shell.Cli.JobFiles;
 internal sealed class LocalJob
 {
     private readonly List<JobUrlUse> _urls = [];
-    private readonly string _file;
-    private readonly string _folder;
-    private readonly bool _isScaled;
+    private readonly JobChanges _changes;
     private readonly JobText _text;
+    private readonly WrittenFiles _folder;
+    private readonly ComposedJob _composed;
     private readonly LocalFiles _local;
     private readonly ClientWords _words;
 
@@ -25,20 +26,37 @@ internal sealed class LocalJob
     private readonly ReadOnlyMemory<byte> _filled;
     private readonly List<JobFault> _unfilled = [];
 
-    private LocalJob(
-        string file, string folder, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale,
-        ClientWords? words = null, Func<string, string?>? environment = null)
+    private LocalJob(string file, string folder, byte[] saved, JobChanges changes, ClientWords? words = null)
     {
-        environment ??= Environment.GetEnvironmentVariable;
-        _words = words ?? ClientWords.CommandLine;
-        (_file, _folder, _isScaled) = (file, folder, scale is not null);
+        (Name, _changes, _words) = (file, changes, words ?? ClientWords.CommandLine);
         _text = JobText.Of(file, saved);
-        var values = new ClientValues(variables, environment) { Words = _words };
-        _filled = new ClientFields(scale, Beside, folder).Fill(values.Fill(_text.Json, _unfilled));
-        SecretSources = [.. values.SecretSources];
+        _folder = new WrittenFiles(file, folder, _text.Json);
+        _composed = new ComposedJob(_text.Json, _folder, changes.Saved, changes.Scale);
+
+        var given = changes.Variables.Where(variable => HasVariable(variable.Name)
+            ? _composed.Unused.All(unused => unused.Name != variable.Name)
+            : !changes.IsForSeveral);
+        var values = new ClientValues([.. given], Environment.GetEnvironmentVariable)
+        {
+            Words = _words,
+            Saved = changes.Saved,
+        };
+        _filled = values.Fill(_composed.Json, _unfilled);
+        SecretSources =
+            [.. values.SecretSources, .. _composed.Unused.Select(unused => unused.SecretSource).OfType<string>()];
         Bytes = JsonText.Plain(_filled);
-        _local = new LocalFiles(folder, _words);
+        _local = new LocalFiles(folder, _words, _composed.FindSource);
     }
+
+    /// <summary>Its file, as the user has named it.</summary>
+    public string Name { get; }
+
+    /// <inheritdoc cref="ComposedJob.IsPart"/>
+    public bool IsPart => _composed.IsPart;
+
+    /// <summary>The full paths of the files that it includes.</summary>
+    public IEnumerable<string> Included =>
+        _composed.Included.Select(path => Path.GetFullPath(path, _folder.FullPath));
 
     /// <summary>The job in UTF-8 and without comments, as gates of any version read it. Once it was read, it
     /// describes its files.</summary>
@@ -61,9 +79,6 @@ internal sealed class LocalJob
     /// <inheritdoc cref="JobSpecReader.NeedsTarget"/>
     public bool NeedsTarget => JobSpecReader.NeedsTarget(_filled);
 
-    // A job that a program has built has only one.
-    private bool HasLines => _text.Json.Span.Contains((byte)'\n');
-
     private string? OwnTarget
     {
         get
@@ -78,56 +93,47 @@ internal sealed class LocalJob
 
     /// <summary>A job that has no file.</summary>
     /// <param name="name">Stands for the file in messages.</param>
-    public static LocalJob Of(string name, JsonObject job, string? scale) =>
-        new(name, ".", Encoding.UTF8.GetBytes(job.ToJsonString()), [], scale);
+    public static LocalJob Of(string name, JsonObject job, JobChanges changes) =>
+        new(name, ".", Encoding.UTF8.GetBytes(job.ToJsonString()), changes);
 
     /// <summary>A job in a string.</summary>
     /// <param name="folder">Has the files that it uses.</param>
     public static LocalJob Of(
         string text, string folder, IReadOnlyList<(string, string)> variables, ClientWords words) =>
-        new("job", folder, Encoding.UTF8.GetBytes(text), variables, scale: null, words);
+        new("job", folder, Encoding.UTF8.GetBytes(text), new() { Variables = variables }, words);
 
     /// <summary>Takes the job's secrets out of the environment of this process, so open a job only
     /// once.</summary>
-    /// <param name="variables">Of <c>--var</c>.</param>
     /// <exception cref="CliException">The file cannot be read.</exception>
-    public static LocalJob Open(
-        string file, IReadOnlyList<(string Name, string Value)>? variables = null, string? scale = null)
+    public static LocalJob Open(string file, JobChanges? changes = null)
     {
-        var job = Load(file, variables ?? [], scale);
-        // The workloads of 'run' inherit our environment, and a command can print it.
-        foreach (var name in job.SecretSources) Environment.SetEnvironmentVariable(name, null);
+        var job = Load(file, changes ?? new());
+        job.HideSecrets();
         return job;
     }
 
     /// <summary>The same for a process whose environment is not ours to change.</summary>
-    public static LocalJob Load(
-        string file, IReadOnlyList<(string, string)> variables, string? scale = null,
-        ClientWords? words = null)
+    public static LocalJob Load(string file, JobChanges changes, ClientWords? words = null)
     {
         if (Directory.Exists(file))
             throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
-        try
-        {
-            var length = new FileInfo(file).Length;
-            if (length > JobLimits.SpecBytesMax)
-                throw new CliException(
-                    ExitCode.Usage,
-                    $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
-            var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
-            var environment = SecretsFile.OpenEnvironment(file);
-            return new LocalJob(file, folder, File.ReadAllBytes(file), variables, scale, words, environment);
-        }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            throw new CliException(
-                ExitCode.Usage, $"{file}: does not exist; 'hyperscale new' writes a first job file");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new CliException(ExitCode.Usage, $"{file}: cannot be read: {e.Message}");
-        }
+
+        var saved = WrittenFiles.Read(file, out var fault) ?? throw new CliException(
+            ExitCode.Usage,
+            $"{file}: {fault}{(File.Exists(file) ? "" : "; 'hyperscale new' writes a first job file")}");
+        var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
+        changes = changes with { Saved = [.. changes.Saved, .. SecretsFile.Read(file)] };
+        return new LocalJob(file, folder, saved, changes, words);
     }
+
+    /// <summary>The workloads of <c>run</c> inherit our environment, and a command can print it.</summary>
+    public void HideSecrets()
+    {
+        foreach (var name in SecretSources) Environment.SetEnvironmentVariable(name, null);
+    }
+
+    /// <summary>False also if nobody can tell, because the job is broken.</summary>
+    public bool Lacks(string variable) => (_text.Fault ?? _composed.Fault?.Message) is null && !HasVariable(variable);
 
     /// <summary>Whether the user has named the built-in test server.</summary>
     /// <param name="target">Of the command. It overrides that of the job.</param>
@@ -156,11 +162,14 @@ internal sealed class LocalJob
     }
 
     /// <summary>A message with the file, the JSON path and the line it is about.</summary>
-    public string Told(string path, string message) => _isScaled && path == "$.scale"
+    public string Told(string path, string message) => _changes.Scale is not null && path == "$.scale"
         ? $"--scale {message}"
-        : path == "$" && message.StartsWith("--", StringComparison.Ordinal) ? $"{_file}: {message}"
-        : $"{_file}: {path}: {message}"
-            + (HasLines && JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
+        : path == "$" && message.StartsWith("--", StringComparison.Ordinal) ? $"{Name}: {message}"
+        : _folder.Describe(FindPlace(path), message);
+
+    /// <summary>The same in parts, for programs.</summary>
+    public (string File, string Path, int? Line) Locate(string path) =>
+        (_folder.NameOf(FindPlace(path)), FindPlace(path).Path, _folder.FindLine(FindPlace(path)));
 
     /// <summary>Reads the job and collects all errors and notes. A missing target is not an error.</summary>
     public JobSpec? Check(string? target, List<JobFault> faults, List<JobNote> notes)
@@ -169,25 +178,29 @@ internal sealed class LocalJob
         return Parse(lacksUrl ? JobTarget.StandIn : target, faults, notes);
     }
 
-    private byte[]? Beside(string name) =>
-        new FileInfo(Path.Combine(_folder, name))
-            is { Exists: true, Length: <= JobLimits.SpecBytesMax } found
-            ? File.ReadAllBytes(found.FullName)
-            : null;
+    private bool HasVariable(string name) => _composed.Variables.Contains(name);
 
-    private JobSpec? Parse(string? target, List<JobFault> faults, List<JobNote> notes)
+    // A job that cannot be put together has only that fault.
+    private JobPlace FindPlace(string path) => _composed.Fault?.Place ?? _composed.FindPlace(path);
+
+    /// <summary>Reads the job, and collects all errors and notes.</summary>
+    public JobSpec? Parse(string? target, List<JobFault> faults, List<JobNote> notes)
     {
-        if (_text.Fault is not null)
+        if ((_text.Fault ?? _composed.Fault?.Message) is { } fault)
         {
-            faults.Add(new JobFault("$", _text.Fault));
+            faults.Add(new JobFault("$", fault));
             return null;
         }
 
         var uses = new List<JobFileUse>();
+        Bytes = JsonText.Plain(_filled);
         _urls.Clear();
         faults.AddRange(_unfilled);
         var spec = JobSpecReader.Read(
             _filled, target, faults, notes, uses, _urls, new ResponseQueries(), _words);
+        if (faults.Count == 0 && spec is not null && _changes.Workflows.Count > 0)
+            spec = ChooseWorkflows(spec, target, faults, notes, uses);
+
         // What the job describes itself is not read here: the gates have it.
         var described = spec?.Files ?? [];
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);
@@ -196,6 +209,23 @@ internal sealed class LocalJob
         if (faults.Count > 0 || spec is null) return null;
         notes.AddRange(_local.NotesFor([.. spec.Workflows.SelectMany(one => one.Exec?.Command ?? [])]));
         if (_local.Found.Count > 0) Bytes = _local.DescribeIn(Bytes, described);
+        return spec;
+    }
+
+    private JobSpec? ChooseWorkflows(
+        JobSpec whole, string? target, List<JobFault> faults, List<JobNote> notes, List<JobFileUse> uses)
+    {
+        var known = whole.Workflows.Select(workflow => workflow.Name).Distinct().ToList();
+        foreach (var name in _changes.Workflows.Except(known))
+            faults.Add(new("$", $"--workflow: the job has no workflow '{name}'; use one of "
+                + string.Join(", ", known.Select(other => $"'{other}'"))));
+        if (faults.Count > 0) return null;
+
+        Bytes = WorkflowChoice.Keep(_filled, _changes.Workflows, target, notes);
+        var kept = new List<JobFileUse>();
+        _urls.Clear();
+        var spec = JobSpecReader.Read(Bytes, target, faults, [], kept, _urls, words: _words);
+        uses.RemoveAll(use => !kept.Exists(other => other.Name == use.Name));
         return spec;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class LocalTables(IReadOnlyList<LocalFile> files)
         var key = DataTable.NamePacked(used);
         if (_tables.TryGetValue(key, out var table)) return table;
         return files.FirstOrDefault(file => file.Description.Name == used.Data.File) is { } found
-            ? _tables[key] = DataTable.Read(used, File.ReadAllBytes(found.Path))
+            ? _tables[key] = DataTable.Read(used, found.Read())
             : null;
     }
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Io.Security;
 
@@ -9,18 +10,18 @@ internal static class SecretsFile
 {
     public static string PathOf(string jobFile) => Path.ChangeExtension(jobFile, ".secrets");
 
-    /// <summary>Looks a variable up in the environment, and then in the job's file.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    public static Func<string, string?> OpenEnvironment(string jobFile)
+    /// <returns>Of two values with the same name, the later one first.</returns>
+    /// <exception cref="CliException">The file cannot be read.</exception>
+    public static IEnumerable<SavedValue> Read(string jobFile)
     {
-        var saved = new Dictionary<string, string>();
         var path = PathOf(jobFile);
-        foreach (var line in File.Exists(path) ? File.ReadAllLines(path) : [])
-            if (line.Split('=', 2) is [var name, var value]) saved[name.Trim()] = value;
+        if (!File.Exists(path)) yield break;
 
-        return name => Environment.GetEnvironmentVariable(name) is { Length: > 0 } set
-            ? set
-            : saved.GetValueOrDefault(name);
+        var saved = WrittenFiles.Read(path, out var fault) ?? throw new CliException(ExitCode.Usage, $"{path}: {fault}");
+        using var text = new StreamReader(new MemoryStream(saved));
+        foreach (var line in text.ReadToEnd().Split('\r', '\n').Reverse())
+            if (line.Split('=', 2) is [var name, var value])
+                yield return new SavedValue(name.Trim(), value, path) { IsOnlyForEnv = true };
     }
 
     /// <exception cref="CliException">The file cannot be written.</exception>

@@ -39,7 +39,7 @@ internal static class LibraryJob
         var words = LibraryWords.Instance;
         if (source.Text is { } text) return LocalJob.Of(text, source.Path, variables, words);
         return Path.Exists(source.Path)
-            ? LocalJob.Load(source.Path, variables, scale: null, words)
+            ? LocalJob.Load(source.Path, new() { Variables = variables }, words)
             : throw new InvalidJobException([$"{source.Path}: does not exist; {words.WhereFilesAre}"]);
     }
 

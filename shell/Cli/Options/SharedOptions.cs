@@ -40,29 +40,6 @@ internal static class SharedOptions
         OptionParsers.Target(
             "--target", "URL to put load on, or builtin for a test server; replaces ${TARGET} in the job");
 
-    /// <summary>For every command that reads a job file.</summary>
-    public static Option<(string Name, string Value)[]> Variables() => new("--var")
-    {
-        HelpName = "NAME=VALUE",
-        Description = "Set a variable of the job file. Repeat the option for more variables",
-        CustomParser = result =>
-        {
-            var pairs = result.Tokens.Select(token => token.Value.Split('=', 2)).ToList();
-            var wrong = pairs.FindIndex(pair => pair is not [not "", _]);
-            if (wrong < 0) return [.. pairs.Select(pair => (pair[0], pair[1]))];
-            // The text is not shown, because it can be a secret.
-            var which = pairs.Count == 1 ? "--var" : $"--var number {wrong + 1}";
-            result.AddError($"{which}: has no name before an '='; use NAME=VALUE, such as --var tenant=acme");
-            return [];
-        },
-    };
-
-    public static Option<string?> Scale() => new("--scale")
-    {
-        HelpName = "PERCENT",
-        Description = "Run the same shape with a share of the load, such as 10%",
-    };
-
     public static Option<IdempotencyKey?> Key() => new("--idempotency-key")
     {
         HelpName = "KEY",
@@ -90,6 +67,12 @@ internal static class SharedOptions
     public static Argument<string> JobFile() => new("JOB")
     {
         Description = "The job file, in YAML or JSON",
+    };
+
+    public static Argument<string[]> JobFiles() => new("JOB")
+    {
+        Description = "One or more job files, in YAML or JSON",
+        Arity = ArgumentArity.OneOrMore,
     };
 
     public static Argument<JobId> JobId() => new("ID")

@@ -41,7 +41,7 @@ internal sealed partial class UrlJobOptions
 
     /// <summary>Null if the argument is not a URL.</summary>
     /// <exception cref="CliException">The options do not fit the argument.</exception>
-    public LocalJob? JobOf(string argument, ParseResult parsed, string? scale)
+    public LocalJob? JobOf(string argument, ParseResult parsed, JobChanges changes)
     {
         var given = Array.FindAll(All, option => parsed.GetResult(option) is { Implicit: false });
         if (!argument.Contains("://", StringComparison.Ordinal))
@@ -80,7 +80,7 @@ internal sealed partial class UrlJobOptions
             ["thresholds"] = new JsonArray("errorRate < 0.01"),
             ["workflows"] = new JsonArray(workflow),
         };
-        return LocalJob.Of("run", job, scale);
+        return LocalJob.Of("run", job, changes);
     }
 
     // No message quotes a value, because it can be a token.

@@ -12,62 +12,84 @@ namespace Hyperscale.Det.Shell.Cli.Reports;
 /// <summary>The result of a job as CI servers read it: its end and each threshold are a test.</summary>
 internal static class JUnitReport
 {
-    public static string Write(StatusJson status)
+    private const string Completes = "the job completes";
+
+    public static string Write(StatusJson status) => Write([new SuiteResult("", ExitCode.Ok) { Status = status }]);
+
+    /// <summary>Each job is a suite of tests.</summary>
+    public static string Write(IEnumerable<SuiteResult> jobs)
     {
-        var report = EndedReport.Of(status);
         var text = new StringBuilder();
         var settings =
             new XmlWriterSettings { Indent = true, OmitXmlDeclaration = true, NewLineChars = "\n" };
         using (var xml = XmlWriter.Create(text, settings))
         {
-            var hasCompleted = report.State == JobState.Completed;
-            // It is a test only when it fails, so that the tests of other runs keep their names and number.
-            var lacks = report.Conclusion == JobConclusion.Inconclusive ? 1 : 0;
-            var failures = report.Thresholds.Count(one => one is { Passed: false, IsUnknown: false })
-                + (hasCompleted ? 0 : 1) + lacks;
             xml.WriteStartElement("testsuites");
-            xml.WriteStartElement("testsuite");
-            xml.WriteAttributeString("name", Figures.Clean(report.Name));
-            xml.WriteAttributeString("tests", Number(report.Thresholds.Count + 1 + lacks));
-            xml.WriteAttributeString("failures", Number(failures));
-            xml.WriteAttributeString("errors", "0");
-            xml.WriteAttributeString("skipped", Number(report.Thresholds.Count(one => one.IsUnknown)));
-            xml.WriteAttributeString("timestamp", WallTimeConverter.Text(report.Submitted));
-            xml.WriteAttributeString("time", Seconds(report));
-            var samples = report.Failures ?? [];
-            Test(
-                xml, report, "the job completes", Seconds(report),
-                hasCompleted ? null : new Failure(Why(report), samples));
-            if (lacks > 0)
-                Test(xml, report, "the job makes its whole load", "0", new(Lacks(report), samples));
-            foreach (var threshold in report.Thresholds)
+            foreach (var job in jobs)
             {
-                var name = threshold.Described();
-                var failure = new Failure(
-                    $"measured {Figures.Exact(threshold.Value)}",
-                    samples.Where(sample => IsAbout(threshold, sample)));
-                Test(xml, report, name, "0", threshold.Passed ? null : failure, threshold.IsUnknown);
+                xml.WriteStartElement("testsuite");
+                if (job.Status is { } status) WriteTests(xml, EndedReport.Of(status));
+                else WriteUnfinished(xml, job);
+                xml.WriteEndElement();
             }
 
-            // They are no tests: the job's end and its thresholds decide.
-            string[] told =
-            [
-                .. DecisionLines.WithTarget(report).Concat(report.Caveats ?? []).Select(Figures.Clean),
-                .. (report.Apart ?? []).Select(Counts),
-            ];
-            if (told.Length > 0) xml.WriteElementString("system-out", string.Join('\n', told));
-            xml.WriteEndElement();
             xml.WriteEndElement();
         }
 
         return $"<?xml version=\"1.0\" encoding=\"utf-8\"?>\n{text}\n";
     }
 
+    private static void WriteCounts(XmlWriter xml, string name, int tests, int failures, int skipped)
+    {
+        xml.WriteAttributeString("name", Figures.Clean(name));
+        xml.WriteAttributeString("tests", Number(tests));
+        xml.WriteAttributeString("failures", Number(failures));
+        xml.WriteAttributeString("errors", "0");
+        xml.WriteAttributeString("skipped", Number(skipped));
+    }
+
+    private static void WriteUnfinished(XmlWriter xml, SuiteResult job)
+    {
+        WriteCounts(xml, job.Name, tests: 1, failures: 1, skipped: 0);
+        Test(xml, job.Name, Completes, "0", new Failure(job.Fault ?? "", []));
+    }
+
+    private static void WriteTests(XmlWriter xml, ReportJson report)
+    {
+        var hasCompleted = report.State == JobState.Completed;
+        // It is a test only when it fails, so that the tests of other runs keep their names and number.
+        var lacks = report.Conclusion == JobConclusion.Inconclusive ? 1 : 0;
+        var failures = report.Thresholds.Count(one => one is { Passed: false, IsUnknown: false })
+            + (hasCompleted ? 0 : 1) + lacks;
+        var skipped = report.Thresholds.Count(one => one.IsUnknown);
+        WriteCounts(xml, report.Name, report.Thresholds.Count + 1 + lacks, failures, skipped);
+        xml.WriteAttributeString("timestamp", WallTimeConverter.Text(report.Submitted));
+        xml.WriteAttributeString("time", Seconds(report));
+        var samples = report.Failures ?? [];
+        Test(xml, report.Name, Completes, Seconds(report), hasCompleted ? null : new Failure(Why(report), samples));
+        if (lacks > 0) Test(xml, report.Name, "the job makes its whole load", "0", new(Lacks(report), samples));
+        foreach (var threshold in report.Thresholds)
+        {
+            var failure = new Failure(
+                $"measured {Figures.Exact(threshold.Value)}{ThresholdLines.Where(threshold)}",
+                samples.Where(sample => IsAbout(threshold, sample)));
+            Test(xml, report.Name, threshold.Described(), "0", threshold.Passed ? null : failure, threshold.IsUnknown);
+        }
+
+        // They are no tests: the job's end and its thresholds decide.
+        string[] told =
+        [
+            .. DecisionLines.WithTarget(report).Concat(report.Caveats ?? []).Select(Figures.Clean),
+            .. (report.Apart ?? []).Select(Counts),
+        ];
+        if (told.Length > 0) xml.WriteElementString("system-out", string.Join('\n', told));
+    }
+
     private static void Test(
-        XmlWriter xml, ReportJson report, string name, string time, Failure? failure, bool isUnknown = false)
+        XmlWriter xml, string job, string name, string time, Failure? failure, bool isUnknown = false)
     {
         xml.WriteStartElement("testcase");
-        xml.WriteAttributeString("classname", Figures.Clean(report.Name));
+        xml.WriteAttributeString("classname", Figures.Clean(job));
         xml.WriteAttributeString("name", Figures.Clean(name));
         xml.WriteAttributeString("time", time);
         if (isUnknown) xml.WriteElementString("skipped", "no numbers were reported");
@@ -93,7 +115,7 @@ internal static class JUnitReport
 
     private static bool IsAbout(ThresholdJson threshold, FailureJson sample) =>
         (threshold.Workflow ?? sample.Workflow) == sample.Workflow
-        && (threshold.Step ?? sample.Step) == sample.Step;
+        && (threshold.WorstStep ?? threshold.Step ?? sample.Step) == sample.Step;
 
     private static string Lacks(ReportJson report) =>
         "inconclusive: " + string.Join("; ", report.Untolerated().Select(missing => missing.Text)

@@ -88,7 +88,7 @@ internal static class MarkdownReport
     }
 
     // GitHub finds @names and #numbers after it has removed the backslashes. A space of no width stops it.
-    private static string Escaped(string raw)
+    public static string Escaped(string raw)
     {
         var (text, escaped) = (Figures.Clean(raw), new StringBuilder());
         foreach (var (at, character) in text.Index())

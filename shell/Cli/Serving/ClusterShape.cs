@@ -1,6 +1,7 @@
 using System.Net;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Cli.Serving;
 
@@ -21,6 +22,9 @@ internal sealed record ClusterShape(
 
     /// <summary>The only programs that jobs may run; null if the user has named none.</summary>
     public IReadOnlyList<string>? AllowedCommands { get; init; }
+
+    /// <inheritdoc cref="HttpLoadConfig.RequestLog"/>
+    public RequestLogOrder? RequestLog { get; init; }
 
     /// <summary>With more datacenters, workers and cores, if the job needs them.</summary>
     public ClusterShape GrownFor(JobSpec job)

@@ -59,6 +59,7 @@ internal sealed class ServedCluster : IAsyncDisposable
             // A signal first cancels a job or lets it end; who handles it disposes the cluster.
             EndsOnSignals = false,
             Names = shape.Names,
+            RequestLog = shape.RequestLog,
             AllowedCommands = shape.AllowedCommands,
             Network = troubles?.Network,
             SourceOf = troubles is null ? null : troubles.SourceOf,

@@ -31,7 +31,8 @@ public static class HttpLoadCommand
         using (load)
         {
             var reports = new LoadReports(load, once, control.Report);
-            await reports.RunAsync(control.Lease, hold, stopping.Token);
+            using (RequestLogWriter.Start(config, load))
+                await reports.RunAsync(control.Lease, hold, stopping.Token);
             control.Report(reports.Last(stopping.IsCancellationRequested, control.Lease.WasOver));
         }
 

@@ -32,7 +32,7 @@ public sealed class SingleIteration : IDisposable
 
     public async Task<AttemptStats> RunAsync(CancellationToken stopping)
     {
-        await _load.RunAsync(stopping);
+        using (RequestLogWriter.Start(_config, _load)) await _load.RunAsync(stopping);
         return _load.Snapshot().Stats;
     }
 

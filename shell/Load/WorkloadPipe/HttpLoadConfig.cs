@@ -45,6 +45,9 @@ public sealed record HttpLoadConfig
     /// <summary>Where the job's files are; null if it has none.</summary>
     public string? FilesDirectory { get; init; }
 
+    /// <summary>Null unless the command that has started the worker wants single requests.</summary>
+    public RequestLogOrder? RequestLog { get; init; }
+
     /// <param name="index">Of the workflow in its job.</param>
     /// <param name="entropy">Makes the random values of a job without a seed.</param>
     public static HttpLoadConfig Of(

@@ -47,6 +47,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
             EmptyDisk = EmptyDisk.LostDisk,
             Network = options.Network is { } network ? network.Around : null,
             SourceOf = options.SourceOf,
+            RequestLog = options.RequestLog,
             Host = NodeHostOptions.Default with { StopWithin = StopWithin },
             Transport = TransportOptions.Default with { FlushWithin = FlushWithin },
         };

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Node.Cluster;
 
@@ -36,6 +37,9 @@ public sealed record EmbeddedClusterOptions(
     /// <summary>The address from which a datacenter sends a workflow's load; null if the system chooses.
     /// </summary>
     internal Func<string, WorkflowSpec, string?>? SourceOf { get; init; }
+
+    /// <inheritdoc cref="HttpLoadConfig.RequestLog"/>
+    internal RequestLogOrder? RequestLog { get; init; }
 
     /// <summary>How long the cluster may take until every worker is known to every gate.</summary>
     public TimeSpan ReadyWithin { get; init; } = TimeSpan.FromSeconds(30);

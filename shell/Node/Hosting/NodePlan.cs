@@ -92,6 +92,7 @@ internal sealed record NodePlan(
                 ? ProcessWorkloadRunner.With(files, rules with
                 {
                     SourceOf = workflow => services.SourceOf?.Invoke(datacenter, workflow),
+                    RequestLog = services.RequestLog is { } log ? log with { Datacenter = datacenter } : null,
                 })
                 : null,
             node is GateNode gate

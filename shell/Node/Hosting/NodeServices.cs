@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.Io.Journals;
 using Hyperscale.Det.Shell.Io.Ports;
 using Hyperscale.Det.Shell.Io.Telemetry;
 using Hyperscale.Det.Shell.Io.Transport;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Node.Hosting;
 
@@ -41,6 +42,9 @@ public sealed record NodeServices(MetricsRegistry Metrics, TimeProvider Time, IL
     /// <summary>The address from which a datacenter sends a workflow's load; null if the system chooses.
     /// </summary>
     internal Func<string, WorkflowSpec, string?>? SourceOf { get; init; }
+
+    /// <inheritdoc cref="HttpLoadConfig.RequestLog"/>
+    internal RequestLogOrder? RequestLog { get; init; }
 
     /// <summary>Records the only node of the process; null for no journal.</summary>
     internal JournalWriter? Journal { get; init; }

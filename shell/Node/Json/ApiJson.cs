@@ -33,6 +33,8 @@ namespace Hyperscale.Det.Shell.Node.Json;
 [JsonSerializable(typeof(StatusJson))]
 [JsonSerializable(typeof(TroublesJson))]
 [JsonSerializable(typeof(ValidationJson))]
+[JsonSerializable(typeof(List<ValidationJson>))]
+[JsonSerializable(typeof(List<ReportJson>))]
 [JsonSerializable(typeof(PreviewJson))]
 [JsonSerializable(typeof(VersionJson))]
 public sealed partial class ApiJson : JsonSerializerContext

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.JobFile.Parts;
 using Hyperscale.Det.Sim.Load.Log;
 using static System.Text.Encoding;
 
@@ -56,8 +57,7 @@ internal static class JobWriter
 
     /// <summary>The job as the command sends it.</summary>
     public static ReadOnlyMemory<byte> AsSent(string job, IReadOnlyDictionary<string, string> files) =>
-        new ClientFields(null, name => files.TryGetValue(name, out var text) ? UTF8.GetBytes(text) : null)
-            .Fill(UTF8.GetBytes(job));
+        new ComposedJob(UTF8.GetBytes(job), new FolderInMemory(files), saved: []).Json;
 
     public static string Text(JsonNode job) => job.ToJsonString(Readable);
 

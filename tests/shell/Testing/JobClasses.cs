@@ -17,7 +17,7 @@ internal sealed class JobClasses
         ["datacenters"] = "DatacenterChoice",
         ["data"] = "DataFile",
         ["files"] = "JobFile",
-        ["before"] = "Step",
+        ["flows"] = "Step",
         ["webSocket"] = "WebSocketStep",
         ["await"] = "Check",
         ["count"] = "Bounds",
@@ -117,6 +117,9 @@ internal sealed class JobClasses
     private string TypeOf(string owner, JobFileShape shape) => shape.Forms switch
     {
         _ when shape.Choices.Count > 0 => EnumOf(owner + Pascal(shape.Declared.Name), shape),
+        Forms.List | Forms.Block => $"IReadOnlyList<{TypeOf(owner, shape.Each)}>",
+        // A collection expression is as short as one status.
+        Forms.List | Forms.Whole when owner != "Check" => "IReadOnlyList<int>",
         _ when shape.Has(Forms.Block) => ClassOf(shape),
         Forms.List => $"IReadOnlyList<{TypeOf(owner, shape.Each)}>",
         Forms.Flag => "bool",

@@ -20,6 +20,9 @@ public sealed class ClientValues(
 
     public ClientWords Words { get; init; } = ClientWords.CommandLine;
 
+    /// <summary>The values of the environment's files, the strongest first.</summary>
+    public IReadOnlyList<SavedValue> Saved { get; init; } = [];
+
     /// <summary>The environment variables that the secrets of the filled jobs name.</summary>
     public IEnumerable<string> SecretSources => _secretSources;
 
@@ -73,6 +76,8 @@ public sealed class ClientValues(
 
         var isSecret = flag.Value;
         var source = fields?.Find("env") is { } env ? SourceOf(env, path, findings) : null;
+        var saved = Saved.Where(value => value.Name == source || value.IsFor(name)).ToList();
+        isSecret |= saved.Exists(value => value.IsSecret);
         if (isSecret && source is not null) _secretSources.Add(source);
         var sources = VariableReader.Sources.Where(field => fields?.Find(field) is not null).ToList();
         if (sources.Count > 1)
@@ -87,12 +92,22 @@ public sealed class ClientValues(
         if (given is "" && isSecret)
             findings.Fault(path, $"is a secret, and {Words.TellEmpty(name)}");
         if (given is not null) return new Value(given, isSecret);
-        if (fields is null || sources is not ([] or ["env"])) return null;
-        // An object without these fields is more likely a mistake, which the reader names.
-        if (sources is [] && fields.InOrder.Any(field => field.Name != "secret")) return null;
         // A CI system sets a variable to the empty text if it does not have the secret.
         if (source is not null && TrimSavedLine(environment(source) ?? "") is { Length: > 0 } set)
             return new Value(set, isSecret);
+        if (saved.Find(value => value.Text != "" || !(isSecret || value.IsOnlyForEnv)) is { } line)
+            return new Value(line.Text, isSecret);
+        return fields is not null && sources is [] or ["env"]
+            ? FindDefault(name, fields, source, isSecret, findings)
+            : null;
+    }
+
+    private Value? FindDefault(
+        string name, JsonFields fields, string? source, bool isSecret, JobFileFindings findings)
+    {
+        var (path, hasEnv) = (JsonFields.PathOf("$.variables", name), fields.Find("env") is not null);
+        // An object without these fields is more likely a mistake, which the reader names.
+        if (!hasEnv && fields.InOrder.Any(field => field.Name != "secret")) return null;
         if (source is not null && fields.FindNull("default") is not null) return new Value("", isSecret);
         if (fields.Find("default") is { } fallback)
         {
@@ -102,7 +117,7 @@ public sealed class ClientValues(
         else if (source is not null)
             findings.Fault(path, $"needs the environment variable {source}, which is empty or not set; "
                 + $"set it, {Words.GiveVariable(name)}, or add a default");
-        else if (sources is [])
+        else if (!hasEnv)
             findings.Fault(path, $"has no value; {Words.GiveVariable(name)}, or add env: NAME");
         return Value.Missing;
     }

@@ -85,9 +85,19 @@ internal sealed class JsonFields
         var shape = _shape!.Value;
         foreach (var (name, value) in _inOrder)
         {
-            if (shape.Field(name) is { } own && (!own.Declared.IsInternal || _findings.IsStored)) continue;
+            var declared = shape.Field(name)?.Declared;
+            if (declared is { IsOnlyOfClients: false } && (!declared.IsInternal || _findings.IsStored)) continue;
             _fields.Remove(name);
             if (_findings.IsFull || IsForEditors(name)) continue;
+            if (declared is { IsOnlyOfClients: true })
+            {
+                if (!value.IsNull)
+                    value.Unreadable(name == "with"
+                        ? "needs flow, in a job that the command hyperscale reads"
+                        : "is read only by the command hyperscale; for the API, write the job out");
+                continue;
+            }
+
             var known = shape.Fields.Select(field => field.Name).ToList();
             value.Unreadable(HomeOf(name, homes) is { } home
                 ? $"belongs to {home}; move it there"

@@ -47,7 +47,7 @@ public static class JsonLines
         return nearest == "$" ? null : utf8.Span[..start].Count((byte)'\n') + 1;
     }
 
-    private static bool IsWithin(string path, string outer) =>
+    internal static bool IsWithin(string path, string outer) =>
         path.StartsWith(outer, StringComparison.Ordinal)
         && (path.Length == outer.Length || path[outer.Length] is '.' or '[');
 

@@ -329,6 +329,13 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Check { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Stage { get; init; }
+
+    /// <summary>If its step is <c>*</c>: the one whose value it has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? WorstStep { get; init; }
+
     /// <summary>The metric of a script that it is about; absent if it is about requests or checks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Metric { get; init; }
@@ -347,14 +354,16 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
         !verdict.IsCrossed)
     {
         Workflow = verdict.Threshold.Workflow,
-        Step = verdict.Threshold.Step,
+        Step = verdict.Threshold.WrittenStep,
+        Stage = verdict.Threshold.Stage,
+        WorstStep = verdict.WorstStep,
         Check = verdict.Threshold.Check,
         Metric = verdict.Threshold.OwnMetric,
         IsDefault = verdict.IsDefault,
     };
 
     /// <inheritdoc cref="Threshold.Described"/>
-    public string Described() => Threshold.Describe(Text, Workflow, Step, Check, Metric);
+    public string Described() => Threshold.Describe(Text, Workflow, Step, Check, Metric, Stage);
 }
 
 /// <summary>The merged numbers of one workflow, datacenter or worker.</summary>

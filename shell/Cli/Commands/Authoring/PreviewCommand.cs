@@ -17,7 +17,7 @@ internal static class PreviewCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
-        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
+        var values = new JobValueOptions(changesLoad: true);
         var latency = OptionParsers.Time(
             "--latency", TimeSpan.FromSeconds(JobLimits.RequestTimeoutSecondsMax),
             "How long the target takes for each response",
@@ -35,12 +35,12 @@ internal static class PreviewCommand
               hyperscale preview job.yaml --latency 800ms
             """)
         {
-            file, latency, target, variables, scale, json,
+            file, latency, target, json,
         };
+        values.AddTo(command);
         command.SetAction(parsed =>
         {
-            var job = LocalJob.Open(
-                parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file), values.Read(parsed));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             var setting = new PreviewSetting(parsed.GetValue(latency), new LocalTables(job.Files).RowsOf);
             return (int)Run(spec, setting, parsed.GetValue(json), context);

@@ -5,6 +5,7 @@ using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.TestTarget;
 using Hyperscale.Det.Shell.Cli.Views;
@@ -19,7 +20,7 @@ internal static class TryCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
-        var variables = SharedOptions.Variables();
+        var values = new JobValueOptions(changesLoad: false);
         var only = new Option<string?>("--workflow")
         {
             HelpName = "NAME",
@@ -42,14 +43,19 @@ internal static class TryCommand
               hyperscale try job.yaml --target http://127.0.0.1:8080 --workflow checkout --no-think
             """)
         {
-            file, target, variables, only, noThink,
+            file, target, only, noThink,
         };
-        command.SetAction((parsed, _) => RunAsync(
-            new Order(
-                parsed.GetRequiredValue(file), parsed.GetValue(target), parsed.GetValue(only),
-                !parsed.GetValue(noThink), parsed.GetValue(verbose)),
-            LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables)),
-            context));
+        var log = new RequestLogOptions();
+        values.AddTo(command);
+        log.AddTo(command);
+        command.SetAction(async (parsed, _) =>
+        {
+            var job = LocalJob.Open(parsed.GetRequiredValue(file), values.Read(parsed));
+            using var requests = log.Open(parsed, context);
+            var order = new Order(
+                parsed.GetValue(target), parsed.GetValue(only), !parsed.GetValue(noThink), parsed.GetValue(verbose));
+            return await RunAsync(order with { Log = requests }, job, context);
+        });
         return command;
     }
 
@@ -61,7 +67,9 @@ internal static class TryCommand
         var spec = file.Read(target?.Url ?? order.Target, context);
         var chosen = Chosen(spec, order.Workflow);
         if (target is not null) context.Out.WriteLine($"target: {target.Url}, started for this try");
-        var failed = await TryJobAsync(spec, chosen, order, context, interrupts.Asked);
+        using var files = new GatheredFiles(file);
+        var failed = await TryJobAsync(spec, chosen, order with { Folder = files.Folder }, context, interrupts.Asked);
+        order.Log?.Join(unlogged: []);
         context.Out.WriteLine(
             (failed == 0 ? "passed: no step failed" : $"failed: {Figures.Counted(failed, "step")} failed")
             + (isTargetOurs ? "; this was the built-in test target" : ""));
@@ -124,7 +132,6 @@ internal static class TryCommand
         WorkflowSpec workflow, int index, Order order, CliContext context, CancellationToken interrupted,
         BeforeAfterIteration? before = null)
     {
-        var folder = Path.GetDirectoryName(Path.GetFullPath(order.File))!;
         workflow = workflow with
         {
             Scenario = WithoutWaits(workflow.Scenario, order.Thinks),
@@ -134,8 +141,12 @@ internal static class TryCommand
             Stages = [],
             WarmUp = null,
         };
-        var once = WorkloadConfigs.HttpConfigOf(workflow, index, 0) with { FilesDirectory = folder };
-        var view = new TryView(workflow, folder, order.IsVerbose, context);
+        var once = WorkloadConfigs.HttpConfigOf(workflow, index, 0) with
+        {
+            FilesDirectory = order.Folder,
+            RequestLog = order.Log?.Order,
+        };
+        var view = new TryView(workflow, order.Folder, order.IsVerbose, context);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
         if (!SingleIteration.TryCreate(once, Show, out var iteration, out var fault))
             throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
@@ -201,5 +212,11 @@ internal static class TryCommand
         return scenario with { Steps = [.. steps] };
     }
 
-    private sealed record Order(string File, string? Target, string? Workflow, bool Thinks, bool IsVerbose);
+    private sealed record Order(string? Target, string? Workflow, bool Thinks, bool IsVerbose)
+    {
+        /// <summary>Has the job's files.</summary>
+        public string Folder { get; init; } = "";
+
+        public RequestLogFile? Log { get; init; }
+    }
 }

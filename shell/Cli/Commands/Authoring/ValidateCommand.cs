@@ -17,34 +17,38 @@ internal static class ValidateCommand
 {
     public static Command Create(CliContext context)
     {
-        var file = SharedOptions.JobFile();
+        var files = SharedOptions.JobFiles();
         var target = SharedOptions.Target();
-        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
+        var values = new JobValueOptions(changesLoad: true);
         var json = SharedOptions.Json("Print the findings as JSON");
         var gates = OptionParsers.Urls(
             "--gate", "Also ask the running cluster with this gate which targets it allows");
-        var command = new DescribedCommand("validate", "Check a job file without running it", """
+        var command = new DescribedCommand("validate", "Check job files without running them", """
             Lists every error in the file, with its line and what is allowed there. For a valid job it prints
-            the total load on the target. The exit code is 0 if the job is valid, else 2.
+            the total load on the target. The exit code is 0 if all jobs are valid, else 2.
 
             Examples:
               hyperscale validate job.yaml
               hyperscale validate job.yaml --target http://127.0.0.1:8080
+              hyperscale validate tests/*.yaml --env staging.env
               hyperscale validate job.yaml --gate http://127.0.0.1:8400
             """)
         {
-            file, target, variables, scale, json, gates,
+            files, target, json, gates,
         };
+        values.AddTo(command);
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = LocalJob.Open(
-                parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale));
+            var jobs = JobSuite.Open(parsed.GetRequiredValue(files), values.Read(parsed));
             var allowed = parsed.GetValue(gates) is { Length: > 0 }
                 ? await AllowedAsync(parsed.Client(gates, context), cancellation)
                 : null;
-            return Run(
-                parsed.GetRequiredValue(file), job, parsed.GetValue(target), allowed, parsed.GetValue(json),
-                context);
+            var isJson = parsed.GetValue(json);
+            var results = jobs.ConvertAll(job => Check(job, parsed.GetValue(target), allowed, isJson, context));
+            var invalid = results.Count(result => !result.Valid);
+            if (isJson) context.Out.WriteLine(Json(results, parsed.GetRequiredValue(files).Length > 1));
+            else if (jobs.Count > 1) context.Out.WriteLine($"{jobs.Count - invalid} of {jobs.Count} jobs are valid");
+            return (int)(invalid > 0 ? ExitCode.Usage : ExitCode.Ok);
         });
         return command;
     }
@@ -58,8 +62,8 @@ internal static class ValidateCommand
         }
     }
 
-    private static int Run(
-        string file, LocalJob job, string? target, AllowedTargets? allowed, bool isJson, CliContext context)
+    private static ValidationJson Check(
+        LocalJob job, string? target, AllowedTargets? allowed, bool isJson, CliContext context)
     {
         var faults = new List<JobFault>();
         var notes = new List<JobNote>();
@@ -67,19 +71,31 @@ internal static class ValidateCommand
         if (allowed is not null) faults.AddRange(JobUrlUse.Forbidden(job.Urls, allowed));
         if (faults.Count > 0) spec = null;
         if (allowed is not null && spec is not null) notes.AddRange(Unchecked(spec));
-        if (isJson) context.Out.WriteLine(Json(spec, faults, notes));
-        else
+        if (!isJson)
         {
             foreach (var fault in faults) context.WriteError(job.Told(fault.Path, fault.Message));
             foreach (var note in notes) context.WriteError(job.Told(note.Path, note.Message));
             var needsTarget = target is null && !job.AsksForBuiltIn(target) && job.NeedsTarget;
-            if (spec is not null) context.Out.WriteLine($"{file}: ok: {Describe(spec, needsTarget)}");
+            if (spec is not null) context.Out.WriteLine($"{job.Name}: ok: {Describe(spec, needsTarget)}");
             if (spec is not null && TargetLoad.Of(spec) is { } load)
                 context.Out.WriteLine($"load: {load.Text}");
             foreach (var line in spec is null ? [] : BeforeAfterLines.Of(spec)) context.Out.WriteLine(line);
         }
 
-        return (int)(spec is null ? ExitCode.Usage : ExitCode.Ok);
+        return new ValidationJson(
+            spec is not null,
+            [.. faults.Select(fault => Locate(fault.Path, fault.Message))],
+            [.. notes.Select(note => Locate(note.Path, note.Message))])
+        {
+            Job = job.Name,
+            Load = spec is null ? null : LoadJson.Of(spec),
+        };
+
+        FindingJson Locate(string path, string message)
+        {
+            var place = job.Locate(path);
+            return new FindingJson(place.Path, message, place.File, place.Line);
+        }
     }
 
     /// <summary>What the cluster's list of targets cannot hold back.</summary>
@@ -105,14 +121,7 @@ internal static class ValidateCommand
         return $"'{spec.Name}', {workflows} in {datacenters}, {time}{open}";
     }
 
-    private static string Json(JobSpec? spec, List<JobFault> faults, List<JobNote> notes) =>
-        JsonSerializer.Serialize(
-            new ValidationJson(
-                spec is not null,
-                [.. faults.Select(fault => new FaultJson(fault.Path, fault.Message))],
-                [.. notes.Select(note => new FaultJson(note.Path, note.Message))])
-            {
-                Load = spec is null ? null : LoadJson.Of(spec),
-            },
-            ApiJson.Indented.ValidationJson);
+    private static string Json(List<ValidationJson> results, bool isList) => results is [var only] && !isList
+        ? JsonSerializer.Serialize(only, ApiJson.Indented.ValidationJson)
+        : JsonSerializer.Serialize(results, ApiJson.Indented.ListValidationJson);
 }

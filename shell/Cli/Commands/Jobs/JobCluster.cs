@@ -8,6 +8,7 @@ using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Serving;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
@@ -55,7 +56,8 @@ internal sealed class JobCluster
 
         // Log lines would break the progress bar on the screen.
         using var logs = NodeLogging.Create(context.IsVerbose, LogLevel.Critical);
-        await using var cluster = await StartAsync(_shape.ReadFor(use.Job, parsed), logs, use);
+        var shape = _shape.ReadFor(use.Job, parsed) with { RequestLog = use.RequestLog };
+        await using var cluster = await StartAsync(shape, logs, use);
         use.Interrupts.AtOnce(cluster.DropData);
         using var client = new GateClient(cluster.Gates, context.Time);
         var working = work(client);
@@ -98,5 +100,8 @@ internal sealed class JobCluster
         /// <summary>Whether one short line about the cluster will do, because the result names the target.
         /// </summary>
         public bool IsBrief { get; init; }
+
+        /// <inheritdoc cref="HttpLoadConfig.RequestLog"/>
+        public RequestLogOrder? RequestLog { get; init; }
     }
 }

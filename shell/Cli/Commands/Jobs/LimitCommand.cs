@@ -42,7 +42,7 @@ internal sealed class LimitCommand
     private readonly Argument<string> _file = SharedOptions.JobFile();
     private readonly LimitOptions _search = new();
     private readonly Option<string?> _target = SharedOptions.Target();
-    private readonly Option<(string Name, string Value)[]> _variables = SharedOptions.Variables();
+    private readonly JobValueOptions _values = new(changesLoad: false);
     private readonly Option<IdempotencyKey?> _key = SharedOptions.Key();
     private readonly Option<bool> _json = SharedOptions.Json("Print only the result, as JSON");
     private readonly JobCluster _cluster = new();
@@ -64,8 +64,9 @@ internal sealed class LimitCommand
             limit._file,
         };
         limit._search.AddTo(command);
-        Option[] options = [limit._target, limit._variables, limit._key, limit._reports, limit._json];
+        Option[] options = [limit._target, limit._key, limit._reports, limit._json];
         foreach (var option in options) command.Add(option);
+        limit._values.AddTo(command);
         limit._cluster.AddTo(command);
         command.SetAction((parsed, _) =>
             limit.RunAsync(parsed, context with { IsVerbose = parsed.GetValue(verbose) }));
@@ -78,7 +79,7 @@ internal sealed class LimitCommand
         if (parsed.GetValue(_key)?.Text.Length > KeyLengthMax)
             throw new CliException(
                 ExitCode.Usage, $"--idempotency-key: is too long; use at most {KeyLengthMax} characters");
-        var file = LocalJob.Open(parsed.GetRequiredValue(_file), parsed.GetValue(_variables));
+        var file = LocalJob.Open(parsed.GetRequiredValue(_file), _values.Read(parsed));
         await using var ours = await _cluster.StartTargetAsync(parsed, file, parsed.GetValue(_target));
         var target = ours?.Url ?? parsed.GetValue(_target);
         var plan = LimitPlan.Of(file, target, _search.Read(parsed), context);

@@ -17,7 +17,7 @@ internal static class RouteCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
-        var variables = SharedOptions.Variables();
+        var values = new JobValueOptions(changesLoad: false);
         var gates = SharedOptions.Gates();
         var json = SharedOptions.Json("Print the decision as JSON");
         var dryRun = new Option<bool>("--dry-run")
@@ -33,11 +33,12 @@ internal static class RouteCommand
               hyperscale route job.yaml --json | jq '.datacenters[] | {datacenter, wait}'
             """)
         {
-            file, target, variables, gates, json, dryRun,
+            file, target, gates, json, dryRun,
         };
+        values.AddTo(command);
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file), values.Read(parsed));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             using var client = parsed.Client(gates, context);
             var routing = await AskAsync(client, job, spec, parsed.GetValue(target), context, cancellation);

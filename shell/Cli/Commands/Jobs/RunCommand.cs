@@ -1,9 +1,8 @@
 using System.CommandLine;
-using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Terminal;
-using Hyperscale.Det.Shell.Cli.Views;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
@@ -17,6 +16,9 @@ internal static class RunCommand
 
         Ctrl-C cancels the job; a second Ctrl-C exits at once. The exit code says how the job ended.
 
+        Several jobs run one after another, once all of them are valid. They get one summary, one JUnit
+        file and the worst exit code.
+
         The result fits on one screen. Its rate/s is the number of requests divided by the time in which
         load was made. --verbose shows every change of the job, all tables, and the log of the cluster.
 
@@ -24,6 +26,7 @@ internal static class RunCommand
           hyperscale run job.yaml
           hyperscale run http://127.0.0.1:8080/products --rate 50 --duration 30s -H 'Accept: text/html'
           hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
+          hyperscale run tests/*.yaml --env staging.env --report junit.xml --failures failed.jsonl
           hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
           hyperscale run job.yaml --baseline good/report.json --tolerance 20%
           hyperscale run job.yaml --report report.html --report summary.md
@@ -32,34 +35,57 @@ internal static class RunCommand
 
     public static Command Create(CliContext context, Option<bool> verbose)
     {
-        var (file, url) = (SharedOptions.JobFile(), new UrlJobOptions());
-        file.Description += "; or one URL to send GET requests to, with the threshold errorRate < 0.01";
-        var target = SharedOptions.Target();
-        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
-        var key = SharedOptions.Key();
+        var (files, url) = (SharedOptions.JobFiles(), new UrlJobOptions());
+        files.Description += "; or one URL to send GET requests to, with the threshold errorRate < 0.01";
+        var (target, key) = (SharedOptions.Target(), SharedOptions.Key());
         var (outDirectory, reports) = (OutDirectory(), SharedOptions.Reports());
         var json = SharedOptions.Json("Print only the report, as JSON");
+        var (values, log) = (new JobValueOptions(changesLoad: true), new RequestLogOptions());
         var (baseline, cluster) = (new BaselineOptions(), new JobCluster());
-        var command = new DescribedCommand("run", "Run one job from start to end and show its result", More)
+        var command = new DescribedCommand("run", "Run jobs from start to end and show their results", More)
         {
-            file, target, variables, scale, key, outDirectory, reports, json,
+            files, target, key, outDirectory, reports, json,
         };
+        values.AddTo(command);
+        log.AddTo(command);
         url.AddTo(command);
         baseline.AddTo(command);
         cluster.AddTo(command);
-        command.SetAction((parsed, _) => RunAsync(
-            new Order(
-                url.JobOf(parsed.GetRequiredValue(file), parsed, parsed.GetValue(scale)) ?? LocalJob.Open(
-                    parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale)),
-                parsed.GetValue(target),
-                parsed.GetValue(key),
-                [Path.Combine(parsed.GetRequiredValue(outDirectory), ReportFile.Name),
-                    .. parsed.GetValue(reports) ?? []],
-                baseline.Read(parsed),
-                parsed.GetValue(json)),
-            cluster, parsed, context with { IsVerbose = parsed.GetValue(verbose) }));
+        command.SetAction(async (parsed, _) =>
+        {
+            var (named, changes) = (parsed.GetRequiredValue(files), values.Read(parsed));
+            var jobs = url.JobOf(named[0], parsed, changes) is { } ofUrl ? [ofUrl] : JobSuite.Open(named, changes);
+            if (named.Length > 1 && named[0].Contains("://", StringComparison.Ordinal))
+                throw new CliException(ExitCode.Usage, $"unexpected '{named[1]}'; name one URL, or job files");
+
+            using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
+            using var requests = log.Open(parsed, context);
+            var run = new JobRun(cluster, parsed, interrupts, context with { IsVerbose = parsed.GetValue(verbose) })
+            {
+                Target = parsed.GetValue(target),
+                Key = parsed.GetValue(key),
+                Baseline = baseline.Read(parsed),
+                IsJson = parsed.GetValue(json),
+                Log = requests?.Order,
+            };
+            var (folder, wanted) = (parsed.GetRequiredValue(outDirectory), parsed.GetValue(reports) ?? []);
+            try
+            {
+                return (int)await (jobs is [var only] && named.Length == 1
+                    ? run.RunAsync(only, [Path.Combine(folder, ReportFile.Name), .. wanted])
+                    : new SuiteRun(run, folder, wanted).RunAsync(jobs));
+            }
+            finally
+            {
+                if (run.Started.Count > 0) requests?.Join(ListUnlogged(run.Started));
+            }
+        });
         return command;
     }
+
+    private static IEnumerable<string> ListUnlogged(IEnumerable<JobSpec> jobs) => jobs
+        .SelectMany(job => job.Workflows).Where(workflow => workflow.MakesLoad && workflow.Kind != WorkflowKind.Http)
+        .Select(workflow => workflow.Name).Distinct();
 
     private static Option<string> OutDirectory() => new("--out")
     {
@@ -67,49 +93,4 @@ internal static class RunCommand
         Description = $"Directory for {ReportFile.Name}; created if it does not exist",
         DefaultValueFactory = _ => ".",
     };
-
-    private static async Task<int> RunAsync(
-        Order order, JobCluster cluster, ParseResult parsed, CliContext context)
-    {
-        using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
-        // The job is checked with its target's URL, so the target starts first.
-        await using var target = await cluster.StartTargetAsync(parsed, order.File, order.Target);
-        var url = target?.Url ?? order.Target;
-        var spec = order.File.Read(url, context);
-        var job = new Submission(order.File, spec, url, order.Key, order.IsJson)
-        {
-            IsTestTarget = target is not null,
-            HasOwnCluster = cluster.GatesOf(parsed) is null,
-        };
-        Announce(job.LoadAt(accepted: null), context);
-        List<ReportFile> files = [.. order.Reports.Select(ReportFile.At)];
-        var use = new JobCluster.Use(spec, url, order.IsJson, interrupts, context)
-        {
-            IsBrief = !context.IsVerbose,
-        };
-        return await cluster.UseAsync(parsed, use, async client =>
-        {
-            var baseline = await EarlierRun.OpenBaselineAsync(order.Baseline, spec, files, client);
-            var follower = new JobFollower(client, interrupts, context);
-            var accepted = await follower.SubmitAsync(job.File, job.Target, job.Key, baseline: baseline);
-            Announce(job.LoadAt(accepted), context);
-            var code = await job.FinishAsync(accepted, follower, files, baseline, context);
-            await JobFollower.SendLastSeriesAsync(client, accepted.Id, context);
-            return (int)code;
-        });
-    }
-
-    private static void Announce(string? load, CliContext context)
-    {
-        if (load is not null)
-            context.Out.WriteLine(context.IsVerbose ? $"load: {load}" : BriefResult.LoadLine(load));
-    }
-
-    private sealed record Order(
-        LocalJob File,
-        string? Target,
-        IdempotencyKey? Key,
-        IReadOnlyList<string> Reports,
-        BaselineOrder? Baseline,
-        bool IsJson);
 }

@@ -22,6 +22,9 @@ internal sealed record Submission(
     /// <summary>Whether the cluster ends with this command, so that nobody else waits for its jobs.</summary>
     public bool HasOwnCluster { get; init; }
 
+    /// <summary>Gets the result before it is shown.</summary>
+    public Action<StatusJson>? OnEnded { get; init; }
+
     /// <summary>Null for the first submission with its key.</summary>
     public DecisionNote? RepeatOf(AcceptedJson accepted) => Key is null || !accepted.WasDuplicate
         ? null
@@ -45,6 +48,7 @@ internal sealed record Submission(
         var isOwn = HasOwnCluster || RepeatOf(accepted) is null;
         var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, IsJson, context), isOwn);
         ended = Judge(ended, accepted, baseline);
+        OnEnded?.Invoke(ended);
         JobFollower.ShowResult(ended, plan, files, IsJson, context);
         return JobFollower.CodeOf(ended);
     }

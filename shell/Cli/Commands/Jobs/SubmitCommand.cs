@@ -18,7 +18,7 @@ internal static class SubmitCommand
         var file = SharedOptions.JobFile();
         var gates = SharedOptions.Gates();
         var target = SharedOptions.Target();
-        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
+        var values = new JobValueOptions(changesLoad: true);
         var key = SharedOptions.Key();
         var wait = new Option<bool>("--wait") { Description = "Wait for the job and show its result" };
         var reports = SharedOptions.Reports();
@@ -37,14 +37,14 @@ internal static class SubmitCommand
               id=$(hyperscale submit job.yaml --json | jq -r .id)
             """)
         {
-            file, gates, target, variables, scale, key, wait, reports, json,
+            file, gates, target, key, wait, reports, json,
         };
+        values.AddTo(command);
         baseline.AddTo(command);
         NeedWait(command, wait, reports, baseline.Run);
         command.SetAction(async (parsed, _) =>
         {
-            var job = LocalJob.Open(
-                parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file), values.Read(parsed));
             var spec = job.Read(parsed.GetValue(target), context);
             var order = new Submission(
                 job, spec, parsed.GetValue(target), parsed.GetValue(key), parsed.GetValue(json));

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Load;
+using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Load.Generator.Steps;
@@ -52,6 +53,7 @@ internal sealed class LoadLoop : IDisposable
     private Http2Pool? _http2;
     private WorkloadLease? _lease;
     private RampHold? _hold;
+    private Action<List<LoggedRequest>>? _takeLog;
 
     // All that had come by then is read, so only earlier deadlines have passed.
     private long _polled;
@@ -114,6 +116,10 @@ internal sealed class LoadLoop : IDisposable
     /// <summary>Which loop an event is for.</summary>
     public static int IndexIn(long key) => (int)(key & (CountMax - 1));
 
+    /// <param name="take">Gets the requests of each turn, on the loop's thread.</param>
+    public void LogTo(Action<List<LoggedRequest>> take, bool wantsOnlyFailures) =>
+        (_takeLog, _machine.Log) = (take, new RequestLog(wantsOnlyFailures));
+
     public void Begin(long now, WallTime wall, WorkloadLease? lease, RampHold? hold)
     {
         (_polled, _lease, _hold) = (now, lease, hold);
@@ -154,11 +160,13 @@ internal sealed class LoadLoop : IDisposable
         while (_connecting.First is { } slow && slow.ConnectDeadline <= _polled) slow.MoveOn(_polled);
         Tick();
         _http2?.Flush();
+        PassLog();
 
         var next = _machine.NextDeadline.Nanoseconds;
         if (_waiting.First is { } waiting) return Math.Min(next, waiting.Deadline);
         if (!_machine.IsOver) return next;
         _machine.End(new Instant(Now));
+        PassLog();
         return null;
     }
 
@@ -269,6 +277,14 @@ internal sealed class LoadLoop : IDisposable
     {
         _machine.Stop(new Instant(Now));
         while (_waiting.First is { } first) first.Stop();
+    }
+
+    private void PassLog()
+    {
+        if (_machine.Log?.Ended is not [_, ..] ended) return;
+
+        _takeLog!(ended);
+        ended.Clear();
     }
 
     private void Tick()

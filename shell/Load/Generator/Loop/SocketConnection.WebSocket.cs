@@ -19,9 +19,9 @@ internal sealed partial class SocketConnection
     public bool IsWebSocket => _channel is not null;
 
     /// <summary>Sends a message.</summary>
-    public void SendText(ReadOnlyMemory<byte> text)
+    public void Send(ReadOnlyMemory<byte> message, bool isBinary)
     {
-        _channel!.Send(text);
+        _channel!.Send(message, isBinary);
         WatchUnsent();
     }
 

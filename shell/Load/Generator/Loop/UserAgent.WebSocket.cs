@@ -20,6 +20,13 @@ internal sealed partial class UserAgent
     /// <param name="isGreeting">Whether it came with the handshake.</param>
     public void OnMessage(ReadOnlySpan<byte> message, long now, bool isGreeting)
     {
+        if (User.AnswerHeartbeat(message) is { } pong)
+        {
+            // A server that does not read must not fill the memory.
+            if (_webSocket is { HasUnsent: false } socket) socket.Send(pong, isBinary: false);
+            return;
+        }
+
         var latency = new Duration(Math.Max(0, now - _listensFrom));
         if (!User.OnMessage(message, latency, new Instant(now), isGreeting)) return;
         _webSocket!.EndAwait();
@@ -64,7 +71,8 @@ internal sealed partial class UserAgent
         foreach (var message in step.Messages)
         {
             var bytes = BytesOf(message, User.Values);
-            socket.SendText(bytes);
+            if (step.WebSocket!.IsEncoded) bytes = step.WebSocket.Decode(Encoding.UTF8.GetString(bytes.Span));
+            socket.Send(bytes, isBinary: step.WebSocket.Binary is not null);
             User.OnMessageSent(bytes.Length);
         }
 

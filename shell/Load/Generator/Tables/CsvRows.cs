@@ -51,6 +51,13 @@ internal static partial class CsvRows
         }
     }
 
+    /// <summary>The cells with text of each line that can be the header.</summary>
+    public static List<List<string>> ReadFirstCells(ReadOnlyMemory<byte> utf8) =>
+    [
+        .. ReadFirstLines(utf8).Select(line => line.Names.Where(name => name != "").ToList())
+            .Where(cells => cells.Count > 0),
+    ];
+
     private static bool IsQuoted(string value, string record) => record.Contains(
         $"\"{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"", StringComparison.Ordinal);
 
@@ -153,11 +160,11 @@ internal static partial class CsvRows
         public int NameCount =>
             Unquote(Text).Split(Separator).Count(name => !string.IsNullOrWhiteSpace(name));
 
-        public bool HasAll(IReadOnlyList<string> columns)
-        {
-            var names = Text.Split(Separator).Select(name => name.Trim().Trim('"').Trim());
-            return !columns.Except(names, StringComparer.OrdinalIgnoreCase).Any();
-        }
+        public IEnumerable<string> Names =>
+            Text.Split(Separator).Select(name => name.Trim().Trim('"').Trim());
+
+        public bool HasAll(IReadOnlyList<string> columns) =>
+            !columns.Except(Names, StringComparer.OrdinalIgnoreCase).Any();
     }
 
     /// <param name="Line">Where it begins.</param>

@@ -31,6 +31,19 @@ public sealed record DataTable(PackedRows Rows, IReadOnlyList<string> Warnings)
     public static DataTable Read(
         string file, byte[] saved, IReadOnlyList<string> columns, string? encoding = null)
     {
+        var text = Decode(file, saved, encoding);
+        var table = new TableBuilder(file, columns);
+        if (IsJson(text.Span)) JsonRows.Read(text, table);
+        else CsvRows.Read(text, table);
+        return table.Build();
+    }
+
+    internal static bool IsJson(ReadOnlySpan<byte> text) =>
+        text.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..];
+
+    /// <returns>Its text in UTF-8.</returns>
+    internal static ReadOnlyMemory<byte> Decode(string file, byte[] saved, string? encoding)
+    {
         if (IsPacked(saved))
             throw new InvalidDataException($"{file} is a workbook or an archive; save it as CSV");
         var named = encoding is null ? null : Charsets.Find(encoding);
@@ -39,11 +52,7 @@ public sealed record DataTable(PackedRows Rows, IReadOnlyList<string> Warnings)
                 $"{file} {fault} (in Excel: CSV UTF-8), or name its encoding in the job's data, as in "
                 + $"{{ file: {file}, encoding: windows-1252 }}");
 
-        var text = RemoveMarks(utf8);
-        var table = new TableBuilder(file, columns);
-        if (text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..]) JsonRows.Read(text, table);
-        else CsvRows.Read(text, table);
-        return table.Build();
+        return RemoveMarks(utf8);
     }
 
     // Files that were joined keep the mark of each, and Windows adds Ctrl+Z at the end.

@@ -53,7 +53,9 @@ internal static class JsonRows
                 line += bytes[counted..(int)reader.TokenStartIndex].Count((byte)'\n');
                 counted = (int)reader.TokenStartIndex;
                 if (reader.TokenType != JsonTokenType.StartObject)
-                    throw table.CreateFault(line, """the row is no JSON object; write it like {"id": 1}""");
+                    throw table.CreateFault(line,
+                        """the row is no object, so it has no columns; write it like {"id": 1}, or use the """
+                        + "name of the data alone, as in ${urls}");
                 readRow(ref reader, line);
             }
         }

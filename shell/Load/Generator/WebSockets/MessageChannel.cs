@@ -59,10 +59,10 @@ internal sealed class MessageChannel : IDisposable
         { } status => status,
     });
 
-    public void Send(ReadOnlyMemory<byte> text)
+    public void Send(ReadOnlyMemory<byte> message, bool isBinary = false)
     {
-        var sending = _socket.SendAsync(
-            text, WebSocketMessageType.Text, endOfMessage: true, CancellationToken.None).AsTask();
+        var type = isBinary ? WebSocketMessageType.Binary : WebSocketMessageType.Text;
+        var sending = _socket.SendAsync(message, type, endOfMessage: true, CancellationToken.None).AsTask();
         Invariant.Holds(sending.IsCompleted);
         // A WebSocket that is broken shows so when it is read.
         _ = sending.Exception;

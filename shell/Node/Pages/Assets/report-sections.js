@@ -4,7 +4,10 @@ function thresholdsSection({ report, isTerminal }) {
   if (thresholds.length === 0) return null;
   const place = threshold => [
     threshold.metric && `metric ${threshold.metric}`,
-    threshold.check && `check ${threshold.check}`, threshold.step && `step ${threshold.step}`,
+    threshold.check && `check ${threshold.check}`,
+    threshold.step && (threshold.step === '*' ? 'each step' : `step ${threshold.step}`),
+    threshold.worstStep && `the worst is ${threshold.worstStep}`,
+    threshold.stage && `stage ${threshold.stage}`,
     threshold.workflow && `workflow ${threshold.workflow}`].filter(Boolean).join(', ') || 'whole job';
   const verdict = ({ isUnknown, passed, value }) => {
     if (isUnknown) return el('span', { class: 'warn' }, 'unknown');

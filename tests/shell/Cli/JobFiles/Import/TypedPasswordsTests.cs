@@ -55,7 +55,7 @@ public sealed class TypedPasswordsTests
         var file = Path.Combine(folder.FullName, "login.yaml");
 
         await CliCall.RunAsync("convert", "--out", file, "--", "curl", "-u", "ann:hunter=2", "http://h/");
-        var sent = JsonNode.Parse(LocalJob.Load(file, []).Bytes.Span)!;
+        var sent = JsonNode.Parse(LocalJob.Load(file, new()).Bytes.Span)!;
         var written = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
         folder.Delete(recursive: true);
 

@@ -1,0 +1,9 @@
+name: login
+include: parts/shop.yaml
+workflows:
+  - name: login
+    kind: http
+    rate: ${users}
+    duration: ${length}
+    steps:
+      - flow: log in
