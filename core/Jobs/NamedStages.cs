@@ -29,7 +29,8 @@ public sealed class NamedStages
     /// <summary>Each once, in the order of the stages.</summary>
     public IReadOnlyList<string> Names => _names;
 
-    public static NamedStages Of(WorkflowSpec workflow) => new(workflow.Stages, workflow.WarmUp ?? Duration.Zero);
+    public static NamedStages Of(WorkflowSpec workflow) =>
+        new(workflow.Stages, workflow.WarmUp ?? Duration.Zero);
 
     /// <returns>The number of the stage's name; -1 in other stages.</returns>
     public int FindAt(Duration time)

@@ -20,8 +20,7 @@ public sealed partial class LoadUser
     // Why the server or the network has ended it.
     private string? _webSocketEnd;
 
-    // Whether the current step has sent its messages, and whether it waits for one.
-    private bool _hasTalked;
+    // Whether the current step waits for a message.
     private bool _isListening;
 
     // How long the current step took to open the WebSocket; null if an earlier one has done so.
@@ -29,6 +28,9 @@ public sealed partial class LoadUser
 
     /// <summary>Since when the latency of the awaited message counts, if the step sends none.</summary>
     public Instant? ListensFrom { get; private set; }
+
+    /// <summary>Whether the current step has sent its messages.</summary>
+    internal bool HasTalked { get; private set; }
 
     /// <summary>The server has answered the request for a WebSocket.</summary>
     /// <param name="error">Null if the WebSocket is open.</param>
@@ -46,7 +48,7 @@ public sealed partial class LoadUser
         Count(
             new StepVerdict(error, FailedChecks: ulong.MaxValue), response.Latency, response.Bytes,
             response.At);
-        ShowResponse(error, response);
+        Watch.ShowResponse(error, response);
         _iteration.Fail();
         Think(response.At);
     }
@@ -66,7 +68,7 @@ public sealed partial class LoadUser
         else
         {
             _meter.Unanswered(Step, bytes: 0, at);
-            Log(verdict, latency: null, at);
+            Watch.Log(error: null, latency: null, at, verdict.SoftError);
         }
 
         Think(at);
@@ -74,13 +76,8 @@ public sealed partial class LoadUser
 
     /// <summary>The answer to a heartbeat; null for another message. A host asks this first, because no step
     /// sees a heartbeat.</summary>
-    public byte[]? AnswerHeartbeat(ReadOnlySpan<byte> message)
-    {
-        if (_heartbeat?.IsPing(message) != true) return null;
-
-        _load.MeterAt(_load.Now).TrafficOf(_heartbeat.Step).Sent(_heartbeat.Pong.Length);
-        return _heartbeat.Pong;
-    }
+    public byte[]? AnswerHeartbeat(ReadOnlySpan<byte> message) =>
+        _heartbeat?.Answer(message, _load.MeterAt(_load.Now));
 
     /// <summary>A message has come. True if the step has waited for it, and so has ended.</summary>
     /// <param name="latency">Since the step began to wait.</param>
@@ -119,13 +116,6 @@ public sealed partial class LoadUser
         (_hasWebSocket, _isWebSocketOpen, _webSocketEnd) = (true, false, null);
     }
 
-    /// <summary>Why the current step cannot send its binary messages; null if it can.</summary>
-    private string? FindBinaryFault() =>
-        _iteration.Current is { Step.WebSocket: { IsEncoded: true } socket, Messages: var messages }
-        && messages.Any(message => socket.Decode(message.Fill(Values)) is null)
-            ? "a binary message is not written as binary says"
-            : null;
-
     private void UseWebSocket()
     {
         if (_isWebSocketOpen) Talk(null, _load.Now);
@@ -138,7 +128,7 @@ public sealed partial class LoadUser
     {
         var socket = _iteration.Current.Step.WebSocket!;
         _lastMessageAt = at;
-        (_handshake, _hasTalked, _isListening) = (handshake, true, socket.Awaits is not null);
+        (_handshake, HasTalked, _isListening) = (handshake, true, socket.Awaits is not null);
         ListensFrom = socket.Sends.Count == 0 ? at - (handshake ?? Duration.Zero) : null;
         // What came before is no response to what is sent now.
         if (socket.Sends.Count > 0) _earlier?.Clear();
@@ -163,8 +153,8 @@ public sealed partial class LoadUser
         // An extract can replace a value that the messages were made of.
         IReadOnlyList<string>? sent = _meter.Watch?.WantsAll == true ? [.. Values] : null;
         var verdict = _iteration.Take(message);
-        if (IsWatched(verdict.Failure))
-            Show(Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
+        if (Watch.Wants(verdict.Failure))
+            Watch.Show(Watch.Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
         return verdict;
     }
 }

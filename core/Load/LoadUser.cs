@@ -35,6 +35,7 @@ public sealed partial class LoadUser : IRequester
         var program = load.Load.Program;
         _iteration = new Iteration(program, load.Parts, () => _meter) { Clock = () => load.Wall };
         _timer = new IterationTimer(load, _iteration, number);
+        Watch = new UserWatch(load, this, _iteration, numberInJob);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
 
@@ -58,7 +59,11 @@ public sealed partial class LoadUser : IRequester
     /// <summary>Whether it could begin without a new connection when its last request ended.</summary>
     internal bool IsOpen { get; set; }
 
+    public bool MayShowSuccess => Watch.MayShowSuccess;
+
     internal LoadMeter Meter => _meter;
+
+    internal UserWatch Watch { get; }
 
     /// <summary>Whether its last iteration had no step to send.</summary>
     internal bool WasRunEmpty => _emptyRuns > 0;
@@ -70,11 +75,14 @@ public sealed partial class LoadUser : IRequester
     /// <summary>Its next request must not use a connection that was opened before this.</summary>
     public Instant ConnectedSince(Instant now) => _load.Load.Config.ConnectedSince(_timer.Began, now);
 
+    /// <summary>Whether it will show a response with this status, if its step judges nothing else.</summary>
+    public bool WillShow(int status) => Watch.Wants(_iteration.ErrorOf(status));
+
     public string? OnBodyWritten(byte[] body) => _iteration.TakeBody(body);
 
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
-        (IsOpen, _status) = (isOpen, timing.Status);
+        (IsOpen, Watch.Status) = (isOpen, timing.Status);
         _meter.Time(Step, timing, Trace);
         _timer.Add(timing);
     }
@@ -94,9 +102,9 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(response.At);
         TellSession(response.Status);
         _meter.Respond(Step, response.Latency, response.Bytes, response.At);
-        Log(error: null, response.Latency, response.At);
+        Watch.Log(error: null, response.Latency, response.At);
         _timer.RecordRequest(response.Latency, response.At, hasFailed: false, response.Bytes);
-        ShowResponse(null, response);
+        Watch.ShowResponse(null, response);
         (_meter, _hasSent) = (MeterAt(response.At), true);
         if (_timer.MayGoOn(response.At))
         {
@@ -118,7 +126,7 @@ public sealed partial class LoadUser : IRequester
         var assets = _iteration.Current.NeedsPage ? Parallel.FindAssets(view, ref faults) : null;
         var verdict = _iteration.Take(view, isSound: faults.ErrorWith(null) is null);
         verdict = verdict with { Error = faults.ErrorWith(verdict.Error) };
-        if (IsWatched(verdict.Failure)) Show(Seen.Judged(verdict, response, view), response.At);
+        if (Watch.Wants(verdict.Failure)) Watch.Show(Watch.Seen.Judged(verdict, response, view), response.At);
         Count(verdict, response.Latency, response.Bytes, response.At);
         if (assets is not null && verdict.Error is null) Parallel.SendAssets(assets, response.At);
         else Think(response.At);
@@ -130,7 +138,7 @@ public sealed partial class LoadUser : IRequester
         // Without a connection it has no latency: a target that is down must not look fast.
         Duration? latency = timing.HadConnection ? new(timing.Elapsed) : null;
         _meter.Fail(Step, error, latency, timing.BodyBytes, at);
-        Log(error, latency, at);
+        Watch.Log(error, latency, at);
         _timer.RecordRequest(
             new Duration(timing.Elapsed), at, hasFailed: true, timing.BodyBytes, timing.HadConnection);
         EndUnanswered(error, timing, at);
@@ -141,7 +149,7 @@ public sealed partial class LoadUser : IRequester
         _load.OnInput(at);
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
         _meter.Fail(Step, error, waited, timing.BodyBytes, at);
-        Log(error, waited, at);
+        Watch.Log(error, waited, at);
         _timer.RecordRequest(waited, at, hasFailed: true, timing.BodyBytes);
         EndUnanswered(error, timing, at);
     }
@@ -182,7 +190,7 @@ public sealed partial class LoadUser : IRequester
     public void OnStopped(bool wasSent, RequestTiming timing)
     {
         _isListening = false;
-        if (wasSent) Log(error: null, latency: null, _load.Now);
+        if (wasSent) Watch.Log(error: null, latency: null, _load.Now);
         if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
         else if (!IsInSetup) _meter.Drop(1, _load.Now);
         _timer.Cut(isInStep: true);
@@ -231,9 +239,9 @@ public sealed partial class LoadUser : IRequester
             return;
         }
 
-        (_emptyRuns, _hasTalked) = (0, false);
+        (_emptyRuns, HasTalked) = (0, false);
         _timer.Groups?.BeginStep(_iteration, _meter);
-        if ((_iteration.Fault ?? FindBinaryFault()) is { } fault)
+        if ((_iteration.Fault ?? _iteration.Current.CheckMessages(Values)) is { } fault)
         {
             OnUnsendable(fault, _load.Now);
             return;
@@ -269,8 +277,8 @@ public sealed partial class LoadUser : IRequester
     internal void CountUnsent(string fault, Instant now)
     {
         var error = _meter.CountUnsent(Step, fault, isError: _iteration.HasForbiddenClick, now);
-        if (_iteration.HasForbiddenClick) Log(error, latency: null, now);
-        if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
+        if (_iteration.HasForbiddenClick) Watch.Log(error, latency: null, now);
+        if (Watch.Wants(error)) Watch.Show(new SeenRequest(Step, error), now, wasWritten: false);
     }
 
     private void EndRun()
@@ -293,7 +301,7 @@ public sealed partial class LoadUser : IRequester
         _meter.Check(Step, ulong.MaxValue);
         if (_iteration.Current.Step.Stream is not null && timing.HadConnection)
             _timer.EndEventWait(_meter, timing, timing.End);
-        if (IsWatched(error)) Show(Seen.Unanswered(error), at);
+        if (Watch.Wants(error)) Watch.Show(Watch.Seen.Unanswered(error), at);
         _isListening = false;
         _iteration.Fail();
         Think(at);
@@ -305,7 +313,7 @@ public sealed partial class LoadUser : IRequester
         _timer.RecordRequest(latency, at, hasFailed: verdict.Error is not null, bytes);
         if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
-        Log(verdict, latency, at);
+        Watch.Log(verdict.Error, latency, at, verdict.SoftError);
     }
 
     /// <param name="least">It thinks at least so long.</param>

@@ -149,13 +149,13 @@ public abstract class ParallelRequest : IRequester
     {
         if (Batch.Load.Log is null) return;
 
-        var request = new LoggedRequest(0, Step, _status, latency, error)
+        var request = new LoggedRequest(Step, _status, latency, error)
         {
             Role = Batch.Page is null ? StepRole.Load : StepRole.Assets,
             SoftError = softError,
             Trace = Trace,
         };
-        User.Log(Meter, request, at);
+        User.Watch.Log(Meter, request, at);
     }
 
     private void EndUnanswered(string error, Duration? latency, RequestTiming timing, Instant at)

@@ -79,7 +79,8 @@ public sealed class SharedLoad
         var reached = Config.WarmUp + sum.Ran;
         sum = sum with
         {
-            Stages = [.. sum.Stages.Select(stage => stage with { Ran = Config.Stages.TimeIn(stage.Name, reached) })],
+            Stages = [.. sum.Stages.Select(
+                stage => stage with { Ran = Config.Stages.TimeIn(stage.Name, reached) })],
         };
         return Budget?.AddTo(sum, hasEnded ? machines.Any(one => one.IsTimeUp == true) : null) ?? sum;
     }

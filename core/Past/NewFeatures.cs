@@ -13,7 +13,8 @@ internal static class NewFeatures
     {
         if (job.Workflows.SelectMany(workflow => workflow.Stages).Any(stage => stage.Name is not null))
             return "a stage with a name";
-        if (job.Thresholds.Any(threshold => threshold.IsForEachStep || threshold.Metric == ThresholdMetric.Errors))
+        if (job.Thresholds.Any(
+            threshold => threshold.IsForEachStep || threshold.Metric == ThresholdMetric.Errors))
             return "a threshold on errors or on each step";
 
         return job.AllWorkflows.Select(workflow => workflow.Scenario).OfType<ScenarioSpec>().Select(Find)

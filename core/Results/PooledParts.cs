@@ -40,7 +40,8 @@ internal static class PooledParts
             var all = workflow.Select(read).OrderBy(one => spec.Workflows[one.Index].IsDone).ToList();
             var first = all.Select(one => one.Stats).Aggregate((a, b) => a.WithPartsOf(b));
             // The parts run at the same time.
-            first = first with { Stages = [.. first.Stages.Select(stage => stage with { Ran = Longest(all, stage) })] };
+            var stages = first.Stages.Select(stage => stage with { Ran = Longest(all, stage) });
+            first = first with { Stages = [.. stages] };
             if (!IsWithinLimits(first)) return parts;
             if (first.Timeline.Blurs(all.Select(one => one.Stats.Timeline))) return parts;
             pooled.AddRange(workflow.Select(part =>
@@ -62,7 +63,8 @@ internal static class PooledParts
     // A gate cannot read a part with larger counts.
     private static bool IsWithinLimits(AttemptStats stats) =>
         stats.Steps.Concat(stats.Groups).All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
-        && stats.Stages.SelectMany(stage => stage.Steps).All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        && stats.Stages.SelectMany(stage => stage.Steps).All(
+            step => step.BytesReceived <= JobLimits.BytesReceivedMax)
         && stats.Stages.All(stage => stage.Steps.Sum(step => step.Requests) <= JobLimits.CountMax)
         && stats.Groups.Sum(group => group.Requests) <= JobLimits.CountMax
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)

@@ -67,6 +67,19 @@ public sealed class Job : JobPart
     /// <summary>Sends only this share of the load. Default: 100%.</summary>
     public string? Scale { get => Get<string?>("scale"); set => Set("scale", value); }
 
+    /// <summary>Files with shared parts of jobs.</summary>
+    public JobValue? Include { get => Get<JobValue?>("include"); set => Set("include", value); }
+
+    /// <summary>Named lists of steps, which a step calls with flow.</summary>
+    public Dictionary<string, IReadOnlyList<Step>> Flows
+    {
+        get => Map<IReadOnlyList<Step>>("flows");
+        set => Set("flows", value);
+    }
+
+    /// <summary>Headers and other fields that the http of all workflows has.</summary>
+    public HttpSettings? Http { get => Get<HttpSettings?>("http"); set => Set("http", value); }
+
     /// <summary>Names and values for ${name}.</summary>
     public Dictionary<string, Variable> Variables
     {
@@ -194,8 +207,11 @@ public sealed class Threshold : JobPart
     /// <summary>Judges only this workflow.</summary>
     public string? Workflow { get => Get<string?>("workflow"); set => Set("workflow", value); }
 
-    /// <summary>Judges only this step or timed group.</summary>
+    /// <summary>Judges only this step or timed group. * judges each step by itself.</summary>
     public string? Step { get => Get<string?>("step"); set => Set("step", value); }
+
+    /// <summary>Judges only the requests that begin in the stages of this name.</summary>
+    public string? Stage { get => Get<string?>("stage"); set => Set("stage", value); }
 
     /// <summary>Judges only this check of the load or of after, with checkRate.</summary>
     public string? Check { get => Get<string?>("check"); set => Set("check", value); }
@@ -208,101 +224,6 @@ public sealed class Threshold : JobPart
 
     /// <summary>The short form.</summary>
     public static implicit operator Threshold(string value) => new() { ShortForm = value };
-}
-
-/// <summary>What the manual's job-file.md has under 'variables'.</summary>
-public sealed class Variable : JobPart
-{
-    /// <summary>Draws from this range, including both ends.</summary>
-    public IReadOnlyList<long>? Random
-    {
-        get => Get<IReadOnlyList<long>?>("random");
-        set => Set("random", value);
-    }
-
-    /// <summary>Draws one of these.</summary>
-    public IReadOnlyList<JobValue>? OneOf
-    {
-        get => Get<IReadOnlyList<JobValue>?>("oneOf");
-        set => Set("oneOf", value);
-    }
-
-    /// <summary>Counts up from this number with each iteration.</summary>
-    public int? Counter { get => Get<int?>("counter"); set => Set("counter", value); }
-
-    /// <summary>Draws a random UUID. Default: false.</summary>
-    public bool? Uuid { get => Get<bool?>("uuid"); set => Set("uuid", value); }
-
-    /// <summary>Draws the UUID anew in each round of a loop. Default: false.</summary>
-    public bool? PerRound { get => Get<bool?>("perRound"); set => Set("perRound", value); }
-
-    /// <summary>The iteration's start as unix, unixMs, iso, date, http or a pattern.</summary>
-    public string? Time { get => Get<string?>("time"); set => Set("time", value); }
-
-    /// <summary>A duration that moves time, with a minus for the past.</summary>
-    public JobValue? Shift { get => Get<JobValue?>("shift"); set => Set("shift", value); }
-
-    /// <summary>The value is never shown. Default: false.</summary>
-    public bool? Secret { get => Get<bool?>("secret"); set => Set("secret", value); }
-
-    /// <summary>The value itself.</summary>
-    public JobValue? Value { get => Get<JobValue?>("value"); set => Set("value", value); }
-
-    /// <summary>Takes the value from this environment variable.</summary>
-    public string? Env { get => Get<string?>("env"); set => Set("env", value); }
-
-    /// <summary>The value if env is empty or unset.</summary>
-    public JobValue? Default { get => Get<JobValue?>("default"); set => Set("default", value); }
-
-    /// <summary>The short form.</summary>
-    public static implicit operator Variable(string value) => new() { ShortForm = value };
-
-    /// <summary>The short form.</summary>
-    public static implicit operator Variable(bool value) => new() { ShortForm = value };
-
-    /// <summary>The short form.</summary>
-    public static implicit operator Variable(long value) => new() { ShortForm = value };
-
-    /// <summary>The short form.</summary>
-    public static implicit operator Variable(double value) => new() { ShortForm = value };
-
-    /// <summary>The short form.</summary>
-    public static implicit operator Variable(decimal value) => new() { ShortForm = value };
-
-    /// <summary>The short form.</summary>
-    public static implicit operator Variable(JobValue value) => new() { ShortForm = value };
-}
-
-/// <summary>What the manual's job-file.md has under 'data'.</summary>
-public sealed class DataFile : JobPart
-{
-    /// <summary>The rows, as CSV or JSON Lines.</summary>
-    public string? File { get => Get<string?>("file"); set => Set("file", value); }
-
-    /// <summary>Which row an iteration gets. Default: inOrder.</summary>
-    public DataFilePick? Pick { get => Get<DataFilePick?>("pick"); set => Set("pick", value); }
-
-    /// <summary>The encoding of a file without a byte-order mark. Default: utf-8.</summary>
-    public string? Encoding { get => Get<string?>("encoding"); set => Set("encoding", value); }
-
-    /// <summary>The short form.</summary>
-    public static implicit operator DataFile(string value) => new() { ShortForm = value };
-}
-
-/// <summary>What the manual's job-file.md has under 'files'.</summary>
-public sealed class JobFile : JobPart
-{
-    /// <summary>The file's name, as the job uses it.</summary>
-    public string? Name { get => Get<string?>("name"); set => Set("name", value); }
-
-    /// <summary>The file's SHA-256 in 64 hexadecimal digits.</summary>
-    public string? Sha256 { get => Get<string?>("sha256"); set => Set("sha256", value); }
-
-    /// <summary>The file's length.</summary>
-    public int? Bytes { get => Get<int?>("bytes"); set => Set("bytes", value); }
-
-    /// <summary>The short form.</summary>
-    public static implicit operator JobFile(string value) => new() { ShortForm = value };
 }
 
 /// <summary>What the manual's job-file.md has under 'steps'.</summary>
@@ -412,6 +333,12 @@ public sealed class Step : JobPart
     /// <summary>A question that convert could not answer.</summary>
     public string? Undecided { get => Get<string?>("undecided"); set => Set("undecided", value); }
 
+    /// <summary>Sends the steps of this flow, in place of a request.</summary>
+    public string? Flow { get => Get<string?>("flow"); set => Set("flow", value); }
+
+    /// <summary>Values for ${name} in that flow.</summary>
+    public Dictionary<string, Variable> With { get => Map<Variable>("with"); set => Set("with", value); }
+
     /// <summary>Repeats the step for each item of this list.</summary>
     public JobValue? ForEach { get => Get<JobValue?>("forEach"); set => Set("forEach", value); }
 
@@ -440,6 +367,215 @@ public sealed class Step : JobPart
         get => Get<IReadOnlyList<Branch>?>("choose");
         set => Set("choose", value);
     }
+}
+
+/// <summary>What the manual's job-file.md has under 'http'.</summary>
+public sealed class HttpSettings : JobPart
+{
+    /// <summary>The HTTP method. Default: GET; with a body POST.</summary>
+    public string? Method { get => Get<string?>("method"); set => Set("method", value); }
+
+    /// <summary>Begins with http or https. Default: required without click.</summary>
+    public string? Url { get => Get<string?>("url"); set => Set("url", value); }
+
+    /// <summary>The request's headers.</summary>
+    public Dictionary<string, string> Headers { get => Map<string>("headers"); set => Set("headers", value); }
+
+    /// <summary>The request's body. An object or a list is sent as JSON.</summary>
+    public JobValue? Body { get => Get<JobValue?>("body"); set => Set("body", value); }
+
+    /// <summary>A body, sent unchanged.</summary>
+    public string? BodyFile { get => Get<string?>("bodyFile"); set => Set("bodyFile", value); }
+
+    /// <summary>A body with placeholders.</summary>
+    public string? BodyTemplate { get => Get<string?>("bodyTemplate"); set => Set("bodyTemplate", value); }
+
+    /// <summary>A URL-encoded form. A list repeats the field.</summary>
+    public Dictionary<string, JobValue> Form { get => Map<JobValue>("form"); set => Set("form", value); }
+
+    /// <summary>The parts of a form with files.</summary>
+    public IReadOnlyList<FormPart>? Multipart
+    {
+        get => Get<IReadOnlyList<FormPart>?>("multipart");
+        set => Set("multipart", value);
+    }
+
+    /// <summary>A user and password, or a token.</summary>
+    public Auth? Auth { get => Get<Auth?>("auth"); set => Set("auth", value); }
+
+    /// <summary>Statuses that count as success. Default: 200 to 399.</summary>
+    public IReadOnlyList<int>? Expect
+    {
+        get => Get<IReadOnlyList<int>?>("expect");
+        set => Set("expect", value);
+    }
+
+    /// <summary>Time limit of one request. Default: 10s, or the workflow's timeout if shorter.</summary>
+    public TimeSpan? Timeout { get => Get<TimeSpan?>("timeout"); set => Set("timeout", value); }
+
+    /// <summary>How many redirects to follow. Default: 0.</summary>
+    public int? Redirects { get => Get<int?>("redirects"); set => Set("redirects", value); }
+
+    /// <summary>Follows the link, or submits the form, for this CSS selector.</summary>
+    public string? Click { get => Get<string?>("click"); set => Set("click", value); }
+
+    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts, also for clicks.
+    /// Default: false.</summary>
+    public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
+
+    /// <summary>The URLs of further assets, which styles and scripts load.</summary>
+    public IReadOnlyList<string>? MoreAssets
+    {
+        get => Get<IReadOnlyList<string>?>("moreAssets");
+        set => Set("moreAssets", value);
+    }
+
+    /// <summary>Loads no asset whose URL has one of these texts; * stands for any text.</summary>
+    public IReadOnlyList<string>? SkipAssets
+    {
+        get => Get<IReadOnlyList<string>?>("skipAssets");
+        set => Set("skipAssets", value);
+    }
+
+    /// <summary>The HTTP version. Default: 1.1.</summary>
+    public HttpSettingsVersion? Version
+    {
+        get => Get<HttpSettingsVersion?>("version");
+        set => Set("version", value);
+    }
+
+    /// <summary>How many users share one HTTP/2 connection. Default: 1.</summary>
+    public int? Streams { get => Get<int?>("streams"); set => Set("streams", value); }
+
+    /// <summary>Certificates for https. Default: the system's.</summary>
+    public TlsSettings? Tls { get => Get<TlsSettings?>("tls"); set => Set("tls", value); }
+
+    /// <summary>An HTTP proxy for all requests.</summary>
+    public string? Proxy { get => Get<string?>("proxy"); set => Set("proxy", value); }
+
+    /// <summary>Each iteration opens new connections. Default: false.</summary>
+    public bool? ConnectionPerRun
+    {
+        get => Get<bool?>("connectionPerRun");
+        set => Set("connectionPerRun", value);
+    }
+
+    /// <summary>Older connections are replaced.</summary>
+    public TimeSpan? MaxConnectionAge
+    {
+        get => Get<TimeSpan?>("maxConnectionAge");
+        set => Set("maxConnectionAge", value);
+    }
+
+    /// <summary>The workers' IP addresses to connect from. Default: the system chooses.</summary>
+    public IReadOnlyList<string>? SourceAddresses
+    {
+        get => Get<IReadOnlyList<string>?>("sourceAddresses");
+        set => Set("sourceAddresses", value);
+    }
+
+    /// <summary>This share of the iterations [sends traceparent](dashboards.md#traces). Default:
+    /// 0%.</summary>
+    public string? Trace { get => Get<string?>("trace"); set => Set("trace", value); }
+}
+
+/// <summary>What the manual's job-file.md has under 'variables'.</summary>
+public sealed class Variable : JobPart
+{
+    /// <summary>Draws from this range, including both ends.</summary>
+    public IReadOnlyList<long>? Random
+    {
+        get => Get<IReadOnlyList<long>?>("random");
+        set => Set("random", value);
+    }
+
+    /// <summary>Draws one of these.</summary>
+    public IReadOnlyList<JobValue>? OneOf
+    {
+        get => Get<IReadOnlyList<JobValue>?>("oneOf");
+        set => Set("oneOf", value);
+    }
+
+    /// <summary>Counts up from this number with each iteration.</summary>
+    public int? Counter { get => Get<int?>("counter"); set => Set("counter", value); }
+
+    /// <summary>Draws a random UUID. Default: false.</summary>
+    public bool? Uuid { get => Get<bool?>("uuid"); set => Set("uuid", value); }
+
+    /// <summary>Draws the UUID anew in each round of a loop. Default: false.</summary>
+    public bool? PerRound { get => Get<bool?>("perRound"); set => Set("perRound", value); }
+
+    /// <summary>The iteration's start as unix, unixMs, iso, date, http or a pattern.</summary>
+    public string? Time { get => Get<string?>("time"); set => Set("time", value); }
+
+    /// <summary>A duration that moves time, with a minus for the past.</summary>
+    public JobValue? Shift { get => Get<JobValue?>("shift"); set => Set("shift", value); }
+
+    /// <summary>The value is never shown. Default: false.</summary>
+    public bool? Secret { get => Get<bool?>("secret"); set => Set("secret", value); }
+
+    /// <summary>The value itself.</summary>
+    public JobValue? Value { get => Get<JobValue?>("value"); set => Set("value", value); }
+
+    /// <summary>Takes the value from this environment variable.</summary>
+    public string? Env { get => Get<string?>("env"); set => Set("env", value); }
+
+    /// <summary>The value if env is empty or unset.</summary>
+    public JobValue? Default { get => Get<JobValue?>("default"); set => Set("default", value); }
+
+    /// <summary>The short form.</summary>
+    public static implicit operator Variable(string value) => new() { ShortForm = value };
+
+    /// <summary>The short form.</summary>
+    public static implicit operator Variable(bool value) => new() { ShortForm = value };
+
+    /// <summary>The short form.</summary>
+    public static implicit operator Variable(long value) => new() { ShortForm = value };
+
+    /// <summary>The short form.</summary>
+    public static implicit operator Variable(double value) => new() { ShortForm = value };
+
+    /// <summary>The short form.</summary>
+    public static implicit operator Variable(decimal value) => new() { ShortForm = value };
+
+    /// <summary>The short form.</summary>
+    public static implicit operator Variable(JobValue value) => new() { ShortForm = value };
+}
+
+/// <summary>What the manual's job-file.md has under 'data'.</summary>
+public sealed class DataFile : JobPart
+{
+    /// <summary>The rows, as CSV or JSON Lines.</summary>
+    public string? File { get => Get<string?>("file"); set => Set("file", value); }
+
+    /// <summary>Which row an iteration gets. Default: inOrder.</summary>
+    public DataFilePick? Pick { get => Get<DataFilePick?>("pick"); set => Set("pick", value); }
+
+    /// <summary>The encoding of a file without a byte-order mark. Default: utf-8.</summary>
+    public string? Encoding { get => Get<string?>("encoding"); set => Set("encoding", value); }
+
+    /// <summary>Whether the first line has names, if the job uses only whole rows. Default: the file
+    /// tells.</summary>
+    public bool? Header { get => Get<bool?>("header"); set => Set("header", value); }
+
+    /// <summary>The short form.</summary>
+    public static implicit operator DataFile(string value) => new() { ShortForm = value };
+}
+
+/// <summary>What the manual's job-file.md has under 'files'.</summary>
+public sealed class JobFile : JobPart
+{
+    /// <summary>The file's name, as the job uses it.</summary>
+    public string? Name { get => Get<string?>("name"); set => Set("name", value); }
+
+    /// <summary>The file's SHA-256 in 64 hexadecimal digits.</summary>
+    public string? Sha256 { get => Get<string?>("sha256"); set => Set("sha256", value); }
+
+    /// <summary>The file's length.</summary>
+    public int? Bytes { get => Get<int?>("bytes"); set => Set("bytes", value); }
+
+    /// <summary>The short form.</summary>
+    public static implicit operator JobFile(string value) => new() { ShortForm = value };
 }
 
 /// <summary>What the manual's job-file.md has under 'workflows'.</summary>
@@ -573,6 +709,17 @@ public sealed class WebSocketStep : JobPart
     /// <summary>A string that the awaited message contains, true for any message, or a condition as in check.
     /// Default: true if check or extract need a message.</summary>
     public Check? Await { get => Get<Check?>("await"); set => Set("await", value); }
+
+    /// <summary>Sends binary messages, and says how send writes their bytes. Default: text
+    /// messages.</summary>
+    public WebSocketStepBinary? Binary
+    {
+        get => Get<WebSocketStepBinary?>("binary");
+        set => Set("binary", value);
+    }
+
+    /// <summary>Answers the server's heartbeats while the WebSocket is open.</summary>
+    public Heartbeat? Heartbeat { get => Get<Heartbeat?>("heartbeat"); set => Set("heartbeat", value); }
 }
 
 /// <summary>What the manual's job-file.md has under 'multipart'.</summary>
@@ -764,127 +911,36 @@ public sealed class Branch : JobPart
     }
 }
 
+/// <summary>What the manual's job-file.md has under 'tls'.</summary>
+public sealed class TlsSettings : JobPart
+{
+    /// <summary>The certificates to trust. Default: the system's.</summary>
+    public string? Ca { get => Get<string?>("ca"); set => Set("ca", value); }
+
+    /// <summary>The client's certificate.</summary>
+    public string? Certificate { get => Get<string?>("certificate"); set => Set("certificate", value); }
+
+    /// <summary>The client's private key.</summary>
+    public string? Key { get => Get<string?>("key"); set => Set("key", value); }
+
+    /// <summary>Accepts any certificate of the target. Default: false.</summary>
+    public bool? Unchecked { get => Get<bool?>("unchecked"); set => Set("unchecked", value); }
+}
+
 /// <summary>What the manual's job-file.md has under 'stages'.</summary>
 public sealed class Stage : JobPart
 {
     /// <summary>How long the stage lasts; 0 jumps to the new value.</summary>
     public required TimeSpan Duration { get => Get<TimeSpan>("duration"); set => Set("duration", value); }
 
+    /// <summary>For thresholds. Stages with the same name count together.</summary>
+    public string? Name { get => Get<string?>("name"); set => Set("name", value); }
+
     /// <summary>Virtual users at the end of the stage. Default: required without rate.</summary>
     public int? Vus { get => Get<int?>("vus"); set => Set("vus", value); }
 
     /// <summary>Iterations per second at the end of the stage. Default: required without vus.</summary>
     public double? Rate { get => Get<double?>("rate"); set => Set("rate", value); }
-}
-
-/// <summary>What the manual's job-file.md has under 'http'.</summary>
-public sealed class HttpSettings : JobPart
-{
-    /// <summary>The HTTP method. Default: GET; with a body POST.</summary>
-    public string? Method { get => Get<string?>("method"); set => Set("method", value); }
-
-    /// <summary>Begins with http or https. Default: required without click.</summary>
-    public string? Url { get => Get<string?>("url"); set => Set("url", value); }
-
-    /// <summary>The request's headers.</summary>
-    public Dictionary<string, string> Headers { get => Map<string>("headers"); set => Set("headers", value); }
-
-    /// <summary>The request's body. An object or a list is sent as JSON.</summary>
-    public JobValue? Body { get => Get<JobValue?>("body"); set => Set("body", value); }
-
-    /// <summary>A body, sent unchanged.</summary>
-    public string? BodyFile { get => Get<string?>("bodyFile"); set => Set("bodyFile", value); }
-
-    /// <summary>A body with placeholders.</summary>
-    public string? BodyTemplate { get => Get<string?>("bodyTemplate"); set => Set("bodyTemplate", value); }
-
-    /// <summary>A URL-encoded form. A list repeats the field.</summary>
-    public Dictionary<string, JobValue> Form { get => Map<JobValue>("form"); set => Set("form", value); }
-
-    /// <summary>The parts of a form with files.</summary>
-    public IReadOnlyList<FormPart>? Multipart
-    {
-        get => Get<IReadOnlyList<FormPart>?>("multipart");
-        set => Set("multipart", value);
-    }
-
-    /// <summary>A user and password, or a token.</summary>
-    public Auth? Auth { get => Get<Auth?>("auth"); set => Set("auth", value); }
-
-    /// <summary>Statuses that count as success. Default: 200 to 399.</summary>
-    public IReadOnlyList<int>? Expect
-    {
-        get => Get<IReadOnlyList<int>?>("expect");
-        set => Set("expect", value);
-    }
-
-    /// <summary>Time limit of one request. Default: 10s, or the workflow's timeout if shorter.</summary>
-    public TimeSpan? Timeout { get => Get<TimeSpan?>("timeout"); set => Set("timeout", value); }
-
-    /// <summary>How many redirects to follow. Default: 0.</summary>
-    public int? Redirects { get => Get<int?>("redirects"); set => Set("redirects", value); }
-
-    /// <summary>Follows the link, or submits the form, for this CSS selector.</summary>
-    public string? Click { get => Get<string?>("click"); set => Set("click", value); }
-
-    /// <summary>Loads a page's images, scripts and styles; a list allows more hosts, also for clicks.
-    /// Default: false.</summary>
-    public JobValue? Assets { get => Get<JobValue?>("assets"); set => Set("assets", value); }
-
-    /// <summary>The URLs of further assets, which styles and scripts load.</summary>
-    public IReadOnlyList<string>? MoreAssets
-    {
-        get => Get<IReadOnlyList<string>?>("moreAssets");
-        set => Set("moreAssets", value);
-    }
-
-    /// <summary>Loads no asset whose URL has one of these texts; * stands for any text.</summary>
-    public IReadOnlyList<string>? SkipAssets
-    {
-        get => Get<IReadOnlyList<string>?>("skipAssets");
-        set => Set("skipAssets", value);
-    }
-
-    /// <summary>The HTTP version. Default: 1.1.</summary>
-    public HttpSettingsVersion? Version
-    {
-        get => Get<HttpSettingsVersion?>("version");
-        set => Set("version", value);
-    }
-
-    /// <summary>How many users share one HTTP/2 connection. Default: 1.</summary>
-    public int? Streams { get => Get<int?>("streams"); set => Set("streams", value); }
-
-    /// <summary>Certificates for https. Default: the system's.</summary>
-    public TlsSettings? Tls { get => Get<TlsSettings?>("tls"); set => Set("tls", value); }
-
-    /// <summary>An HTTP proxy for all requests.</summary>
-    public string? Proxy { get => Get<string?>("proxy"); set => Set("proxy", value); }
-
-    /// <summary>Each iteration opens new connections. Default: false.</summary>
-    public bool? ConnectionPerRun
-    {
-        get => Get<bool?>("connectionPerRun");
-        set => Set("connectionPerRun", value);
-    }
-
-    /// <summary>Older connections are replaced.</summary>
-    public TimeSpan? MaxConnectionAge
-    {
-        get => Get<TimeSpan?>("maxConnectionAge");
-        set => Set("maxConnectionAge", value);
-    }
-
-    /// <summary>The workers' IP addresses to connect from. Default: the system chooses.</summary>
-    public IReadOnlyList<string>? SourceAddresses
-    {
-        get => Get<IReadOnlyList<string>?>("sourceAddresses");
-        set => Set("sourceAddresses", value);
-    }
-
-    /// <summary>This share of the iterations [sends traceparent](dashboards.md#traces). Default:
-    /// 0%.</summary>
-    public string? Trace { get => Get<string?>("trace"); set => Set("trace", value); }
 }
 
 /// <summary>What the manual's job-file.md has under 'setupAgain'.</summary>
@@ -948,6 +1004,16 @@ public sealed class Budget : JobPart
     public bool? RetryKilled { get => Get<bool?>("retryKilled"); set => Set("retryKilled", value); }
 }
 
+/// <summary>What the manual's job-file.md has under 'heartbeat'.</summary>
+public sealed class Heartbeat : JobPart
+{
+    /// <summary>The server's whole message; * stands for any text.</summary>
+    public required string Ping { get => Get<string>("ping"); set => Set("ping", value); }
+
+    /// <summary>What the user sends back.</summary>
+    public required string Pong { get => Get<string>("pong"); set => Set("pong", value); }
+}
+
 /// <summary>What the manual's job-file.md has under 'Bounds'.</summary>
 public sealed class Bounds : JobPart
 {
@@ -982,22 +1048,6 @@ public sealed class Bounds : JobPart
     public static implicit operator Bounds(JobValue value) => new() { ShortForm = value };
 }
 
-/// <summary>What the manual's job-file.md has under 'tls'.</summary>
-public sealed class TlsSettings : JobPart
-{
-    /// <summary>The certificates to trust. Default: the system's.</summary>
-    public string? Ca { get => Get<string?>("ca"); set => Set("ca", value); }
-
-    /// <summary>The client's certificate.</summary>
-    public string? Certificate { get => Get<string?>("certificate"); set => Set("certificate", value); }
-
-    /// <summary>The client's private key.</summary>
-    public string? Key { get => Get<string?>("key"); set => Set("key", value); }
-
-    /// <summary>Accepts any certificate of the target. Default: false.</summary>
-    public bool? Unchecked { get => Get<bool?>("unchecked"); set => Set("unchecked", value); }
-}
-
 /// <summary>Whether the load is for each datacenter, or one total. Default: each.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<DatacenterChoiceLoad>))]
 public enum DatacenterChoiceLoad
@@ -1019,6 +1069,20 @@ public enum DatacenterChoiceOnLoss
 
     /// <summary>'move' in a job file.</summary>
     [JsonStringEnumMemberName("move")] Move,
+}
+
+/// <summary>The HTTP version. Default: 1.1.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<HttpSettingsVersion>))]
+public enum HttpSettingsVersion
+{
+    /// <summary>'1.1' in a job file.</summary>
+    [JsonStringEnumMemberName("1.1")] V1_1,
+
+    /// <summary>'2' in a job file.</summary>
+    [JsonStringEnumMemberName("2")] V2,
+
+    /// <summary>'auto' in a job file.</summary>
+    [JsonStringEnumMemberName("auto")] Auto,
 }
 
 /// <summary>Which row an iteration gets. Default: inOrder.</summary>
@@ -1084,6 +1148,20 @@ public enum WorkflowOnRetry
     [JsonStringEnumMemberName("restart")] Restart,
 }
 
+/// <summary>Sends binary messages, and says how send writes their bytes. Default: text messages.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<WebSocketStepBinary>))]
+public enum WebSocketStepBinary
+{
+    /// <summary>'base64' in a job file.</summary>
+    [JsonStringEnumMemberName("base64")] Base64,
+
+    /// <summary>'hex' in a job file.</summary>
+    [JsonStringEnumMemberName("hex")] Hex,
+
+    /// <summary>'text' in a job file.</summary>
+    [JsonStringEnumMemberName("text")] Text,
+}
+
 /// <summary>What an event is; events are server-sent events. Default: events.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<EventStreamFormat>))]
 public enum EventStreamFormat
@@ -1130,18 +1208,4 @@ public enum ExtractMatch
 
     /// <summary>'all' in a job file.</summary>
     [JsonStringEnumMemberName("all")] All,
-}
-
-/// <summary>The HTTP version. Default: 1.1.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<HttpSettingsVersion>))]
-public enum HttpSettingsVersion
-{
-    /// <summary>'1.1' in a job file.</summary>
-    [JsonStringEnumMemberName("1.1")] V1_1,
-
-    /// <summary>'2' in a job file.</summary>
-    [JsonStringEnumMemberName("2")] V2,
-
-    /// <summary>'auto' in a job file.</summary>
-    [JsonStringEnumMemberName("auto")] Auto,
 }

@@ -47,6 +47,7 @@ internal static class CoreAllowList
         "System.Runtime.CompilerServices.InlineArrayAttribute",
         "System.Runtime.CompilerServices.InlineArray2`1", "System.Runtime.CompilerServices.InlineArray4`1",
         "System.Runtime.CompilerServices.InlineArray3`1", "System.Runtime.CompilerServices.InlineArray5`1",
+        "System.Runtime.CompilerServices.InlineArray6`1",
         "System.Runtime.CompilerServices.IsExternalInit", "System.Runtime.CompilerServices.IsUnmanaged",
         // Thrown by a switch over an enum that names every value, for a value that has no name.
         "System.Runtime.CompilerServices.SwitchExpressionException",

@@ -48,7 +48,7 @@ public sealed partial class FolderArrowsTests
         Assert.Equal(
             [
                 "BeforeAfterIteration", "DataTable", "HttpLoadCommand", "PackedRows", "RequestRules",
-                "ResponseQueries", "SingleIteration", "TlsErrors",
+                "ResponseQueries", "SingleIteration", "TlsErrors", "WholeRowFile",
             ],
             generator.GetExportedTypes().Select(type => type.Name).Order(StringComparer.Ordinal));
     }

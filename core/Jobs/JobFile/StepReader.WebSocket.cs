@@ -45,7 +45,7 @@ internal sealed partial class StepReader
             opens,
             fields.Find("send") is { } sends ? Sends(sends) : [],
             fields.Find("await") is { } awaited ? Awaited(awaited) : null);
-        webSocket = WithBinary(webSocket, fields) with { Heartbeat = ReadHeartbeat(fields) };
+        webSocket = MessageFormReader.AddTo(webSocket, fields);
         if (!opens && !HasWebSocket)
             at.Fault("opens no WebSocket, and neither does an earlier step; add its url");
         else if (!opens && webSocket is { Sends.Count: 0, Awaits: null } && fields.Find("await") is null)
@@ -55,32 +55,6 @@ internal sealed partial class StepReader
         {
             WebSocket = fields.Plain(webSocket),
         };
-    }
-
-    private static WebSocketSpec WithBinary(WebSocketSpec socket, JsonFields fields)
-    {
-        if (fields.Find("binary") is not { } at) return socket;
-
-        socket = socket with { Binary = (BinaryForm?)at.Choice() };
-        if (socket.Sends is []) at.Fault("needs send; binary messages of the server need no field");
-        var constants = socket.Sends.Select(message => message.Value).Where(text => !text.HasNames);
-        if (socket.IsEncoded && constants.Any(text => socket.Decode(text.Written) is null))
-            fields.Find("send")?.Fault($"is not written in {at.Scalar()}; correct it, or use binary: text");
-        return socket;
-    }
-
-    private static Heartbeat? ReadHeartbeat(JsonFields socket)
-    {
-        if (socket.Find("heartbeat") is not { } at || at.Fields() is not { } fields) return null;
-        if (socket.Find("url") is null) at.Fault("holds for a whole WebSocket; move it to the step that has the url");
-
-        var heartbeat = new Heartbeat(ReadText("ping"), ReadText("pong"));
-        if (heartbeat.Ping is not "" && heartbeat.Ping.All(letter => letter == '*'))
-            fields.Find("ping")?.Fault("would take every message; write what a heartbeat has");
-        return heartbeat;
-
-        string ReadText(string name) =>
-            fields.Require(name) is { } text ? (text.IsNumber ? text.Scalar() : text.Filled()) ?? "" : "";
     }
 
     private RequestSpec Handshake(JsonFields fields)

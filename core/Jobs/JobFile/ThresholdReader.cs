@@ -66,9 +66,12 @@ internal sealed class ThresholdReader
     private static List<WorkflowSpec> KeepWithStage(JsonValue at, string name, List<WorkflowSpec> workflows)
     {
         var kept = workflows.FindAll(workflow => workflow.Stages.Any(stage => stage.Name == name));
-        var known = workflows.SelectMany(workflow => workflow.Stages).Select(stage => stage.Name).OfType<string>();
-        if (kept.Count == 0) at.RefuseName("the name of a stage, such as { name: peak, duration: 1m, vus: 9 }", name, known);
-        else if (!kept.Exists(workflow => NamedStages.Of(workflow).TimeIn(name, workflow.Duration) > Duration.Zero))
+        var known = workflows.SelectMany(workflow => workflow.Stages).Select(
+            stage => stage.Name).OfType<string>();
+        if (kept.Count == 0) at.RefuseName(
+            "the name of a stage, such as { name: peak, duration: 1m, vus: 9 }", name, known);
+        else if (!kept.Exists(
+            workflow => NamedStages.Of(workflow).TimeIn(name, workflow.Duration) > Duration.Zero))
             at.Fault("names a stage that takes no time, or is part of the warm-up; name another one");
         return kept;
     }
@@ -176,7 +179,8 @@ internal sealed class ThresholdReader
         if (read is null) return null;
         var check = threshold.Check;
         if (threshold.Stage is not null && (metric is not null || !threshold.SuitsGroup))
-            fields.Find("stage")?.Fault("has only latencies, errors, errorRate, requests and rate; use one of them");
+            fields.Find("stage")?.Fault(
+                "has only latencies, errors, errorRate, requests and rate; use one of them");
         if (metric is not null && (step ?? check) is not null)
             metric.Value.Fault("is about the whole script; remove step and check");
         else if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)

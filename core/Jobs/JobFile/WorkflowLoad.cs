@@ -118,7 +118,8 @@ internal static class WorkflowLoad
         }
 
         if (stages.Select(stage => stage.Name).OfType<string>().Distinct().Count() > NamedStages.CountMax)
-            list.Unreadable($"has more than {NamedStages.CountMax} names; name only those that thresholds need");
+            list.Unreadable(
+                $"has more than {NamedStages.CountMax} names; name only those that thresholds need");
 
         var most = stages.Count == 0 ? 0 : stages.Max(stage => stage.Level);
         var sum = stages.Aggregate(Duration.Zero, (all, stage) => all + stage.Duration);

@@ -306,6 +306,17 @@ public sealed class ProgramStep
         return length > JobLimits.FilledLengthMax ? "the step has more than 32 MiB with its values" : null;
     }
 
+    /// <summary>Why its binary messages cannot be sent with these values; null if they can.</summary>
+    internal string? CheckMessages(IReadOnlyList<string> values)
+    {
+        if (Step.WebSocket is not { IsEncoded: true } socket) return null;
+
+        foreach (var message in Messages)
+            if (socket.Decode(message.Fill(values)) is null)
+                return "a message is not written as its binary says";
+        return null;
+    }
+
     /// <summary>What it computes for its request.</summary>
     internal ComputedSlots Sent { get; }
 

@@ -5,10 +5,12 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Load.Meters;
 
 /// <summary>One request, as the meter has counted it.</summary>
-/// <param name="User">Its <c>${vu}</c>.</param>
 /// <param name="Status">0 without a response.</param>
-public readonly record struct LoggedRequest(long User, int Step, int Status, Duration? Latency, string? Error)
+public readonly record struct LoggedRequest(int Step, int Status, Duration? Latency, string? Error)
 {
+    /// <summary>Its <c>${vu}</c>.</summary>
+    public long User { get; init; }
+
     public WallTime Began { get; init; }
 
     public StepRole Role { get; init; }

@@ -17,7 +17,8 @@ internal sealed class StageMeter(NamedStages stages, IReadOnlyList<StepSpec> ste
     {
         var began = warmUp + new Duration(Math.Max(0, at - (latency?.Nanoseconds ?? 0)));
         return stages.FindAt(began) is >= 0 and var stage
-            ? _rows[stage][step] ??= new StepMeter(new StepSpec(steps[step].Name, steps[step].Request), StepRole.Load)
+            ? _rows[stage][step] ??= new StepMeter(
+                new StepSpec(steps[step].Name, steps[step].Request), StepRole.Load)
             : null;
     }
 
@@ -32,5 +33,6 @@ internal sealed class StageMeter(NamedStages stages, IReadOnlyList<StepSpec> ste
 
     /// <summary>Without their times, which only the whole load knows.</summary>
     public IEnumerable<StageCounts> ToCounts() => stages.Names.Zip(_rows, (name, rows) => new StageCounts(
-        name, Duration.Zero, [.. rows.OfType<StepMeter>().Select(row => row.ToStats() with { Traffic = null })]));
+        name, Duration.Zero,
+            [.. rows.OfType<StepMeter>().Select(row => row.ToStats() with { Traffic = null })]));
 }

@@ -32,7 +32,8 @@ internal static class DefaultThresholds
 
         // If the sum is crossed, its steps say nothing new.
         var isSumCrossed = own.Concat(verdicts).Any(verdict =>
-            verdict is { IsCrossed: true, Threshold: { Metric: ThresholdMetric.ErrorRate or ThresholdMetric.Errors, Step: null } });
+            verdict is { IsCrossed: true, Threshold.Step: null }
+            && verdict.Threshold.Metric is ThresholdMetric.ErrorRate or ThresholdMetric.Errors);
         foreach (var errors in workflows)
         {
             var name = workflows.Count > 1 ? errors.Workflow.Name : null;

@@ -53,8 +53,10 @@ public static class LostThreshold
                 .Any(single => IsCrossedNow(single, job, runs) && IsLost(single, job, runs));
         if (threshold.Stage is { } stage)
             return IsCrossedNow(threshold, job, runs)
-                && (threshold.StaysCrossed || runs.TrueForAll(run => run.Left == 0 || IsPast(stage, spec, run.Run)));
-        if (threshold.Metric == ThresholdMetric.Errors && threshold.WantsLess) return IsCrossedNow(threshold, job, runs);
+                && (threshold.StaysCrossed
+                    || runs.TrueForAll(run => run.Left == 0 || IsPast(stage, spec, run.Run)));
+        if (threshold.Metric == ThresholdMetric.Errors && threshold.WantsLess)
+            return IsCrossedNow(threshold, job, runs);
         if (threshold.OwnMetric is not null && !IsFinal(threshold, job, runs)) return false;
         var best = runs.SelectMany(run => ThresholdScope.Of(threshold, [run.Run]).Select(scoped => scoped with
         {
@@ -69,7 +71,8 @@ public static class LostThreshold
         return ThresholdVerdict.Of(threshold, ThresholdScope.Sum(spec, [.. best])).IsCrossed;
     }
 
-    private static bool IsCrossedNow(Threshold threshold, JobStatus job, List<(SlotWorkflow Run, long Left)> runs) =>
+    private static bool IsCrossedNow(
+        Threshold threshold, JobStatus job, List<(SlotWorkflow Run, long Left)> runs) =>
         ThresholdVerdict.Of(threshold, job, runs.Select(run => run.Run))
             is { IsCrossed: true, MeasuredMillionths: not null };
 
@@ -78,8 +81,10 @@ public static class LostThreshold
     {
         var workflow = spec.Workflows[run.Index];
         var stages = NamedStages.Of(workflow);
-        var ended = (workflow.WarmUp ?? Duration.Zero) + run.Stats.Ran - (workflow.Http?.Timeout ?? Duration.Zero);
-        return stages.TimeIn(stage, run.Attempts <= 1 ? ended : Duration.Zero) == stages.TimeIn(stage, workflow.Duration);
+        var ended = (workflow.WarmUp ?? Duration.Zero) + run.Stats.Ran - (workflow.Http?.Timeout
+            ?? Duration.Zero);
+        return stages.TimeIn(stage, run.Attempts <= 1 ? ended : Duration.Zero) == stages.TimeIn(
+            stage, workflow.Duration);
     }
 
     // Nobody knows how many values a script will add, or how large they are.

@@ -45,7 +45,8 @@ internal static class ThresholdScope
     }
 
     /// <summary>One threshold for each step of each workflow, which it is about alone.</summary>
-    public static IEnumerable<Threshold> Split(Threshold ofEachStep, JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
+    public static IEnumerable<Threshold> Split(
+        Threshold ofEachStep, JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
         from run in runs
         where (ofEachStep.Workflow ?? run.Workflow) == run.Workflow
         let workflow = spec.Workflows[run.Index]
@@ -64,11 +65,13 @@ internal static class ThresholdScope
         .Where(parts => parts.Any(run => run.Stats.Requests > 0))
         .Any(parts => spec.Workflows[parts.Key.Item2] is var workflow && (threshold.Stage is { } name
             ? workflow.Stages.Any(stage => stage.Name == name) && parts.All(run => run.Stats.Stages is [])
-            : threshold.IsForEachStep && workflow.Scenario is not null && parts.All(run => run.Stats.Steps is [])));
+            : threshold.IsForEachStep && workflow.Scenario is not null
+                && parts.All(run => run.Stats.Steps is [])));
 
     private static AttemptStats KeepStage(string name, AttemptStats stats) =>
         stats.Stages.FirstOrDefault(stage => stage.Name == name) is { } found
-            ? found.Steps.Aggregate(AttemptStats.None with { Ran = found.Ran, Steps = found.Steps }, RequestCounts.Plus)
+            ? found.Steps.Aggregate(
+                AttemptStats.None with { Ran = found.Ran, Steps = found.Steps }, RequestCounts.Plus)
             : AttemptStats.None;
 
     // Datacenters make load at the same time. In each, workflows that depend on others come after them. There

@@ -22,7 +22,8 @@ internal sealed class WorkflowErrors
         JudgesIterations = own[ThresholdMetric.IterationErrorRate]
             .Any(threshold => !ThresholdVerdict.Of(threshold, job, runs).IsCrossed);
 
-        var stated = _limits.Where(threshold => threshold is { Step: null, Metric: ThresholdMetric.ErrorRate })
+        var stated = _limits.Where(
+            threshold => threshold is { Step: null, Metric: ThresholdMetric.ErrorRate })
             .OrderBy(threshold => threshold.Workflow is null ? 1 : 0)
             .ThenBy(threshold => threshold.LimitMillionths)
             .FirstOrDefault();
@@ -49,7 +50,8 @@ internal sealed class WorkflowErrors
     /// <summary>The errors of each step that has no limit of its own, outside of the stages that have one.
     /// </summary>
     public IEnumerable<StepErrors> ListErrors() =>
-        Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step)).Select(WithoutLimitedStages);
+        Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step)).Select(
+            WithoutLimitedStages);
 
     public IEnumerable<StepErrors> ListRedirects() =>
         Count(counts => counts.Traffic?.UnexpectedRedirects ?? (counts as StepStats)?.ScriptRedirects ?? 0);
@@ -147,7 +149,8 @@ internal sealed class WorkflowErrors
         // An error ends an iteration of a job file, but a script goes on.
         if (JudgesIterations && Workflow.Tool is null) return true;
         // No other step can dilute these.
-        if (_limits.Exists(limit => limit is { IsForEachStep: true } or { Step: null, Metric: ThresholdMetric.Errors }))
+        if (_limits.Exists(
+            limit => limit is { IsForEachStep: true } or { Step: null, Metric: ThresholdMetric.Errors }))
             return true;
         var groups = FindStep(name)?.Loops.Select(loop => loop.Name) ?? [];
         return _limits.Exists(limit => limit.Step is { } step && (step == name || groups.Contains(step)));

@@ -42,9 +42,11 @@ internal static partial class EnvironmentFile
     private static IEnumerable<SavedValue> ReadYaml(string file, string text)
     {
         if (YamlReader.Read(text, out var fault) is not YamlNode.Map root)
-            throw Refuse(file, fault == "" ? "has no names and values; write lines such as tenant: acme" : fault);
+            throw Refuse(
+                file, fault == "" ? "has no names and values; write lines such as tenant: acme" : fault);
 
-        return root.Fields.SelectMany(field => field is { Name: "variables" or "secrets", Value: YamlNode.Map part }
+        return root.Fields.SelectMany(
+            field => field is { Name: "variables" or "secrets", Value: YamlNode.Map part }
             ? part.Fields.Select(inner => ReadField(file, inner) with { IsSecret = field.Name == "secrets" })
             : [ReadField(file, field)]);
     }

@@ -12,7 +12,8 @@ internal sealed class GatheredFiles : IDisposable
     public GatheredFiles(LocalJob job)
     {
         Folder = Path.GetDirectoryName(Path.GetFullPath(job.Name))!;
-        if (job.Files.All(file => file.Made is null && file.Path == Path.Combine(Folder, file.Description.Name)))
+        if (job.Files.All(
+            file => file.Made is null && file.Path == Path.Combine(Folder, file.Description.Name)))
             return;
 
         try
@@ -29,7 +30,8 @@ internal sealed class GatheredFiles : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Dispose();
-            throw new CliException(ExitCode.Usage, $"cannot copy the job's files to a temporary folder: {e.Message}");
+            throw new CliException(
+                ExitCode.Usage, $"cannot copy the job's files to a temporary folder: {e.Message}");
         }
     }
 

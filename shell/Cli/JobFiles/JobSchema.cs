@@ -36,7 +36,8 @@ internal static partial class JobSchema
         // A file that is only included has no name. A job can get its workflows from such a file.
         job.Remove("required");
         job["if"] = Requiring("name");
-        job["then"] = new JsonObject { ["anyOf"] = new JsonArray(Requiring("workflows"), Requiring("include")) };
+        var hasWorkflows = new JsonArray(Requiring("workflows"), Requiring("include"));
+        job["then"] = new JsonObject { ["anyOf"] = hasWorkflows };
         var workflow = job["properties"]!["workflows"]!["items"]!;
         workflow["if"] = new JsonObject
         {

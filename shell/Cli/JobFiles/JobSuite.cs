@@ -7,7 +7,7 @@ internal static class JobSuite
 {
     /// <summary>Each once, without the parts that the others include. So <c>*.yaml</c> names the jobs of a
     /// folder.</summary>
-    /// <exception cref="CliException">A file cannot be read, or no job has a variable of the command.</exception>
+    /// <exception cref="CliException">A file cannot be read, or no job has a variable.</exception>
     public static List<LocalJob> Open(IEnumerable<string> arguments, JobChanges changes)
     {
         var files = arguments.SelectMany(Expand).DistinctBy(Path.GetFullPath).ToList();
@@ -43,9 +43,11 @@ internal static class JobSuite
     {
         var (folder, pattern) = (Path.GetDirectoryName(argument) ?? "", Path.GetFileName(argument));
         var searched = folder == "" ? "." : folder;
-        if (!pattern.Contains('*', StringComparison.Ordinal) || !Directory.Exists(searched)) return [argument];
+        if (!pattern.Contains('*', StringComparison.Ordinal) || !Directory.Exists(searched))
+            return [argument];
 
-        return Directory.GetFiles(searched, pattern).Select(file => Path.Combine(folder, Path.GetFileName(file)))
+        return Directory.GetFiles(searched, pattern).Select(
+            file => Path.Combine(folder, Path.GetFileName(file)))
             .Order(StringComparer.Ordinal).DefaultIfEmpty(argument);
     }
 }

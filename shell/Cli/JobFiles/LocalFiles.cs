@@ -106,7 +106,8 @@ internal sealed class LocalFiles(string folder, ClientWords client, Func<string,
             // Others may write to it meanwhile: the length and the hash are of the same bytes.
             var length = new FileInfo(path).Length;
             var bytes = length <= FileLimits.BytesMax ? File.ReadAllBytes(path) : null;
-            if (bytes is not null && source.Rows is { } order) bytes = WholeRowFile.Write(source.Path, bytes, order);
+            if (bytes is not null && source.Rows is { } order) bytes = WholeRowFile.Write(
+                source.Path, bytes, order);
             if (bytes?.Length <= FileLimits.BytesMax)
             {
                 var hash = Convert.ToHexStringLower(SHA256.HashData(bytes));

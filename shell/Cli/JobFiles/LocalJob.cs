@@ -43,7 +43,8 @@ internal sealed class LocalJob
         };
         _filled = values.Fill(_composed.Json, _unfilled);
         SecretSources =
-            [.. values.SecretSources, .. _composed.Unused.Select(unused => unused.SecretSource).OfType<string>()];
+            [.. values.SecretSources,
+                .. _composed.Unused.Select(unused => unused.SecretSource).OfType<string>()];
         Bytes = JsonText.Plain(_filled);
         _local = new LocalFiles(folder, _words, _composed.FindSource);
     }
@@ -133,7 +134,8 @@ internal sealed class LocalJob
     }
 
     /// <summary>False also if nobody can tell, because the job is broken.</summary>
-    public bool Lacks(string variable) => (_text.Fault ?? _composed.Fault?.Message) is null && !HasVariable(variable);
+    public bool Lacks(string variable) =>
+        (_text.Fault ?? _composed.Fault?.Message) is null && !HasVariable(variable);
 
     /// <summary>Whether the user has named the built-in test server.</summary>
     /// <param name="target">Of the command. It overrides that of the job.</param>

@@ -17,7 +17,8 @@ internal static class SecretsFile
         var path = PathOf(jobFile);
         if (!File.Exists(path)) yield break;
 
-        var saved = WrittenFiles.Read(path, out var fault) ?? throw new CliException(ExitCode.Usage, $"{path}: {fault}");
+        var saved = WrittenFiles.Read(path, out var fault)
+            ?? throw new CliException(ExitCode.Usage, $"{path}: {fault}");
         using var text = new StreamReader(new MemoryStream(saved));
         foreach (var line in text.ReadToEnd().Split('\r', '\n').Reverse())
             if (line.Split('=', 2) is [var name, var value])

@@ -44,7 +44,8 @@ internal sealed class JobValueOptions(bool changesLoad)
 
     public void AddTo(Command command)
     {
-        Option[] options = changesLoad ? [_variables, _environments, _scale, _workflows] : [_variables, _environments];
+        Option[] options = changesLoad ? [_variables, _environments, _scale, _workflows] : [_variables,
+            _environments];
         foreach (var option in options) command.Add(option);
     }
 

@@ -31,7 +31,8 @@ internal sealed class RequestLogOptions
                 result.AddError("--requests and --failures exclude each other; use one of them");
             else if ((all ?? failed) is { } given && SharedOptions.HasGates(command)
                 && result.GetResult("--gate") is OptionResult { Implicit: false })
-                result.AddError($"{given.Option.Name} cannot be used with --gate: workers send only sums to gates");
+                result.AddError(
+                    $"{given.Option.Name} cannot be used with --gate: workers send only sums to gates");
         });
     }
 

@@ -14,7 +14,8 @@ internal static class JUnitReport
 {
     private const string Completes = "the job completes";
 
-    public static string Write(StatusJson status) => Write([new SuiteResult("", ExitCode.Ok) { Status = status }]);
+    public static string Write(StatusJson status) =>
+        Write([new SuiteResult("", ExitCode.Ok) { Status = status }]);
 
     /// <summary>Each job is a suite of tests.</summary>
     public static string Write(IEnumerable<SuiteResult> jobs)
@@ -66,14 +67,17 @@ internal static class JUnitReport
         xml.WriteAttributeString("timestamp", WallTimeConverter.Text(report.Submitted));
         xml.WriteAttributeString("time", Seconds(report));
         var samples = report.Failures ?? [];
-        Test(xml, report.Name, Completes, Seconds(report), hasCompleted ? null : new Failure(Why(report), samples));
-        if (lacks > 0) Test(xml, report.Name, "the job makes its whole load", "0", new(Lacks(report), samples));
+        Test(xml, report.Name, Completes, Seconds(report),
+            hasCompleted ? null : new Failure(Why(report), samples));
+        if (lacks > 0) Test(
+            xml, report.Name, "the job makes its whole load", "0", new(Lacks(report), samples));
         foreach (var threshold in report.Thresholds)
         {
             var failure = new Failure(
                 $"measured {Figures.Exact(threshold.Value)}{ThresholdLines.Where(threshold)}",
                 samples.Where(sample => IsAbout(threshold, sample)));
-            Test(xml, report.Name, threshold.Described(), "0", threshold.Passed ? null : failure, threshold.IsUnknown);
+            Test(xml, report.Name, threshold.Described(), "0", threshold.Passed ? null : failure,
+                threshold.IsUnknown);
         }
 
         // They are no tests: the job's end and its thresholds decide.

@@ -28,12 +28,16 @@ internal sealed class RequestLogFile(
     {
         try
         {
-            using var file = new StreamWriter(path, append: false, new UTF8Encoding(false)) { NewLine = "\n" };
+            using var file = new StreamWriter(
+                path, append: false, new UTF8Encoding(false)) { NewLine = "\n" };
             var parts = _parts.GetFiles();
             Merge(parts, file);
             var reasons = ListGaps(parts.Length - _wholeParts, unlogged).ToList();
             foreach (var (count, reason) in reasons)
-                file.WriteLine($$"""{"leftOut":{{count ?? "null"}},"reason":"{{JsonEncodedText.Encode(reason)}}"}""");
+            {
+                var (number, text) = (count ?? "null", JsonEncodedText.Encode(reason));
+                file.WriteLine($$"""{"leftOut":{{number}},"reason":"{{text}}"}""");
+            }
 
             var what = Figures.Counted(_written, wantsOnlyFailures ? "failed request" : "request");
             context.WriteError($"{path} has {what}" + string.Concat(
@@ -53,8 +57,10 @@ internal sealed class RequestLogFile(
         if (_beyondLimit > 0)
             yield return (Number(_beyondLimit), $"beyond its limit of {bytesMax / 1024 / 1024} MiB");
         if (_tooFast > 0) yield return (Number(_tooFast), "that came faster than they could be written");
-        if (cutParts > 0) yield return (null, "that a load process had not written when it ended, or its disk failed");
-        foreach (var workflow in unlogged) yield return (null, $"of workflow {workflow}, which runs a program");
+        if (cutParts > 0) yield return (null,
+            "that a load process had not written when it ended, or its disk failed");
+        foreach (var workflow in unlogged) yield return (null,
+            $"of workflow {workflow}, which runs a program");
 
         static string Number(long count) => count.ToString(CultureInfo.InvariantCulture);
     }
@@ -85,7 +91,8 @@ internal sealed class RequestLogFile(
             }
 
             lines.Dispose();
-            if (line.Split(',') is not [RequestLogOrder.LeftOutLine, var beyondLimit, [_, ..] tooFast]) return;
+            if (line.Split(
+                ',') is not [RequestLogOrder.LeftOutLine, var beyondLimit, [_, ..] tooFast]) return;
 
             _beyondLimit += long.Parse(beyondLimit, CultureInfo.InvariantCulture);
             _tooFast += long.Parse(tooFast, CultureInfo.InvariantCulture);

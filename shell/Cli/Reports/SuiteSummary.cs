@@ -37,7 +37,8 @@ internal static class SuiteSummary
         if (job.Status is not { } status) return $"no result: {job.Fault}";
 
         var report = EndedReport.Of(status);
-        var conclusion = ConclusionText.Of(report)?.Text.Replace("conclusion: ", "", StringComparison.Ordinal);
+        var conclusion = ConclusionText.Of(report)?.Text.Replace(
+            "conclusion: ", "", StringComparison.Ordinal);
         return job.Fault is null ? conclusion ?? "" : $"{conclusion}; {job.Fault}";
     }
 }

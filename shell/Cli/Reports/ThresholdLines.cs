@@ -12,12 +12,14 @@ internal static class ThresholdLines
     public static ShownLine Of(ThresholdJson threshold, string measured)
     {
         var origin = threshold.IsDefault ? "default; " : "";
-        var text = $"threshold {Verdict(threshold)}: {threshold.Described()} ({origin}measured {measured}{Where(threshold)})";
+        var value = $"{origin}measured {measured}{Where(threshold)}";
+        var text = $"threshold {Verdict(threshold)}: {threshold.Described()} ({value})";
         return new ShownLine(text, Verdict(threshold));
     }
 
     /// <summary>Follows the value of a threshold on each step.</summary>
-    public static string Where(ThresholdJson threshold) => threshold.WorstStep is { } step ? $" in '{step}'" : "";
+    public static string Where(ThresholdJson threshold) =>
+        threshold.WorstStep is { } step ? $" in '{step}'" : "";
 
     /// <summary>With the limit on missing load, which looks like a threshold while it holds.</summary>
     public static IEnumerable<ThresholdJson> ListAll(ReportJson report) =>

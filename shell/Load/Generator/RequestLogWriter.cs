@@ -83,7 +83,8 @@ internal sealed class RequestLogWriter : IDisposable
         try
         {
             var path = Path.Combine(_order.Folder, Path.GetRandomFileName());
-            using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0);
+            using var file = new FileStream(
+                path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0);
             for (var isLast = false; !isLast;)
             {
                 isLast = _ending.Wait(Interval);
@@ -131,9 +132,11 @@ internal sealed class RequestLogWriter : IDisposable
         WriteText("workflow"u8, _workflow.Name);
         WriteText("kind"u8, NameKind(request));
         _json.WriteNumber("user"u8, request.User);
-        WriteText("step"u8, _scenario.Steps[request.Step].Name is { Length: > 0 } name ? name : _workflow.Name);
+        WriteText(
+            "step"u8, _scenario.Steps[request.Step].Name is { Length: > 0 } name ? name : _workflow.Name);
         if (request.Status != 0) _json.WriteNumber("status"u8, request.Status);
-        if (request.Latency is { } latency) _json.WriteNumber("latencyMs"u8, latency.Nanoseconds / 1000 / 1000m);
+        if (request.Latency is { } latency) _json.WriteNumber(
+            "latencyMs"u8, latency.Nanoseconds / 1000 / 1000m);
         WriteText("error"u8, request.Error);
         WriteText("softError"u8, request.SoftError);
         if (request.Trace is { } trace) _json.WriteString("traceId"u8, trace.Id);
@@ -158,7 +161,8 @@ internal sealed class RequestLogWriter : IDisposable
         {
             if (_texts.Count == TextsMax) _texts.Clear();
             var bytes = Encoding.UTF8.GetBytes(_secrets.Of(text));
-            _texts[text] = masked = JsonEncodedText.Encode(bytes, JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
+            _texts[text] = masked = JsonEncodedText.Encode(
+                bytes, JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
         }
 
         _json.WriteString(field, masked);

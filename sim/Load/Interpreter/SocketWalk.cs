@@ -92,7 +92,7 @@ internal sealed class SocketWalk(
         var seen = message.AtGenerator!.Value;
         Pace.Check(user, new Window(seen, seen), found.IsLossless && !_wasFull);
         var type = template is JsonValue ? null : Meaning.Json;
-        if (!new Meaning(values).IsSame(template.ToString(), TextOf(message), type))
+        if (message.IsBinary || !new Meaning(values).IsSame(template.ToString(), TextOf(message), type))
             throw DisagreementException.Of("the message", template.ToString(), TextOf(message), values);
         found.Judged++;
     }

@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Jobs.JobFile.Parts;
 using Hyperscale.Det.Sim.Load.Log;
 using static System.Text.Encoding;

@@ -30,6 +30,8 @@ internal sealed record LoggedRequest(int Generator, Instant Sent, SiteRequest Re
 
 internal sealed record LoggedMessage(bool IsFromServer, byte[] Bytes)
 {
+    public bool IsBinary { get; init; }
+
     /// <summary>When the generator sent it, or when it reached the generator's open socket; null if it never
     /// did.</summary>
     public Instant? AtGenerator { get; set; }

@@ -16,13 +16,15 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 [JsonDerivedType(typeof(ToolTwinTrial), "toolTwin")]
 [JsonDerivedType(typeof(LimitTrial), "limit")]
 [JsonDerivedType(typeof(BaselineTrial), "baseline")]
+[JsonDerivedType(typeof(StageTrial), "stage")]
+[JsonDerivedType(typeof(HeartbeatTrial), "heartbeat")]
 internal interface ILoadCase
 {
     ulong Seed { get; }
 
     LoadJob Job { get; }
 
-    // Any 40 seeds in a row have each kind.
+    // Any 120 seeds in a row have each kind.
     static ILoadCase Draw(ulong seed) => (seed % 40) switch
     {
         3 or 13 => WorseTarget.Draw(seed, Rng.Stream(seed, "trial")),
@@ -35,6 +37,8 @@ internal interface ILoadCase
         6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),
         9 or 29 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
         15 or 26 or 32 or 34 => BrowserRun.Draw(seed),
+        4 when seed % 120 != 4 => StageTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        36 when seed % 120 == 76 => HeartbeatTrial.Draw(seed, Rng.Stream(seed, "trial")),
         20 => StrayTrial.Draw(seed),
         _ => SingleRun.Draw(seed),
     };

@@ -15,6 +15,7 @@ internal sealed class WebSocketServer(ServerConnection connection, WireRequest w
     private const int Final = 0x80;
     private const int Continuation = 0;
     private const int Text = 1;
+    private const int Binary = 2;
     private const int Close = 8;
     private const int Ping = 9;
     private const int Pong = 10;
@@ -76,13 +77,17 @@ internal sealed class WebSocketServer(ServerConnection connection, WireRequest w
     private void OnFrame(int first, byte[] payload, long end)
     {
         var (kind, sent) = (first & 0x0F, _sent!);
-        if (kind is Text or Continuation) _message.AddRange(payload);
+        if (kind is Text or Binary or Continuation) _message.AddRange(payload);
         if (first < Final) return;
         _sent = null;
         if (kind == Close) connection.OnArrival(end, () => OnClose(payload));
-        else if (kind is Text or Continuation)
+        else if (kind is Text or Binary or Continuation)
         {
-            var message = new LoggedMessage(IsFromServer: false, [.. _message]) { AtGenerator = sent.At };
+            var message = new LoggedMessage(IsFromServer: false, [.. _message])
+            {
+                AtGenerator = sent.At,
+                IsBinary = kind == Binary,
+            };
             _message.Clear();
             wire.Texts.Add((sent, message.Bytes.Length));
             connection.OnArrival(end, () => OnMessage(message));

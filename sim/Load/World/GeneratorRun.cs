@@ -6,6 +6,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Load.Generator.Loop;
 using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 
@@ -24,6 +25,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
     };
 
     private readonly RampHold _hold = new();
+    private readonly RequestLines _lines = new();
     private HttpLoad? _load;
     private LoadReports? _reports;
     private Instant _began;
@@ -55,6 +57,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
             throw new InvalidDataException($"the generator refuses workflow '{workflow.Name}': {fault}");
         _reports = new LoadReports(_load, once, report =>
             world.Progress.Add(new LoadProgress(_host.Generator, _agenda.Now, Piped(report).Stats)));
+        foreach (var loop in _load.Loops) loop.LogTo(_lines.Take, wantsOnlyFailures: false);
         _firstFootprint = Footprint.Of(_load);
         _load.Begin(lease: null, _hold);
         world.Threads.Start(_load.Threads, _host.Generator, () =>
@@ -122,6 +125,9 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         var (report, stats) = Piped(_reports!.Last(_isStopped, isOutOfLease: false));
         _agenda.Traced?.Tell($"generator {_host.Generator} ends: {stats.Requests} requests, {stats.Errors} "
             + $"errors, {stats.Dropped} dropped; {string.Join(", ", stats.ErrorKinds.Select(Text))}");
+        if (_lines.Compare(_load!.Snapshot().Stats) is { } broken) throw new CheckFailedException(
+            "counts", broken);
+
         var (state, reason) = _isStopped ? (AttemptState.Cancelled, "cancelled")
             : report.Fault is { } fault ? (AttemptState.Failed, fault)
             : (AttemptState.Completed, "exit code 0");
@@ -130,7 +136,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
             workflow.Name, datacenter, workflow.Part.Index, _began, _agenda.Now, _isStopped)
         {
             WasHeld = _wasHeld,
-            Loops = _load!.Loops.Count,
+            Loops = _load.Loops.Count,
             Growth = Footprint.Growth(_firstFootprint, Footprint.Of(_load)),
         };
         _load.Dispose();

@@ -120,13 +120,18 @@ internal sealed class CommandsBenchmark : IBenchmark
         var rows = Enumerable.Range(0, steps * RowsForStep).Select(id => $"{id},user{random.Next()}");
         File.WriteAllLines(Path.Combine(folder, "users.csv"), rows.Prepend("id,name"));
 
-        var listed = string.Join(", ", Enumerable.Range(0, steps / 4).Select(number =>
-            $"{{ name: s{number}, url: '{url}login?u=${{users.name}}', extract: {{ t: $.token }} }}"));
+        File.WriteAllText(Path.Combine(folder, "parts.yaml"), $$"""
+            data: { users: users.csv }
+            flows: { login: [{ name: login, url: '{{url}}login?n=${n}&u=${users.name}',
+                extract: { t: $.token } }] }
+            """);
+        var calls = Enumerable.Range(0, steps / 4).Select(
+            number => $"{{ flow: login, with: {{ n: {number} }} }}");
+        var listed = string.Join(", ", calls);
         var workflows = Enumerable.Range(0, 4).Select(number =>
             $"  - {{ name: w{number}, kind: http, vus: 1, iterations: 1, steps: [{listed}] }}");
-        File.WriteAllLines(
-            Path.Combine(folder, "job.yaml"),
-            ["name: commands", "data: { users: users.csv }", "workflows:", .. workflows]);
+        string[] job = ["name: commands", "include: parts.yaml", "workflows:", .. workflows];
+        File.WriteAllLines(Path.Combine(folder, "job.yaml"), job);
 
         var workers = Enumerable.Range(1, steps).Select(number => $"w{number}: 127.0.1.{number}");
         File.WriteAllText(Path.Combine(folder, "cluster.yaml"), $$"""

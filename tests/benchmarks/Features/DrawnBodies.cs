@@ -19,6 +19,8 @@ internal sealed class DrawnBodies(int seed, int bytes)
         var lines = Enumerable.Range(0, 50).Select(
             number => $$"""{"user":"u${vu}","item":{{Item(number)}}}""");
         File.WriteAllText(Path.Combine(folder, "template.json"), $"[{string.Join(',', lines)}]");
+        var rows = Enumerable.Range(0, 50).Select(Item);
+        File.WriteAllText(Path.Combine(folder, "rows.json"), $"[{string.Join(',', rows)}]");
         File.WriteAllText(Path.Combine(folder, "cards.html"), Page($"<main>{Repeat(Card, "\n")}</main>"));
         File.WriteAllText(Path.Combine(folder, "rows.html"), Page($"<table>{Repeat(Row, "\n")}</table>"));
         File.WriteAllText(

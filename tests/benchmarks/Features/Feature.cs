@@ -11,6 +11,12 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
     private const string Cards = "cards.html";
     private const string Orders = "orders.xml";
 
+    /// <summary>Whether each request is written to a file.</summary>
+    public bool IsLogged { get; init; }
+
+    /// <summary>Whether the load is a named stage, with a threshold on each of its steps.</summary>
+    public bool IsStaged { get; init; }
+
     /// <summary>Whether the size of the drawn bodies matters.</summary>
     public bool HasSize =>
         Steps.Contains("@/", StringComparison.Ordinal) || Steps.Contains(Items, StringComparison.Ordinal);
@@ -87,6 +93,15 @@ internal sealed record Feature(string Name, string Steps, string OfK6)
         new("webSocket, 100 messages",
             "{ webSocket: { url: ECHO } }, { webSocket: { send: 'n${vu}', await: 'n${vu}' }, repeat: 100 }",
             "echo('ECHO', 100)"),
+        new("webSocket, 100 binary messages",
+            "{ webSocket: { url: ECHO, heartbeat: { ping: '2', pong: '3' } } }, "
+            + "{ webSocket: { binary: hex, send: '6e0${vu}', await: n }, repeat: 100 }",
+            "echoBytes('ECHO', 100)"),
+        new("whole row as a body", "{ url: ROOT, body: '${rows}' }",
+            "http.post('ROOT', rows[__ITER % rows.length]).status"),
+        new("each request in a file", "{ url: ROOT }",
+            "http.get('ROOT', dropped).status") { IsLogged = true },
+        new("threshold on a stage", "{ url: ROOT }", "http.get('ROOT', tagged).status") { IsStaged = true },
         new("body from a file", "{ url: ROOT, bodyFile: items.json, headers: { Content-Type: text/plain } }",
             "http.post('ROOT', file).status"),
         new("multipart", "{ url: ROOT, multipart: [{ name: f, file: items.json }] }",

@@ -16,17 +16,25 @@ internal sealed class FeatureRace(string folder, string url, string root, string
 
     private readonly Dictionary<string, double> _starts = [];
 
+    private string Log => Path.Combine(folder, "requests.jsonl");
+
     public IterationCost RunOurs(string program, Feature feature) =>
         Measure(program, feature, (steps, isOnce) =>
         {
             var job = Path.Combine(folder, "job.yaml");
-            var load = isOnce ? $"iterations: {Users}" : $"duration: {seconds}s";
+            var load = isOnce ? $"iterations: {Users}"
+                : steps.IsStaged ? $"stages: [{{ name: peak, duration: {seconds}s, vus: {Users} }}]"
+                : $"duration: {seconds}s";
+            var limit = steps.IsStaged ? ", { condition: p95Ms < 500, step: '*', stage: peak }" : "";
+            var data = steps.Steps.Contains("${rows}", StringComparison.Ordinal) ? "rows: rows.json" : "";
             File.WriteAllText(job, $$"""
                 name: feature
                 workflows: [{ name: w, kind: http, vus: {{Users}}, {{load}}, steps: [{{Fill(steps.Steps)}}] }]
-                thresholds: [errorRate <= 0]
+                thresholds: [errorRate <= 0{{limit}}]
+                data: { {{data}} }
                 """);
-            var cost = ProgramCost.Measure(program, "run", job, "--json", "--out", folder);
+            string[] log = steps.IsLogged ? ["--requests", Log] : [];
+            var cost = ProgramCost.Measure(program, ["run", job, "--json", "--out", folder, .. log]);
             var report = JsonSerializer.Deserialize(cost.Output, ApiJson.Compact.ReportJson)!;
             return (cost, report.Totals.Iterations!.Completed);
         });
@@ -36,13 +44,14 @@ internal sealed class FeatureRace(string folder, string url, string root, string
         var script = Path.Combine(folder, "script.js");
         var load = isOnce ? $"iterations: {Users}" : $"duration: '{seconds}s'";
         var file = steps.OfK6.Contains("file", StringComparison.Ordinal) ? "open('items.json', 'b')" : "null";
+        var limit = steps.IsStaged ? "'http_req_duration{stage:peak}': ['p(95)<500']" : "";
         File.WriteAllText(script, $$"""
             import http from 'k6/http';
             import ws from 'k6/ws';
             import { check } from 'k6';
             import { sha256 } from 'k6/crypto';
             export const options = { vus: {{Users}}, {{load}},
-              thresholds: { checks: ['rate==1'], http_req_failed: ['rate==0'] } };
+              thresholds: { checks: ['rate==1'], http_req_failed: ['rate==0'], {{limit}} } };
             const file = {{file}}, dropped = { responseType: 'none' }, worked = { worked: found => !!found };
             const template = open('template.json');
             const echo = (url, count) => ws.connect(url, socket => {
@@ -50,10 +59,19 @@ internal sealed class FeatureRace(string folder, string url, string root, string
               socket.on('message', text => text.includes(`n${__VU}`) && --count > 0
                 ? socket.send(`n${__VU}`) : socket.close());
             }).status === 101;
+            const echoBytes = (url, count) => ws.connect(url, socket => {
+              const send = () => socket.sendBinary(new Uint8Array([110, __VU]).buffer);
+              socket.on('open', send);
+              socket.on('binaryMessage', () => --count > 0 ? send() : socket.close());
+            }).status === 101;
+            const rows = JSON.parse(open('rows.json')).map(row => JSON.stringify(row));
+            const tagged = { responseType: 'none', tags: { stage: 'peak' } };
             export default function () { check({{Fill(steps.OfK6)}}, worked); }
             export const handleSummary = data => ({ stdout: `${data.metrics.iterations.values.count}` });
             """);
-        var cost = ProgramCost.Measure("k6", "run", "--quiet", "--no-usage-report", "--address=", script);
+        string[] log = steps.IsLogged ? ["--out", $"json={Log}"] : [];
+        var cost = ProgramCost.Measure(
+            "k6", ["run", "--quiet", "--no-usage-report", "--address=", .. log, script]);
         return (cost, long.Parse(cost.Output, CultureInfo.InvariantCulture));
     });
 

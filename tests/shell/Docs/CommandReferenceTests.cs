@@ -18,7 +18,7 @@ public sealed class CommandReferenceTests
 
     [Fact]
     public async Task The_help_lists_the_commands_of_testers_first() => Assert.Matches(
-        @"(?s)\nWrite a job:\n  new \[FILE\] .*\n  run JOB .*\nSet up a cluster:\n.*HYPERSCALE_TOKEN",
+        @"(?s)\nWrite a job:\n  new \[FILE\] .*\n  run JOB.*\nSet up a cluster:\n.*HYPERSCALE_TOKEN",
         await HelpAsync());
 
     [Theory]

@@ -86,7 +86,8 @@ internal sealed class JsonFields
         foreach (var (name, value) in _inOrder)
         {
             var declared = shape.Field(name)?.Declared;
-            if (declared is { IsOnlyOfClients: false } && (!declared.IsInternal || _findings.IsStored)) continue;
+            if (declared is { IsOnlyOfClients: false }
+                && (!declared.IsInternal || _findings.IsStored)) continue;
             _fields.Remove(name);
             if (_findings.IsFull || IsForEditors(name)) continue;
             if (declared is { IsOnlyOfClients: true })

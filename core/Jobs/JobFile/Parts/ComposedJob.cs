@@ -18,7 +18,8 @@ public sealed class ComposedJob
         ReadOnlyMemory<byte> json, IJobFolder folder, IReadOnlyList<SavedValue> saved, string? scale = null)
     {
         (Json, _composition) = (json, new Composition(folder));
-        if (json.Length > JobLimits.SpecBytesMax || JobNode.Parse(json, "", out _) is not JobNode.Map job) return;
+        if (json.Length > JobLimits.SpecBytesMax
+            || JobNode.Parse(json, "", out _) is not JobNode.Map job) return;
 
         var includes = new Includes(_composition);
         _job = includes.MergeInto(job);
@@ -31,7 +32,8 @@ public sealed class ComposedJob
         _job = WholeRows.ToColumns(SharedHttp.HandOut(_job, _composition), _composition);
         Variables = [.. (_job["variables"]?.Fields ?? []).Select(variable => variable.Name)];
         _job = DropUnused(_job);
-        if (scale is not null) _job = _job.With("scale", new JobNode.Text(scale, new JobPlace("", "$.scale")));
+        if (scale is not null) _job = _job.With(
+            "scale", new JobNode.Text(scale, new JobPlace("", "$.scale")));
         Json = _job.ToJson();
     }
 
@@ -83,7 +85,8 @@ public sealed class ComposedJob
 
         var (names, made) = (new ValueNames(job), new SortedKeys<string>(ValueNames.ListMade(job)));
         var variables = job["variables"] ?? new JobNode.Map([], job.Place);
-        foreach (var name in names.ListUsed(job).Where(name => !names.IsDeclared(name) && !made.Contains(name)))
+        foreach (var name in names.ListUsed(job).Where(
+            name => !names.IsDeclared(name) && !made.Contains(name)))
         {
             if (saved.Find(value => value.IsFor(name)) is not { } given) continue;
 
@@ -122,7 +125,8 @@ public sealed class ComposedJob
         {
             var unused = new SortedKeys<string>(ListUnused(block).Select(field => field.Name));
             return from.Change(block, values => values is JobNode.Map
-                ? new JobNode.Map([.. values.Fields.Where(field => !unused.Contains(field.Name))], values.Place)
+                ? new JobNode.Map(
+                    [.. values.Fields.Where(field => !unused.Contains(field.Name))], values.Place)
                 : values);
         }
     }

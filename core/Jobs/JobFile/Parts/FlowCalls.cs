@@ -95,7 +95,8 @@ internal sealed class FlowCalls
 
         _bytes += 1 + (node.Scalar?.Length ?? node.Fields.Sum(field => field.Name.Length));
         if (_bytes > JobLimits.SpecBytesMax)
-            _composition.Fail(node with { Place = caller }, $"makes the job larger than {JobLimits.SpecBytesMax} "
+            _composition.Fail(
+                node with { Place = caller }, $"makes the job larger than {JobLimits.SpecBytesMax} "
                 + "bytes with its flows written out; use repeat or forEach");
         return node;
     }
@@ -106,7 +107,8 @@ internal sealed class FlowCalls
         var written = values.FillPlainly(named.Value);
         var path = PartPath.Resolve(written, writer, _composition.Folder.FullPath);
         // The reader says what is wrong with a name. Only included files reach out of the job's folder.
-        if (path is null || (writer == "" && JobFileName.Of(path) is null)) return named with { Value = written };
+        JobNode unchanged = new JobNode.Text(written, named.Place);
+        if (path is null || (writer == "" && JobFileName.Of(path) is null)) return unchanged;
 
         if (shape.Declared.Name == "bodyTemplate" && _composition.Folder.ReadTemplate(path) is { } saved
             && SavedText.ToUtf8(saved, out _) is { } utf8)
@@ -157,7 +159,8 @@ internal sealed class FlowCalls
         else if (found is [_, var second, ..])
             _composition.Fail(second.Value, "appears more than once; keep one");
         else if (_open.IndexOf(name) is >= 0 and var first)
-            _composition.Fail(named, $"makes a cycle: {Includes.DescribeCycle(_open.Skip(first).Append(name))}");
+            _composition.Fail(
+                named, $"makes a cycle: {Includes.DescribeCycle(_open.Skip(first).Append(name))}");
         else if (_open.Count == DepthMax)
             _composition.Fail(named, $"is inside {DepthMax} other calls; call fewer flows from flows");
         else if (call["with"] is { } with and not JobNode.Map)
@@ -182,7 +185,8 @@ internal sealed class FlowCalls
             var computed = _job["variables"]?.Fields.FirstOrDefault(variable =>
                 values.OfJob.Contains(variable.Name) && _names.ListUsed(variable.Value).Contains(name));
             if (computed?.Name is { } other)
-                _composition.Fail(value, $"does not reach the variable {other}, which the flow uses and which "
+                _composition.Fail(
+                    value, $"does not reach the variable {other}, which the flow uses and which "
                     + $"has the job's ${{{name}}}; compute that value in the flow's steps");
         }
 

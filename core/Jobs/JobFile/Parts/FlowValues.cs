@@ -33,20 +33,24 @@ internal sealed class FlowValues(FlowVariables variables, ValueNames names)
 
     public string Fill(string text, JobFileShape? shape) => shape switch
     {
-        { TakesVariables: true } or { Choices.Count: > 0 } or { Declared.Name: "method" } => FillPlainly(text),
+        { TakesVariables: true } or { Choices.Count: > 0 } or { Declared.Name: "method" } =>
+            FillPlainly(text),
         { } field when field.Has(Forms.Name) || field.Has(Forms.File) || field.Forms == Forms.Flag =>
             FillPlainly(text),
         // A step is named after its path, which should have the value and not its variable.
         { } field when field.Has(Forms.Url) =>
             Fill(text, (value, before) => value.All(IsUnreserved) || !HasPath(before.ToString())),
-        _ => Fill(text, (value, _) => TextTemplate.TryParse(value, out var _) is { Parts: [{ IsName: true }] }),
+        _ => Fill(
+            text, (value, _) => TextTemplate.TryParse(value, out var _) is { Parts: [{ IsName: true }] }),
     };
 
     /// <summary>The value, if the text is its placeholder and nothing else.</summary>
     public JobNode? FindWhole(string text) =>
-        TextTemplate.TryParse(text, out _) is { Parts: [{ IsName: true } only] } ? Find(only.Text)?.Value : null;
+        TextTemplate.TryParse(text, out _) is { Parts: [{ IsName: true } only] } ? Find(
+            only.Text)?.Value : null;
 
-    private static bool IsUnreserved(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_';
+    private static bool IsUnreserved(char letter) =>
+        char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_';
 
     private static bool HasPath(string url) =>
         url.Replace("://", "", StringComparison.Ordinal).AsSpan().ContainsAny('/', '?');
@@ -66,7 +70,8 @@ internal sealed class FlowValues(FlowVariables variables, ValueNames names)
             return name;
         }
 
-        var isOtherName = TextTemplate.TryParse(value.Scalar ?? "", out _) is { Parts: [{ IsName: true } only] }
+        var isOtherName = TextTemplate.TryParse(
+            value.Scalar ?? "", out _) is { Parts: [{ IsName: true } only] }
             && Formula.IsName(only.Text) && only.Text != "TARGET";
         return isOtherName
             ? UnfilledTexts.NamesIn(value.Scalar ?? "").First()
@@ -75,7 +80,8 @@ internal sealed class FlowValues(FlowVariables variables, ValueNames names)
 
     private (string Flow, JobNode Value)? Find(string name)
     {
-        if (Given.FirstOrDefault(given => given.Name == name).Value is not { } value) return Outer?.Find(name);
+        if (Given.FirstOrDefault(given => given.Name == name).Value is not { } value)
+            return Outer?.Find(name);
 
         _used.Add(name);
         return (Flow, value);
@@ -99,7 +105,8 @@ internal sealed class FlowVariables(ValueNames names, Composition composition)
         if (_nameOfValue.TryGetValue($"{wanted} {source}", out var name)) return name;
         if (_added.Count == JobLimits.VariablesMax)
         {
-            composition.Fail(value, $"needs one variable too many; a job has at most {JobLimits.VariablesMax}, "
+            composition.Fail(
+                value, $"needs one variable too many; a job has at most {JobLimits.VariablesMax}, "
                 + "with the different values of its calls. Use forEach or a data file");
             return wanted;
         }

@@ -76,5 +76,5 @@ internal sealed class Includes(Composition composition)
     }
 
     public static string DescribeCycle(IEnumerable<string> names) =>
-        $"{string.Join(" -> ", names.Select(FoundText.Shown))}; remove one of these links";
+        $"{string.Join(" -> ", names.Select(name => FoundText.Shown(name)))}; remove one of these links";
 }

@@ -22,7 +22,8 @@ internal static class Overlay
         {
             if (!below.TryGetValue(KeyOf(field), out var old)) fields.Add(field);
             else if (!field.Value.IsNull)
-                fields.Add(field with { Value = mergeField?.Invoke(field.Name, old, field.Value) ?? field.Value });
+                fields.Add(
+                    field with { Value = mergeField?.Invoke(field.Name, old, field.Value) ?? field.Value });
         }
 
         return new JobNode.Map(fields, upper.Place);
@@ -40,7 +41,8 @@ internal static class Overlay
         if ((upper["form"] ?? upper["multipart"]) is not null) lower = WithoutHeader(lower, "Content-Type");
 
         return Merge(
-            lower, upper, (name, shared, own) => name == "headers" ? Merge(shared, own, ignoresCase: true) : own);
+            lower, upper, (name, shared, own) =>
+                name == "headers" ? Merge(shared, own, ignoresCase: true) : own);
     }
 
     private static JobNode WithoutHeader(JobNode request, string name) => request.Change(

@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.JobFile.Parts;
 
-/// <summary>Gives the job's <c>http</c> to its workflows, and to its <c>before</c> and <c>after</c>.</summary>
+/// <summary>Gives the job's <c>http</c> to its workflows, <c>before</c> and <c>after</c>.</summary>
 internal static class SharedHttp
 {
     public static JobNode HandOut(JobNode job, Composition composition)

@@ -27,7 +27,7 @@ internal sealed class ValueNames
     public bool IsDeclared(string name) =>
         IsTable(name) || _variables.ContainsKey(name) || name is "TARGET" or "vu" or "run";
 
-    /// <summary>The text with each placeholder replaced. It stops when the text is larger than a job.</summary>
+    /// <summary>The text with each placeholder replaced. It stops at the size of a job.</summary>
     /// <param name="replace">Gets what stands in the braces, and the text so far. Null keeps it.</param>
     public static string Replace(string text, Func<string, StringBuilder, string?> replace)
     {

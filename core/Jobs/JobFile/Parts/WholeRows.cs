@@ -22,13 +22,17 @@ internal static class WholeRows
         var (whole, inColumns) = (new SortedKeys<string>(), new SortedKeys<string>());
         return Rewrite(job).Change("data", tables => tables.ChangeFields(Order));
 
-        JobNode Rewrite(JobNode node) => node is JobNode.Text text
-            ? text with { Value = ValueNames.Replace(text.Value, (formula, _) => names.Rename(formula, Rename)) }
-            // A shell has placeholders of its own.
-            : node.ChangeItems(Rewrite)
-                .ChangeFields(field => field.Value["command"] is null || field.Name != "exec"
-                    ? Rewrite(field.Value)
-                    : field.Value);
+        JobNode Rewrite(JobNode node)
+        {
+            if (node is not JobNode.Text text) return node.ChangeItems(Rewrite).ChangeFields(RewriteField);
+
+            var renamed = ValueNames.Replace(text.Value, (formula, _) => names.Rename(formula, Rename));
+            return text with { Value = renamed };
+        }
+
+        // A shell has placeholders of its own.
+        JobNode RewriteField(NodeField field) =>
+            field.Name == "exec" && field.Value["command"] is not null ? field.Value : Rewrite(field.Value);
 
         string Rename(string name, bool hasColumn)
         {
@@ -43,11 +47,13 @@ internal static class WholeRows
             var hasHeader = ReadHeader(table.Value, inColumns.Contains(table.Name), composition);
             var declared = table.Value.With("header", null);
             var file = declared["file"] ?? declared;
-            if (!whole.Contains(table.Name) || JobFileName.Of(file.Scalar ?? "") is not { } name) return declared;
+            if (!whole.Contains(table.Name) || JobFileName.Of(file.Scalar ?? "") is not { } name)
+                return declared;
 
             var made = new JobNode.Text($"{name}.{table.Name}.jsonl", file.Place);
             var source = composition.Sources.GetValueOrDefault(name) ?? new FileSource(name);
-            var order = new WholeRowsOrder(declared["encoding"]?.Scalar, hasHeader, inColumns.Contains(table.Name));
+            var order = new WholeRowsOrder(
+                declared["encoding"]?.Scalar, hasHeader, inColumns.Contains(table.Name));
             composition.Sources[made.Value] = source with { Rows = order };
             return declared is JobNode.Map ? declared.With("file", made).With("encoding", null) : made;
         }
@@ -60,7 +66,8 @@ internal static class WholeRows
         if (!bool.TryParse(written.Scalar, out var hasHeader))
             composition.Fail(written, "is neither true nor false; use one of them");
         else if (hasColumns && !hasHeader)
-            composition.Fail(written, "is false, so the file has no columns; use its name alone, as in ${urls}");
+            composition.Fail(
+                written, "is false, so the file has no columns; use its name alone, as in ${urls}");
         return hasHeader;
     }
 }

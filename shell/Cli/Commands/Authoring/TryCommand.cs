@@ -53,7 +53,8 @@ internal static class TryCommand
             var job = LocalJob.Open(parsed.GetRequiredValue(file), values.Read(parsed));
             using var requests = log.Open(parsed, context);
             var order = new Order(
-                parsed.GetValue(target), parsed.GetValue(only), !parsed.GetValue(noThink), parsed.GetValue(verbose));
+                parsed.GetValue(target), parsed.GetValue(only), !parsed.GetValue(noThink),
+                    parsed.GetValue(verbose));
             return await RunAsync(order with { Log = requests }, job, context);
         });
         return command;
@@ -68,7 +69,8 @@ internal static class TryCommand
         var chosen = Chosen(spec, order.Workflow);
         if (target is not null) context.Out.WriteLine($"target: {target.Url}, started for this try");
         using var files = new GatheredFiles(file);
-        var failed = await TryJobAsync(spec, chosen, order with { Folder = files.Folder }, context, interrupts.Asked);
+        var failed = await TryJobAsync(
+            spec, chosen, order with { Folder = files.Folder }, context, interrupts.Asked);
         order.Log?.Join(unlogged: []);
         context.Out.WriteLine(
             (failed == 0 ? "passed: no step failed" : $"failed: {Figures.Counted(failed, "step")} failed")

@@ -30,7 +30,7 @@ internal static class ValidateCommand
             Examples:
               hyperscale validate job.yaml
               hyperscale validate job.yaml --target http://127.0.0.1:8080
-              hyperscale validate tests/*.yaml --env staging.env
+              hyperscale validate jobs/*.yaml --env staging.env
               hyperscale validate job.yaml --gate http://127.0.0.1:8400
             """)
         {
@@ -44,11 +44,11 @@ internal static class ValidateCommand
                 ? await AllowedAsync(parsed.Client(gates, context), cancellation)
                 : null;
             var isJson = parsed.GetValue(json);
-            var results = jobs.ConvertAll(job => Check(job, parsed.GetValue(target), allowed, isJson, context));
-            var invalid = results.Count(result => !result.Valid);
+            var results = jobs.ConvertAll(
+                job => Check(job, parsed.GetValue(target), allowed, isJson, context));
             if (isJson) context.Out.WriteLine(Json(results, parsed.GetRequiredValue(files).Length > 1));
-            else if (jobs.Count > 1) context.Out.WriteLine($"{jobs.Count - invalid} of {jobs.Count} jobs are valid");
-            return (int)(invalid > 0 ? ExitCode.Usage : ExitCode.Ok);
+            else if (jobs.Count > 1) context.Out.WriteLine(Summarize(results));
+            return (int)(results.TrueForAll(result => result.Valid) ? ExitCode.Ok : ExitCode.Usage);
         });
         return command;
     }
@@ -119,6 +119,13 @@ internal static class ValidateCommand
         var plan = JobPlan.Of(spec);
         var time = plan.MayEndSooner ? $"at most {plan.Whole}" : $"{plan.Whole}";
         return $"'{spec.Name}', {workflows} in {datacenters}, {time}{open}";
+    }
+
+    private static string Summarize(List<ValidationJson> results)
+    {
+        var invalid = results.Where(result => !result.Valid).Select(result => result.Job).ToList();
+        return $"{results.Count - invalid.Count} of {results.Count} jobs are valid"
+            + (invalid.Count == 0 ? "" : Figures.Clean($"; not {string.Join(", ", invalid)}"));
     }
 
     private static string Json(List<ValidationJson> results, bool isList) => results is [var only] && !isList

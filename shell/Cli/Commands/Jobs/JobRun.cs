@@ -11,7 +11,8 @@ using Hyperscale.Det.Shell.Node.Json;
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 /// <summary>How <c>run</c> takes a job from its file to its result.</summary>
-internal sealed record JobRun(JobCluster Cluster, ParseResult Parsed, Interrupts Interrupts, CliContext Context)
+internal sealed record JobRun(
+    JobCluster Cluster, ParseResult Parsed, Interrupts Interrupts, CliContext Context)
 {
     public string? Target { get; init; }
 

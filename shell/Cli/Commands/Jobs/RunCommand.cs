@@ -26,7 +26,7 @@ internal static class RunCommand
           hyperscale run job.yaml
           hyperscale run http://127.0.0.1:8080/products --rate 50 --duration 30s -H 'Accept: text/html'
           hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
-          hyperscale run tests/*.yaml --env staging.env --report junit.xml --failures failed.jsonl
+          hyperscale run jobs/*.yaml --env staging.env --report junit.xml --failures failed.jsonl
           hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
           hyperscale run job.yaml --baseline good/report.json --tolerance 20%
           hyperscale run job.yaml --report report.html --report summary.md
@@ -53,14 +53,12 @@ internal static class RunCommand
         cluster.AddTo(command);
         command.SetAction(async (parsed, _) =>
         {
-            var (named, changes) = (parsed.GetRequiredValue(files), values.Read(parsed));
-            var jobs = url.JobOf(named[0], parsed, changes) is { } ofUrl ? [ofUrl] : JobSuite.Open(named, changes);
-            if (named.Length > 1 && named[0].Contains("://", StringComparison.Ordinal))
-                throw new CliException(ExitCode.Usage, $"unexpected '{named[1]}'; name one URL, or job files");
-
+            var named = parsed.GetRequiredValue(files);
+            var jobs = Open(named, url, parsed, values.Read(parsed));
             using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
             using var requests = log.Open(parsed, context);
-            var run = new JobRun(cluster, parsed, interrupts, context with { IsVerbose = parsed.GetValue(verbose) })
+            var run = new JobRun(
+                cluster, parsed, interrupts, context with { IsVerbose = parsed.GetValue(verbose) })
             {
                 Target = parsed.GetValue(target),
                 Key = parsed.GetValue(key),
@@ -83,8 +81,19 @@ internal static class RunCommand
         return command;
     }
 
+    private static List<LocalJob> Open(
+        string[] named, UrlJobOptions url, ParseResult parsed, JobChanges changes)
+    {
+        if (url.JobOf(named[0], parsed, changes) is not { } ofUrl) return JobSuite.Open(named, changes);
+
+        return named.Length == 1
+            ? [ofUrl]
+            : throw new CliException(ExitCode.Usage, $"unexpected '{named[1]}'; name one URL, or job files");
+    }
+
     private static IEnumerable<string> ListUnlogged(IEnumerable<JobSpec> jobs) => jobs
-        .SelectMany(job => job.Workflows).Where(workflow => workflow.MakesLoad && workflow.Kind != WorkflowKind.Http)
+        .SelectMany(job => job.Workflows).Where(
+            workflow => workflow.MakesLoad && workflow.Kind != WorkflowKind.Http)
         .Select(workflow => workflow.Name).Distinct();
 
     private static Option<string> OutDirectory() => new("--out")

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -12,7 +11,7 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 /// <summary>Runs several jobs one after another, so that none changes the numbers of another.</summary>
 /// <param name="folder">Gets a folder with the report of each job.</param>
-/// <param name="reports">JUnit and Markdown have all jobs. Of the other formats, each job gets a file.</param>
+/// <param name="reports">JUnit and Markdown have all jobs. Other formats get a file for each.</param>
 internal sealed class SuiteRun(JobRun run, string folder, IReadOnlyList<string> reports)
 {
     private readonly HashSet<string> _labels = new(StringComparer.OrdinalIgnoreCase);
@@ -56,7 +55,8 @@ internal sealed class SuiteRun(JobRun run, string folder, IReadOnlyList<string> 
         {
             var faults = new List<JobFault>();
             var startsTarget = run.Cluster.GatesOf(run.Parsed) is null && job.AsksForBuiltIn(run.Target);
-            var spec = startsTarget ? job.Check(JobTarget.BuiltIn, faults, []) : job.Parse(run.Target, faults, []);
+            var spec = startsTarget ? job.Check(JobTarget.BuiltIn, faults, []) : job.Parse(
+                run.Target, faults, []);
             if (spec is not null) specs.Add(spec);
             messages.AddRange(faults.Select(fault => job.Told(fault.Path, fault.Message)));
         }
@@ -109,7 +109,8 @@ internal sealed class SuiteRun(JobRun run, string folder, IReadOnlyList<string> 
             return;
         }
 
-        var ended = results.Select(result => result.Status).OfType<StatusJson>().Select(EndedReport.Of).ToList();
+        var ended = results.Select(result => result.Status).OfType<StatusJson>().Select(
+            EndedReport.Of).ToList();
         run.Context.Out.WriteLine(JsonSerializer.Serialize(ended, ApiJson.Indented.ListReportJson));
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class SocketConnection
     public bool IsWebSocket => _channel is not null;
 
     /// <summary>Sends a message.</summary>
-    public void Send(ReadOnlyMemory<byte> message, bool isBinary)
+    public void SendMessage(ReadOnlyMemory<byte> message, bool isBinary)
     {
         _channel!.Send(message, isBinary);
         WatchUnsent();

@@ -23,7 +23,7 @@ internal sealed partial class UserAgent
         if (User.AnswerHeartbeat(message) is { } pong)
         {
             // A server that does not read must not fill the memory.
-            if (_webSocket is { HasUnsent: false } socket) socket.Send(pong, isBinary: false);
+            if (_webSocket is { HasUnsent: false } socket) socket.SendMessage(pong, isBinary: false);
             return;
         }
 
@@ -72,7 +72,7 @@ internal sealed partial class UserAgent
         {
             var bytes = BytesOf(message, User.Values);
             if (step.WebSocket!.IsEncoded) bytes = step.WebSocket.Decode(Encoding.UTF8.GetString(bytes.Span));
-            socket.Send(bytes, isBinary: step.WebSocket.Binary is not null);
+            socket.SendMessage(bytes, isBinary: step.WebSocket.Binary is not null);
             User.OnMessageSent(bytes.Length);
         }
 

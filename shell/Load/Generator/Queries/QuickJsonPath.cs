@@ -46,13 +46,13 @@ internal sealed class QuickJsonPath
 
     private static Segment? FindSegment(PathSegment segment, Queue<JsonTest> filters) =>
         segment.Selectors switch
-    {
-        [NameSelector selector] => new(segment.IsRecursive, new JsonStep(selector.Name, 0)),
-        [IndexSelector selector] => new(segment.IsRecursive, new JsonStep(null, selector.Index)),
-        [WildcardSelector] => new(segment.IsRecursive),
-        [FilterSelector] => new(segment.IsRecursive, Filter: filters.Dequeue()),
-        _ => null,
-    };
+        {
+            [NameSelector selector] => new(segment.IsRecursive, new JsonStep(selector.Name, 0)),
+            [IndexSelector selector] => new(segment.IsRecursive, new JsonStep(null, selector.Index)),
+            [WildcardSelector] => new(segment.IsRecursive),
+            [FilterSelector] => new(segment.IsRecursive, Filter: filters.Dequeue()),
+            _ => null,
+        };
 
     private bool TryAddChildren(JsonElement value, List<JsonElement> found, int depth, JsonTest? filter)
     {

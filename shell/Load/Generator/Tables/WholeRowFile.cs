@@ -21,7 +21,8 @@ public sealed partial class WholeRowFile : IDisposable
     private WholeRowFile(string file, WholeRowsOrder order)
     {
         (_file, _order) = (file, order);
-        _writer = new(_lines, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        _writer = new(
+            _lines, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
     }
 
     /// <exception cref="InvalidDataException">The bytes have no rows, or it is not clear which.</exception>
@@ -30,7 +31,8 @@ public sealed partial class WholeRowFile : IDisposable
         using var made = new WholeRowFile(file, order);
         var text = DataTable.Decode(file, saved, order.Encoding);
         if (DataTable.IsJson(text.Span)) made.AddJson(text.Span);
-        else if (made.FindHeader(text) is { } names) made.AddTable(names, DataTable.Read(file, saved, names, order.Encoding).Rows);
+        else if (made.FindHeader(text) is { } names) made.AddTable(
+            names, DataTable.Read(file, saved, names, order.Encoding).Rows);
         else made.AddLines(text.Span);
         return made._lines.WrittenCount > 0
             ? made._lines.WrittenSpan.ToArray()
@@ -59,8 +61,8 @@ public sealed partial class WholeRowFile : IDisposable
         if (first is [var only] && only.Any(char.IsDigit)) return null;
 
         throw new InvalidDataException(
-            $"the first line of {_file} can be a header or a value; write {{ file: {_file}, header: false }} if it "
-            + "is a value, or header: true");
+            $"the first line of {_file} can be a header or a value; write "
+            + $"{{ file: {_file}, header: false }} if it is a value, or header: true");
     }
 
     private void AddLines(ReadOnlySpan<byte> text)
@@ -79,7 +81,8 @@ public sealed partial class WholeRowFile : IDisposable
     {
         // A column has one type, so that the zip code 01234 is no string beside the number 12345.
         var areLiterals = names.Select((_, column) => rows.All(
-            row => row[column].Text is "" or "true" or "false" || JsonValues.IsNumber(row[column].Text))).ToList();
+            row => row[column].Text is "" or "true" or "false"
+                || JsonValues.IsNumber(row[column].Text))).ToList();
         foreach (var row in rows) AddRow(() => WriteWhole(row), () => WriteCells(row));
 
         void WriteWhole(TypedValue[] row)

@@ -138,7 +138,8 @@ internal static class EveryField
                 {
                   "webSocket": {
                     "url": "ws://a.example/", "headers": { "A": "b" }, "auth": { "bearer": "a" },
-                    "timeout": "1s", "subprotocol": "chat.v1", "send": "a", "await": "b"
+                    "timeout": "1s", "subprotocol": "chat.v1", "send": "a", "await": "b",
+                    "heartbeat": { "ping": "p", "pong": "q" }
                   }
                 },
                 { "webSocket": { "auth": { "basic": "a:b" }, "url": "${TARGET}/", "await": true } },

@@ -78,8 +78,8 @@ public sealed class JobSchemaTests
     [InlineData("\"pick\": \"random\"", "\"pick\": \"randomly\"")]
     [InlineData("\"think\": \"1s\"", "\"think\": \"soon\"")]
     [InlineData("\"workflows\": [", "\"flows\": [")]
-    [InlineData("\"name\": \"every-field\",", "")]
-    [InlineData("\"expect\": [200]", "\"expect\": 200")]
+    [InlineData("\"name\": \"every-field\",", "\"name\": [],")]
+    [InlineData("\"expect\": [200]", "\"expect\": 2000")]
     [InlineData("{ \"latency\": \"500ms\" }", "{ \"latncy\": \"500ms\" }")]
     public void Usual_mistakes_do_not_fit(string right, string wrong)
     {
