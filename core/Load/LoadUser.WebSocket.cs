@@ -61,16 +61,8 @@ public sealed partial class LoadUser
     {
         _load.OnInput(at);
         var verdict = Judge(ResponseView.OfMessage(default, _handshake ?? Duration.Zero), at);
-        if (_handshake is not null || verdict.Error is not null)
-        {
-            Count(verdict, _handshake ?? default, 0, at);
-        }
-        else
-        {
-            _meter.Unanswered(Step, bytes: 0, at);
-            Watch.Log(error: null, latency: null, at, verdict.SoftError);
-        }
-
+        if (_handshake is not null || verdict.Error is not null) Count(verdict, _handshake ?? default, 0, at);
+        else CountUnanswered(bytes: 0, at, verdict.SoftError);
         Think(at);
     }
 

@@ -190,8 +190,7 @@ public sealed partial class LoadUser : IRequester
     public void OnStopped(bool wasSent, RequestTiming timing)
     {
         _isListening = false;
-        if (wasSent) Watch.Log(error: null, latency: null, _load.Now);
-        if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
+        if (wasSent) CountUnanswered(timing.BodyBytes, _load.Now);
         else if (!IsInSetup) _meter.Drop(1, _load.Now);
         _timer.Cut(isInStep: true);
         Plan.Free(this);
@@ -305,6 +304,12 @@ public sealed partial class LoadUser : IRequester
         _isListening = false;
         _iteration.Fail();
         Think(at);
+    }
+
+    private void CountUnanswered(long bytes, Instant at, string? softError = null)
+    {
+        _meter.Unanswered(Step, bytes, at);
+        Watch.Log(error: null, latency: null, at, softError);
     }
 
     private void Count(StepVerdict verdict, Duration latency, long bytes, Instant at)

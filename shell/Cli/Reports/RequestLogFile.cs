@@ -28,8 +28,7 @@ internal sealed class RequestLogFile(
     {
         try
         {
-            using var file = new StreamWriter(
-                path, append: false, new UTF8Encoding(false)) { NewLine = "\n" };
+            using var file = new StreamWriter(path) { NewLine = "\n" };
             var parts = _parts.GetFiles();
             Merge(parts, file);
             var reasons = ListGaps(parts.Length - _wholeParts, unlogged).ToList();

@@ -47,6 +47,9 @@ internal sealed class RateMeter(TimeProvider time)
     {
         if (!_samples.TryGetValue((slot, workflow), out var samples) || samples.Count < 2) return null;
         var (first, last) = (samples.Peek(), samples.Last());
+        // Users who think or wait for so long have sent nothing.
+        if (time.GetElapsedTime(last.At, _heardAt) > Window) return 0;
+
         var seconds = time.GetElapsedTime(first.At, last.At).TotalSeconds;
         return seconds > 0 ? (last.Requests - first.Requests) / seconds : null;
     }
