@@ -41,6 +41,15 @@ public sealed class LogProgressTests : IDisposable
     }
 
     [Fact]
+    public void The_rate_is_zero_while_nobody_sends()
+    {
+        When(JobPictures.Running(10), seconds: 1);
+        for (var second = 0; second < 30; second++) When(JobPictures.Running(100), seconds: 1);
+
+        Assert.Contains(" requests, 0.0/s, ", Lines[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_wait_that_lasts_is_told_once_until_its_cause_changes()
     {
         foreach (var reason in new[] { "expected in 9s", "expected in 5s", "dc-a has no workers" })
