@@ -39,7 +39,7 @@ property() { systemctl show -p "$1" --value "${@:2}" | grep .; }
 # Runs the line of the manual that has this text.
 manual() {
     local line
-    line=$(sed -n '/```sh/,/```/p' debian.md | grep -m1 -F "$1") && bash -c "$line"
+    line=$(sed -n '/```sh/,/```/p' deploy.md | grep -m1 -F "$1") && bash -c "$line"
 }
 
 install_package() { cp "$1.deb" hyperscale_package.deb && manual 'sudo apt install'; }

@@ -6,38 +6,29 @@ using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary>What <c>shell/docs/access.md</c> says of its files is what their readers do.</summary>
+/// <summary>What <c>shell/docs/security.md</c> says of its files is what their readers do.</summary>
 public sealed class AccessReferenceTests
 {
-    private static readonly ReferencePage Page = new("docs/access.md");
+    private static readonly ReferencePage Page = new("docs/security.md");
 
-    [Theory]
-    [InlineData("Fields of a token")]
-    [InlineData("Commands")]
-    public void Every_field_that_the_reader_knows_is_in_its_table(string table)
-    {
-        const string Allowed = "allowed here: ";
+    [Fact]
+    public void The_table_of_commands_has_every_field() => Page.Names("Commands", FieldsOf("Commands"));
 
-        Page.Names(table, Assert.Single(FaultsWith(table, "?", "1")).Split(Allowed)[1].Split(", "));
-    }
-
-    [Theory]
-    [InlineData("Fields of a token")]
-    [InlineData("Commands")]
-    public void Every_example_in_a_table_is_valid(string table) => Page.HasNo(
-        from row in Page.RowsBelow(table)
-        where row.Cells[3].StartsWith('`')
-        where FaultsWith(table, row.Name, row.Cells[3].Trim('`')).Length > 0
-        select $"the example of {row.Name} is not valid");
+    [Fact]
+    public void The_table_of_a_token_has_every_limit() =>
+        Page.Names("Limits of a token", FieldsOf("token").Except(["name", "role", "sha256"]));
 
     [Fact]
     public void The_example_of_allowed_targets_is_valid()
     {
         var line = Page.Text.Split('\n').Single(
-            line => line.StartsWith("\"allowedTargets\": ", StringComparison.Ordinal));
+            line => line.StartsWith("allowedTargets: ", StringComparison.Ordinal));
 
         Assert.Empty(FaultsOfWorker(file => file["allowedTargets"] = JsonNode.Parse(line.Split(": ", 2)[1])));
     }
+
+    private static string[] FieldsOf(string table) =>
+        Assert.Single(FaultsWith(table, "?", "1")).Split("allowed here: ")[1].Split(", ");
 
     private static string[] FaultsWith(string table, string field, string value)
     {

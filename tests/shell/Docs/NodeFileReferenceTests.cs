@@ -5,92 +5,71 @@ using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary>What <c>shell/docs/node-file.md</c> says of a node's file is what its reader does.</summary>
+/// <summary>What <c>shell/docs/cluster.md</c> says of a node's file is what its reader does.</summary>
 public sealed class NodeFileReferenceTests
 {
     private static readonly string[] Roles = ["gate", "manager", "worker"];
 
-    // Each table, and where its object stands in a node's file.
-    private static readonly (string Table, string[] Places)[] Objects =
-    [
-        ("Node", [""]),
-        ("tls", ["tls"]),
-        ("topology", ["topology"]),
-        ("datacenters", ["topology.datacenters.0"]),
-        ("gates and managers", ["topology.gates.0", "topology.datacenters.0.managers.0"]),
-    ];
+    private const string Table = "The node file";
 
     private const string Tls = """{ "certificate": "a.crt", "key": "a.key", "authority": "ca.crt" }""";
 
-    private static readonly ReferencePage Page = new("docs/node-file.md");
+    private static readonly ReferencePage Page = new("docs/cluster.md");
 
-    public static TheoryData<string> Tables => [.. Objects.Select(known => known.Table)];
-
-    [Theory]
-    [MemberData(nameof(Tables))]
-    public void Every_field_that_the_reader_knows_is_in_its_table(string table)
-    {
-        const string Allowed = "allowed here: ";
-        var known = Files(table)
-            .Select(file => Assert.Single(file.FaultsWith("?", "1")))
-            .SelectMany(fault => fault.Split(Allowed)[1].Split(", "));
-
-        Page.Names(table, known.Distinct());
-    }
+    [Fact]
+    public void Every_field_that_the_reader_knows_is_in_the_table() =>
+        Page.Names(Table, FieldsAt("").Distinct());
 
     [Theory]
-    [MemberData(nameof(Tables))]
-    public void A_field_is_required_where_its_table_says_so(string table) => Page.HasNo(
-        from row in Page.RowsBelow(table)
-        from file in Files(table)
+    [InlineData("tls")]
+    [InlineData("topology")]
+    [InlineData("topology.datacenters.0")]
+    [InlineData("topology.gates.0")]
+    [InlineData("topology.datacenters.0.managers.0")]
+    public void Every_inner_field_is_in_the_example_or_the_text(string place) => Page.HasNo(
+        from field in FieldsAt(place).Distinct()
+        where !Page.Text.Contains($"\"{field}\":", StringComparison.Ordinal)
+        where !Page.Text.Contains($"`{field}`", StringComparison.Ordinal)
+        select $"it does not name {field} of {place}");
+
+    [Fact]
+    public void A_field_is_required_where_the_table_says_so() => Page.HasNo(
+        from row in Page.RowsBelow(Table)
+        from file in Files("")
         let isRequired = file.FaultsWith(row.Name, null).Any(
             fault => fault.Contains($".{row.Name}: is missing", StringComparison.Ordinal))
-        where isRequired != IsRequired(row.Cells[1], file.Role)
+        where isRequired != IsRequired(row.Cells[0], file.Role)
         select $"{row.Name} is {(isRequired ? "" : "not ")}required on {file.Role}s");
 
     [Theory]
-    [MemberData(nameof(Tables))]
-    public void A_wrong_value_is_refused_with_the_limits_of_the_table(string table) => Page.HasNo(
-        from row in Page.RowsBelow(table)
-        where row.Cells[2] is not ("" or "see below")
-        where !Files(table).SelectMany(file => file.FaultsWith(row.Name, "[]"))
-            .Any(fault => fault.Contains(row.Cells[2], StringComparison.Ordinal))
-        select $"{row.Name} has other limits than {row.Cells[2]}");
-
-    [Theory]
-    [MemberData(nameof(Tables))]
-    public void Every_example_in_a_table_is_valid(string table) => Page.HasNo(
-        from row in Page.RowsBelow(table)
-        where row.Cells[3].StartsWith('`')
-        where Files(table).All(file => file.FaultsWith(row.Name, row.Cells[3].Trim('`')).Length > 0)
-        select $"the example of {row.Name} is not valid");
-
-    [Fact]
-    public void The_defaults_of_a_topology_are_those_of_its_table()
+    [InlineData("ledgerGroups")]
+    [InlineData("replicasPerGroup")]
+    public void The_defaults_of_a_topology_are_those_of_the_page(string field)
     {
         var topology = new FileObject("gate", "topology");
-        Page.HasNo(
-            from row in Page.RowsBelow("topology")
-            where char.IsAsciiDigit(row.Cells[1][0])
-            where GroupsOf(topology.With(row.Name, row.Cells[1])) != GroupsOf(topology.With(row.Name, null))
-            select $"{row.Name} has another default than {row.Cells[1]}");
+        var row = Page.RowsBelow("The cluster file").Single(row => row.Name == field);
+
+        Assert.Equal(
+            GroupsOf(topology.With(field, null)),
+            GroupsOf(topology.With(field, row.Cells[0].Split("default ")[1])));
     }
 
     [Fact]
-    public void The_file_at_its_beginning_is_valid()
+    public void The_example_is_valid()
     {
         var lines = Page.Text.Split('\n').SkipWhile(line => line != "{").TakeWhile(line => line != "```");
 
         Assert.Equal("gate-1", Parse(string.Join('\n', lines)).Id.Name);
     }
 
-    private static IEnumerable<FileObject> Files(string table) =>
-        from role in Roles
-        from place in Objects.Single(known => known.Table == table).Places
-        select new FileObject(role, place);
+    private static IEnumerable<FileObject> Files(string place) =>
+        Roles.Select(role => new FileObject(role, place));
 
-    private static bool IsRequired(string absent, string role) =>
-        absent == "required" || absent.Contains($"{role}s", StringComparison.Ordinal);
+    private static IEnumerable<string> FieldsAt(string place) => Files(place)
+        .SelectMany(file => Assert.Single(file.FaultsWith("?", "1")).Split("allowed here: ")[1].Split(", "));
+
+    private static bool IsRequired(string roles, string role) =>
+        roles == "all" || roles.Contains($"{role}s", StringComparison.Ordinal);
 
     private static (int Groups, int Replicas) GroupsOf(string file) =>
         (Parse(file).Topology.LedgerGroups, Parse(file).Topology.ReplicasPerGroup);

@@ -12,7 +12,7 @@ public sealed class SettingsReferenceTests
     [Fact]
     public void The_manual_has_the_row_of_every_setting()
     {
-        var pages = DecisionPageTests.Pages.Append("settings.md")
+        var pages = DecisionPageTests.Pages.Append("cluster.md")
             .ToDictionary(page => page, page => Manual.TextOf(page).Split('\n').ToList());
         var names = AllSettings.Describe().SelectMany(all => all).Select(setting => setting.Name).ToList();
         foreach (var lines in pages.Values)
@@ -24,7 +24,7 @@ public sealed class SettingsReferenceTests
             {
                 var near = ofRecord.Take(index + 1).Reverse().Concat(ofRecord).Select(Find)
                     .FirstOrDefault(place => place.Lines is not null);
-                Assert.True(near.Lines is not null, $"Add a table with {setting.Name} to settings.md");
+                Assert.True(near.Lines is not null, $"Add a table with {setting.Name} to cluster.md");
                 var row = $"| `{setting.Name}` | {setting.Default} | {setting.Allowed} | {setting.About} |";
                 if (NameIn(near.Lines[near.At]) == setting.Name) near.Lines[near.At] = row;
                 else near.Lines.Insert(near.At + 1, row);

@@ -213,8 +213,8 @@ public sealed class SetupTests : IDisposable
     {
         var ended = await _folder.TrySetUpAsync($"{Cluster}unknown: 1");
 
-        new ReferencePage("docs/cluster-file.md").Names(
-            "Cluster", ended.Error.Trim().Split("allowed here: ")[1].Split(", "));
+        new ReferencePage("docs/cluster.md").Names(
+            "The cluster file", ended.Error.Trim().Split("allowed here: ")[1].Split(", "));
     }
 
     private static string Changed(string old, string text) =>
