@@ -117,7 +117,8 @@ internal static class SetupCommand
         if (changes.Added.Contains($"{host}/{Bundle.Nodes}"))
             return isResized
                 ? "new; copy it to the host, and run 'hyperscale up' there after the resize"
-                : "new; copy it to the host, and run 'hyperscale up' there";
+                : "new; copy it to the host, and run 'hyperscale up' there, "
+                    + "with --init if its cluster or datacenter is new";
         var touched = changes.Added.Concat(changes.Changed)
             .Where(file => file.StartsWith($"{host}/", StringComparison.Ordinal)).ToList();
         if (touched.Count == 0) return "unchanged";
