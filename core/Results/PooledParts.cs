@@ -63,8 +63,8 @@ internal static class PooledParts
     // A gate cannot read a part with larger counts.
     private static bool IsWithinLimits(AttemptStats stats) =>
         stats.Steps.Concat(stats.Groups).All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
-        && stats.Stages.SelectMany(stage => stage.Steps).All(
-            step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        && stats.Stages.SelectMany(stage => stage.Steps)
+            .All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
         && stats.Stages.All(stage => stage.Steps.Sum(step => step.Requests) <= JobLimits.CountMax)
         && stats.Groups.Sum(group => group.Requests) <= JobLimits.CountMax
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)

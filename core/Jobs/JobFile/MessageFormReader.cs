@@ -24,8 +24,8 @@ internal static class MessageFormReader
     private static Heartbeat? ReadHeartbeat(JsonFields socket)
     {
         if (socket.Find("heartbeat") is not { } at || at.Fields() is not { } fields) return null;
-        if (socket.Find("url") is null) at.Fault(
-            "holds for a whole WebSocket; move it to the step that has the url");
+        if (socket.Find("url") is null)
+            at.Fault("holds for a whole WebSocket; move it to the step that has the url");
 
         var heartbeat = new Heartbeat(ReadText("ping"), ReadText("pong"));
         if (heartbeat.Ping is not "" && heartbeat.Ping.All(letter => letter == '*'))

@@ -66,14 +66,13 @@ internal sealed class ThresholdReader
     private static List<WorkflowSpec> KeepWithStage(JsonValue at, string name, List<WorkflowSpec> workflows)
     {
         var kept = workflows.FindAll(workflow => workflow.Stages.Any(stage => stage.Name == name));
-        var known = workflows.SelectMany(workflow => workflow.Stages).Select(
-            stage => stage.Name).OfType<string>();
-        if (kept.Count == 0) at.RefuseName(
-            "the name of a stage, such as { name: peak, duration: 1m, vus: 9 }", name, known);
-        else if (!kept.Exists(
-            workflow => NamedStages.Of(workflow).TimeIn(name, workflow.Duration) > Duration.Zero))
-            at.Fault("names a stage that takes no time, or is part of the warm-up; name another one");
+        var known = workflows.SelectMany(workflow => NamedStages.Of(workflow).Names);
+        if (kept.Count == 0) at.RefuseName("the name of a stage", name, known);
+        else if (!kept.Exists(HasTime)) at.Fault("takes no time, or is part of the warm-up; name another");
         return kept;
+
+        bool HasTime(WorkflowSpec workflow) =>
+            NamedStages.Of(workflow).TimeIn(name, workflow.Duration) > Duration.Zero;
     }
 
     // Not a fault, because such jobs have been accepted.

@@ -12,6 +12,7 @@ internal static class DefaultThresholds
     public const string Assets = "errorRate of assets";
 
     private const string Errors = "errorRate";
+    private const string ErrorsElsewhere = "errorRate of other stages";
     private const string ErrorsAtPeak = "errorRate at peak load";
 
     /// <param name="own">The verdicts on the job's thresholds.</param>
@@ -26,7 +27,8 @@ internal static class DefaultThresholds
         if (job.Spec.DefaultErrorRate is { } limit)
         {
             var unlimited = workflows.Where(errors => !errors.HasOwnLimit);
-            verdicts.AddRange(JudgeSum(Errors, limit, unlimited.SelectMany(errors => errors.ListErrors())));
+            var metric = unlimited.Any(errors => errors.HasStageLimit) ? ErrorsElsewhere : Errors;
+            verdicts.AddRange(JudgeSum(metric, limit, unlimited.SelectMany(errors => errors.ListErrors())));
             verdicts.AddRange(JudgeEnd(job));
         }
 
@@ -64,6 +66,7 @@ internal static class DefaultThresholds
         return
         [
             .. JudgeEach(Errors, limit, steps, alwaysMin),
+            .. JudgeEach(Errors, limit, isSumCrossed ? [] : errors.ListBroken(), alwaysMin),
             .. JudgeEach(ErrorsAtPeak, limit, atPeak, alwaysMin: int.MaxValue),
             .. JudgeEach(Redirects, limit, errors.ListRedirects(), alwaysMin: 1),
             .. assets,
@@ -109,7 +112,7 @@ internal static class DefaultThresholds
     private static ThresholdVerdict CreateVerdict(string metric, long limit, StepErrors step, bool isCrossed)
     {
         var text = string.Create(CultureInfo.InvariantCulture, $"{metric} < {limit / 1e6m:0.######}");
-        var kind = metric is Errors or ErrorsAtPeak ? ThresholdMetric.ErrorRate : ThresholdMetric.Requests;
+        var kind = metric is Redirects or Assets ? ThresholdMetric.Requests : ThresholdMetric.ErrorRate;
         var threshold = new Threshold(kind, ThresholdOperator.Below, limit, text) { Step = step.Step };
         var share = (Int128)step.Failed * LoadGap.Whole / Math.Max(1, step.Requests);
         return new ThresholdVerdict(threshold, share, isCrossed) { IsDefault = true };

@@ -49,9 +49,17 @@ internal sealed class WorkflowErrors
 
     /// <summary>The errors of each step that has no limit of its own, outside of the stages that have one.
     /// </summary>
-    public IEnumerable<StepErrors> ListErrors() =>
-        Count(counts => counts.Errors).Where(step => !HasOwnThreshold(step.Step)).Select(
-            WithoutLimitedStages);
+    public IEnumerable<StepErrors> ListErrors() => Count(counts => counts.Errors)
+        .Where(step => !HasOwnThreshold(step.Step))
+        .Select(WithoutLimitedStages);
+
+    /// <summary>The steps that always fail, and whose only limit is a number for many steps. Whoever allows
+    /// fifty errors does not mean that nobody can pay.</summary>
+    public IEnumerable<StepErrors> ListBroken() => Count(counts => counts.Errors).Where(step =>
+        step.Failed >= step.Requests && HasCountLimit && !HasOwnRate(step.Step));
+
+    /// <summary>Whether a threshold on a stage takes its errors out of <see cref="ListErrors"/>.</summary>
+    public bool HasStageLimit => _ofStages.Count > 0;
 
     public IEnumerable<StepErrors> ListRedirects() =>
         Count(counts => counts.Traffic?.UnexpectedRedirects ?? (counts as StepStats)?.ScriptRedirects ?? 0);
@@ -144,13 +152,17 @@ internal sealed class WorkflowErrors
         };
     }
 
-    private bool HasOwnThreshold(string? name)
+    private bool HasCountLimit =>
+        _limits.Exists(limit => limit is { Step: null, Metric: ThresholdMetric.Errors });
+
+    // No other step can dilute a number of errors.
+    private bool HasOwnThreshold(string? name) => HasCountLimit || HasOwnRate(name);
+
+    private bool HasOwnRate(string? name)
     {
         // An error ends an iteration of a job file, but a script goes on.
         if (JudgesIterations && Workflow.Tool is null) return true;
-        // No other step can dilute these.
-        if (_limits.Exists(
-            limit => limit is { IsForEachStep: true } or { Step: null, Metric: ThresholdMetric.Errors }))
+        if (_limits.Exists(limit => limit is { IsForEachStep: true, Metric: ThresholdMetric.ErrorRate }))
             return true;
         var groups = FindStep(name)?.Loops.Select(loop => loop.Name) ?? [];
         return _limits.Exists(limit => limit.Step is { } step && (step == name || groups.Contains(step)));

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Shell.Cli.Terminal;
 
@@ -17,38 +18,57 @@ internal static partial class EnvironmentFile
         var utf8 = SavedText.ToUtf8(saved, out fault) ?? throw Refuse(file, fault);
         var text = Encoding.UTF8.GetString(utf8.Span).ReplaceLineEndings("\n");
         var isYaml = Path.GetExtension(file).ToUpperInvariant() is ".YAML" or ".YML" or ".JSON";
-        return (isYaml ? ReadYaml(file, text) : ReadLines(file, text)).Reverse();
+        return (isYaml ? ReadYaml(file, text) : ReadLines(file, text)).AsEnumerable().Reverse();
     }
 
-    private static IEnumerable<SavedValue> ReadLines(string file, string text)
+    private static List<SavedValue> ReadLines(string file, string text)
     {
-        var end = 0;
+        var (values, end) = (new List<SavedValue>(), 0);
+        var earlier = new Dictionary<string, string>();
         foreach (Match line in Line().Matches(text))
         {
-            end = line.Index + line.Length;
-            if (line.Groups["name"] is not { Success: true, Value: var name }) continue;
+            if (line.Groups["name"] is { Success: true, Value: var name })
+            {
+                var value = line.Groups["escaped"].Success
+                    ? EscapeOrReference().Replace(line.Groups["escaped"].Value, Replace)
+                    : line.Groups["plain"].Value + Reference().Replace(line.Groups["value"].Value, Replace);
+                if (value.Length > JobLimits.VariableLengthMax) throw RefuseLine("is too long");
 
-            var value = line.Groups["escaped"] is { Success: true, Value: var escaped }
-                ? Escape().Replace(escaped, found => found.Value == "\\n" ? "\n" : found.Value[1..])
-                : line.Groups["value"].Value;
-            yield return new SavedValue(name, value, file);
+                values.Add(new SavedValue(name, earlier[name] = value, file) { IsPlainText = true });
+            }
+
+            end = line.Index + line.Length;
         }
 
-        if (end < text.Length)
-            throw Refuse(file, $"line {text.AsSpan(0, end).Count('\n') + 1} is not NAME=VALUE, or lacks its "
-                + "closing quote; a file in YAML must end with .yaml");
+        return end == text.Length
+            ? values
+            : throw RefuseLine("is not NAME=VALUE, or lacks its closing quote; a YAML file ends with .yaml");
+
+        string Replace(Match found) => found.Groups["name"] is { Success: true, Value: var other }
+            ? earlier.GetValueOrDefault(other) ?? Environment.GetEnvironmentVariable(other)
+                ?? throw RefuseLine("names a variable that is not set; for plain text, use single quotes")
+            : found.Value == "\\n" ? "\n" : found.Value[1..];
+
+        CliException RefuseLine(string fault) =>
+            Refuse(file, $"line {text.AsSpan(0, end).Count('\n') + 1} {fault}");
     }
 
-    private static IEnumerable<SavedValue> ReadYaml(string file, string text)
+    private static List<SavedValue> ReadYaml(string file, string text)
     {
-        if (YamlReader.Read(text, out var fault) is not YamlNode.Map root)
-            throw Refuse(
-                file, fault == "" ? "has no names and values; write lines such as tenant: acme" : fault);
+        var root = YamlReader.Read(text, out var fault) ?? throw Refuse(file, fault);
+        if (root is not YamlNode.Map { Fields: var fields })
+            throw Refuse(file, "has no names and values; write lines such as tenant: acme");
 
-        return root.Fields.SelectMany(
-            field => field is { Name: "variables" or "secrets", Value: YamlNode.Map part }
-            ? part.Fields.Select(inner => ReadField(file, inner) with { IsSecret = field.Name == "secrets" })
-            : [ReadField(file, field)]);
+        var values = new List<SavedValue>();
+        foreach (var field in fields)
+        {
+            var section = field.Name is "variables" or "secrets" ? field.Value as YamlNode.Map : null;
+            var isSecret = section is not null && field.Name == "secrets";
+            foreach (var inner in section?.Fields ?? [field])
+                values.Add(ReadField(file, inner) with { IsSecret = isSecret });
+        }
+
+        return values;
     }
 
     private static SavedValue ReadField(string file, YamlField field)
@@ -66,13 +86,16 @@ internal static partial class EnvironmentFile
     [GeneratedRegex(
         """
         \G[ \t]*(?>(export[ \t]+)?(?<name>[\w.-]+)[ \t]*=
-            ( [ \t]*'(?<value>[^']*)' | [ \t]*"(?<escaped>(\\.|[^"\\])*)"
+            ( [ \t]*'(?<plain>[^']*)' | [ \t]*"(?<escaped>(\\.|[^"\\])*)"
             | (?![ \t]*['"])([ \t]*(?=[^\s\#]))?(?<value>((?![ \t]\#)[^\n])*(?<![ \t])|) ) )?
         [ \t]*(\#[^\n]*)?(\n|\z)
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Line();
 
-    [GeneratedRegex("""\\[n"\\$]""")]
-    private static partial Regex Escape();
+    [GeneratedRegex(@"\$\{(?<name>\w+)\}")]
+    private static partial Regex Reference();
+
+    [GeneratedRegex("""\\[n"\\$]|\$\{(?<name>\w+)\}""")]
+    private static partial Regex EscapeOrReference();
 }

@@ -46,8 +46,8 @@ internal static class JobSuite
         if (!pattern.Contains('*', StringComparison.Ordinal) || !Directory.Exists(searched))
             return [argument];
 
-        return Directory.GetFiles(searched, pattern).Select(
-            file => Path.Combine(folder, Path.GetFileName(file)))
+        return Directory.GetFiles(searched, pattern)
+            .Select(file => Path.Combine(folder, Path.GetFileName(file)))
             .Order(StringComparer.Ordinal).DefaultIfEmpty(argument);
     }
 }

@@ -31,7 +31,8 @@ internal sealed class LocalJob
         (Name, _changes, _words) = (file, changes, words ?? ClientWords.CommandLine);
         _text = JobText.Of(file, saved);
         _folder = new WrittenFiles(file, folder, _text.Json);
-        _composed = new ComposedJob(_text.Json, _folder, changes.Saved, changes.Scale);
+        List<string> names = [.. changes.Variables.Select(variable => variable.Name)];
+        _composed = new ComposedJob(_text.Json, _folder, changes.Saved, names, changes.Scale);
 
         var given = changes.Variables.Where(variable => HasVariable(variable.Name)
             ? _composed.Unused.All(unused => unused.Name != variable.Name)
@@ -197,11 +198,13 @@ internal sealed class LocalJob
         var uses = new List<JobFileUse>();
         Bytes = JsonText.Plain(_filled);
         _urls.Clear();
-        faults.AddRange(_unfilled);
+        // Other workflows may lack their secrets.
+        var isChoice = _changes.Workflows.Count > 0;
+        if (!isChoice) faults.AddRange(_unfilled);
         var spec = JobSpecReader.Read(
             _filled, target, faults, notes, uses, _urls, new ResponseQueries(), _words);
-        if (faults.Count == 0 && spec is not null && _changes.Workflows.Count > 0)
-            spec = ChooseWorkflows(spec, target, faults, notes, uses);
+        if (isChoice && spec is not null) spec = ChooseWorkflows(spec, target, faults, notes, uses);
+        else if (isChoice) faults.AddRange(_unfilled);
 
         // What the job describes itself is not read here: the gates have it.
         var described = spec?.Files ?? [];
@@ -223,7 +226,9 @@ internal sealed class LocalJob
                 + string.Join(", ", known.Select(other => $"'{other}'"))));
         if (faults.Count > 0) return null;
 
-        Bytes = WorkflowChoice.Keep(_filled, _changes.Workflows, target, notes);
+        List<JobFault> unfilled = [.. _unfilled];
+        Bytes = WorkflowChoice.Keep(_filled, _changes.Workflows, target, notes, unfilled);
+        faults.AddRange(unfilled);
         var kept = new List<JobFileUse>();
         _urls.Clear();
         var spec = JobSpecReader.Read(Bytes, target, faults, [], kept, _urls, words: _words);

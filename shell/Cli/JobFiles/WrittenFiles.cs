@@ -71,7 +71,7 @@ internal sealed class WrittenFiles(string file, string folder, ReadOnlyMemory<by
         if (FindLine(place) is { } own) lines.Add($"line {own}");
         for (var call = place.Caller; call is not null; call = call.Caller)
             lines.Add($"called in {NameOf(call)}{(FindLine(call) is { } line ? $", line {line}" : "")}");
-        return $"{NameOf(place)}: {place.Path}: {message}{(lines is [] ? "" : $" ({string.Join(
-            "; ", lines)})")}";
+        var where = lines is [] ? "" : $" ({string.Join("; ", lines)})";
+        return $"{NameOf(place)}: {place.Path}: {message}{where}";
     }
 }

@@ -37,8 +37,8 @@ internal static class SuiteSummary
         if (job.Status is not { } status) return $"no result: {job.Fault}";
 
         var report = EndedReport.Of(status);
-        var conclusion = ConclusionText.Of(report)?.Text.Replace(
-            "conclusion: ", "", StringComparison.Ordinal);
-        return job.Fault is null ? conclusion ?? "" : $"{conclusion}; {job.Fault}";
+        var line = ConclusionText.Of(report)?.Text ?? "";
+        var conclusion = line.Replace("conclusion: ", "", StringComparison.Ordinal);
+        return job.Fault is null ? conclusion : $"{conclusion}; {job.Fault}";
     }
 }

@@ -135,8 +135,8 @@ internal sealed class RequestLogWriter : IDisposable
         WriteText(
             "step"u8, _scenario.Steps[request.Step].Name is { Length: > 0 } name ? name : _workflow.Name);
         if (request.Status != 0) _json.WriteNumber("status"u8, request.Status);
-        if (request.Latency is { } latency) _json.WriteNumber(
-            "latencyMs"u8, latency.Nanoseconds / 1000 / 1000m);
+        if (request.Latency is { } latency)
+            _json.WriteNumber("latencyMs"u8, latency.Nanoseconds / 1000 / 1000m);
         WriteText("error"u8, request.Error);
         WriteText("softError"u8, request.SoftError);
         if (request.Trace is { } trace) _json.WriteString("traceId"u8, trace.Id);

@@ -126,7 +126,7 @@ public sealed class JobFileTests : IDisposable
         var missing = Path.Combine(Path.GetTempPath(), "no-such-file.sh");
         Assert.Equal(
             (2, $"hyperscale: {_file}: $.files[0]: names {missing}, which does not exist; "
-                + "files are looked for in the folder of the job file (line 3)\n"),
+                + "files are looked for beside the file that names them (line 3)\n"),
             (result.Code, result.Error));
     }
 

@@ -96,7 +96,7 @@ public sealed class ClientValues(
         if (source is not null && TrimSavedLine(environment(source) ?? "") is { Length: > 0 } set)
             return new Value(set, isSecret);
         if (saved.Find(value => value.Text != "" || !(isSecret || value.IsOnlyForEnv)) is { } line)
-            return new Value(line.Text, isSecret);
+            return new Value(isSecret ? line.Text : line.Template, isSecret);
         return fields is not null && sources is [] or ["env"]
             ? FindDefault(name, fields, source, isSecret, findings)
             : null;

@@ -19,7 +19,7 @@ public class ClientWords
 
     public virtual string Authority => "--ca FILE";
 
-    public virtual string WhereFilesAre => "files are looked for in the folder of the job file";
+    public virtual string WhereFilesAre => "files are looked for beside the file that names them";
 
     /// <summary>Where the rest of a brief result is.</summary>
     public virtual string Details => "--verbose or the report";

@@ -58,6 +58,10 @@ internal sealed record JobValues(
             : null;
     }
 
+    /// <summary>The first plain name in the text that the job does not define; null without one.</summary>
+    public string? FindUnknown(string written) => Scope().Behind(UnfilledTexts.NamesIn(written))
+        .FirstOrDefault(name => IsName(name) && name != "TARGET" && !Has(name));
+
     /// <summary>Whether the job defines the value that a placeholder names.</summary>
     public bool Has(string name) => BuiltIn.Contains(name)
         || Variables.Any(variable => variable.Name == name)

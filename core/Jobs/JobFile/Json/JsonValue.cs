@@ -192,7 +192,7 @@ internal readonly struct JsonValue(
         if (Text() is null || !IsFilled(out var text)) return null;
         UseText("", TextUse.Filled);
         if (!text.Contains("${", StringComparison.Ordinal) && text.Length <= Max) return text;
-        Unreadable($"is {Found}, which cannot be computed from the job's constant variables");
+        Unreadable($"is {Found}{WhyNotConstant(text)}");
         return null;
     }
 
@@ -306,8 +306,12 @@ internal readonly struct JsonValue(
     private string Shown(string text) => FoundText.Quoted(text)
         + (shape?.TakesVariables != true || !text.Contains("${", StringComparison.Ordinal) ? ""
             : findings.Values?.Fixed(text) is not { } filled
-                ? ", which cannot be computed from the job's constant variables"
+                ? WhyNotConstant(text)
             : $", which gives {FoundText.Quoted(filled)}{(HasFraction(filled) ? " (see round())" : "")}");
+
+    private string WhyNotConstant(string text) => findings.Values?.FindUnknown(text) is { } name
+        ? $", but {FoundText.Shown(name)} has no value (see variables, {findings.Words.Variables} and --env)"
+        : ", which cannot be computed from the job's constant variables";
 
     private static bool HasFraction(string text) => TryParse(text, out var number) && number % 1 != 0;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Jobs.JobFile.Parts;
@@ -29,38 +28,12 @@ internal sealed class FlowCalls
 
     public JobNode Expand()
     {
-        var job = Expand(_job.With("flows", null), JobSpecReader.Shape, new FlowValues(_variables, _names))
-            .Change("workflows", workflows => workflows.ChangeItems(
-                workflow => NumberRepeatedNames(workflow, "setup", "steps")));
-        job = NumberRepeatedNames(NumberRepeatedNames(job, "before"), "after");
+        var none = new FlowValues(_variables, _names, _composition);
+        var job = Expand(_job.With("flows", null), JobSpecReader.Shape, none);
         if (_variables.Added is []) return job;
 
         var added = new JobNode.Map(_variables.Added, job.Place);
         return job.With("variables", Overlay.Merge(added, job["variables"] ?? added));
-    }
-
-    // A flow can be called twice, but each step needs its own name.
-    private static JobNode NumberRepeatedNames(JobNode owner, params string[] lists)
-    {
-        var taken = new SortedKeys<string>();
-        var lastNumbers = new SortedMap<string, int>();
-        // The names that the user has written outside of flows stay, so they are collected first.
-        foreach (var isInFlow in (bool[])[false, true])
-        {
-            foreach (var list in lists)
-                owner = owner.Change(list, steps => steps.ChangeSteps(step => step.Change("name", Number)));
-
-            JobNode Number(JobNode name)
-            {
-                if (name.Scalar is not { } written || isInFlow == (name.Place.Caller is null)) return name;
-                if (taken.Add(written) || !isInFlow) return name;
-
-                var number = lastNumbers[written] = lastNumbers.GetValueOrDefault(written, 1) + 1;
-                return new JobNode.Text($"{written} ({number})", name.Place);
-            }
-        }
-
-        return owner;
     }
 
     private JobNode Expand(JobNode node, JobFileShape? shape, FlowValues values)
@@ -96,14 +69,15 @@ internal sealed class FlowCalls
         _bytes += 1 + (node.Scalar?.Length ?? node.Fields.Sum(field => field.Name.Length));
         if (_bytes > JobLimits.SpecBytesMax)
             _composition.Fail(
-                node with { Place = caller }, $"makes the job larger than {JobLimits.SpecBytesMax} "
-                + "bytes with its flows written out; use repeat or forEach");
+                node with { Place = caller },
+                $"makes the job larger than {JobLimits.SpecBytesMax} bytes with its flows written out; use "
+                    + "repeat or forEach");
         return node;
     }
 
     private JobNode FindFile(JobNode.Text named, JobFileShape shape, FlowValues values)
     {
-        var writer = (values.FindWhole(named.Value) ?? named).Place.File;
+        var writer = (values.FindWhole(named) ?? named).Place.File;
         var written = values.FillPlainly(named.Value);
         var path = PartPath.Resolve(written, writer, _composition.Folder.FullPath);
         // The reader says what is wrong with a name. Only included files reach out of the job's folder.
@@ -124,15 +98,19 @@ internal sealed class FlowCalls
 
     private List<JobNode> ExpandStep(JobNode step, JobFileShape shape, FlowValues values)
     {
-        if (step["flow"] is null) return [Expand(step, shape, values)];
+        var call = Expand(step.With("with", null), shape, values);
+        if (step["with"] is { } with) call = call.With("with", PassOn(with, shape.Field("with"), values));
+        if (call["flow"] is not { } named)
+        {
+            values.Pass(call);
+            return [call];
+        }
 
-        var call = Expand(step, shape, values);
-        if (call["flow"] is not { } named || FindFlow(call, named) is not { } flow) return [];
+        if (FindFlow(call, named) is not { } flow) return [];
 
-        var given = new FlowValues(_variables, _names)
+        var given = new FlowValues(_variables, _names, _composition)
         {
             Outer = values,
-            Flow = flow.Name,
             Caller = call.Place,
             Given = call["with"]?.Fields ?? [],
         };
@@ -142,10 +120,14 @@ internal sealed class FlowCalls
         _open.RemoveAt(_open.Count - 1);
 
         var list = new JobNode.List(steps, call.Place);
-        CheckValues(given, list);
+        CheckValues(flow.Name, given, list);
         var group = call.With("flow", null).With("with", null);
         return group.Fields is [] ? steps : [group.With("steps", list)];
     }
+
+    // A value that is only handed on stays what it is, and needs no variable of its own.
+    private JobNode PassOn(JobNode with, JobFileShape? shape, FlowValues values) =>
+        with.ChangeFields(field => values.FindWhole(field.Value) ?? Expand(field.Value, shape?.Each, values));
 
     private NodeField? FindFlow(JobNode call, JobNode named)
     {
@@ -165,14 +147,18 @@ internal sealed class FlowCalls
             _composition.Fail(named, $"is inside {DepthMax} other calls; call fewer flows from flows");
         else if (call["with"] is { } with and not JobNode.Map)
             _composition.Fail(with, "is no object; write names and values, such as { user: anna }");
-        else if (call["steps"] is { } steps)
-            _composition.Fail(steps, "does not go with flow; put it into a step of its own");
+        else if (call.Fields.FirstOrDefault(field => !BelongsToCall(field.Name)).Value is { } other)
+            _composition.Fail(
+                other, "does not go with flow; write it in a step of the flow, or as a value under with");
         return _composition.Fault is null ? found[0] : null;
     }
 
+    private static bool BelongsToCall(string field) =>
+        field is "flow" or "with" || (field != "steps" && StepGroup.Declared.Has(field));
+
     /// <summary>A value that has no effect, or only in part, would send other requests than the user means.
     /// </summary>
-    private void CheckValues(FlowValues values, JobNode steps)
+    private void CheckValues(string flow, FlowValues values, JobNode steps)
     {
         if (values.Given is []) return;
 
@@ -186,12 +172,13 @@ internal sealed class FlowCalls
                 values.OfJob.Contains(variable.Name) && _names.ListUsed(variable.Value).Contains(name));
             if (computed?.Name is { } other)
                 _composition.Fail(
-                    value, $"does not reach the variable {other}, which the flow uses and which "
-                    + $"has the job's ${{{name}}}; compute that value in the flow's steps");
+                    value,
+                    $"does not reach the variable {other}, which the flow uses and which "
+                        + $"has the job's ${{{name}}}; compute that value in the flow's steps");
         }
 
         foreach (var (name, value) in values.Unused)
-            _composition.Fail(value, $"is not used by the flow {FoundText.Quoted(values.Flow)}; remove it"
+            _composition.Fail(value, $"is not used by the flow {FoundText.Quoted(flow)}; remove it"
                 + NearestName.Hint(name, values.OfJob));
     }
 }

@@ -61,7 +61,7 @@ internal abstract record JobNode(JobPlace Place)
     public JobNode With(string name, JobNode? value)
     {
         if (this is not Map) return this;
-        if (value is null) return new Map([.. Fields.Where(field => field.Name != name)], Place);
+        if (value is null) return KeepFields(field => field.Name != name);
 
         return Fields.Any(field => field.Name == name)
             ? ChangeFields(field => field.Name == name ? value : field.Value)
@@ -75,6 +75,12 @@ internal abstract record JobNode(JobPlace Place)
     public JobNode ChangeFields(Func<NodeField, JobNode> change) => this is Map
         ? new Map([.. Fields.Select(field => field with { Value = change(field) })], Place)
         : this;
+
+    public JobNode KeepFields(Func<NodeField, bool> isKept) =>
+        this is Map ? new Map([.. Fields.Where(isKept)], Place) : this;
+
+    public JobNode KeepItems(Func<JobNode, bool> isKept) =>
+        this is List ? new List([.. Items.Where(isKept)], Place) : this;
 
     public JobNode ChangeItems(Func<JobNode, JobNode> change) =>
         this is List ? new List([.. Items.Select(change)], Place) : this;

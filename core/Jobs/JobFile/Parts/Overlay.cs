@@ -45,9 +45,8 @@ internal static class Overlay
                 name == "headers" ? Merge(shared, own, ignoresCase: true) : own);
     }
 
-    private static JobNode WithoutHeader(JobNode request, string name) => request.Change(
-        "headers", headers => headers.Fields.Where(header => IsHeader(header, name))
-            .Aggregate(headers, (rest, header) => rest.With(header.Name, null)));
+    private static JobNode WithoutHeader(JobNode request, string name) =>
+        request.Change("headers", headers => headers.KeepFields(header => !IsHeader(header, name)));
 
     private static bool IsHeader(NodeField header, string name) =>
         header.Name.Equals(name, StringComparison.OrdinalIgnoreCase);

@@ -36,7 +36,6 @@ internal static class SharedHttp
         bool IsKnown(JobNode value) => names.ListUsed(value)
             .All(name => names.IsDeclared(name) || extracted.Contains(name) || name.All(char.IsAsciiDigit));
 
-        JobNode KeepKnown(JobNode map) => map.Fields.Where(field => !IsKnown(field.Value))
-            .Aggregate(map, (rest, field) => rest.With(field.Name, null));
+        JobNode KeepKnown(JobNode map) => map.KeepFields(field => IsKnown(field.Value));
     }
 }

@@ -22,6 +22,8 @@ internal sealed class ValueNames
         foreach (var (name, value) in job["variables"]?.Fields ?? []) _variables[name] = value;
     }
 
+    public void Declare(string name, JobNode value) => _variables[name] = value;
+
     public bool IsTable(string name) => _tables.Contains(name);
 
     public bool IsDeclared(string name) =>

@@ -92,8 +92,8 @@ internal static class RunCommand
     }
 
     private static IEnumerable<string> ListUnlogged(IEnumerable<JobSpec> jobs) => jobs
-        .SelectMany(job => job.Workflows).Where(
-            workflow => workflow.MakesLoad && workflow.Kind != WorkflowKind.Http)
+        .SelectMany(job => job.Workflows)
+        .Where(workflow => workflow.MakesLoad && workflow.Kind != WorkflowKind.Http)
         .Select(workflow => workflow.Name).Distinct();
 
     private static Option<string> OutDirectory() => new("--out")

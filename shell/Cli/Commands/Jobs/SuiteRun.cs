@@ -55,8 +55,9 @@ internal sealed class SuiteRun(JobRun run, string folder, IReadOnlyList<string> 
         {
             var faults = new List<JobFault>();
             var startsTarget = run.Cluster.GatesOf(run.Parsed) is null && job.AsksForBuiltIn(run.Target);
-            var spec = startsTarget ? job.Check(JobTarget.BuiltIn, faults, []) : job.Parse(
-                run.Target, faults, []);
+            var spec = startsTarget
+                ? job.Check(JobTarget.BuiltIn, faults, [])
+                : job.Parse(run.Target, faults, []);
             if (spec is not null) specs.Add(spec);
             messages.AddRange(faults.Select(fault => job.Told(fault.Path, fault.Message)));
         }
@@ -109,8 +110,8 @@ internal sealed class SuiteRun(JobRun run, string folder, IReadOnlyList<string> 
             return;
         }
 
-        var ended = results.Select(result => result.Status).OfType<StatusJson>().Select(
-            EndedReport.Of).ToList();
-        run.Context.Out.WriteLine(JsonSerializer.Serialize(ended, ApiJson.Indented.ListReportJson));
+        var ended = results.Select(result => result.Status).OfType<StatusJson>();
+        var all = ended.Select(EndedReport.Of).ToList();
+        run.Context.Out.WriteLine(JsonSerializer.Serialize(all, ApiJson.Indented.ListReportJson));
     }
 }

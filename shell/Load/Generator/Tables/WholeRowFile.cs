@@ -31,8 +31,8 @@ public sealed partial class WholeRowFile : IDisposable
         using var made = new WholeRowFile(file, order);
         var text = DataTable.Decode(file, saved, order.Encoding);
         if (DataTable.IsJson(text.Span)) made.AddJson(text.Span);
-        else if (made.FindHeader(text) is { } names) made.AddTable(
-            names, DataTable.Read(file, saved, names, order.Encoding).Rows);
+        else if (made.FindHeader(text) is { } names)
+            made.AddTable(names, DataTable.Read(file, saved, names, order.Encoding).Rows);
         else made.AddLines(text.Span);
         return made._lines.WrittenCount > 0
             ? made._lines.WrittenSpan.ToArray()
@@ -80,9 +80,7 @@ public sealed partial class WholeRowFile : IDisposable
     private void AddTable(List<string> names, IReadOnlyList<TypedValue[]> rows)
     {
         // A column has one type, so that the zip code 01234 is no string beside the number 12345.
-        var areLiterals = names.Select((_, column) => rows.All(
-            row => row[column].Text is "" or "true" or "false"
-                || JsonValues.IsNumber(row[column].Text))).ToList();
+        var areLiterals = names.Select((_, column) => rows.All(row => IsLiteral(row[column].Text))).ToList();
         foreach (var row in rows) AddRow(() => WriteWhole(row), () => WriteCells(row));
 
         void WriteWhole(TypedValue[] row)
@@ -109,6 +107,9 @@ public sealed partial class WholeRowFile : IDisposable
             }
         }
     }
+
+    private static bool IsLiteral(string value) =>
+        value is "" or "true" or "false" || JsonValues.IsNumber(value);
 
     private void AddJson(ReadOnlySpan<byte> text)
     {

@@ -55,8 +55,8 @@ internal sealed partial record SelectorNeeds(TagNeeds[] Matched, TagNeeds[] Arou
 
     public bool NamesContent { get; private init; }
 
-    public bool NamesSiblings { get; } = Matched.Concat(Around).Any(
-        part => part.Place == TagNeeds.AfterSibling);
+    public bool NamesSiblings { get; } =
+        Matched.Concat(Around).Any(part => part.Place == TagNeeds.AfterSibling);
 
     public bool NamesPlaces { get; } = Matched.Concat(Around).Any(part => part.Place != 0);
 

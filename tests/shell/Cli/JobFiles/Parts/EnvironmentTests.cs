@@ -20,6 +20,8 @@ public sealed class EnvironmentTests : IDisposable
     [InlineData("A='b \"#c' # why", "b \"#c")]
     [InlineData("A=\"b\\n\\\"c\nd\"", "b\n\"c\nd")]
     [InlineData("A=old\nA=new  ", "new")]
+    [InlineData("B=x y\nA=${B}/z", "x y/z")]
+    [InlineData("A='${B}'", "${B}")]
     public void A_line_is_read_as_other_tools_read_it(string text, string value) =>
         Assert.Equal(value, EnvironmentFile.Read(_desk.Write(".env", text)).First().Text);
 
@@ -44,6 +46,23 @@ public sealed class EnvironmentTests : IDisposable
             Assert.True(fault is null or CliException, $"{fault}");
         },
         iter: 300);
+
+    [Fact]
+    public void Only_the_last_word_of_a_name_makes_a_secret()
+    {
+        var file = _desk.Write(".env", "MAX_TOKENS='${vu}'\nTOKEN_URL=u\nDB_PASSWORD=p4ssword");
+
+        var job = _desk.Compose(
+            Start + "[{ url: 'http://a.test/${maxTokens}${tokenUrl}${db_password}${n}' }] }",
+            new() { Variables = [("n", "1")], Saved = [.. EnvironmentFile.Read(file)] });
+
+        AssertIs(
+            """
+            { "db_password": { "secret": true, "value": "p4ssword" }, "maxTokens": "$${vu}", "n": "1",
+              "tokenUrl": "u" }
+            """,
+            job["variables"]);
+    }
 
     [Fact]
     public void The_command_wins_over_the_environment_its_file_and_the_job()

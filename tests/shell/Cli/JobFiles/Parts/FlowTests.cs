@@ -30,13 +30,13 @@ public sealed class FlowTests : IDisposable
             include: p/flows.yaml
             """);
 
-        AssertIs("""{ "open-page": "a&b", "order-count": 3 }""", job["variables"]);
+        AssertIs("""{ "page-1": "a&b", "count-1": 3 }""", job["variables"]);
         AssertIs(
             """
-            [{ "name": "open", "url": "http://a.test/${open-page}?q=${upper(open-page)}", "think": "1s" },
+            [{ "name": "open", "url": "http://a.test/${page-1}?q=${upper(page-1)}", "think": "1s" },
              { "repeat": 2, "steps": [
                { "name": "open (2)", "url": "http://a.test/${vu}?q=${upper(vu)}", "think": "2s" },
-               { "url": "http://a.test/3", "bodyTemplate": { "text": "{\"n\": ${order-count}}" } }] }]
+               { "url": "http://a.test/3", "bodyTemplate": { "text": "{\"n\": ${count-1}}" } }] }]
             """,
             job["workflows"]![0]!["steps"]);
     }
@@ -53,6 +53,8 @@ public sealed class FlowTests : IDisposable
     [InlineData("{ flow: open, with: { page: 1, next: 1 } }", "job.yaml", "a name that the flow extracts")]
     [InlineData("{ flow: signed, with: { user: b } }", "job.yaml", "does not reach the variable sign")]
     [InlineData("{ url: 'http://a.test/', with: { a: 1 } }", "job.yaml", "needs flow")]
+    [InlineData("{ flow: open, think: 1s }", "job.yaml: $.workflows[0].steps[0].think", "not go with flow")]
+    [InlineData("{ flow: renew, with: { page: '${next}' } }", "job.yaml", "extracts before it uses")]
     public void A_wrong_call_is_refused(string step, string start, string part)
     {
         var (_, messages) = _desk.Check(Start + $$"""
@@ -60,12 +62,25 @@ public sealed class FlowTests : IDisposable
             flows:
               open: [{ url: 'http://a.test/${page}', extract: { next: $.n } }]
               loop: [{ flow: loop }]
+              renew: [{ flow: open }, { url: 'http://a.test/${page}' }]
               signed: [{ url: 'http://a.test/${user}?${sign}' }]
             variables: { user: a, sign: '${md5(user)}' }
             """);
 
         Assert.StartsWith(start, Assert.Single(messages), StringComparison.Ordinal);
         Assert.Contains(part, messages[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_threshold_on_a_step_judges_each_call()
+    {
+        var job = _desk.Compose(Start + """
+            [{ flow: find }, { flow: find }] }
+            flows: { find: [{ name: search, url: 'http://a.test/' }] }
+            thresholds: [{ condition: p95Ms < 9, step: search }]
+            """);
+
+        Assert.Equal(["search", "search (2)"], job["thresholds"]!.AsArray().Select(one => $"{one!["step"]}"));
     }
 
     [Fact]

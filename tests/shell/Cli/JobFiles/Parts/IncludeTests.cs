@@ -90,11 +90,12 @@ public sealed class IncludeTests : IDisposable
             """
             name: j
             data: { rows: rows.csv }
+            variables: { key: { env: UNSET_KEY, secret: true } }
             thresholds: [p95Ms < 9, { condition: errors < 1, step: fill },
                 { condition: errors < 2, workflow: b }]
             workflows:
             - { name: a, kind: http, vus: 1, iterations: 1,
-                steps: [{ name: fill, url: 'http://a.test/${rows.id}' }] }
+                steps: [{ name: fill, url: 'http://a.test/${rows.id}${key}' }] }
             - { name: b, kind: http, vus: 1, iterations: 1, dependsOn: [a], pause: 1s,
                 http: { url: 'http://a.test/' } }
             """,
@@ -102,6 +103,7 @@ public sealed class IncludeTests : IDisposable
 
         var job = file.CheckOrThrow(null);
         Assert.Equal(("b", 0), (Assert.Single(job.Workflows).Name, job.Workflows[0].DependsOn.Count));
+        Assert.Empty(file.Files);
         Assert.Equal(["p95Ms < 9", "errors < 2"], job.Thresholds.Select(threshold => threshold.Text));
         Assert.StartsWith(
             "job.yaml: $.thresholds[1]: is left out", Assert.Single(messages), StringComparison.Ordinal);

@@ -52,6 +52,19 @@ public sealed class SuiteTests : IDisposable
     }
 
     [Fact]
+    public async Task A_number_of_errors_allows_no_step_that_always_fails()
+    {
+        _desk.Write("part.yaml", "thresholds: [errors < 50]");
+        WriteJob("a.yaml", "{ url: '${TARGET}/' }, { name: pay, url: '${TARGET}/products/0' }");
+
+        var result = await CliCall.RunAsync(
+            "run", _desk.PathOf("a.yaml"), "--target", "builtin", "--out", _desk.PathOf("out"));
+
+        Assert.Equal(6, result.Code);
+        Assert.Contains("crossed: errorRate < 0.05 in step 'pay'", result.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task No_job_runs_while_one_is_invalid()
     {
         _desk.Write("part.yaml", "flows: {}");
