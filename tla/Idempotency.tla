@@ -1,12 +1,20 @@
 ---- MODULE Idempotency ----
 (* One key, at most one job: core/Decisions/IdempotentSubmissions, core/Nodes.
-   README.md maps actions to methods.
 
    Two gates keep one group's ledger; gate v % 2 leads it in view v. PerJobVsr gives what is used of
    replication here: one sequence of committed entries, and with a view change the first of the uncommitted
    entries survive and the rest are lost. A gate that still believes to lead can commit nothing; what it sends
    late is in cmds and answers already, as a message stays in its set and may arrive at any time, any number
-   of times, or never. A datacenter's ledger is replicated likewise: its actions are committed entries. *)
+   of times, or never. A datacenter's ledger is replicated likewise: its actions are committed entries.
+
+   Both gates get one key. Datacenters reserve, refuse, start and expire its slots. The start of a job
+   commits its key. The key is free again if the job is withdrawn before that. An entry after the job's end
+   expires it. In the code, a job's first Assign is part of the entry of its Submit.
+
+   Left out: jobs that wait for cores. The code also commits a key with SlotWaiting, so that the client
+   gets its answer while the job is in a queue; only the tests of core and the simulator check that. Also
+   left out: rejections, which make no job, and forgotten tombstones, after which an opaque key may name a
+   new job. *)
 EXTENDS Naturals, Sequences, FiniteSets
 CONSTANTS Datacenters, Payloads, MaxView, MaxInFlight, MaxSubmits, MaxEpoch, MaxJobs,
           Bug          \* "none", or the name of the rule that is broken
@@ -44,6 +52,7 @@ MayWithdraw(wl, wj) ==
   /\ wl.job[wj].st = "live"
   /\ (wl.key = "pending" /\ wl.job[wj].stage # "starting") \/ Bug = "WithdrawsWhatStarts"
 
+\* Code: LedgerReplicas.Route, JobLedger.Apply
 Apply(al, ae) ==
   CASE ae[1] = "create" /\ TakesKey(al) -> Created(al, ae[4])
     [] ae[1] = "assign" /\ IsAt(al, ae[2], ae[3] - 1, {"unassigned"}) ->
@@ -59,12 +68,14 @@ Apply(al, ae) ==
          [al EXCEPT !.key = "gone"]
     [] OTHER -> al
 
+\* Code: LedgerReplicas.Route, JobLedger.Apply
 Commit ==
   /\ props # <<>>
   /\ led' = Apply(led, Head(props)) /\ props' = Tail(props)
   /\ UNCHANGED <<view, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
 \* The first of what was proposed survive; the new primary leads when those are committed.
+\* Code: VsrReplica.StartViewWith, LedgerReplicas.Leads
 ViewChange == view < MaxView /\ \E kept \in 0..Len(props) :
   /\ view' = view + 1 /\ props' = <<>> /\ mine' = FALSE
   /\ led' = CASE kept = 0 -> led
@@ -80,6 +91,7 @@ Propose(pe) ==
 Unseen == IF Bug = "OnlyGateMemory" THEN ~mine ELSE led.key \in {"free", "gone"} /\ TakesKey(led)
 
 \* A submission of the key, by whatever gate it came.
+\* Code: GateKeys.OnSubmitted, GateKeys.OnChecked, JobAdmission.OnJobCreated, KeyIndex.Reserve
 Submit == \E p \in Payloads :
   /\ submits < MaxSubmits /\ Unseen /\ led.n < MaxJobs /\ \A i \in 1..Len(props) : props[i][1] # "create"
   /\ Propose(<<"create", 0, 0, p>>)
@@ -92,6 +104,7 @@ AnswerOf(ap) ==
   CASE led.key = "committed" /\ (led.job[led.kj].pay = ap \/ Bug = "AnyPayload") -> <<ap, "job", led.kj>>
     [] led.key = "committed" /\ led.job[led.kj].pay # ap -> <<ap, "reused", led.kj>>
     [] OTHER -> <<ap, "expired", led.kj>>
+\* Code: GateKeys.Settle, GateKeys.AnswerRepeat, KeyIndex.Look
 Answer == \E p \in Payloads :
   /\ led.key \in {"committed", "gone"} /\ AnswerOf(p) \notin answers
   /\ answers' = answers \union {AnswerOf(p)}
@@ -100,54 +113,64 @@ Answer == \E p \in Payloads :
 Stage(sj, stages) == led.job[sj].st = "live" /\ led.job[sj].stage \in stages
 \* Of one slot one entry at a time is under way, or a release could follow a start that was not known yet.
 SlotEntries == {"assign", "starting", "release", "report"}
+\* Code: JobWorks.Propose
 Settled(ej) ==
   Bug = "TwoAtOnce" \/ \A ei \in 1..Len(props) : props[ei][2] # ej \/ props[ei][1] \notin SlotEntries
 
 \* Until one is chosen all datacenters are alike.
 Choices(hj) == IF hj = 1 /\ led.job[hj].ep = 0 THEN {CHOOSE hd \in Datacenters : TRUE} ELSE Datacenters
+\* Code: SlotPlacer.Place, EligibleDatacenters.ChooseFirst, SlotTransitions.OnSlotAssigned
 Assign == \E j \in Jobs : \E d \in Choices(j) :
   /\ Stage(j, {"unassigned"}) /\ led.job[j].ep < MaxEpoch
   /\ Settled(j) /\ Propose(<<"assign", j, led.job[j].ep + 1, d>>)
   /\ UNCHANGED <<view, led, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
+\* Code: SlotLife.ChooseAction, SlotSender.Send
 SendReserve == \E j \in Jobs :
   /\ Stage(j, {"assigned"}) /\ <<"reserve", j, led.job[j].ep, led.job[j].dc, view>> \notin cmds
   /\ cmds' = cmds \union {<<"reserve", j, led.job[j].ep, led.job[j].dc, view>>}
   /\ UNCHANGED <<view, led, props, mine, replies, place, acted, back, started, answers, submits>>
 
+\* Code: SlotAnswers.OnSlotReserved, SlotTransitions.OnSlotStarting, KeyIndex.Commit
 OnReserved == \E j \in Jobs :
   /\ Stage(j, {"assigned"}) /\ <<"reserved", j, led.job[j].ep, led.job[j].dc>> \in replies
   /\ Settled(j) /\ Propose(<<"starting", j, led.job[j].ep, "">>)
   /\ UNCHANGED <<view, led, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
+\* Code: SlotResults.OnSlotRefused, SlotTransitions.OnSlotReleased
 OnRefused == \E j \in Jobs :
   /\ Stage(j, {"assigned", "starting"}) /\ <<"refused", j, led.job[j].ep, led.job[j].dc>> \in replies
   /\ Settled(j) /\ Propose(<<"release", j, led.job[j].ep, "">>)
   /\ UNCHANGED <<view, led, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
 \* Nothing was started there, so a datacenter that stays silent does not keep the slot.
+\* Code: SlotReservations.Reserve
 OnSilence == \E j \in Jobs :
   /\ Stage(j, IF Bug = "SilenceReleases" THEN {"assigned", "starting"} ELSE {"assigned"})
   /\ Settled(j) /\ Propose(<<"release", j, led.job[j].ep, "">>)
   /\ UNCHANGED <<view, led, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
 IsProposed(kind, qj) == \E i \in 1..Len(props) : props[i][1] = kind /\ props[i][2] = qj
+\* Code: SlotLife.ChooseAction, SlotSender.Send
 SendStart == \E j \in Jobs :
   /\ Stage(j, {"starting"}) \/ (Bug = "StartsTooEarly" /\ Stage(j, {"assigned"}) /\ IsProposed("starting", j))
   /\ <<"start", j, led.job[j].ep, led.job[j].dc, view>> \notin cmds
   /\ cmds' = cmds \union {<<"start", j, led.job[j].ep, led.job[j].dc, view>>}
   /\ UNCHANGED <<view, led, props, mine, replies, place, acted, back, started, answers, submits>>
 
+\* Code: KeyWithdrawals.Withdraw, JobAdmission.OnJobWithdrawn, KeyIndex.Withdraw
 Withdraw == \E j \in Jobs :
   /\ MayWithdraw(led, j)
   /\ Propose(<<"withdraw", j, 0, "">>)
   /\ UNCHANGED <<view, led, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
+\* Code: SlotResults.OnSlotFinished, SlotTransitions.OnSlotReported
 OnFinished == \E j \in Jobs :
   /\ Stage(j, {"starting"}) /\ <<j, led.job[j].ep, led.job[j].dc>> \in started
   /\ Settled(j) /\ Propose(<<"report", j, led.job[j].ep, "">>)
   /\ UNCHANGED <<view, led, mine, cmds, replies, place, acted, back, started, answers, submits>>
 
+\* Code: KeyExpiry.OnTick, JobAdmission.OnKeysExpired, KeyIndex.Expire
 Expire ==
   /\ led.key = "committed" /\ (led.job[led.kj].st = "done" \/ Bug = "ExpiresWhatLives")
   /\ Propose(<<"expire", 0, 0, "">>)
@@ -160,6 +183,7 @@ Acts(td, tj, tf) ==
   /\ acted' = [acted EXCEPT ![td][tj] = IF tf > @ THEN tf ELSE @]
   /\ back' = (back \/ tf < acted[td][tj])
 
+\* Code: SlotCommands.OnReserveSlot, DispatchLedger.OnSlotReserved, DispatchLedger.Close
 RecvReserve == \E c \in cmds :
   LET d == c[4] IN LET j == c[2] IN LET ep == c[3] IN LET f == c[5] IN
   /\ c[1] = "reserve" /\ Heeds(d, j, f)
@@ -171,6 +195,7 @@ RecvReserve == \E c \in cmds :
   /\ Acts(d, j, f)
   /\ UNCHANGED <<view, led, props, mine, cmds, started, answers, submits>>
 
+\* Code: SlotCommands.OnStartSlot, DispatchLedger.OnSlotStarted
 RecvStart == \E c \in cmds :
   LET d == c[4] IN LET j == c[2] IN LET ep == c[3] IN LET f == c[5] IN
   /\ c[1] = "start" /\ Heeds(d, j, f) /\ place[d][j].newest = ep /\ place[d][j].held = "reserved"
@@ -180,6 +205,7 @@ RecvStart == \E c \in cmds :
   /\ UNCHANGED <<view, led, props, mine, cmds, replies, answers, submits>>
 
 \* A start of what is not held closes its epoch for good.
+\* Code: SlotCommands.OnStartSlot, DispatchLedger.OnSlotStarted
 RefusesStart == \E c \in cmds :
   LET d == c[4] IN LET j == c[2] IN LET ep == c[3] IN LET f == c[5] IN
   /\ c[1] = "start" /\ Heeds(d, j, f) /\ <<"refused", j, ep, d>> \notin replies
@@ -191,6 +217,7 @@ RefusesStart == \E c \in cmds :
   /\ UNCHANGED <<view, led, props, mine, cmds, started, answers, submits>>
 
 \* A command that changes nothing else raises the fence, and its answer goes to whoever sent it.
+\* Code: DispatchLedger.Raise, DispatchLedger.IsStale
 RaisesFence == \E c \in cmds :
   LET d == c[4] IN LET j == c[2] IN LET f == c[5] IN
   /\ Heeds(d, j, f) /\ f # place[d][j].fence /\ place[d][j].newest > 0
@@ -198,6 +225,7 @@ RaisesFence == \E c \in cmds :
   /\ Acts(d, j, f)
   /\ UNCHANGED <<view, led, props, mine, cmds, replies, started, answers, submits>>
 
+\* Code: SlotCommands.ExpireDue, DispatchLedger.OnReservationExpired
 ReservationExpires == \E d \in Datacenters, j \in Jobs :
   /\ place[d][j].held = "reserved"
   /\ place' = [place EXCEPT ![d][j].held = "no"]
@@ -212,19 +240,29 @@ Spec == Init /\ [][Next]_vars
 \* ---- invariants
 
 \* I1: a key has at most one job that was not withdrawn, for ever.
+\* Broken if, for example, a key is only known in its gate's memory.
 OneJobPerKey == Cardinality({oj \in Jobs : led.job[oj].st \in {"live", "done"}}) <= 1
 \* I2: every answer names the same job, and a submission of another payload is never given its result.
+\* Broken if, for example, an expired key leaves no tombstone.
 OneAnswer == \A aa, ab \in answers : (aa[2] = "job" /\ ab[2] = "job") => aa[3] = ab[3]
+\* Broken if, for example, another payload is given the first one's job.
 AnswerFitsPayload == \A ac \in answers : ac[2] = "job" => led.job[ac[3]].pay \in {ac[1], ""}
 \* I3: an answer rests on committed entries.
+\* Broken if, for example, an answer leaves before its entry is committed.
 AnswerIsCommitted == \A ad \in answers : ad[2] = "job" =>
   led.job[ad[3]].st \in {"live", "done"} /\ led.kj = ad[3] /\ led.key \in {"committed", "gone"}
 \* I4: at most one datacenter starts a key's slot, and only what the ledger let start.
+\* Broken if, for example, a silent datacenter loses a slot that it may have started, or a refusal is
+\* forgotten.
 OneStart == Cardinality(started) <= 1
+\* Broken if, for example, a start leaves before its entry is committed, or a slot has two entries
+\* under way at once.
 StartIsCommitted == \A sa \in started : led.job[sa[1]].st = "done" \/
   (led.job[sa[1]].ep = sa[2] /\ led.job[sa[1]].stage = "starting" /\ led.job[sa[1]].dc = sa[3])
 \* A datacenter that has obeyed a fence obeys no lower one.
+\* Broken if, for example, a datacenter obeys a lower fence.
 FenceKept == ~back
 \* A key expires after its job's end, and a job that has ended is final.
+\* Broken if, for example, a key expires while its job runs.
 KeyOutlivesJob == led.key = "gone" => led.job[led.kj].st = "done"
 ====

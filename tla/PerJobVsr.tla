@@ -1,11 +1,20 @@
 ---- MODULE PerJobVsr ----
 (* Replication of one ledger group: core/Foundations/Replication/VsrReplica*.cs.
-   README.md maps actions to methods.
 
    A message is in its set from the moment it may leave; it may arrive at any time, any number of times, or
    never. A step of a backup and the disk write that its answer waits for are one action: nothing of the step
    is seen before the write. Only a primary runs ahead of its disk: tail[r] of its entries are not written.
-   View 0 stands for the first view that began. *)
+   View 0 stands for the first view that began.
+
+   Left out: batches, resending, the pieces of a state transfer, and snapshots. They only decide when and
+   in how many pieces a log travels. Two more cases are left out. A primary leaves its view alone if the
+   wishes of others to exit rule out its lease; that is as safe as a restart. A node can take a higher
+   number for its life (LaterLife); that is like one more lost disk.
+
+   With five replicas, a disk can recover without the next primary, which may still hold its old vote. So
+   votes and answers to a recovery carry the lives that their sender knows (a crash vector).
+
+   "hyperscale-sim explore" makes the same search with the real replicas, but without lost disks. *)
 EXTENDS Naturals, Sequences, FiniteSets
 CONSTANTS N,           \* replicas
           MaxView, MaxOps, MaxCrashes, MaxLosses,
@@ -43,6 +52,7 @@ Written(r) == Len(log[r]) - tail[r]
 
 \* The crash vector: the lives that a replica knows. With fewer than five replicas a recovery needs the answer
 \* of all others, so nobody has to pass them on.
+\* Code: VsrReplica.KnownLives, VsrReplica.OnReceived
 Lives(lvr) == [lvf \in R |-> IF N < 5 THEN 0 ELSE IF lvf = lvr THEN life[lvr] ELSE known[lvr][lvf]]
 Newest(nes) == CHOOSE nea \in nes : \A neb \in nes : neb <= nea
 
@@ -65,6 +75,7 @@ WithAck(ackv, ackf, ackl, ackn) ==
 \* Only the primary of a view counts its acknowledgements, and none any more once it has left the view.
 AcksAfter(br, bv) == {ba \in acks : Primary(ba[1]) # br \/ ba[1] >= bv}
 
+\* Code: VsrReplica.OnProposed, VsrReplica.AppendAsPrimary, VsrReplica.SendPrepare
 ClientOp(r) ==
   /\ IsPrim(r) /\ ops < MaxOps
   /\ ops' = ops + 1
@@ -75,11 +86,13 @@ ClientOp(r) ==
                  given, crashes, losses>>
 
 \* Entries that were appended during the write stay unwritten.
+\* Code: VsrReplica.OnPersisted, DurabilityGate
 Sync(r) == tail[r] > 0 /\ undo[r] = <<>> /\ \E left \in 0..(tail[r] - 1) :
   /\ tail' = [tail EXCEPT ![r] = left]
   /\ UNCHANGED <<view, lnv, log, status, commit, life, known, undo, prep, acks, dvc, sv, exits, answers,
                  committed, given, ops, crashes, losses>>
 
+\* Code: VsrReplica.OnPrepare, VsrReplica.TakeEntries, VsrReplica.AnswerPrepareOk
 RecvPrepare(r) == status[r] = "normal" /\ Primary(view[r]) # r /\ \E m \in prep :
   /\ m[1] = view[r]
   /\ IF Bug = "AckOverGap" THEN m[2] > Len(log[r]) ELSE m[2] = Len(log[r]) + 1
@@ -98,6 +111,7 @@ Holders(hr, hn) ==
     \union (IF hn <= Written(hr) \/ Bug = "OwnVoteBeforeDisk" THEN {hr} ELSE {})
 
 HeldByQuorum(hq) == {hi \in (commit[hq] + 1)..Len(log[hq]) : Holders(hq, hi) \in Quorums}
+\* Code: VsrReplica.OnPrepareOk, VsrReplica.CommitWhatQuorumHas
 AdvanceCommit(r) == IsPrim(r) /\ \E n \in HeldByQuorum(r) :
   /\ \A further \in HeldByQuorum(r) : further <= n
   /\ commit' = [commit EXCEPT ![r] = n]
@@ -107,6 +121,7 @@ AdvanceCommit(r) == IsPrim(r) /\ \E n \in HeldByQuorum(r) :
 
 \* ---- view change
 
+\* Code: VsrReplica.OnSuspected, VsrReplica.Escalate, VsrReplica.WantExit
 WantExit(r) ==
   /\ AskExit /\ status[r] \in {"normal", "vc"} /\ view[r] < MaxView /\ <<view[r], r>> \notin exits
   /\ exits' = exits \union {<<view[r], r>>}
@@ -133,12 +148,14 @@ JoinView(r, jv) ==
   /\ dvc' = dvc \union {<<jv, r, life[r], lnv[r], log[r], Lives(r)>>}
   /\ undo' = Undone(r, jv)
 
+\* Code: VsrReplica.OnExitView, VsrReplica.LeaveViewWithQuorum, VsrReplica.JoinView
 LeaveView(r) ==
   /\ status[r] \in {"normal", "vc"} /\ view[r] < MaxView /\ MayLeave(r)
   /\ JoinView(r, view[r] + 1)
   /\ UNCHANGED <<log, life, known, prep, sv, exits, answers, committed, given, ops, crashes, losses>>
 
 \* A vote makes the view's primary join. The primary's own vote calls the others.
+\* Code: VsrReplica.OnDoViewChange, VsrReplica.Vote
 RecvDoViewChange(r) == AskExit /\ status[r] \in {"normal", "vc"} /\ \E nv \in (view[r] + 1)..MaxView :
   /\ \E d \in dvc : /\ d[1] = nv /\ Primary(nv) \in {r, d[2]}
                     /\ d[3] = known[r][d[2]] \/ Bug = "OldLifeCounts"
@@ -157,6 +174,7 @@ VotesFor(vr) == {vd \in dvc : /\ vd[1] = view[vr]
 InMemory == {"PrepareBeforeView", "BeginsAgain"}
 BeginTwice == {"PrepareBeforeView", "ResumesView", "BeginsAgain"}
 
+\* Code: VsrReplica.Vote, VsrReplica.StartViewWith, VsrReplica.Install
 StartView(r) ==
   /\ status[r] = "vc" /\ Primary(view[r]) = r
   /\ \E votes \in SUBSET VotesFor(r) :
@@ -185,6 +203,7 @@ SyncView(r) ==
                  committed, given, ops, crashes, losses>>
 
 \* A normal primary tells its log again: StartView to who has not answered, NewState to who asked.
+\* Code: VsrReplica.SendAgainToBackups, VsrReplica.OnGetState, VsrReplica.SendEntries
 SendLog(r) ==
   /\ IsPrim(r) /\ view[r] > 0 /\ tail[r] = 0 /\ <<view[r], log[r]>> \notin sv
   /\ sv' = sv \union {<<view[r], log[r]>>}
@@ -195,6 +214,7 @@ SendLog(r) ==
 HasLogOfView(hr, hv, hl) ==
   lnv[hr] = hv /\ Len(hl) <= Len(log[hr]) /\ status[hr] # "back" /\ Bug # "OldLogCutsOff"
 
+\* Code: VsrReplica.OnStartView, VsrReplica.OnNewState, VsrReplica.HasLogOfView
 RecvStartView(r) == status[r] # "lost" /\ \E m \in sv :
   /\ Primary(m[1]) # r
   /\ m[1] > view[r] \/ (m[1] = view[r] /\ status[r] # "normal")
@@ -210,6 +230,7 @@ RecvStartView(r) == status[r] # "lost" /\ \E m \in sv :
 \* ---- state transfer: a replica that hears of a view whose log it has not keeps its own until then
 
 MayHear(r) == status[r] # "lost" /\ (AskExit \/ status[r] = "back" \/ Bug = "CutsOffFirst")
+\* Code: VsrReplica.OnNewerView, VsrReplica.CatchUp
 Hears(r) == MayHear(r) /\ \E nv \in (view[r] + 1)..MaxView :
   /\ Primary(nv) # r /\ \E o \in R : view[o] >= nv
   /\ view' = [view EXCEPT ![r] = nv] /\ acks' = AcksAfter(r, nv)
@@ -221,11 +242,13 @@ Hears(r) == MayHear(r) /\ \E nv \in (view[r] + 1)..MaxView :
                  losses>>
 
 \* The primary that hears of its own view has nobody to learn from: it votes.
+\* Code: VsrReplica.OnNewerView, VsrReplica.CatchUp
 HearsOfOwn(r) == AskExit /\ status[r] \in {"normal", "vc"} /\ \E nv \in (view[r] + 1)..MaxView :
   /\ Primary(nv) = r /\ \E o \in R : view[o] >= nv
   /\ JoinView(r, nv)
   /\ UNCHANGED <<log, life, known, prep, sv, exits, answers, committed, given, ops, crashes, losses>>
 
+\* Code: VsrReplica.OnNewerView, VsrReplica.CatchUp
 FallsBehind(r) ==
   /\ MayFallBehind /\ status[r] = "normal" /\ Primary(view[r]) # r /\ view[r] > 0
   /\ status' = [status EXCEPT ![r] = "vc"]
@@ -241,6 +264,7 @@ DiskLnv(r) == IF undo[r] = <<>> THEN lnv[r] ELSE undo[r][2]
 DiskLog(r, cj) == IF undo[r] = <<>> THEN Cut(log[r], cj) ELSE undo[r][3]
 
 \* A restarted primary never leads a view that it was in before.
+\* Code: VsrReplica.OnRecovered, VsrDurable.TryReplay
 RestartsPrimary(r) == crashes < MaxCrashes /\ \E j \in 0..tail[r] :
   /\ status[r] \in {"normal", "vc"} /\ Primary(DiskView(r)) = r
   /\ Bug # "ResumesView" /\ (Bug # "BeginsAgain" \/ DiskLnv(r) = DiskView(r))
@@ -256,6 +280,7 @@ RestartsPrimary(r) == crashes < MaxCrashes /\ \E j \in 0..tail[r] :
   /\ UNCHANGED <<life, known, prep, sv, exits, answers, committed, ops, losses>>
 
 \* Without a view of its own: a normal backup again, or in the view change again.
+\* Code: VsrReplica.OnRecovered, VsrDurable.TryReplay
 Restarts(r) == crashes < MaxCrashes /\ \E j \in 0..tail[r] :
   /\ status[r] \in {"normal", "vc"}
   /\ Primary(DiskView(r)) # r \/ Bug = "ResumesView" \/ (Bug = "BeginsAgain" /\ DiskLnv(r) < DiskView(r))
@@ -272,6 +297,7 @@ Restarts(r) == crashes < MaxCrashes /\ \E j \in 0..tail[r] :
 \* ---- a disk that lost what it had promised
 
 \* At most N - quorum disks at a time, which the protocol promises to survive.
+\* Code: VsrReplica.BeginLife, VsrReplica.BeginRecovery
 LosesDisk(r) ==
   /\ r \in Losers /\ losses < MaxLosses /\ (log[r] # <<>> \/ view[r] > 0)
   /\ \A o \in R : status[o] \in {"normal", "vc"}
@@ -290,6 +316,7 @@ ForgetsLife(r) ==
   /\ UNCHANGED <<view, lnv, log, tail, commit, known, undo, prep, acks, dvc, sv, exits, answers, committed,
                  given, ops, crashes, losses>>
 
+\* Code: VsrReplica.BeginPeerLife
 HearsLife(r) == losses > 0 /\ status[r] # "normal" /\ \E f \in R :
   /\ known[r][f] < life[f] /\ r # f
   /\ known' = [known EXCEPT ![r][f] = life[f]]
@@ -297,6 +324,7 @@ HearsLife(r) == losses > 0 /\ status[r] # "normal" /\ \E f \in R :
                  committed, given, ops, crashes, losses>>
 
 \* Who answers has voided the older life on its own disk.
+\* Code: VsrReplica.OnRecovery
 AnswersRecovery(r) == losses > 0 /\ status[r] = "normal" /\ \E to \in R :
   /\ status[to] = "lost" /\ r # to
   /\ <<to, life[to], r, view[r], IsPrim(r), [Lives(r) EXCEPT ![to] = 0]>> \notin answers
@@ -307,6 +335,7 @@ AnswersRecovery(r) == losses > 0 /\ status[r] = "normal" /\ \E to \in R :
 
 AnswersTo(ar) == {aa \in answers : aa[1] = ar /\ aa[2] = life[ar]}
 Told(toa, tof) == IF Bug = "AnswerTellsNoLives" /\ tof # toa[3] THEN 0 ELSE toa[6][tof]
+\* Code: VsrReplica.OnRecoveryResponse
 Recovers(r) ==
   /\ status[r] = "lost"
   /\ \E got \in SUBSET AnswersTo(r) :
@@ -321,6 +350,7 @@ Recovers(r) ==
                  ops, crashes, losses>>
 
 \* The log that its primary has after it was asked.
+\* Code: VsrReplica.OnGetState, VsrReplica.OnNewState, VsrReplica.Install
 FetchesLog(r) == status[r] = "back" /\ \E p \in R :
   /\ status[p] = "normal" /\ view[p] = view[r] /\ tail[p] = 0
   /\ p = Primary(view[r]) \/ Bug = "RecoversFromAnyone"
@@ -349,16 +379,22 @@ NextOfFive == \E r \in R :
 \* ---- invariants
 
 \* V1: two committed entries at one op are one entry.
+\* Broken if, for example, a restarted primary resumes its view.
+\* Also checked by: LogSurvives, CommitRules.Add
 Agreement == \A ca, cb \in committed : ca[1] = cb[1] => ca[2] = cb[2]
 
 \* V2: every quorum of disks that may vote would elect a log with every committed entry.
 MayVote == {mr \in R : status[mr] \in {"normal", "vc"}}
 Best(bq) == CHOOSE bb \in bq : \A bo \in bq :
               DiskLnv(bb) > DiskLnv(bo) \/ (DiskLnv(bb) = DiskLnv(bo) /\ Written(bb) >= Written(bo))
+\* Broken if, for example, the longest log wins, or an old log heals a lost disk.
+\* Also checked by: CommitRules.Lost
 CommittedSurvives == \A sc \in committed : \A sq \in {sx \in Quorums : sx \subseteq MayVote} :
   LET w == Best(sq) IN Written(w) >= sc[1] /\ log[w][sc[1]] = sc[2]
 
 \* V3: no replica falls behind a view that it spoke in.
+\* Broken if, for example, a Prepare leaves before the record of its view.
+\* Also checked by: FencesRise
 ViewsKept == /\ \A ka \in acks : ka[3] = life[ka[2]] => view[ka[2]] >= ka[1]
              /\ \A kd \in dvc : kd[3] = life[kd[2]] => view[kd[2]] >= kd[1]
              /\ \A kp \in prep : view[Primary(kp[1])] >= kp[1] \/ life[Primary(kp[1])] > 0
@@ -366,20 +402,27 @@ ViewsKept == /\ \A ka \in acks : ka[3] = life[ka[2]] => view[ka[2]] >= ka[1]
 \* V4: one view has one log.
 IsPrefix(pa, pb) == Len(pa) <= Len(pb) /\ SubSeq(pb, 1, Len(pa)) = pa
 IsOneLog(oa, ob) == IsPrefix(oa, ob) \/ IsPrefix(ob, oa)
+\* Broken if, for example, a restarted primary resumes its view.
+\* Also checked by: VsrReplica.TakeEntries, ReplicaNode.Leave
 OneLogPerView == /\ \A la, lb \in MayVote : lnv[la] = lnv[lb] => IsOneLog(log[la], log[lb])
                  /\ \A sa, sb \in sv : sa[1] = sb[1] => IsOneLog(sa[2], sb[2])
 
 \* V5: what a replica has acknowledged in the view of its log is on its disk.
+\* Broken if, for example, an answer leaves before the write, or an old StartView cuts off a log.
+\* Also checked by: ReplicaNode.Step
 AckedIsWritten == \A ak \in acks :
   (ak[3] = life[ak[2]] /\ lnv[ak[2]] = ak[1] /\ ak[2] \in MayVote) => Written(ak[2]) >= ak[4]
 
 \* V6: a view is left by a quorum that wants to, or by its restarted primary.
+\* Broken if, for example, one deaf replica leaves a view alone.
 LeftByQuorum == AskExit => \A xr \in R : \A xv \in 0..MaxView :
   xv < view[xr] => ExitsOf(xv) \in Quorums \/ xv \in given
 
 \* Who leads, and answers from its ledger, knows everything that was committed before its view.
 Leads(lr) == IsPrim(lr) /\ (view[lr] = 0 \/ Bug = "LeadsAtOnce"
                \/ \E ln \in 1..commit[lr] : log[lr][ln] = <<view[lr], Noop>>)
+\* Broken if, for example, a primary leads before its first entry is committed.
+\* Also checked by: VsrReplica.HasCommittedInView
 LeaderKnowsAll == \A kr \in R : Leads(kr) => \A kc \in committed :
   kc[2][1] < view[kr] => kc[1] <= commit[kr]
 ====

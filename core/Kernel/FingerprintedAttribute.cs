@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Kernel;
 /// <remarks>It leaves out what is marked <see cref="NotInFingerprintAttribute"/>, every type whose name ends
 /// in "Config", and the objects that a primary constructor was given, because their owner adds them. The
 /// <c>AddTo</c> of a generic type takes a <see cref="FingerprintAdder{T}"/> for each type
-/// parameter.</remarks>
+/// parameter.
+/// A generated fingerprint changes when a field is added or moved, so never store or send one.</remarks>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct)]
 public sealed class FingerprintedAttribute : Attribute;
 

@@ -4,6 +4,8 @@ namespace Hyperscale.Det.Load;
 
 /// <summary>Which of a job's datacenters, and which part of the workflow there, a load belongs to. So numbers
 /// are unique in the job.</summary>
+/// <remarks>Number <c>i</c> of the users, iterations or rows belongs to datacenter <c>i % datacenters</c>,
+/// and there to one machine. So rows can be unique without any message between workers.</remarks>
 public readonly record struct LoadPlace(int Datacenter, int Datacenters, int Part, int Parts)
 {
     public static readonly LoadPlace Only = new(0, 1, 0, 1);

@@ -11,6 +11,8 @@ namespace Hyperscale.Det.Load;
 
 /// <summary>Sends the parallel steps of one user, and the assets of its pages. The user goes on when all of
 /// them have ended.</summary>
+/// <remarks>Each request judges its response on a copy of the values. The user merges the copies in the order
+/// of the job file.</remarks>
 internal sealed class ParallelSender(
     LoadMachine load, LoadUser user, Iteration iteration, IterationTimer timer)
 {

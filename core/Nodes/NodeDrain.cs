@@ -20,7 +20,9 @@ internal readonly record struct DrainRest(string Reason, bool IsWork)
 
 /// <summary>Whether a node gets new work, and when it may stop.</summary>
 /// <remarks>A node drains because an operator said so, or because its process was asked to stop. The first
-/// can be taken back. A restart ends both.</remarks>
+/// can be taken back. A restart ends both.
+/// A gate or manager may stop when it leads nothing, and a quorum of the others holds its data. If the others
+/// can never be a quorum, it takes no new work, and waits for its open work to end.</remarks>
 [Fingerprinted]
 internal sealed partial class NodeDrain
 {

@@ -13,6 +13,8 @@ using Hyperscale.Det.Shell.Platform.Ports;
 namespace Hyperscale.Det.Shell.Workloads;
 
 /// <summary>What the operator of a worker lets workloads do.</summary>
+/// <remarks>If commands run as another user, the supervisor first becomes that user, and then starts the
+/// command. So it can still kill all that the command leaves behind, and the worker can kill both.</remarks>
 /// <param name="Targets">Where load may go; null for everywhere.</param>
 /// <param name="Commands">The worker's machine asks it before a workload starts.</param>
 /// <param name="User">Who runs commands; null for the worker's own user.</param>

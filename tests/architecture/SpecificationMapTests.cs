@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Architecture;
 
-/// <summary>What <c>tla/README.md</c> says of modules and code is so.</summary>
+/// <summary>The comments of the modules in <c>tla/</c> map each action to code that exists.</summary>
 public sealed partial class SpecificationMapTests
 {
     public static TheoryData<string> Modules =>
@@ -11,31 +11,24 @@ public sealed partial class SpecificationMapTests
     [Theory]
     [MemberData(nameof(Modules))]
     public void The_methods_and_types_that_a_module_is_mapped_to_exist(string module) => Rule.IsKept(
-        RowsOf(module).SelectMany(row => row.Skip(1)).SelectMany(NamesIn)
-            .Where(name => !CodeNames.Exists(name))
-            .Select(name => $"tla/README.md names {name}, which the code does not have"));
+        CodeIn(Module(module)).Where(name => !CodeNames.Exists(name))
+            .Select(name => $"{module}.tla names {name}, which the code does not have"));
 
     [Theory]
     [MemberData(nameof(Modules))]
-    public void The_names_of_the_first_column_are_defined_in_the_module(string module)
-    {
-        var defined = Definition().Matches(Module(module)).Select(match => match.Groups[1].Value).ToList();
-
-        Rule.IsKept(RowsOf(module).SelectMany(row => NamesIn(row[0]))
-            .Where(name => !defined.Contains(name))
-            .Select(name => $"tla/README.md names {name}, which {module}.tla does not define"));
-    }
+    public void Every_action_names_its_code(string module) => Rule.IsKept(
+        from action in NextOf(module)
+        let comment = CommentOf(module, action)
+        where !CodeIn(comment).Any()
+            && !comment.Contains("Only with a broken rule", StringComparison.Ordinal)
+        select $"{action} of {module}.tla needs a comment 'Code: Type.Method'");
 
     [Theory]
     [MemberData(nameof(Modules))]
-    public void Every_action_and_invariant_is_explained(string module)
-    {
-        var section = SectionOf(module);
-        var actions = NextOf(module).Concat(Invariants(module));
-
-        Rule.IsKept(actions.Where(name => !section.Contains($"`{name}`", StringComparison.Ordinal))
-            .Select(name => $"tla/README.md does not explain {name} of {module}.tla"));
-    }
+    public void Every_invariant_says_what_breaks_it(string module) => Rule.IsKept(
+        from invariant in Invariants(module)
+        where !CommentOf(module, invariant).Contains("Broken if", StringComparison.Ordinal)
+        select $"{invariant} of {module}.tla needs a comment 'Broken if ...'");
 
     [Fact]
     public void A_name_that_is_not_there_is_noticed()
@@ -44,6 +37,8 @@ public sealed partial class SpecificationMapTests
         Assert.False(CodeNames.Exists("VsrReplica.OnPrepared"));
         Assert.False(CodeNames.Exists("VsrReplicas.OnPrepare"));
         Assert.Contains("RecvPrepare", NextOf("PerJobVsr"));
+        Assert.Contains("VsrReplica.OnPrepare", CodeIn(CommentOf("PerJobVsr", "RecvPrepare")));
+        Assert.Empty(CommentOf("PerJobVsr", "Init"));
     }
 
     private static IEnumerable<string> NextOf(string module)
@@ -61,31 +56,22 @@ public sealed partial class SpecificationMapTests
             .Select(line => line["INVARIANT ".Length..])
             .Distinct();
 
-    private static IEnumerable<string[]> RowsOf(string module) => SectionOf(module).Split('\n')
-        .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
-        .Select(line => line.Trim('|').Split('|'));
-
-    private static string SectionOf(string module)
-    {
-        var readme = File.ReadAllText(Path.Combine(Repository.Root, "tla", "README.md"));
-        var from = readme.IndexOf($"\n## {module}\n", StringComparison.Ordinal);
-        Assert.True(from >= 0, $"tla/README.md has no section {module}");
-        var to = readme.IndexOf("\n## ", from + 1, StringComparison.Ordinal);
-        return to < 0 ? readme[from..] : readme[from..to];
-    }
+    /// <summary>The lines of comment right above a definition.</summary>
+    private static string CommentOf(string module, string name) =>
+        Definition().Matches(Module(module)).Single(match => match.Groups[2].Value == name).Groups[1].Value;
 
     private static string Module(string module) =>
         File.ReadAllText(Path.Combine(Repository.Root, "tla", module + ".tla"));
 
-    private static IEnumerable<string> NamesIn(string cell) =>
-        Name().Matches(cell).Select(match => match.Groups[1].Value);
+    private static IEnumerable<string> CodeIn(string text) => Code().Matches(text).SelectMany(match =>
+        match.Groups[1].Value.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries));
 
-    [GeneratedRegex(@"`([\w.]+)`")]
-    private static partial Regex Name();
+    [GeneratedRegex(@"^\\\* (?:Code|Also checked by): (.*)$", RegexOptions.Multiline)]
+    private static partial Regex Code();
 
-    [GeneratedRegex(@"^(\w+)(?:\([\w, ]+\))? ==", RegexOptions.Multiline)]
+    [GeneratedRegex(@"((?:^\\\*.*\n)*)^(\w+)(?:\([\w, ]+\))? ==", RegexOptions.Multiline)]
     private static partial Regex Definition();
 
-    [GeneratedRegex(@"\\/ (\w+)")]
+    [GeneratedRegex(@"(?:\\/|Next ==) (\w+)")]
     private static partial Regex Action();
 }

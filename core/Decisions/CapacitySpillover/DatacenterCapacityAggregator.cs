@@ -5,7 +5,10 @@ namespace Hyperscale.Det.Decisions.CapacitySpillover;
 /// <summary>The free cores of all datacenters: the managers' reports minus the gates' newer
 /// dispatches.</summary>
 /// <remarks>It only improves placement; managers decide what they admit. All times use this gate's
-/// clock.</remarks>
+/// clock.
+/// Only the newest report of each manager counts, and only if it has the datacenter's highest view. So no
+/// worker counts twice while the leader changes. The view of a silent manager hides no other report, because
+/// managers with new disks count their views from the start.</remarks>
 [Fingerprinted]
 public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
 {

@@ -4,7 +4,9 @@ namespace Hyperscale.Det.Decisions.ResourceGuards;
 
 /// <summary>Chooses the workload to evict when a worker's memory runs out.</summary>
 /// <remarks>A leak uses up the reserve in a fraction of a second. So the host asks this class directly, and
-/// kills at once. The node learns of it from <see cref="TreeEnd.Eviction"/>.</remarks>
+/// kills at once. The node learns of it from <see cref="TreeEnd.Eviction"/>.
+/// It first chooses a workload that is above its own limit, and else the largest. The choice is a guess: a
+/// large workload that still grows can be evicted before a smaller leak.</remarks>
 public sealed class MemoryWatch
 {
     /// <summary>Less than this part of the reserve is noise.</summary>

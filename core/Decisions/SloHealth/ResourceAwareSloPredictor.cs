@@ -4,6 +4,9 @@ namespace Hyperscale.Det.Decisions.SloHealth;
 
 /// <summary>Predicts from the pressure on a datacenter's workers the score that they will cause, before any
 /// latency shows it (AD-42).</summary>
+/// <remarks>With the default settings, risk = 1 + 0.7 x CPU x confidence + 0.4 x memory x confidence, and
+/// prediction = 0.6 x score + 0.4 x risk. CPU and memory are the used shares of the workers. The score is 1
+/// unless the datacenter is slow for two targets, so one slow target changes no prediction.</remarks>
 public static class ResourceAwareSloPredictor
 {
     /// <summary>Workers that use less of their CPU and memory slow no job down, so none leaves them.

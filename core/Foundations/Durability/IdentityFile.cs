@@ -24,7 +24,7 @@ public sealed record DiskLife(BootId Boot, long Incarnation, bool HasLog)
 public static class IdentityFile
 {
     /// <summary>The format of all stored data. It must rise if an older build would misread new data.
-    /// README.md lists the changes.</summary>
+    /// core/how-to.md has the steps.</summary>
     public const int DataFormat = 21;
 
     // Data format 1 is version 2 of the file.

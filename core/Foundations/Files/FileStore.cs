@@ -5,7 +5,11 @@ namespace Hyperscale.Det.Foundations.Files;
 
 /// <summary>Decides which files of jobs a node keeps, from whom it gets them, and which it drops.</summary>
 /// <remarks>A file arrives in pieces and in order. One that an open job needs is never dropped. All others
-/// go within a minute.</remarks>
+/// go within a minute.
+/// A file is known by its content, so it is stored and sent once, however many jobs use it. Gates get files
+/// from clients and other gates, managers from gates, and workers from managers. So a datacenter gets each
+/// file once. A file counts only when the disk has checked it. If a copy is damaged or a node stays silent,
+/// the next node is asked.</remarks>
 /// <param name="sources">Who is asked for a file, in this order.</param>
 /// <param name="needed">The files of open jobs.</param>
 [Fingerprinted]

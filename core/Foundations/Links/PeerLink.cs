@@ -6,7 +6,12 @@ namespace Hyperscale.Det.Foundations.Links;
 /// <summary>Decides when a node dials a peer, which connection it sends on, and which messages are
 /// lost.</summary>
 /// <remarks>Every accepted message is given to a connection or dropped. If it may not have arrived, the node
-/// is told.</remarks>
+/// is told.
+/// The first message dials, unless the peer has connected first. So only one of two nodes must reach the
+/// other. If both dial at once, a dial that is not answered yet gives way. Messages stay on one connection
+/// until it ends, so they arrive in order. Its end drops the queue. A client's request (a call) fails early,
+/// because the client can ask another gate. A worker pauses less between dials, because a manager that comes
+/// back cannot dial it.</remarks>
 [Fingerprinted]
 public sealed partial class PeerLink(LinkConfig config, IInboundView inbound, Rng rng)
     : IMachine<LinkInput, LinkEffect, LinkVerdict>

@@ -7,7 +7,12 @@ namespace Hyperscale.Det.Foundations.Membership;
 /// <summary>Detects which configured members are alive: SWIM with Lifeguard's local health.</summary>
 /// <remarks>It only informs; quorums depend on the configuration. A slow node blames itself first: it probes
 /// more slowly and waits longer before it takes others for dead. Sources: Das et al., "SWIM" (2002); Dadgar
-/// et al., "Lifeguard" (2017).</remarks>
+/// et al., "Lifeguard" (2017).
+/// A node pings one member each period. Without an answer it asks others to ping too, and then suspects the
+/// member. Only the member itself can refute that, with a newer incarnation. A member that was never heard is
+/// never suspected. From time to time a node exchanges all it knows with one live and one dead member, so
+/// that the sides of a healed partition find each other. If such an exchange calls a live member dead, it is
+/// only suspected, because the news may be old.</remarks>
 [Fingerprinted]
 public sealed partial class Swim : IMachine<SwimInput, SwimEffect, SwimVerdict>
 {

@@ -8,7 +8,10 @@ namespace Hyperscale.Det.Jobs.Scheduling;
 /// <summary>Gives out the cores of a datacenter. Started slots come first, with their later workflows.
 /// Waiting slots follow, oldest first, and a later one passes only if it delays no booked one.</summary>
 /// <remarks>The plan decides itself which inputs call for a new one, and visits only what has changed.
-/// </remarks>
+/// A booking moves to a later time only if its own slot takes the cores. Otherwise work that runs too long
+/// would let ever more work pass. A booking outlasts the loss of a worker, until its workflow is ready. Two
+/// bookings never swap their workers. The forecast steps a copy of the plan, so both book by the same rule.
+/// Safety does not depend on the plan.</remarks>
 [Fingerprinted]
 public sealed partial class CorePlan(Steering steer) : IMachine<PlanInput, PlanEffect, PlanVerdict>
 {

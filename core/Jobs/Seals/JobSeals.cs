@@ -4,7 +4,11 @@ using Hyperscale.Det.Kernel.Wire;
 namespace Hyperscale.Det.Jobs.Seals;
 
 /// <summary>Takes the secrets out of a job before it enters a log, and puts them back for a worker.</summary>
-/// <remarks>A log cannot forget. So it gets only ciphertext, and the job's end deletes the key.</remarks>
+/// <remarks>A log cannot forget. So it gets only ciphertext, and the job's end deletes the key.
+/// The gate stores the key as a file on most gates before it proposes the sealed job. Gates send the key with
+/// each start of a slot, and with each answer that a slot is still wanted. So a new leader of the managers
+/// gets it too. Managers keep it only in memory, and open the workflow for its worker. A worker seals what
+/// <c>before</c> and <c>after</c> extract, and refuses a workflow that is still sealed.</remarks>
 public static class JobSeals
 {
     private const int NameField = 1;

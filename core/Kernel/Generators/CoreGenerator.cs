@@ -4,6 +4,8 @@ namespace Hyperscale.Det.Kernel.Generators;
 
 /// <summary>Writes the mechanical parts of core while it compiles: fingerprints, codecs, the fields of job
 /// files, and settings.</summary>
+/// <remarks>The simulator also runs it on mutants and on older builds of core. So the meaning of a
+/// declaration must not change: an older build would get other bytes than it had.</remarks>
 [Generator(LanguageNames.CSharp)]
 public sealed class CoreGenerator : IIncrementalGenerator
 {

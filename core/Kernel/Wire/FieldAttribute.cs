@@ -1,6 +1,9 @@
 namespace Hyperscale.Det.Kernel.Wire;
 
 /// <summary>Declares a numbered field of an <see cref="EncodedAttribute"/> record.</summary>
+/// <remarks>A number belongs to one field for ever, also after the field is gone. Each text and list needs a
+/// bound. A property without this attribute is not sent. To add a field that older releases do not send, use
+/// a property, a nullable parameter, or <c>Presence.Optional</c>.</remarks>
 /// <param name="number">Never use it for something else, also after the field is gone.</param>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class FieldAttribute(int number, Presence presence = Presence.Usual) : Attribute

@@ -9,7 +9,9 @@ namespace Hyperscale.Det.Nodes.Gate;
 
 /// <summary>Reports that jobs ended or expired, and lets the routing learn from their ends.</summary>
 /// <remarks>Only one gate of a group reports an entry, so that the metrics of all gates can be added
-/// up.</remarks>
+/// up.
+/// If that leader dies at this moment, the end can be reported twice or not at all. The ledger is right in
+/// any case.</remarks>
 internal sealed class JobEnds(
     NodeId self, Topology topology, JobLedger jobs, NodeReplicas replicas, DatacenterRouting routing)
 {

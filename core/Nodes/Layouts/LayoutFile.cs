@@ -8,6 +8,10 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>The file <c>layout</c> of a data directory: numbered fields, then their CRC32C.</summary>
+/// <remarks><c>init</c>, <c>recover</c>, <c>restore</c> and <c>resize</c> write it. A directory without one
+/// takes the layout of the node file, unless its log contradicts that. A log names no members, so such a
+/// directory is marked <c>Inherited</c>, and one from <c>init</c> is marked <c>New</c>. The members of a
+/// group are made together, so nodes with different marks refuse each other.</remarks>
 public sealed record LayoutFile(DataLayout Layout, LayoutOrigin Origin)
 {
     /// <summary>The record among the files of a directory; null if it is missing or damaged.</summary>

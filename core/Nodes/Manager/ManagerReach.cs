@@ -5,6 +5,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Tells when this manager should not lead: it has lost its quorum, or another manager reaches more.
 /// That is most gates, or else more workers.</summary>
+/// <remarks>Without a leader the datacenter falls silent, so that the gates can move its parts.</remarks>
 [Fingerprinted]
 internal sealed partial class ManagerReach(ManagerConfig config)
 {

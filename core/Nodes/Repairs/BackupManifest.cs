@@ -5,6 +5,8 @@ using Hyperscale.Det.Foundations.Files;
 namespace Hyperscale.Det.Nodes.Repairs;
 
 /// <summary>The SHA-256 of each file of a backup, in the form that <c>sha256sum --check</c> reads.</summary>
+/// <remarks>Without it, a log whose end is lost would look like a shorter log. Backups before data format 21
+/// have none.</remarks>
 public static class BackupManifest
 {
     /// <summary>The first data format whose backups have a manifest.</summary>

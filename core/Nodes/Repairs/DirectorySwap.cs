@@ -8,7 +8,10 @@ namespace Hyperscale.Det.Nodes.Repairs;
 /// </summary>
 /// <remarks>First every directory gets its new contents beside the old, and then a <see cref="RepairMark"/>.
 /// No node starts with a marked directory. The first mark that is renamed to "decided" is the commit. After
-/// it, no command needs room for a file.</remarks>
+/// it, no command needs room for a file.
+/// After an error or a kill before the commit, the next run takes everything back. After the commit, it
+/// finishes the swap. A mark names all nodes of its repair, so a run that lacks one of their directories is
+/// refused.</remarks>
 internal sealed class DirectorySwap(IReadOnlyList<FoundDirectory> found, Outbox<PlacedCommand> outbox)
 {
     /// <summary>Whether a repair was interrupted after its commit.</summary>

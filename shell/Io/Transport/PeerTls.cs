@@ -9,7 +9,10 @@ namespace Hyperscale.Det.Shell.Io.Transport;
 
 /// <summary>TLS between nodes: both ends show a certificate of an authority that the other one
 /// trusts.</summary>
-/// <remarks>Whom a certificate is for is judged after the hello, which says who the peer is.</remarks>
+/// <remarks>Whom a certificate is for is judged after the hello, which says who the peer is.
+/// The address does not matter. TLS does not protect UDP, and a forged datagram could make a node look dead.
+/// So with TLS, datagrams travel on the TCP connections, and the UDP port is closed. The price: a probe waits
+/// behind queued messages, so a very busy connection can look slow.</remarks>
 internal sealed class PeerTls(NodeCertificates certificates)
 {
     public const string OnlyPeer = "the peer uses TLS and this node does not; " + Mend;

@@ -39,7 +39,12 @@ public sealed record PeerTransportParts(
 /// <summary>A node's connections with its peers, over TCP, and its datagrams, over UDP or, with TLS, as
 /// messages of a connection.</summary>
 /// <remarks>Messages can be sent from the beginning; they leave once <see cref="Start"/> said which boot of
-/// the node this is.</remarks>
+/// the node this is.
+/// Messages from one peer arrive at most once, and within a connection in order. The last messages of an old
+/// connection can arrive after those of a new one, if the other node has opened that. The sender learns of a
+/// possible loss from <c>PeerLost</c>, or from <c>SendFailed</c> for a client's request that never left. A
+/// busy node stops reading, so the queues of its peers fill up. Malformed data closes its connection.
+/// Datagrams never wait for DNS.</remarks>
 public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
 {
     // A larger buffer than usual messages need is not kept.

@@ -10,7 +10,11 @@ namespace Hyperscale.Det.Shell.Load.Generator;
 
 /// <summary>Runs the job's own load on a listener of ours before the clock starts, so that no measured
 /// request waits for code to be loaded or compiled. A job pays only for what it uses.</summary>
-/// <remarks>Nothing reaches the target: every look-up of these loads gives the listener's address.</remarks>
+/// <remarks>Nothing reaches the target: every look-up of these loads gives the listener's address.
+/// Some work still happens after the clock has started: the look-up of the target's name, the runtime's
+/// second compilation of busy methods, and code that only the real target reaches. Only loads with checks,
+/// extracts, conditions or choices rehearse a failed step, because that makes the start slower. A job that
+/// follows redirects counts as a job with TLS.</remarks>
 internal static class WarmUp
 {
     // Only a machine that is very busy takes so long; the load starts less warm there.

@@ -10,6 +10,8 @@ namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
 /// <summary>What the supervisor of a load tool does with the results: it reads them and the tool's messages
 /// while the tool runs, and tells the worker.</summary>
+/// <remarks>On Linux the tool writes into a pipe, so results never go to the disk. Elsewhere it writes a
+/// temporary file. Readers only parse: core decides what errors and latencies count as.</remarks>
 internal sealed class ResultPipe
 {
     // A result in JSON can be one long line.

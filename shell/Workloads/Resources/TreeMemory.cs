@@ -7,7 +7,9 @@ namespace Hyperscale.Det.Shell.Workloads.Resources;
 /// in a control group.</summary>
 /// <remarks>The kernel tells quickly what a process has mapped, and slowly how much of that it shares. Shares
 /// are measured at most a twentieth of the time. Until the next time, what a process has allocated since
-/// counts in full, and what it has in common with others counts as it did when they were measured.</remarks>
+/// counts in full, and what it has in common with others counts as it did when they were measured.
+/// Memory counts if the kernel cannot drop it: heaps, stacks and shared memory. Pages in swap and mapped
+/// files do not count. A file in a tmpfs counts only while a process maps it.</remarks>
 [SupportedOSPlatform("linux")]
 internal sealed class TreeMemory(TimeProvider time, string proc = "/proc")
 {

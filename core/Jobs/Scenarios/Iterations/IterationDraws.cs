@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 public delegate IReadOnlyList<TypedValue>? RowSource(int table, IterationNumber number);
 
 /// <summary>Draws the variables, rows and choices of one user's iterations and setups.</summary>
+/// <remarks>Random values depend only on the seed, a salt and the iteration's number. With a seed, the salt
+/// follows from the workflow and the attempt. So the same job sends the same values, however many workers
+/// share it.</remarks>
 internal sealed class IterationDraws(ScenarioProgram program, IterationValues values)
 {
     private Rng? _rng;

@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 public sealed record SealedJobs(JobCommand.JobsArchived Entry, ReadOnlyMemory<byte> Content);
 
 /// <summary>Moves ended jobs to archive files, and forgets old ones.</summary>
+/// <remarks>A file's name has the op at which it was sealed. The ledger refuses a file that was sealed before
+/// the last change of the index. So a gate can delete the file of a crashed leader without waiting for a
+/// timeout.</remarks>
 [NotInFingerprint("each group has its own index")]
 public sealed class JobArchive
 {

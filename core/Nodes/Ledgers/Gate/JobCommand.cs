@@ -178,6 +178,9 @@ public abstract partial record JobCommand
 
     /// <summary>It is time for the job's <c>before</c> or <c>after</c> steps. They run as a child job, whose
     /// id is the entry's group and op.</summary>
+    /// <remarks>The child has one slot and one workflow, and no client sees it. The entry that ends it drops
+    /// it, and gives its result and values to the parent. A parent whose load is over stays in
+    /// <c>Cancelling</c> until <c>after</c> has ended.</remarks>
     public sealed record OnceStarted([Field(1)] JobId Job) : JobCommand;
 
     /// <summary>The job has reached its deadline.</summary>

@@ -25,7 +25,9 @@ internal interface ILinkOwner
 
 /// <summary>A stream of bytes to a server: it looks the name up, tries one address after another, asks a
 /// proxy for a tunnel, and agrees on TLS. It can be opened again after it was closed.</summary>
-/// <remarks>Its owner keeps the deadline for all of this.</remarks>
+/// <remarks>Its owner keeps the deadline for all of this.
+/// After half of the request's timeout, at most 2 s, it tries the next address. For 30 s, all connections
+/// then try the dead address last.</remarks>
 internal sealed partial class Link : IDisposable
 {
     private enum Stage : byte { Closed, LookingUp, Connecting, Tunnelling, Securing, Open }
