@@ -18,7 +18,7 @@ internal sealed class FullHelp(HelpAction usual, IReadOnlyList<CommandGroup> gro
           7 inconclusive: too much load is missing, or the baseline ran elsewhere
         """;
 
-    internal static readonly IReadOnlyList<(string Name, string? Meaning)> Variables =
+    private static readonly IReadOnlyList<(string Name, string? Meaning)> Variables =
     [
         ("HYPERSCALE_GATE", "A cluster's gates, which take jobs: URL,URL. 'run' and 'limit' ignore it"),
         ("HYPERSCALE_TOKEN", "Your token, if the gates ask for one"),

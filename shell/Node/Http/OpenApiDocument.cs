@@ -12,8 +12,8 @@ namespace Hyperscale.Det.Shell.Node.Http;
 internal sealed class OpenApiDocument
 {
     private const string About = "Submits and follows load tests. Later releases add fields and values, so "
-        + "ignore those that you do not know. The manual's pages http-api.md and report-files.md explain "
-        + "the errors and the report.";
+        + "ignore those that you do not know. The schema Report also describes report.json. The "
+        + "manual's page http-api.md explains the errors.";
 
     private static readonly ApiBody Problem = new(ProblemJson.ContentType, null, ApiJson.Compact.ProblemJson);
 
@@ -69,7 +69,7 @@ internal sealed class OpenApiDocument
             {
                 ["securitySchemes"] = new JsonObject { ["token"] = token },
                 ["responses"] = new JsonObject { ["Problem"] = Body(Problem, "An error, as in RFC 9457") },
-                ["schemas"] = _schemas.Named(),
+                ["schemas"] = OpenApiDescriptions.AddTo(_schemas.Named()),
             },
         };
         return $"{document.ToJsonString(Readable)}\n";

@@ -4,7 +4,7 @@ using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary>The help and <c>shell/docs/commands.md</c> have every command.</summary>
+/// <summary>The help is the reference of commands, so it explains every command.</summary>
 public sealed class CommandReferenceTests
 {
     private static readonly IReadOnlyList<CommandGroup> Groups =
@@ -12,9 +12,6 @@ public sealed class CommandReferenceTests
 
     public static TheoryData<string> Names =>
         [.. Groups.SelectMany(group => group.Commands).Select(command => command.Name)];
-
-    [Fact]
-    public void The_page_is_made_from_the_commands() => Manual.Has("commands.md", CommandPage.Of(Groups));
 
     [Fact]
     public async Task The_help_lists_the_commands_of_testers_first() => Assert.Matches(

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
@@ -9,10 +11,12 @@ using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary><c>shell/docs/exit-codes.md</c> has all exit codes and reasons, in the words of the
-/// program.</summary>
+/// <summary><c>shell/docs/exit-codes.md</c> and <c>openapi.json</c> have all exit codes and reasons, in the
+/// words of the program.</summary>
 public sealed class ExitCodeReferenceTests
 {
+    private const string Reason = @"\* `(\w+)`: (.*)";
+
     private static readonly ReferencePage Page = new("docs/exit-codes.md");
 
     [Fact]
@@ -46,25 +50,26 @@ public sealed class ExitCodeReferenceTests
     [Fact]
     public void Every_reason_of_routing_has_the_words_of_the_program()
     {
-        Explains<RoutingReason>("Why a job goes to these datacenters", RoutingNames.Of, RoutingTexts.Of);
+        Explains<RoutingReason>("Routing", "reason", RoutingNames.Of, RoutingTexts.Of);
         Explains<ExclusionReason>(
-            "Why a datacenter is not used", Exclusion.NameOf,
+            "Exclusion", "reason", Exclusion.NameOf,
             reason => RoutingTexts.Of(new Exclusion("", reason, HealthReason.None)));
-        Explains<HealthReason>("Why a datacenter is not healthy", HealthVerdict.NameOf, RoutingTexts.Of);
-        Explains<SpilloverReason>(
-            "Why a job leaves a full datacenter, or stays", SpilloverDecision.NameOf, RoutingTexts.Of);
+        Explains<HealthReason>("Candidate", "why", HealthVerdict.NameOf, RoutingTexts.Of);
+        Explains<SpilloverReason>("Spillover", "reason", SpilloverDecision.NameOf, RoutingTexts.Of);
     }
 
     /// <param name="textOf">Empty if the program has no words for a reason.</param>
-    private static void Explains<T>(string heading, Func<T, string> nameOf, Func<T, string> textOf)
+    private static void Explains<T>(
+        string schema, string field, Func<T, string> nameOf, Func<T, string> textOf)
         where T : struct, Enum
     {
         var texts = Enum.GetValues<T>().ToDictionary(nameOf, textOf);
         texts.Remove("none");
-        Page.Names(heading, texts.Keys);
-        Page.HasNo(
-            from row in Page.RowsBelow(heading)
-            where texts[row.Name].Length > 0 && texts[row.Name] != row.Cells[0]
-            select $"{row.Name} means: {texts[row.Name]}");
+        var schemas = JsonNode.Parse(Manual.TextOf("openapi.json"))!["components"]!["schemas"]!;
+        var described = Regex.Matches($"{schemas[schema]!["properties"]![field]!["description"]}", Reason)
+            .ToDictionary(line => line.Groups[1].Value, line => line.Groups[2].Value);
+
+        Assert.Equal(texts.Keys.Order(StringComparer.Ordinal), described.Keys.Order(StringComparer.Ordinal));
+        Assert.All(texts.Where(one => one.Value != ""), one => Assert.Equal(one.Value, described[one.Key]));
     }
 }
