@@ -122,9 +122,10 @@ internal static partial class JobSchema
         var properties = schema["properties"] = new JsonObject();
         foreach (var field in fields)
         {
-            properties[field.Name] = Of(
-                JobFileShape.Of(field), new() { ["description"] = DescriptionOf(field) },
-                isOptional: field.Required is null);
+            var notes = new JsonObject { ["description"] = DescriptionOf(field) };
+            if (field.Example is { } example)
+                notes["examples"] = new JsonArray(JsonNode.Parse(example.Replace('\'', '"')));
+            properties[field.Name] = Of(JobFileShape.Of(field), notes, isOptional: field.Required is null);
         }
 
         schema["additionalProperties"] = false;

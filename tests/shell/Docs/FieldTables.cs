@@ -5,9 +5,10 @@ using Hyperscale.Det.Kernel.Declarations;
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
 /// <summary>Writes the manual's tables of fields from their declarations.</summary>
+/// <remarks>Examples and the lengths of strings are only in the JSON schema.</remarks>
 internal static class FieldTables
 {
-    private const string Head = "| Field | Meaning | Value | Default | Example |\n|---|---|---|---|---|\n";
+    private const string Head = "| Field | Meaning | Value |\n|---|---|---|\n";
 
     /// <summary>Every kind of block that a job can have.</summary>
     public static List<DeclaredFields> Blocks()
@@ -40,10 +41,17 @@ internal static class FieldTables
     private static string RowOf(JobFieldAttribute field)
     {
         var value = Described(JobFileShape.Of(field)) + (field.Rule is null ? "" : $"; {field.Rule}");
-        var usual = field.Required is null ? field.Default : "required";
-        var example = field.Example is null ? "" : $"`{field.Example.Replace('\'', '"')}`";
-        return $"| `{field.Name}` | {field.Text} | {value} | {usual} | {example} |\n";
+        return $"| `{field.Name}` | {field.Text} | {value}{DescribeDefault(field)} |\n";
     }
+
+    // The page says once that booleans are false by default.
+    private static string DescribeDefault(JobFieldAttribute field) => field switch
+    {
+        { Required: not null } => "; required",
+        { Default: null or "false" } => "",
+        _ when field.Default.Contains("require", StringComparison.Ordinal) => $"; {field.Default}",
+        _ => $". Default: {field.Default}",
+    };
 
     private static string Described(JobFileShape shape, bool isPlural = false)
     {
@@ -52,7 +60,6 @@ internal static class FieldTables
         var range = field.Min < 0 ? ""
             : shape.Max < int.MaxValue ? $" {field.Min}–{shape.Max}" : $" from {field.Min}";
         var count = field.CountMin == field.CountMax ? "" : $"{field.CountMin}–";
-        var length = shape.Max == FieldLimits.TextLengthMax ? "" : $" (max. {shape.Max})";
         var longest = shape.Max == FieldLimits.DaySeconds ? " up to `1d`" : "";
         var table = field.Inner?.Invoke().Table.ToLowerInvariant();
         (Forms Form, Func<string> Words)[] all =
@@ -62,7 +69,7 @@ internal static class FieldTables
             (Forms.Number, () => $"number{s}{range}"),
             (Forms.Duration, () => $"duration{s}{longest}"),
             (Forms.Text, () => shape.Has(Forms.Name) ? $"name{s}" : shape.Has(Forms.File) ? $"file{s}"
-                : shape.Has(Forms.Url) ? $"URL{s}" : $"string{s}{length}"),
+                : shape.Has(Forms.Url) ? $"URL{s}" : $"string{s}"),
             (Forms.Json, () => "JSON"),
             (Forms.Block, () => $"[object{s}](#{table})"),
             (Forms.List, () => $"list{s} of {count}{field.CountMax}"

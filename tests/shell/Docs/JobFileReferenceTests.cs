@@ -23,6 +23,7 @@ public sealed class JobFileReferenceTests
         """;
 
     private static readonly ReferencePage Page = new("docs/job-file.md");
+    private static readonly ReferencePage ToolsPage = new("docs/load-tools.md");
 
     [Fact]
     public void The_tables_and_the_schema_are_those_of_the_declarations()
@@ -48,7 +49,7 @@ public sealed class JobFileReferenceTests
 
     [Theory]
     [InlineData("job-file")]
-    [InlineData("formulas")]
+    [InlineData("variables")]
     [InlineData("flow")]
     [InlineData("total-load")]
     public void The_job_at_its_beginning_is_valid(string page)
@@ -62,7 +63,7 @@ public sealed class JobFileReferenceTests
     }
 
     [Fact]
-    public void Every_variable_of_a_command_is_in_its_table() => Page.Names(
+    public void Every_variable_of_a_command_is_in_its_table() => ToolsPage.Names(
         "Variables of a command",
         WorkloadConfigs
             .CommandVariables(
