@@ -14,6 +14,18 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <summary>What the simulator checks on every change. One process compiles the nodes only once.</summary>
 internal static class CiCommand
 {
+    private const string Help = """
+        It runs the first seeds of most profiles, rare seeds that have shown bugs, and Coyote's suites.
+
+        It also fails if a rule had nothing to check, or if a fault or a kind of input never occurred.
+        Then let a seed draw it, or give a reason in sim/Search/Census/allowed-gaps.txt.
+
+        Examples:
+          hyperscale-sim ci
+          hyperscale-sim ci --only small-worlds clusters
+          hyperscale-sim ci --only coyote
+        """;
+
     private const int TwiceEvery = 20;
     private const string Clusters = "clusters";
     private const string Loads = "loads";
@@ -27,10 +39,12 @@ internal static class CiCommand
         RunCommand.AtLeast(jobs, 1);
         string[] all = [SmallWorlds, Clusters, Loads, Coyote];
         var only = SimCommands.Option(
-            "--only", all, $"Runs only these parts. {Upgrade} needs git's history.");
+            "--only", all, $"Run only these parts; there is also '{Upgrade}', which needs git's history");
+        only.HelpName = "PART";
         only.AllowMultipleArgumentsPerToken = true;
         only.AcceptOnlyFromAmong([.. all, Upgrade]);
-        var command = new Command("ci", "Runs the seeds and Coyote's schedules that every change must pass.")
+        var command = new DescribedCommand(
+            "ci", "Run the seeds and Coyote's schedules that every change must pass", Help)
         {
             jobs, only,
         };

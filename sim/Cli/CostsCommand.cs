@@ -6,13 +6,23 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class CostsCommand
 {
+    private const string Help = """
+        The clusters are healthy, and have the default settings. Each figure is for one worker and one
+        second, so a row that stays level grows as fast as the work.
+
+        Examples:
+          hyperscale-sim costs
+          hyperscale-sim costs --queues
+        """;
+
     private static readonly (int Datacenters, int Workers)[] Sizes =
         [(1, 10), (1, 100), (10, 100), (1, 1000)];
 
     public static Command Create()
     {
-        var queues = new Option<bool>("--queues") { Description = "Measures what long queues cost instead." };
-        var command = new Command("costs", "Measures messages, bytes and CPU with 10 to 1,000 workers.")
+        var queues = new Option<bool>("--queues") { Description = "Measure the cost of long queues instead" };
+        var command = new DescribedCommand(
+            "costs", "Measure messages, bytes and CPU with 10 to 1,000 workers", Help)
         {
             queues,
         };

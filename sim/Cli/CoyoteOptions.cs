@@ -15,53 +15,55 @@ internal sealed class CoyoteOptions(string? active)
 {
     private readonly Option<string> _suite = new Option<string>("--suite")
     {
-        Description = "Coyote: runs only this suite.",
+        Description = "Coyote: run only this suite",
+        HelpName = "NAME",
     }.AcceptOnlyFromAmong([.. Suite.All.Select(suite => suite.Name)]);
 
     private readonly Option<string> _strategy = new Option<string>("--strategy")
     {
-        Description = "Coyote: how it chooses the next event in a cluster.",
+        Description = "Coyote: how it chooses the next event in a cluster",
+        HelpName = "NAME",
         DefaultValueFactory = _ => Strategy.Portfolio.Name,
     }.AcceptOnlyFromAmong([.. Strategy.All.Select(strategy => strategy.Name)]);
 
     private readonly Option<int> _iterations = SimCommands.NumberOption(
         "--iterations", 500,
-        "Coyote: schedules of each suite's clusters; with --bound, a limit for each search.", 1, 10_000_000);
+        "Coyote: random schedules of each suite; with --bound, a limit for each search", 1, 10_000_000);
 
     private readonly Option<int> _seed =
-        SimCommands.NumberOption("--seed", 1, "Coyote: seed of the first schedule.", 0, int.MaxValue);
+        SimCommands.NumberOption("--seed", 1, "Coyote: seed of the first schedule", 0, int.MaxValue);
 
     private readonly Option<bool> _planted = new("--planted")
     {
-        Description = "Coyote: plants the bugs of each suite, and fails if one is not found.",
+        Description = "Coyote: plant the bugs of each suite, and fail if one is not found",
     };
 
     private readonly Option<int> _complete = SimCommands.NumberOption(
         "--complete", 0,
-        "Coyote: runs all schedules of each suite's decisions, with up to so many failures of each kind.",
+        "Coyote: try every order of each decision, with up to N failures of each kind",
         0, 3);
 
     private readonly Option<int> _bound = SimCommands.NumberOption(
         "--bound", 0,
-        "Coyote: runs all schedules of each suite's real nodes that depart so often from the usual order.",
+        "Coyote: try every order of real nodes with up to N faults or reorderings",
         0, 3);
 
     private readonly Option<bool> _coverage = new("--coverage")
     {
-        Description = "Coyote: writes its coverage report of each suite into the folder of --schedules.",
+        Description = "Coyote: write its coverage report of each suite into the folder of --schedules",
     };
 
     private readonly Option<int> _jobs = SimCommands.JobsOption();
 
     private readonly Option<DirectoryInfo> _folder = new("--schedules")
     {
-        Description = "Coyote: the folder for schedules that break a rule.",
+        Description = "Coyote: the folder for schedules that break a rule",
         DefaultValueFactory = _ => new DirectoryInfo("."),
     };
 
     public Option<FileInfo> Replay { get; } = new Option<FileInfo>("--replay")
     {
-        Description = "Coyote: follows a saved schedule, and prints what the nodes do.",
+        Description = "Coyote: repeat a saved schedule, and print what the nodes do",
     }.AcceptExistingOnly();
 
     /// <summary>For <see cref="Replay"/>.</summary>

@@ -8,18 +8,34 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class CrowdCommand
 {
+    private const string Help = """
+        Mixed jobs arrive at 3 datacenters about twice as fast as they can run. The ideal scheduler sees
+        all cores, knows the real run times, and has no delays. The last large jobs decide much of the
+        total time, so compare several seeds.
+
+        In the output:
+          all done      time from the first submission to the last end
+          no idle core  all core-seconds divided by the cores; no scheduler is faster
+          moves         how often a slot went to another datacenter before it started
+          passed        jobs that started after a younger one, in whose place they could have run
+
+        Examples:
+          hyperscale-sim crowd
+          hyperscale-sim crowd --count 500 --seed 2
+        """;
+
     public static Command Create()
     {
-        var count = SimCommands.NumberOption("--count", 2000, "How many jobs.", 1, 10_000);
+        var count = SimCommands.NumberOption("--count", 2000, "Number of jobs", 1, 10_000);
         var seed = new Option<ulong>("--seed")
         {
-            Description = "Decides the jobs.",
+            Description = "Seed that draws the jobs",
             DefaultValueFactory = _ => 1,
         };
         var seconds = SimCommands.NumberOption(
-            "--seconds", 5, "Typical length of a job. Jobs take a fifth of it to ten times as long.", 1, 600);
-        var command = new Command(
-            "crowd", "Compares core utilisation and waits of the real nodes with an ideal scheduler.")
+            "--seconds", 5, "Typical length of a job. Jobs take a fifth of it to ten times as long", 1, 600);
+        var command = new DescribedCommand(
+            "crowd", "Compare the real nodes' waits with those of an ideal scheduler", Help)
         {
             count, seed, seconds,
         };

@@ -9,24 +9,43 @@ namespace Hyperscale.Det.Sim.Cli;
 /// clusters with Coyote.</summary>
 internal static class ExploreCommand
 {
+    private const string Help = """
+        With --coyote, Coyote orders messages, syncs, timers and faults. One run is a schedule.
+          --complete N  every order of one decision, on a model of replication
+          --bound N     real nodes: every order with at most N faults or reorderings
+          neither       random schedules of random small clusters
+        A schedule that breaks a rule is saved, for --replay.
+
+        Without --coyote, it visits every state of one group of replicas, with any loss, order and
+        repetition of messages. The options from --replicas to --states-max limit that search.
+
+        Examples:
+          hyperscale-sim explore --coyote --complete 1
+          hyperscale-sim explore --coyote --bound 1 --suite view-changes
+          hyperscale-sim explore --coyote --strategy pct --iterations 2000 --seed 1000
+          hyperscale-sim explore --coyote --planted
+          hyperscale-sim explore --coyote --replay a-pending-key-is-free.trace --html run.html
+          hyperscale-sim explore --replicas 3 --entries 1
+        """;
+
     public static Command Create(string? active)
     {
-        var replicas = SimCommands.NumberOption("--replicas", 3, "Replicas of the group.", 1, 5);
-        var views = SimCommands.NumberOption("--views", 1, "Views that somebody leads.", 1, 100);
-        var entries = SimCommands.NumberOption("--entries", 1, "Entries that clients propose.", 0, 100);
-        var crashes = SimCommands.NumberOption("--crashes", 0, "Crashes with a restart.", 0, 100);
-        var ticks = SimCommands.NumberOption("--ticks", 0, "How often a replica's deadlines pass.", 0, 100);
-        var states = SimCommands.NumberOption("--states-max", 5_000_000, "Where to stop.", 1, 200_000_000);
+        var replicas = SimCommands.NumberOption("--replicas", 3, "Replicas of the group", 1, 5);
+        var views = SimCommands.NumberOption("--views", 1, "Views with a primary", 1, 100);
+        var entries = SimCommands.NumberOption("--entries", 1, "Entries that clients propose", 0, 100);
+        var crashes = SimCommands.NumberOption("--crashes", 0, "Crashes with a restart", 0, 100);
+        var ticks = SimCommands.NumberOption("--ticks", 0, "How often a replica's deadlines pass", 0, 100);
+        var states = SimCommands.NumberOption("--states-max", 5_000_000, "Most states", 1, 200_000_000);
         var mutant = SimCommands.MutantOption();
         var coyote = new Option<bool>("--coyote")
         {
-            Description = "Lets Coyote order the events of small clusters and of single decisions instead.",
+            Description = "Run Coyote's suites",
         };
         var suites = new CoyoteOptions(active);
         Option[] ofReplicas = [replicas, views, entries, crashes, ticks, states];
         Option[] ofCoyote = [.. suites.OfSearch, suites.Replay, .. suites.Watch.All];
-        var command = new Command(
-            "explore", "Looks at every state that the replicas of a group can reach within bounds.");
+        var command = new DescribedCommand(
+            "explore", "Search orders of events with Coyote, or all states of VSR replicas", Help);
         foreach (var option in ofReplicas.Concat([mutant, coyote, .. ofCoyote])) command.Add(option);
         command.Validators.Add(result =>
         {

@@ -9,21 +9,31 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <summary>Prints one line for each seed. Two computers must print the same bytes.</summary>
 internal static class HashesCommand
 {
+    private const string Help = """
+        Each line has a profile, a seed and its hash. At one commit, all computers must print the same
+        lines. The profile 'upgrade' needs git's history.
+
+        Examples:
+          hyperscale-sim hashes --seeds 200 --without large performance > hashes.txt
+        """;
+
     // The most that a parallel query accepts.
     private const int JobsMax = 512;
 
     public static Command Create()
     {
-        var seeds = SimCommands.NumberOption("--seeds", 200, "Seeds of all profiles together.", 1, 1_000_000);
+        var seeds = SimCommands.NumberOption("--seeds", 200, "Seeds of all profiles together", 1, 1_000_000);
         var without = new Option<string[]>("--without")
         {
-            Description = "Leaves these profiles out.",
+            Description = "Leave these profiles out",
+            HelpName = "PROFILE",
             AllowMultipleArgumentsPerToken = true,
         };
         without.AcceptOnlyFromAmong([.. AllProfiles.List.Select(profile => profile.Name)]);
         var jobs = SimCommands.JobsOption();
         RunCommand.AtLeast(jobs, 1);
-        var command = new Command("hashes", "Lists the hashes of seeds, to compare two computers.")
+        var command = new DescribedCommand(
+            "hashes", "Print the hash of each run, to compare two computers", Help)
         {
             seeds, without, jobs,
         };

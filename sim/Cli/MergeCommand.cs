@@ -5,19 +5,33 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class MergeCommand
 {
+    private const string Help = """
+        It prints each failure with the command that repeats it, and the faults that never fired. For
+        missing seeds, it prints the command that runs them. A file of 'run' does not know of other
+        ranges, so name the seeds that you expect.
+
+        The exit code is 1 if a seed failed. Otherwise it is 2 if seeds are missing or overlap, commits
+        differ, or a file is unreadable. Changes that were not committed are not noticed.
+
+        Examples:
+          hyperscale-sim merge results/*.json
+          hyperscale-sim merge --from 1 --seeds 5000 results/*.json
+        """;
+
     public static Command Create()
     {
-        var files = new Argument<string[]>("files")
+        var files = new Argument<string[]>("FILE")
         {
-            Description = "Files that run or nightly wrote with --results.",
+            Description = "Files that 'run' or 'nightly' wrote with --results",
             Arity = ArgumentArity.OneOrMore,
         };
-        var from = new Option<ulong?>("--from") { Description = "The first seed that must be there." };
+        var from = new Option<ulong?>("--from") { Description = "The first seed that must be there" };
         var seeds = new Option<long?>("--seeds")
         {
-            Description = "How many seeds each profile must have, beginning at --from or at 1.",
+            Description = "How many seeds each profile must have, beginning at --from or at 1",
         };
-        var command = new Command("merge", "Reports the results of many runs as one.") { files, from, seeds };
+        var command = new DescribedCommand(
+            "merge", "Report the results of many runs as one", Help) { files, from, seeds };
         command.SetAction(parsed =>
         {
             var (first, count) = (parsed.GetValue(from), parsed.GetValue(seeds));

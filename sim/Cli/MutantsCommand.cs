@@ -9,25 +9,41 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <summary>Lists the mutants, or runs them and shows which checker detects each.</summary>
 internal sealed class MutantsCommand
 {
-    private readonly Option<bool> _list = new("--list") { Description = "Only lists them." };
+    private const string Help = """
+        A mutant is a small, deliberate bug in core or in the load generator.
+
+        Written mutants are in sim/Mutation/mutants. Each names the rule or test that must notice it. The
+        exit code is 1 if one survives. A check that also fails without the mutant does not count.
+
+        --generate changes operators, bounds and statements at random, and prints the share that seeds,
+        Coyote and core's tests catch. Build tests/core first. Survivors do not fail this command.
+
+        Examples:
+          hyperscale-sim mutants --list
+          hyperscale-sim mutants --only the-last-retry-is-withheld --shrink 20
+          hyperscale-sim mutants --generate 300 --seed 91 --seconds 3
+          hyperscale-sim mutants --generate 50 --in Replication --by seeds
+        """;
+
+    private readonly Option<bool> _list = new("--list") { Description = "Only list the mutants" };
 
     private readonly Option<string[]> _names = new("--only")
     {
-        Description = "Runs these alone.",
+        Description = "Run only these mutants",
+        HelpName = "NAME",
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private readonly Option<long> _seeds = SimCommands.Option("--seeds", 2000L, "Most seeds for each.");
-    private readonly Option<ulong> _from = SimCommands.Option("--from", 1UL, "The first seed.");
+    private readonly Option<long> _seeds = SimCommands.Option("--seeds", 2000L, "Seeds for each mutant");
+    private readonly Option<ulong> _from = SimCommands.Option("--from", 1UL, "The first seed");
 
     private readonly Option<FileInfo?> _tests = new("--tests")
     {
-        Description = "The assembly of core's tests, for the mutants that only they notice.",
-        DefaultValueFactory = _ => BuiltTests(),
+        Description = "The assembly of core's tests [default: the one built beside the simulator]",
     };
 
     private readonly Option<int> _shrink =
-        SimCommands.NumberOption("--shrink", 0, "Seconds to shrink each failure.", 0, 3600);
+        SimCommands.NumberOption("--shrink", 0, "Shrink each failure for so many seconds", 0, 3600);
 
     private readonly Option<int> _jobs = SimCommands.JobsOption();
     private readonly Option<string> _profile = SimCommands.ProfileOption();
@@ -39,8 +55,9 @@ internal sealed class MutantsCommand
     {
         var options = new MutantsCommand();
         options._profile.DefaultValueFactory = _ => Profile.Swarm.Name;
+        options._profile.Description = "The profile for mutants that name none";
         RunCommand.AtLeast(options._jobs, 1);
-        var command = new Command("mutants", "Runs known-bad versions of the code: each has to be noticed.")
+        var command = new DescribedCommand("mutants", "Plant bugs, and show which checks notice them", Help)
         {
             options._list, options._names, options._tests, options._jobs, options._score.Count,
         };
@@ -62,7 +79,7 @@ internal sealed class MutantsCommand
             return RunCommand.Refuse(isScored
                 ? $"{option.Name} has no effect with these mutants; leave it out"
                 : $"{option.Name} needs --generate");
-        var (tests, jobs) = (parsed.GetValue(_tests), parsed.GetValue(_jobs));
+        var (tests, jobs) = (parsed.GetValue(_tests) ?? BuiltTests(), parsed.GetValue(_jobs));
         var chosen = named.Count > 0 ? named : MutantShelf.All;
         if (parsed.GetValue(_list)) return List(isScored ? _score.Sample(parsed, named) : chosen);
         if (isScored) return _score.Run(parsed, named, tests, jobs);

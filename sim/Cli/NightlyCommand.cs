@@ -9,6 +9,18 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class NightlyCommand
 {
+    private const string Help = """
+        It runs every profile but 'performance' and 'large', and every tenth seed twice. It leaves out
+        'upgrade' if git's history is missing. By default, the date in UTC chooses the seeds.
+
+        On several machines, give each the same commit, --night and --seeds, and its own --shard. Then
+        give their files to 'merge'.
+
+        Examples:
+          hyperscale-sim nightly --seeds 1000
+          hyperscale-sim nightly --night 7 --shards 2 --shard 0 --results results/0.json
+        """;
+
     // Night n begins at n times this, so a seed shows its night.
     private const int SeedsMax = 100_000_000;
     private const int TwiceEvery = 10;
@@ -21,16 +33,16 @@ internal static class NightlyCommand
         var today = DateTime.UtcNow;
         var night = SimCommands.NumberOption(
             "--night", (today.Year * 10_000) + (today.Month * 100) + today.Day,
-            "Chooses the seeds. Give all shards the same number.", 0, int.MaxValue);
+            "Number that chooses the seeds", 0, int.MaxValue);
         var seeds = SimCommands.NumberOption(
-            "--seeds", 1000, "Seeds of each profile, in all shards together.", 1, SeedsMax);
-        var shards = SimCommands.NumberOption("--shards", 1, "How many machines share them.", 1, SeedsMax);
-        var shard = SimCommands.NumberOption("--shard", 0, "This machine's number, from 0.", 0, SeedsMax);
+            "--seeds", 1000, "Seeds of each profile, in all shards together", 1, SeedsMax);
+        var shards = SimCommands.NumberOption("--shards", 1, "Number of machines", 1, SeedsMax);
+        var shard = SimCommands.NumberOption("--shard", 0, "This machine's number, from 0", 0, SeedsMax);
         var jobs = SimCommands.JobsOption();
         var results = RunCommand.ResultsOption();
         RunCommand.AtLeast(jobs, 1);
-        var names = string.Join(", ", Profiles.Select(profile => profile.Name));
-        var command = new Command("nightly", $"Runs new seeds each night, of the profiles {names}.")
+        var command = new DescribedCommand(
+            "nightly", "Run new seeds of most profiles, on one machine or many", Help)
         {
             night, seeds, shards, shard, jobs, results,
         };

@@ -6,15 +6,23 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class PlanCommand
 {
+    private const string Help = """
+        You can edit the plan, and run it with 'replay --plan'.
+
+        Examples:
+          hyperscale-sim plan --seed 1 --profile harsh --out plan.json
+        """;
+
     public static Command Create()
     {
-        var seed = new Option<ulong>("--seed") { Description = "The seed.", Required = true };
+        var seed = new Option<ulong>("--seed") { Description = "The seed", Required = true };
         var profile = SimCommands.ProfileOption();
         var output = new Option<FileInfo?>("--out")
         {
-            Description = "Where to write the plan; standard output when not given.",
+            Description = "Write the plan to this file [default: standard output]",
         };
-        var command = new Command("plan", "Writes the plan that a seed makes.") { seed, profile, output };
+        var command = new DescribedCommand(
+            "plan", "Write the nodes, jobs and faults of a seed as JSON", Help) { seed, profile, output };
         command.SetAction(parsed =>
         {
             var worlds = AllProfiles.Named(parsed.GetRequiredValue(profile))!;

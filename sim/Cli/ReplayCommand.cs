@@ -11,25 +11,42 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <param name="active">The mutant that is active in core; null for the real core.</param>
 internal sealed class ReplayCommand(string? active)
 {
-    private readonly PlanChoice _choice = new("The seed to run.", "A plan to run instead of a seed.");
-    private readonly Option<FileInfo?> _journal = FileOption("--journal", "A real node's journal to run.");
-    private readonly Option<FileInfo?> _trace = FileOption("--trace", "Where to write what happened.");
+    private const string Help = """
+        A seed gives the same run only at the same commit. A step is one input of one node. A trace shows
+        its input (<-), the decisions inside the node (..), and its effects (->).
+
+        A real node writes a journal with --journal. It contains the node's jobs and their secrets, and
+        so does a page or trace of it. The exit code is 1 if the node throws or differs from its journal,
+        and 2 if the file is damaged. Use the simulator of the release that the output names.
+
+        Examples:
+          hyperscale-sim replay --seed 1 --profile swarm --html run.html
+          hyperscale-sim replay --plan plan.json --trace trace.txt
+          hyperscale-sim replay --seed 1 --mutant quorum-minus-one --against-real --html run.html
+          hyperscale-sim replay --seed 12 --break-at 2099
+          hyperscale-sim replay --journal gate-1.journal
+        """;
+
+    private readonly PlanChoice _choice = new("The seed to run", "A plan to run instead of a seed");
+    private readonly Option<FileInfo?> _journal = FileOption("--journal", "A real node's journal to run");
+    private readonly Option<FileInfo?> _trace = FileOption("--trace", "Write every step to this file");
     private readonly WatchOptions _watch = new();
     private readonly Option<string?> _mutant = SimCommands.MutantOption();
 
     private readonly Option<FileInfo?> _againstPlan =
-        FileOption("--against-plan", "Also runs this plan, and names the first difference.");
+        FileOption("--against-plan", "Also run this plan, and name the first difference");
 
     private readonly Option<bool> _againstReal = new("--against-real")
     {
-        Description = "Also runs without the mutant, and names the first difference.",
+        Description = "Also run without the mutant, and name the first difference",
     };
 
     public static Command Create(string? active) => new ReplayCommand(active).Build();
 
-    private Command Build()
+    private DescribedCommand Build()
     {
-        var command = new Command("replay", "Runs one seed, plan or journal, and shows what happened.");
+        var command = new DescribedCommand(
+            "replay", "Repeat one seed, plan or journal, and show what happened", Help);
         _choice.AddTo(command, _journal);
         Option[] options = [_trace, .. _watch.All, _mutant, _againstReal, _againstPlan];
         foreach (var option in options) command.Add(option);
@@ -78,6 +95,7 @@ internal sealed class ReplayCommand(string? active)
     {
         using var page = parsed.GetValue(_watch.Html)?.CreateText();
         using var trace = parsed.GetValue(_trace)?.CreateText();
+        if (active is not null) Console.Error.WriteLine($"replaying {Name(_choice.NameOf(parsed))}");
         var run = new WatchedRun();
         var watcher = _watch.CreateWatcher(parsed, trace, other is null ? null : run.Print);
         var result = plan.Watch(watcher);

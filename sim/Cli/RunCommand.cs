@@ -9,27 +9,40 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class RunCommand
 {
+    private const string Help = """
+        Each failed seed prints its rule, and the command that repeats it. Tables show how often each
+        fault fired, and how often each rule had something to check.
+
+        From 50 seeds on, the command also fails if no seed reaches what the profile exists for.
+
+        Examples:
+          hyperscale-sim run --seeds 200 --twice-every 10
+          hyperscale-sim run --profile harsh --from 1000 --seeds 100
+          hyperscale-sim run --profile vsr --seeds 1000 --mutant a-recovery-takes-the-last-view
+          hyperscale-sim run --profile retries --seeds 10 --tla-traces traces
+        """;
+
     public static Command Create(string? active)
     {
-        var seeds = SimCommands.Option("--seeds", 100L, "How many seeds.");
-        var from = SimCommands.Option("--from", 1UL, "The first seed.");
+        var seeds = SimCommands.Option("--seeds", 100L, "Number of seeds");
+        var from = SimCommands.Option("--from", 1UL, "The first seed");
         var profile = SimCommands.ProfileOption();
         var jobs = SimCommands.JobsOption();
         var mutant = SimCommands.MutantOption();
         var twice = new Option<int>("--twice-every")
         {
-            Description = "Every so many seeds one is run twice and has to come out the same; 0 for none.",
+            Description = "Run every Nth seed twice, and check that both runs are equal; 0 for none",
             DefaultValueFactory = _ => 1,
         };
         var traces = new Option<DirectoryInfo?>("--tla-traces")
         {
-            Description = "Writes each run into this folder, as steps of its TLA+ module.",
+            Description = "Write each run into this folder, as steps of its TLA+ module",
         };
         var results = ResultsOption();
         AtLeast(seeds, 1);
         AtLeast(jobs, 1);
         AtLeast(twice, 0);
-        var command = new Command("run", "Runs seeds and reports what they met.")
+        var command = new DescribedCommand("run", "Run seeds of one profile, and check every rule", Help)
         {
             seeds, from, profile, jobs, twice, mutant, results, traces,
         };
@@ -73,7 +86,7 @@ internal static class RunCommand
 
     internal static Option<FileInfo?> ResultsOption() => new("--results")
     {
-        Description = "Writes failures and coverage to this file as JSON, for the command merge.",
+        Description = "Write failures and coverage to this file as JSON, for 'merge'",
     };
 
     /// <summary>Empties the file before the run. So a bad path fails at once, and a killed run leaves no old

@@ -11,28 +11,28 @@ internal sealed class ScoreOptions
     private static readonly string[] KindNames = [.. Enum.GetValues<TrialKind>().Select(NameOf)];
 
     private readonly Option<int> _seed =
-        SimCommands.NumberOption("--seed", 1, "Generated: chooses the sample.", 0, int.MaxValue);
+        SimCommands.NumberOption("--seed", 1, "With --generate: seed of the sample", 0, int.MaxValue);
 
     private readonly Option<int> _seconds = SimCommands.NumberOption(
-        "--seconds", 10, "Generated: how long each kind of checks may try a mutant.", 1, 86_400);
+        "--seconds", 10, "With --generate: seconds for each mutant and kind of check", 1, 86_400);
 
     private readonly Option<string[]> _folders = new Option<string[]>("--in")
     {
-        Description = "Generated: the rooms or folders of core, or Generator, to draw from.",
-        HelpName = "folder",
+        Description = "With --generate: folders of core, or Generator",
+        HelpName = "FOLDER",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => SourceFolders.Rooms,
     }.AcceptOnlyFromAmong(SourceFolders.Names);
 
     private readonly Option<string[]> _kinds = new Option<string[]>("--by")
     {
-        Description = "The checks of CI to try on generated mutants, or on those of --only.",
+        Description = "The checks of CI to try on generated mutants, or on those of --only",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => KindNames,
     }.AcceptOnlyFromAmong(KindNames);
 
     public Option<int> Count { get; } = SimCommands.NumberOption(
-        "--generate", 0, "Makes so many mutants, and shows which checks catch them.", 1, 100_000);
+        "--generate", 0, "Make so many mutants, and show which checks catch them", 1, 100_000);
 
     /// <summary>The options that need <see cref="Count"/>.</summary>
     public Option[] Others => [_seed, _seconds, _folders, _kinds];

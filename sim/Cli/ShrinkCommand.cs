@@ -5,21 +5,31 @@ namespace Hyperscale.Det.Sim.Cli;
 
 internal static class ShrinkCommand
 {
+    private const string Help = """
+        It removes time, nodes, faults and jobs while the same rule stays broken. If the time runs out,
+        go on with the plan that it has written. The exit code is 1, because the plan breaks a rule.
+
+        Examples:
+          hyperscale-sim shrink --seed 12 --mutant the-last-retry-is-withheld --test LastRetryTests.cs
+          hyperscale-sim shrink --plan plan.json --within 300
+        """;
+
     public static Command Create(string? active)
     {
-        var choice = new PlanChoice("The seed that fails.", "A plan that fails, instead of a seed.");
+        var choice = new PlanChoice("The seed that fails", "A plan that fails, instead of a seed");
         var output = new Option<FileInfo>("--out")
         {
-            Description = "Where to write the small plan.",
+            Description = "Write the small plan to this file",
             DefaultValueFactory = _ => new FileInfo("plan.json"),
         };
         var test = new Option<FileInfo?>("--test")
         {
-            Description = "Where to write a test for tests/sim/Search/Runs, for example OldLeaseTests.cs.",
+            Description = "Write a test for tests/sim/Search/Runs to this file, such as OldLeaseTests.cs",
         };
-        var within = SimCommands.NumberOption("--within", 60, "How many seconds it may take.", 1, 86_400);
+        var within = SimCommands.NumberOption("--within", 60, "Stop after so many seconds", 1, 86_400);
         var mutant = SimCommands.MutantOption();
-        var command = new Command("shrink", "Makes the world of a failing seed as small as it can be.");
+        var command = new DescribedCommand(
+            "shrink", "Cut a failing seed down to a small plan, and write a test", Help);
         choice.AddTo(command);
         foreach (var option in new Option[] { output, test, within, mutant }) command.Add(option);
         command.SetAction(parsed =>
@@ -38,7 +48,9 @@ internal static class ShrinkCommand
     private static int Shrink(
         IWorldPlan plan, TimeSpan within, FileInfo output, FileInfo? test, string? mutant)
     {
-        if (plan.Shrink(within) is not { } shrunk)
+        var shrunk = ProgressLines.While(
+            "shrinking", $"seed {plan.Seed} for at most {within.TotalSeconds} s", () => plan.Shrink(within));
+        if (shrunk is null)
         {
             Console.WriteLine("every rule held, so there is nothing to shrink");
             return SimCommands.Ok;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Globalization;
@@ -20,27 +21,37 @@ public static class SimCommands
     /// <param name="active">The mutant that is active in core; null for the real core.</param>
     public static int Invoke(string[] args, string? active)
     {
-        var root = new RootCommand("Runs whole clusters and loads in a simulated world, from seeds.")
-        {
-            RunCommand.Create(active),
-            CiCommand.Create(),
-            NightlyCommand.Create(),
-            MergeCommand.Create(),
-            HashesCommand.Create(),
-            ReplayCommand.Create(active),
-            ShrinkCommand.Create(active),
-            PlanCommand.Create(),
-            MutantsCommand.Create(),
-            ExploreCommand.Create(active),
-            StudyCommand.Create(),
-            CostsCommand.Create(),
-            CrowdCommand.Create(),
-        };
-        foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new ShowVersion();
-        var parsed = root.Parse(args);
+        var parsed = CreateRoot(active).Parse(args is [] ? ["--help"] : args);
         if (parsed.Action is not ParseErrorAction) return Invoke(parsed);
         foreach (var error in parsed.Errors) Console.Error.WriteLine(error.Message);
         return Usage;
+    }
+
+    internal static RootCommand CreateRoot(string? active)
+    {
+        (string Title, Command[] Commands)[] groups =
+        [
+            ("Look for bugs", [RunCommand.Create(active), ExploreCommand.Create(active), CiCommand.Create()]),
+            (
+                "Understand a failure",
+                [
+                    ReplayCommand.Create(active), ShrinkCommand.Create(active), PlanCommand.Create(),
+                    RulesCommand.Create(),
+                ]),
+            ("Use many machines", [NightlyCommand.Create(), MergeCommand.Create(), HashesCommand.Create()]),
+            (
+                "Measure",
+                [
+                    MutantsCommand.Create(), StudyCommand.Create(), CrowdCommand.Create(),
+                    CostsCommand.Create(),
+                ]),
+        ];
+        var root = new RootCommand("Simulate whole clusters in virtual time. A seed repeats a run exactly.");
+        foreach (var command in groups.SelectMany(group => group.Commands)) root.Add(command);
+        foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new ShowVersion();
+        foreach (var help in root.Options.OfType<HelpOption>())
+            help.Action = new FullHelp((HelpAction)help.Action!, groups);
+        return root;
     }
 
     private static int Invoke(ParseResult parsed)
@@ -66,8 +77,9 @@ public static class SimCommands
 
     private static byte[]? Compile(Mutant mutant)
     {
-        Console.Error.WriteLine($"compiling {mutant.Name}; this takes up to a minute, once for each build");
-        var image = MutantCompiler.Compile(mutant, out var fault);
+        var (image, fault) = ProgressLines.While(
+            "compiling", $"{mutant.Name}; this takes about a minute, once for each build",
+            () => (MutantCompiler.Compile(mutant, out var errors), errors));
         if (image is null) Console.Error.WriteLine(fault);
         else if (CompiledMutants.OfProgram.Keep(mutant.Name, image) is { } reason)
             Console.Error.WriteLine($"the next run must compile it again: {reason}");
@@ -89,12 +101,13 @@ public static class SimCommands
 
     internal static Option<string?> MutantOption() => new("--mutant")
     {
-        Description = "Runs on a known-bad version of the code; see the command mutants.",
+        Description = "Plant this bug first; 'mutants --list' has the names",
+        HelpName = "NAME",
     };
 
     internal static Option<int> JobsOption() => new("--jobs")
     {
-        Description = "Threads, each with a world of its own.",
+        Description = "Number of threads",
         DefaultValueFactory = _ => Environment.ProcessorCount,
     };
 
@@ -120,8 +133,8 @@ public static class SimCommands
     {
         var option = new Option<string>("--profile")
         {
-            Description = "Kind of worlds: " + string.Join(
-                "; ", AllProfiles.List.Select(profile => $"{profile.Name} ({profile.About})")),
+            Description = "What to simulate; the profiles are listed below",
+            HelpName = "NAME",
             DefaultValueFactory = _ => Profile.Smoke.Name,
         };
         option.Validators.Add(result =>

@@ -10,16 +10,16 @@ namespace Hyperscale.Det.Sim.Cli;
 internal sealed class WatchOptions
 {
     private readonly Option<int> _from =
-        SimCommands.NumberOption("--html-from", 0, "The second at which the page begins.", 0, int.MaxValue);
+        SimCommands.NumberOption("--html-from", 0, "The second at which the page begins", 0, int.MaxValue);
 
     private readonly Option<int> _steps = SimCommands.NumberOption(
-        "--html-steps", FailureStory.PageSteps, "The most steps on the page.", 1, 1_000_000);
+        "--html-steps", FailureStory.PageSteps, "The most steps on the page", 1, 1_000_000);
 
     private readonly Option<int> _breakAt = SimCommands.NumberOption(
-        "--break-at", 0, "Waits for a debugger before this step, and stops there.", 0, int.MaxValue);
+        "--break-at", 0, "Wait for a debugger, and stop before this step", 0, int.MaxValue);
 
     public Option<FileInfo?> Html { get; } =
-        new("--html") { Description = "Where to write a page of the run." };
+        new("--html") { Description = "Write the run as an interactive page to this file" };
 
     public Option[] All => [Html, _from, _steps, _breakAt];
 

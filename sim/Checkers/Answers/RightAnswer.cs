@@ -17,7 +17,9 @@ namespace Hyperscale.Det.Sim.Checkers.Answers;
 /// <summary>Every answer about an ended job is one that the models allow, and it stays the same. No retry
 /// starts beyond a budget.</summary>
 /// <remarks>It takes the job from the gate that ends it, from every client, and in the end from all gates.
-/// </remarks>
+/// Few jobs come close to their <c>maxMissingLoad</c>, so each report is also judged with the two closest
+/// tolerances. It accepts any missing load of a tool with a rate, and judges the gap of a retry only if an
+/// http load resumes.</remarks>
 public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
 {
     private readonly SortedMap<(JobId Job, long Revision), Judgement> _judged = [];

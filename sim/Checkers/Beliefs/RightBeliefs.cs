@@ -13,6 +13,8 @@ namespace Hyperscale.Det.Sim.Checkers.Beliefs;
 
 /// <summary>After each step, a gate or manager believes what the models make of its messages: the use of
 /// workers, pressure, free cores, delays and slow targets. Managers keep their gossip going.</summary>
+/// <remarks>It takes a job's cores, the target of a request and round trips from the product. It learns
+/// resources and latencies only from heartbeats that the gate has accepted.</remarks>
 public sealed class RightBeliefs() : Checker(Rule, CheckerViews.Steps)
 {
     public const string Rule = "right-beliefs";

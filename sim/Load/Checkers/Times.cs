@@ -8,6 +8,10 @@ namespace Hyperscale.Det.Sim.Load.Checkers;
 
 /// <summary>Each latency and phase is what the network and the server took. The time that a response or a new
 /// connection waits for the loop is in none, and the wait for a lost packet is.</summary>
+/// <remarks>A stall of the generator may count only in these places: between reading the clock and sending,
+/// in an upload that filled its socket, in a wait for a name or a shared connection, after a lost SYN, in a
+/// request that fails, in a response that ends with the close, and after a read on a connection that has lost
+/// a segment.</remarks>
 internal sealed class Times : ILoadChecker
 {
     private static readonly Duration Forever = Duration.FromSeconds(1_000_000);

@@ -6,7 +6,10 @@ using Hyperscale.Det.Sim.Load.Log;
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
 /// <summary>What a job file, read by the manual, says about the log of its targets.</summary>
-/// <remarks>This folder shares no code with the product, so that it cannot share its mistakes.</remarks>
+/// <remarks>This folder shares no code with the product, so that it cannot share its mistakes. It does not
+/// judge: requests that fail before they are made, a step's own Host header, iterations that a falling stage
+/// cuts off, the turns of accounts in workflows with WebSockets, logins after three failed first iterations,
+/// the spread of random think times and matches, and a message that is late behind a full socket.</remarks>
 internal sealed class Interpretation
 {
     // Two checkers ask about each run.

@@ -14,6 +14,9 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 
 /// <summary>One job against a healthy target and against one that does less work. The judge reads only the
 /// logs and the conclusions, so it knows none of the product's causes.</summary>
+/// <remarks>It accepts what the job accepts: errors within its thresholds, and its <c>maxMissingLoad</c>. A
+/// false alarm counts only if it comes again with other latencies; <c>TwinRunsTests</c> limits their
+/// rate.</remarks>
 internal sealed record TwinTrial(ulong Seed, LoadJob Job, Trouble Trouble) : ILoadCase
 {
     /// <summary>A job that has lost this share of the healthy run's work does not pass.</summary>

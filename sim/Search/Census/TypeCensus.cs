@@ -7,8 +7,9 @@ namespace Hyperscale.Det.Sim.Search.Census;
 
 /// <summary>Notes which of the values that their types allow have reached machines, or come back from them.
 /// </summary>
-/// <remarks>All threads of a set of seeds share one. It only watches, so runs are the same without it.
-/// </remarks>
+/// <remarks>All threads of a set of seeds share one. It only watches, so runs are the same without it. It
+/// counts by type, so an input that one role gets counts for all roles. It does not look into job files and
+/// the numbers of a load.</remarks>
 public sealed class TypeCensus
 {
     private static readonly Type[] CountedResults =

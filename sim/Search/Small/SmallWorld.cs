@@ -11,6 +11,9 @@ internal sealed record Move(
 
 /// <summary>A few machines, and rules that know the truth about them. The world only offers
 /// moves. A seed or a file chooses among them, and the same rules judge both.</summary>
+/// <remarks>To add one, offer its moves, and list it in <see cref="SmallProfile.All"/>. Write its model from
+/// the manual, and not from the code. Each move has random numbers of its own, so that it stays the same when
+/// <c>shrink</c> removes others.</remarks>
 internal abstract class SmallWorld(Rules rules)
 {
     private readonly List<Move> _moves = [];
