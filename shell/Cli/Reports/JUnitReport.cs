@@ -123,7 +123,7 @@ internal static class JUnitReport
 
     private static string Lacks(ReportJson report) =>
         "inconclusive: " + string.Join("; ", report.Untolerated().Select(missing => missing.Text)
-            .DefaultIfEmpty(ConclusionText.OtherDatacenters));
+            .DefaultIfEmpty(ConclusionJson.OtherDatacenters));
 
     private static string Why(ReportJson report) =>
         Figures.WithReason(Figures.Word(report.State), report.Reason);

@@ -21,7 +21,7 @@ internal static class MarkdownReport
         var report = EndedReport.Of(status);
         var digest = new ResultDigest(status, JobPlan.Of(status), Limits, Width);
         var conclusion = ConclusionText.Of(report);
-        var words = report.Conclusion is { } known ? ConclusionText.Words(known, report.Totals.Errors) : "";
+        var words = ConclusionJson.Of(report)?.Words ?? "";
         string?[] blocks =
         [
             $"## Load test {Escaped(report.Name)}: {words}",

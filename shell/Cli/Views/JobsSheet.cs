@@ -1,4 +1,3 @@
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Node.Json;
@@ -23,10 +22,9 @@ internal static class JobsSheet
     private static IReadOnlyList<string> Row(SummaryJson job, bool hasOwner) =>
     [
         job.Id.ToString(), Figures.Word(job.State),
-        job.Conclusion is { } known ? ConclusionText.Words(known, job.Errors ?? 0) : Figures.None,
+        job.ConclusionWords ?? Figures.None,
         ConclusionText.ErrorShare(job.Errors ?? 0, job.Requests ?? 0),
         Figures.Time(job.Submitted), job.Name, .. hasOwner ? [job.Owner ?? Figures.None] : (string[])[],
-        job.Crossed ?? (job.Conclusion == JobConclusion.Inconclusive ? "too much load is missing"
-            : job.Reason.Length > 0 ? job.Reason : Figures.None),
+        job.Why ?? (job.Reason.Length > 0 ? job.Reason : Figures.None),
     ];
 }

@@ -44,6 +44,7 @@ internal sealed class LiveReports(TimeProvider time)
         {
             Clock = JobClock.Of(changes, JobPlan.Of(status.Spec), time),
             Current = CurrentLoadJson.Of(status, report, now),
+            Conclusion = status.IsTerminal ? ConclusionJson.Of(changes.Report!) : null,
         };
         var json = JsonSerializer.SerializeToUtf8Bytes(remarks.AddTo(changes), ApiJson.Compact.StatusJson);
         return new LiveReport(json, report.Totals.Stats.Latency);

@@ -78,6 +78,16 @@ public sealed record SummaryJson(JobId Id, string Name, JobState State, string R
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsHeld { get; init; }
 
+    /// <summary>The conclusion as people read it, such as <c>passed with errors</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ConclusionWords =>
+        Conclusion is { } known ? ConclusionJson.Describe(known, Errors ?? 0) : null;
+
+    /// <summary>The crossed threshold, or why the job is inconclusive; absent for other jobs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Why =>
+        Crossed ?? (Conclusion == JobConclusion.Inconclusive ? "too much load is missing" : null);
+
     public static SummaryJson Of(JobSummary job) =>
         new(job.Id, job.Name, job.State, job.Reason, job.Submitted)
         {

@@ -14,17 +14,20 @@ namespace Hyperscale.Det.Shell.Node.Json;
 /// <summary>Turns what the nodes know of jobs into what clients read.</summary>
 public static class JobJson
 {
+    /// <summary>What a status has besides the states and numbers.</summary>
+    private enum Details { None, FailedOutputs, All }
+
     /// <summary>Everything there is to say.</summary>
-    public static StatusJson Full(JobStatus status) => Of(status, hasDetails: true, FinalReport(status));
+    public static StatusJson Full(JobStatus status) => Of(status, Details.All, FinalReport(status));
 
     /// <summary>What may change from one moment to the next: without the job file and without
     /// outputs.</summary>
-    public static StatusJson Changes(JobStatus status) =>
-        Of(status, hasDetails: false, FinalReport(status));
+    public static StatusJson Changes(JobStatus status) => Of(status, Details.None, FinalReport(status));
 
-    /// <summary>The same with the merged numbers so far.</summary>
+    /// <summary>The same with the merged numbers so far, and the outputs that say why workflows failed.
+    /// </summary>
     public static StatusJson ChangesWithReport(JobStatus status, JobReport report) =>
-        Of(status, hasDetails: false, ReportJson.Of(status, report));
+        Of(status, Details.FailedOutputs, new LoadStarts(status).Align(ReportJson.Of(status, report)));
 
     public static AcceptedJson Accepted(
         ClientResponse.Accepted accepted, JobSpec spec, IReadOnlyList<JobNote> notes) => new(
@@ -49,9 +52,9 @@ public static class JobJson
     public static string RevisionText(long revision) => revision.ToString(CultureInfo.InvariantCulture);
 
     private static ReportJson? FinalReport(JobStatus status) =>
-        status.IsTerminal ? ReportJson.Of(status) : null;
+        status.IsTerminal ? new LoadStarts(status).Align(ReportJson.Of(status)) : null;
 
-    private static StatusJson Of(JobStatus status, bool hasDetails, ReportJson? report) => new(
+    private static StatusJson Of(JobStatus status, Details details, ReportJson? report) => new(
         status.Id,
         status.Spec.Name,
         status.State,
@@ -60,10 +63,10 @@ public static class JobJson
         status.IsTerminal,
         status.Submitted,
         status.Ended,
-        [.. status.Slots.Select(slot => Slot(slot, status, hasDetails))],
+        [.. status.Slots.Select(slot => Slot(slot, status, details))],
         status.Slo,
         report,
-        hasDetails ? Spec(status) : null)
+        details == Details.All ? Spec(status) : null)
     {
         Since = status.Since,
         Owner = status.Owner,
@@ -71,7 +74,9 @@ public static class JobJson
         IsHeld = status.IsHeld,
         Before = BeforeAfterJson.Of(status.Before),
         After = BeforeAfterJson.Of(status.After),
-        Failures = hasDetails && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
+        Failures = details == Details.All && report is null
+            ? new LoadStarts(status).Align(FailureJson.Of(WorkflowFailure.In(status)))
+            : null,
     };
 
     private static JsonElement Spec(JobStatus status)
@@ -83,31 +88,31 @@ public static class JobJson
         return document.RootElement.Clone();
     }
 
-    private static SlotJson Slot(SlotStatus slot, JobStatus job, bool hasDetails) => new(
+    private static SlotJson Slot(SlotStatus slot, JobStatus job, Details details) => new(
         slot.Slot,
         slot.Datacenter,
         slot.Phase,
         slot.Outcome?.State,
         slot.Outcome?.Reason ?? slot.Reason,
-        ListWorkflows(slot, job, hasDetails))
+        ListWorkflows(slot, job, details))
     {
         SilentSeconds = slot.SilentFor?.Milliseconds / 1000,
         LoadUntil = slot.LoadUntil,
         Share = ShareJson.Of(job, slot),
     };
 
-    private static List<WorkflowJson> ListWorkflows(SlotStatus slot, JobStatus job, bool hasDetails)
+    private static List<WorkflowJson> ListWorkflows(SlotStatus slot, JobStatus job, Details details)
     {
         var unknown = UnknownLoad.ListWorkflows(job, slot);
         return
         [
             .. job.Spec.Workflows.Select(
-                (workflow, index) => Workflow(slot, index, workflow, unknown.Contains(index), hasDetails)),
+                (workflow, index) => Workflow(slot, index, workflow, unknown.Contains(index), details)),
         ];
     }
 
     private static WorkflowJson Workflow(
-        SlotStatus slot, int index, WorkflowSpec spec, bool isUnknown, bool hasDetails)
+        SlotStatus slot, int index, WorkflowSpec spec, bool isUnknown, Details details)
     {
         var progress = slot.Workflows.FirstOrDefault(p => p.Workflow == index);
         var result = slot.Outcome?.Workflows.FirstOrDefault(r => r.Workflow == index);
@@ -121,12 +126,15 @@ public static class JobJson
             result?.Attempts ?? 0,
             result?.Outcome.ExitCode,
             NumbersJson.Of(stats) with { IsUnknown = isUnknown },
-            hasDetails && result is not null ? Output(result.Outcome.Output.Span) : null)
+            result is not null && HasOutput(details, result) ? Output(result.Outcome.Output.Span) : null)
         {
             Part = spec.Part.Count > 1 ? $"{spec.Part.Index + 1} of {spec.Part.Count}" : null,
             Retry = RetryJson.Of(progress, slot.Outcome is null ? slot.Moved?.Workflows[index] : null),
         };
     }
+
+    private static bool HasOutput(Details details, WorkflowResult result) => details == Details.All
+        || (details == Details.FailedOutputs && result.Outcome.State != AttemptState.Completed);
 
     private static string? Output(ReadOnlySpan<byte> output)
     {

@@ -71,6 +71,10 @@ public sealed record StatusJson(
     /// makes load.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CurrentLoadJson? Current { get; init; }
+
+    /// <summary>Only in events with a report, once the job has ended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConclusionJson? Conclusion { get; init; }
 }
 
 /// <summary>How far a job is by the gate's clock. The reader's own clock may be wrong.</summary>
@@ -114,7 +118,8 @@ public sealed record SlotJson(
 /// <param name="Worker">Where it runs or ran; empty as long as it has no worker.</param>
 /// <param name="State">How its accepted attempt ended; null until then, and for one never tried.</param>
 /// <param name="Attempts">Attempts made, known once it has ended; 0 before.</param>
-/// <param name="Output">The end of an exec workload's output; null when there is none, and in events.</param>
+/// <param name="Output">The end of an exec workload's output; null when there is none. Only events with a
+/// report have it, and only if the workflow did not complete.</param>
 public sealed record WorkflowJson(
     string Name,
     WorkflowPhase Phase,
