@@ -17,8 +17,7 @@ internal sealed class ApiPipeline(
 {
     private const string UnknownRoute = "unknown";
 
-    private static readonly HtmlPage Page =
-        new("Hyperscale", [.. HtmlReport.Scripts, "runs.js", "live.js"]);
+    private static readonly HtmlPage Page = new("Hyperscale", HtmlReport.Scripts);
 
     private readonly IReadOnlyList<string> _known =
         [.. routes.Select(route => $"{route.Method} {route.Pattern}").Prepend("GET /")];

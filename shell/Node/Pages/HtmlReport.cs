@@ -13,14 +13,23 @@ internal static class HtmlReport
         "report-sections.js", "report.js",
     ];
 
-    /// <summary>The scripts that show a job on the page of a gate: its result, and its progress.</summary>
+    /// <summary>The scripts of the page of a gate.</summary>
     public static readonly IReadOnlyList<string> Scripts =
-        [.. ResultScripts, "progress.js", "current.js", "job.js", "running-jobs.js"];
+    [
+        .. ResultScripts, "gate.js", "cancel.js", "progress.js", "current.js", "job.js", "running-jobs.js",
+        "runs.js", "job-list.js", "cluster.js", "live.js",
+    ];
 
     public static string Write(StatusJson status)
     {
-        // Job files can have passwords, and reports are handed around.
-        var data = JsonSerializer.Serialize(status with { Spec = null }, ApiJson.ForPages.StatusJson);
+        var shown = status with
+        {
+            // Job files can have passwords, and reports are handed around.
+            Spec = null,
+            // A baseline can have changed the conclusion since the gate has sent the report.
+            Conclusion = status.Report is { } report ? ConclusionJson.Of(report) : null,
+        };
+        var data = JsonSerializer.Serialize(shown, ApiJson.ForPages.StatusJson);
         return new HtmlPage($"{status.Name} – report", [.. ResultScripts, "file.js"], data).Text;
     }
 }

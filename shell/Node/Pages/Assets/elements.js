@@ -113,26 +113,29 @@ const scrolling = (label, content) =>
   el('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': label }, content);
 
 // Columns are names; one that begins with # holds numbers, one with ~ long text. A cell is a text or an element.
-function bareTable(label, columns, rows) {
+// keys: one for each row, so that update() keeps a row when others come and go.
+function bareTable(label, columns, rows, keys = []) {
   const kinds = columns.map(name => name[0] === '#' ? 'number' : name[0] === '~' ? 'text' : null);
   const cell = (name, content, i) => el(name, { class: kinds[i] }, content);
   return scrolling(label, el('table', {},
     el('thead', {}, el('tr', {}, columns.map((name, i) => cell('th', name.replace(/^[#~]/, ''), i)))),
-    el('tbody', {}, rows.map(row => el('tr', {}, row.map((content, i) => cell('td', content, i)))))));
+    el('tbody', {}, rows.map((row, at) => el('tr', { 'data-key': keys[at] }, row.map((content, i) => cell('td', content, i)))))));
 }
 
-const table = (caption, columns, rows) =>
-  el('div', {}, el('p', { class: 'faint' }, caption), bareTable(caption, columns, rows));
+const table = (caption, columns, rows, keys) =>
+  el('div', {}, el('p', { class: 'faint' }, caption), bareTable(caption, columns, rows, keys));
 
 const percentileColours = { p50: 'c2', p95: 'c3', p99: 'c1' };
 
 // The colour is a class of the style sheet.
 const swatch = (colour, shape = 'area') => el('span', { class: `swatch ${shape} ${colour}` });
 
+// The gate has the words for how an ended job went.
+const verdictText = job => job.conclusionWords ?? wordText(job.state);
+
 // Only a job that passed without errors is green: a job also completes if all its requests fail.
-function badge(state, errors = 0) {
-  if (state === 'passed' && errors > 0) return el('span', { class: 'badge warn' }, 'passed with errors');
-  const kind = { passed: 'good', completed: 'faint', running: 'busy', failed: 'bad', thresholdCrossed: 'bad',
-    inconclusive: 'bad' };
-  return el('span', { class: `badge ${kind[state] ?? 'warn'}` }, wordText(state));
+function badge(job) {
+  const kinds = { passed: job.errors > 0 ? 'warn' : 'good', completed: 'faint', running: 'busy', failed: 'bad',
+    thresholdCrossed: 'bad', inconclusive: 'bad' };
+  return el('span', { class: `badge ${kinds[job.conclusion ?? job.state] ?? 'warn'}` }, verdictText(job));
 }

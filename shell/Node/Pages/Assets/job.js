@@ -2,10 +2,13 @@
 class JobPage {
   static #tickMs = 500;
   #view = new ReportView(place => `#/jobs/${this.id}/${place}`);
-  #progress = new ProgressView(() => this.#cancel());
+  #progress;
   #current = new CurrentView();
   #runs = el('a', { hidden: true }, 'History of this name');
   #signal;
+  #ended = new AbortController();
+  // Tells that the reader has left, or that the job has ended.
+  #running;
   #status = null;
   #explanation = null;
   #isStale = false;
@@ -14,13 +17,14 @@ class JobPage {
   constructor(id, signal) {
     this.id = id;
     this.#signal = signal;
+    this.#running = AbortSignal.any([signal, this.#ended.signal]);
+    this.#progress = new ProgressView(new Cancellation(id, this.#running));
   }
 
   // place: the section that the address names, if any.
   async follow(main, place) {
     main.replaceChildren(el('nav', { class: 'bar' }, el('a', { href: '#/' }, '← All jobs'), this.#runs), trouble,
       this.#view.element);
-    const ended = new AbortController(), running = AbortSignal.any([this.#signal, ended.signal]);
     const ticking = setInterval(() => this.#tick(), JobPage.#tickMs);
     for await (const status of eventsOf(this.id, this.#signal, onTrouble)) {
       const isFirst = this.#status === null;
@@ -28,15 +32,16 @@ class JobPage {
       document.title = `${status.name} – Hyperscale`;
       Object.assign(this.#runs, { href: runsLink(status.name), hidden: false });
       this.#progress.show(status);
-      this.#current.show(status.current);
+      this.#current.show(status);
       this.#isStale = true;
       if (isFirst || status.isTerminal) this.#draw();
       // The reason why a job waits can change without an event.
-      if (isFirst && !status.isTerminal) repeat(running, () => this.#explain(running));
+      if (isFirst && !status.isTerminal) repeat(this.#running, () => Promise.all([this.#explain(), this.#askWhoIsSilent()]));
       if (isFirst && place) goToSection(place);
     }
-    ended.abort();
+    this.#ended.abort();
     clearInterval(ticking);
+    await this.#awaitLateReports();
   }
 
   goTo(place) {
@@ -58,18 +63,26 @@ class JobPage {
         scheduling: () => schedulingSection(this.#explanation) });
   }
 
-  async #explain(signal) {
-    this.#explanation = await read(`/v1/jobs/${this.id}/explain`, signal);
+  async #explain() {
+    this.#explanation = await read(`/v1/jobs/${this.id}/explain`, this.#running);
     this.#isStale = true;
   }
 
-  async #cancel() {
-    if (!confirm('Cancel this job? Its load stops in every datacenter that the gates can reach.')) return;
-    try {
-      await ask(`/v1/jobs/${this.id}`, { method: 'DELETE', signal: this.#signal });
-    } catch (error) {
-      if (!this.#signal.aborted) onTrouble(error.message);
-    }
+  // A job whose only worker is silent sends no event that would name this worker.
+  async #askWhoIsSilent() {
+    if (!this.#current.isOld) return;
+    const status = await firstEventOf(this.id, this.#running);
+    if (status.revision === this.#status.revision && status.current?.unreportedCount > 0) this.#current.show(status);
+  }
+
+  // The events end with the job, but a silent datacenter can still bring its numbers.
+  async #awaitLateReports() {
+    const whole = new AbortController(), signal = AbortSignal.any([this.#signal, whole.signal]);
+    await repeat(signal, async () => {
+      if (this.#status.report.coverage.missing.length === 0) return whole.abort();
+      this.#status = await firstEventOf(this.id, signal);
+      this.#draw();
+    });
   }
 }
 

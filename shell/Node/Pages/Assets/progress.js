@@ -3,9 +3,9 @@ class ProgressView {
   element = el('div', { class: 'progress' });
   #status = null;
   #heardAt = 0;
-  #onCancel;
+  #cancellation;
 
-  constructor(onCancel) { this.#onCancel = onCancel; }
+  constructor(cancellation) { this.#cancellation = cancellation; }
 
   show(status) {
     this.#status = status;
@@ -19,7 +19,7 @@ class ProgressView {
     const { share, texts: [main, more] } = progressOf(this.#status, (performance.now() - this.#heardAt) / 1000);
     update(this.element, el('p', { role: 'timer' }, el('b', {}, main), el('span', { class: 'faint' }, ` ${more}`)),
       el('progress', { max: 1, value: share.toFixed(3), 'aria-label': 'Progress' }),
-      el('button', { onclick: this.#onCancel }, 'Cancel job'));
+      el('button', { onclick: () => this.#cancellation.start() }, 'Cancel job'), kept(this.#cancellation.element));
   }
 }
 

@@ -4,6 +4,8 @@ class ReportView {
   #plots = new ReportPlots();
   #steps = new PartsTable('step', this.#plots, () => this.#draw());
   #datacenters = new PartsTable('datacenter', this.#plots, () => this.#draw());
+  // The names of the workflows whose iterations the head counts.
+  #iterating = new Set();
   #linkTo;
   #status;
   #live;
@@ -28,11 +30,20 @@ class ReportView {
     const waits = status.state === 'accepted' && report.totals.requests === 0;
     this.#plots.frame = TimeFrame.of(report, status.isTerminal);
     const sections = present(waits ? this.#whileWaiting(scheduling?.()) : this.#sections(scheduling?.()));
-    const totals = totalFigures(report.totals), figures = !current ? totals
+    const totals = totalFigures(report), figures = !current ? totals
       : el('div', { class: 'so-far' }, el('div', {}, el('p', { class: 'label' }, 'Since the start'), totals), kept(current));
-    update(this.element, reportHead(status), progress && kept(progress), waits ? null : figures,
+    update(this.element, reportHead(status, progress, this.#iterationFact()), waits ? null : figures,
       contents(sections, this.#linkTo), sections);
     markSection();
+  }
+
+  // An iteration that is under way tells more than requests do, but only for a moment. The line must not flicker.
+  #iterationFact() {
+    const { report: { workflows }, isTerminal } = this.#status;
+    if (isTerminal) this.#iterating.clear();
+    for (const { name, numbers } of workflows) if (iterationsTellMore(numbers)) this.#iterating.add(name);
+    const telling = workflows.filter(({ name, numbers }) => numbers.iterations && this.#iterating.has(name));
+    return iterationFact(this.#status, telling.map(each => each.numbers));
   }
 
   // Nobody can open anything on paper.

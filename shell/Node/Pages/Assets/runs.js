@@ -49,14 +49,14 @@ class RunsView {
     const times = runs.map(run => timeText(run.submitted)), isOneDay = times.every(time => time.startsWith(times[0].slice(0, 10)));
     const ticks = times.map((time, at) => ({ at, text: isOneDay ? time.slice(11) : time.slice(5, 16) })).reverse();
     const axis = { title: `jobs, by time of submission (${isOneDay ? 'h:min:s' : 'month-day h:min'}, ${zoneText()})`,
-      positions: [...runs.keys()], ticks, text: i => `${zonedTimeText(runs[i].submitted)}, ${wordText(runs[i].conclusion ?? runs[i].state)}` };
+      positions: [...runs.keys()], ticks, text: i => `${zonedTimeText(runs[i].submitted)}, ${verdictText(runs[i])}` };
     for (const { plot, fields } of this.#plots)
       plot.show({ axis, hasDots: true, series: Object.entries(fields).map(([name, field]) =>
         ({ name, values: runs.map(run => run[field] ?? null), colour: percentileColours[name] ?? 'c0' })) });
   }
 
   static #verdict(run) {
-    const word = run.conclusion ?? run.state, { className, textContent } = badge(word, run.errors);
+    const word = run.conclusion ?? run.state, { className, textContent } = badge(run);
     const text = `${timeText(run.submitted)}: ${textContent}`;
     return el('a', { href: `#/jobs/${run.id}`, class: className, title: text, 'aria-label': text },
       { passed: '✓', failed: '✗', thresholdCrossed: '✗', inconclusive: '?' }[word] ?? '–');
@@ -66,7 +66,7 @@ class RunsView {
     return table(runs.length === runsMax ? `The newest ${runsMax} jobs` : 'Newest first',
       [`submitted (${zoneText()})`, 'conclusion', '#requests/s', '#errors', '#p50 ms', '#p95 ms', '#p99 ms', '~planned load', 'owner'],
       runs.map(run => [el('a', { href: `#/jobs/${run.id}`, class: 'time' }, timeText(run.submitted)),
-        badge(run.conclusion ?? run.state, run.errors), figureText(run.rate), errorShareText(run),
+        badge(run), figureText(run.rate), errorShareText(run),
         ...[run.p50Ms, run.p95Ms, run.p99Ms].map(judgedText), run.load ?? '–', run.owner ?? '–']));
   }
 }

@@ -50,6 +50,23 @@ public sealed class ClusterPageTests
     }
 
     [Fact]
+    public async Task The_page_says_nothing_about_the_cluster_once_the_gate_stops_answering()
+    {
+        await using var browser = await Browser.StartAsync();
+        await using var api = await Api.StartAsync();
+        api.Gate.Hears("dc-a", workers: 1, coresTotal: 4, coresFree: 4);
+        api.Gate.Answer = new ListedJobs([ListedJobs.Create(1, JobState.Completed)]).AnswerAsync;
+        await browser.Page.GoToAsync(api.Url.ToString());
+        await browser.WaitForTextAsync("0 of 4 cores busy");
+
+        await api.StopAsync();
+
+        await browser.WaitForTextAsync("The state of the cluster is not known");
+        await browser.WaitForTextAsync("This list is from");
+        Assert.DoesNotMatch("No problems|heard |cores busy", await browser.TextAsync("main"));
+    }
+
+    [Fact]
     public async Task Running_jobs_show_progress_errors_and_p95_and_each_refresh_reads_only_four()
     {
         await using var browser = await Browser.StartAsync();

@@ -4,6 +4,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Shell.Node.Pages;
 using Hyperscale.Det.Tests.Shell.Node.Json;
@@ -123,6 +124,7 @@ public sealed class HtmlReportTests : IDisposable
             "document.documentElement.scrollWidth <= innerWidth"));
 
         Assert.DoesNotContain(ShopJob.FailedTrace, await browser.TextAsync("main"), StringComparison.Ordinal);
+        Assert.SkipWhen(Browser.IsFirefox, "WebDriver BiDi cannot show a page as it is printed");
         await page.EmulateMediaTypeAsync(MediaType.Print);
         await page.EvaluateExpressionAsync("dispatchEvent(new Event('beforeprint'))");
         var paper = await browser.TextAsync("main");
@@ -193,6 +195,46 @@ public sealed class HtmlReportTests : IDisposable
             await OpenAsync(status with { Report = status.Report! with { MissingLoad = [missing] } });
 
         Assert.Equal("Up to 50% is missing.\nLower the load.", await browser.TextAsync(".alert"));
+    }
+
+    [Fact]
+    public async Task The_head_names_the_crossed_threshold_in_the_words_of_the_terminal()
+    {
+        var status = Ended() with { Reason = "1 of 1 datacenters completed" };
+        var missing = new MissingLoadJson("w", 0.5m, MissingCause.Dropped, "up to 50% is missing", false);
+        var report = status.Report! with { MissingLoad = [missing] };
+        await using var browser = await OpenAsync(status with { Report = report });
+
+        var head = await browser.TextAsync("header");
+        Assert.Contains("Threshold crossed (p95Ms < 1); ", head, StringComparison.Ordinal);
+        Assert.DoesNotContain("datacenters completed", head, StringComparison.Ordinal);
+        Assert.Equal(
+            $"{ConclusionText.Of(report)!.Text}.",
+            $"conclusion: {await browser.TextAsync("header b")}",
+            ignoreCase: true);
+        Assert.Null(await browser.Page.QuerySelectorAsync(".alert b"));
+    }
+
+    [Fact]
+    public async Task Failed_and_slow_requests_of_a_later_workflow_have_the_time_of_the_plots()
+    {
+        var first = JobSamples.Stats(1) with { Began = ShopJob.Began };
+        var later = JobSamples.Stats(1) with
+        {
+            Began = ShopJob.Began + Duration.FromSeconds(15),
+            Failures = [new FailureSample("", "status 503", Duration.FromMilliseconds(200), "GET /")],
+            Slowest = [new("", Duration.FromSeconds(2), Duration.FromSeconds(1), ShopJob.SlowestTrace)],
+        };
+        var results = new[] { first, later }.Select((stats, index) => new WorkflowResult(
+            index, 1, "worker", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default)));
+        await using var browser = await OpenAsync(JobJson.Full(JobSamples.Status(JobState.Completed, 9) with
+        {
+            Spec = JobSamples.Spec("first", "later"),
+            Slots = [JobSamples.Ended([.. results])],
+        }));
+
+        Assert.Equal("15.2 s", await browser.TextAsync(".failure dd"));
+        Assert.Equal("16.0 s", await browser.TextAsync("#traces td + td"));
     }
 
     [Fact]

@@ -41,9 +41,6 @@ public sealed class LivePageTests
         submitted.EnsureSuccessStatusCode();
         await browser.WaitForTextAsync(Name);
         await browser.FocusAsync("td a");
-        // The list is drawn again when it is refreshed, and the link keeps the focus.
-        await page.EvaluateExpressionAsync("void (window.drawn = document.querySelector('td a'))");
-        await page.WaitForFunctionAsync("() => !window.drawn.isConnected");
         await page.Keyboard.PressAsync("Enter");
         await browser.WaitForTextAsync("requests/s");
         Assert.Equal(Name, await browser.TextAsync("h1"));
