@@ -80,7 +80,9 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
             ? new Unit(true, 0)
             : new(false, StepsOf(workflow.Scenario), workflow.Scenario?.Steps.Any(IsLooped) == true);
 
-        private static bool IsLooped(StepSpec step) => step is { IsSetup: false, Loops.Count: > 0 };
+        // A group that is only timed, parallel or conditional sends its steps once.
+        private static bool IsLooped(StepSpec step) =>
+            !step.IsSetup && step.Loops.Any(loop => loop.HasRounds);
 
         // Of each choice, the longest list counts.
         private static int StepsOf(ScenarioSpec? scenario) =>

@@ -105,6 +105,17 @@ public sealed class TargetLoadTests
             Open(1_000) with { Scenario = steps with { Steps = [three[0] with { Repeat = 4 }] } });
     }
 
+    [Theory]
+    [InlineData(null, "1 iteration/s of 2 steps on the target")]
+    [InlineData(3, "1 iteration/s with loops on the target")]
+    public void A_timed_group_is_a_loop_only_if_it_repeats(int? repeat, string text)
+    {
+        var step = new StepSpec("a", Get) { Loops = [new StepLoop(1) { Name = "page", Repeat = repeat }] };
+        var steps = new ScenarioSpec([step, step with { Name = "b" }], [], [], Seed: 1);
+
+        AssertTold(text, datacenters: 1, Open(1_000) with { Scenario = steps });
+    }
+
     [Fact]
     public void The_load_is_never_less_than_one_workflow_nor_more_than_all_of_them() =>
         ValidJobs.Any.Sample(job =>
