@@ -15,7 +15,7 @@ function make(selector, ...children) {
 
 const faint = (...children) => make('span.faint', children);
 const button = (selector, onclick, ...children) => Object.assign(make(selector, children), { onclick });
-const link = (step, ...children) => button('button.link', () => select(step), children);
+const link = (step, ...children) => button('button.link', () => jumpTo(step), children);
 const clamp = (value, min, max) => Math.max(min, Math.min(max, value));
 const counted = number => number.toLocaleString('en');
 const seconds = (time, digits = 6) => `${(time / 1e6).toFixed(digits)}s`;

@@ -15,8 +15,8 @@ const KEYS = [
   ['← h', 'previous step of this node', () => move(-1, view.step.lane)],
   ['Home', 'first step', () => select(view.run.steps[view.shown[0]])],
   ['End', 'last step', () => select(view.run.steps[view.shown.at(-1)])],
-  ['c', 'go to the cause', () => select(view.step.cause)],
-  ['r', 'go to the first result', () => select(view.run.steps.find(step => step.cause === view.step))],
+  ['c', 'go to the cause', () => jumpTo(view.step.cause)],
+  ['r', 'go to the first result', () => jumpTo(view.run.steps.find(step => step.cause === view.step))],
   ['p', 'show only the past of this step', togglePast],
   ['+ =', 'zoom in', () => zoom(.5)],
   ['-', 'zoom out', () => zoom(2)],
@@ -54,6 +54,12 @@ function select(step) {
   scrollToStep();
   showTab();
   draw();
+}
+
+/** Back returns from a jump. Walking with the arrow keys would fill the history, so it only selects. */
+function jumpTo(step) {
+  if (step && step !== view.step) history.pushState(null, '');
+  select(step);
 }
 
 function move(by, lane) {

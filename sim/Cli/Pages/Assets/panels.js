@@ -107,7 +107,7 @@ function statePanel({ run, step, stateLane }) {
 }
 
 const markCard = mark => make('div.card', button('button.link', () => {
-  select(view.run.stepAt(mark.at));
+  jumpTo(view.run.stepAt(mark.at));
   showAround(mark.at, Math.max(mark.until, mark.at + 1e6));
 }, markText(mark)));
 

@@ -29,7 +29,7 @@ function listSteps() {
     const step = view.run.steps[index];
     const cells =
       [view.run.numberOf(step), seconds(step.time), step.lane.name, inputText(step), effectsText(step)];
-    const row = button('div', () => select(step), cells.map(cell => make('span', cell)));
+    const row = button('div', () => jumpTo(step), cells.map(cell => make('span', cell)));
     row.style.top = `${(first + i) * ROW}px`;
     return Object.assign(row, { id: `row${index}`, role: 'option', ariaSelected: step === view.step });
   }));

@@ -69,7 +69,7 @@ function listenToDiagram() {
   });
   onPointer(byId('diagram'), {
     drag: ({ last }, x) => pan((last - x) / sheets.diagram.scale),
-    click: (x, y) => x < GUTTER ? showState(sheets.diagram.laneAt(y)) : select(sheets.diagram.stepNear(x, y)),
+    click: (x, y) => x < GUTTER ? showState(sheets.diagram.laneAt(y)) : jumpTo(sheets.diagram.stepNear(x, y)),
     hover: showTip,
   });
   byId('diagram').addEventListener('wheel', event => {

@@ -53,6 +53,21 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         Assert.NotEqual(before, await page.ValueAsync<string>(colour));
     }
 
+    [Fact]
+    public async Task Back_returns_from_a_cause_to_the_step_before_the_jump()
+    {
+        await page.ReplayAsync("--seed", "1");
+        await page.FilterAsync("JobEnded -client-9");
+        await page.PressAsync("End");
+        var before = await page.ValueAsync<int>("view.step.index");
+        await page.PressAsync("c");
+        Assert.NotEqual(before, await page.ValueAsync<int>("view.step.index"));
+
+        await page.Page.EvaluateExpressionAsync("history.back()");
+
+        await page.Page.WaitForExpressionAsync($"view.step.index === {before}");
+    }
+
     [Fact(Explicit = true)]
     public async Task The_page_has_the_states_and_senders_of_a_run_that_nobody_watched()
     {
