@@ -19,5 +19,8 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In its usual folder, a newer SDK of the runner would win.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - run: .ci/run readme
         shell: bash

@@ -30,6 +30,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In its usual folder, a newer SDK of the runner would win.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - uses: mamba-org/setup-micromamba@v3
       - uses: actions/checkout@v5
         with:
@@ -70,6 +73,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In its usual folder, a newer SDK of the runner would win.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       # A shard that is run again keeps the run's number, and so its seeds.
       - run: >-
           .ci/nightly seeds --night "$GITHUB_RUN_NUMBER" --seeds "$SEEDS" --shards ${{ strategy.job-total }}
@@ -93,6 +99,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In its usual folder, a newer SDK of the runner would win.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - uses: actions/download-artifact@v7
         with:
           pattern: results-*
