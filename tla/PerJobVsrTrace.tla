@@ -1,6 +1,6 @@
 ---- MODULE PerJobVsrTrace ----
 (* Follows one ledger group of a simulated run through PerJobVsr. The trace is accepted if every step is
-   possible. sim/Checkers/Specs/VsrModel.cs has the same rules; sim/docs/specifications.md says what they cover.
+   possible. sim/Checkers/Specs/VsrModel.cs has the same rules; sim/README.md says what they cover.
 
    A step is <<action, replica, view, op, entry, last normal view>>. Values that it does not need are 0. *)
 EXTENDS PerJobVsr

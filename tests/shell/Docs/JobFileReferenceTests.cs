@@ -49,6 +49,7 @@ public sealed class JobFileReferenceTests
 
     [Theory]
     [InlineData("job-file")]
+    [InlineData("recipes/socket-io")]
     [InlineData("variables")]
     [InlineData("flow")]
     [InlineData("total-load")]

@@ -22,11 +22,11 @@ public sealed class RecipeTests
         ["vus-or-rate"] = "",
     };
 
-    // InstallTests follows the recipe for ASP.NET.
+    // InstallTests follows the recipe for ASP.NET. That for Socket.IO needs such a server and three minutes.
     public static TheoryData<string> Recipes => AtNight.AllBut(
         "oauth",
         Directory.GetFiles(Manual.PathOf("recipes")).Select(one => Path.GetFileName(one)[..^3])
-            .Except(["aspnet"]));
+            .Except(["aspnet", "socket-io"]));
 
     [Fact(Explicit = true)]
     public async Task The_tutorial_ends_with_a_test_for_each_threshold()

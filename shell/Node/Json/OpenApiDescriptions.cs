@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 
-namespace Hyperscale.Det.Shell.Node.Http;
+namespace Hyperscale.Det.Shell.Node.Json;
 
 /// <summary>Adds the texts of <c>OpenApiDescriptions.json</c> to OpenAPI's schemas.</summary>
 /// <remarks>In that file, a key names one or more fields, and the empty key the schema itself. A text is a
