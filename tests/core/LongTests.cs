@@ -25,8 +25,7 @@ internal sealed class LongTests : XunitTestFramework
 
         private static ITestCase Mark(ITestCase test)
         {
-            // A filter matches nothing in an assembly where no test has its trait.
-            if (test is XunitTestCase marked) marked.Traits["speed"] = [marked.Explicit ? "long" : "quick"];
+            if (test is XunitTestCase { Explicit: true } marked) marked.Traits["speed"] = ["long"];
             return test;
         }
     }

@@ -13,8 +13,8 @@ public sealed class JobSpecFaultTests
         "use a duration such as 250ms, 90s, 1m30s, 2h, 1d or 1w, or a plain number of seconds, from 1ms to ";
 
     private const string OfJob = "name, datacenters, retryBudget, retryBudgetPerWorkflow, bestEffort, "
-        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, target, scale, variables, data, seed, "
-        + "failureSamples, files, before, workflows and after";
+        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, target, scale, include, flows, http, "
+        + "variables, data, seed, failureSamples, files, before, workflows and after";
 
     private const string OfWorkflow = "name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
         + "stages, iterations, maxVus, pace, warmUp, gracefulStop, dependsOn, pause, firstRun, onRetry, "
@@ -167,7 +167,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[0].http.headers.accept", "'a'",
         "appears more than once (letter case does not count); keep one")]
     [InlineData("$.workflows[0].http.body", "7", "is 7; use a string")]
-    [InlineData("$.workflows[0].http.expect", "200", "is 200; use a list of statuses from 100 to 599")]
+    [InlineData("$.workflows[0].http.expect", "99", "is 99; use a whole number from 100 to 599")]
     [InlineData("$.workflows[0].http.expect[0]", "99", "is 99; use a whole number from 100 to 599")]
     [InlineData("$.workflows[0].http.expect[0]", "600", "is 600; use a whole number from 100 to 599")]
     [InlineData("$.workflows[0].http.timeout", "'0s'", "is \"0s\"; " + Durations + "1d")]

@@ -36,7 +36,7 @@ public sealed class JobFieldsLimitsTests
         { "no workflows", "workflows is missing" },
         { "too many workflows", "workflows has more than 256 elements" },
         { "long name", "name has 129 characters; at most 128 are allowed" },
-        { "unknown metric", "thresholds[0]: metric is 15; 0 to 14 is allowed" },
+        { "unknown metric", "thresholds[0]: metric is 16; 0 to 15 is allowed" },
     };
 
     public static TheoryData<string, string> BadStats => new()
@@ -228,7 +228,7 @@ public sealed class JobFieldsLimitsTests
             "long name" => Spec with { Name = new string('n', JobLimits.NameLengthMax + 1) },
             "unknown metric" => Spec with
             {
-                Thresholds = [new((ThresholdMetric)15, ThresholdOperator.Below, 1, "x < 1")],
+                Thresholds = [new((ThresholdMetric)16, ThresholdOperator.Below, 1, "x < 1")],
             },
             _ => throw new ArgumentException(what),
         };

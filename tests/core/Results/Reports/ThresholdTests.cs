@@ -12,7 +12,7 @@ public sealed class ThresholdTests
 {
     private const string AnyMetric =
         "a condition on one of p50Ms, p95Ms, p99Ms, maxMs, errorRate, requests, rate, avgMs, minMs, dropped, "
-        + "dropRate, checkRate and iterationErrorRate, or another percentile such as p99.9Ms";
+        + "dropRate, checkRate, iterationErrorRate and errors, or another percentile such as p99.9Ms";
 
     [Theory]
     [InlineData("p50Ms < 1", ThresholdMetric.P50Ms, ThresholdOperator.Below, 1_000_000)]
