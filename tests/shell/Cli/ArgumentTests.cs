@@ -7,7 +7,7 @@ public sealed class ArgumentTests
     [InlineData("--verbose", "no command given; use one of new, convert, validate, try, preview, run,")]
     [InlineData("tagret", "unknown command 'tagret'; use one of new, convert")]
     [InlineData("submit", "Required argument 'JOB' missing for command: 'submit'.")]
-    [InlineData("run a.json b.json", "Unrecognized command or argument 'b.json'.")]
+    [InlineData("try a.json b.json", "Unrecognized command or argument 'b.json'.")]
     [InlineData("jobs --nope", "Unrecognized command or argument '--nope'.")]
     [InlineData("gate", "Option '--config' is required.")]
     [InlineData("token ci --role admin", "--role: 'admin' is not a role; use read, submit or operate")]

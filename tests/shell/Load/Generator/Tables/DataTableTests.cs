@@ -116,7 +116,7 @@ public sealed class DataTableTests
     [InlineData("\u001F\u008B", "f is a workbook or an archive")]
     [InlineData("id\n\"a\"b\n", "f, line 2: a quote is not closed or not doubled")]
     [InlineData("id\n1\n\"a\n2\n3\n", "f, line 3: a quote is not closed or not doubled")]
-    [InlineData("{ \"id\": 1 }\n7\n", "f, line 2: the row is no JSON object")]
+    [InlineData("{ \"id\": 1 }\n7\n", "f, line 2: the row is no object, so it has no columns")]
     [InlineData("{}\n{}\n{\"id\": NaN}\n{}", "f is not valid JSON at line 3, byte 8: ")]
     [InlineData("id,name\n1, \"a\"", "f, line 2: a space comes before a value in quotes")]
     [InlineData("ID\nid;name\n1;Ann", "f, line 1: this may be a title, because line 2 names the column 'id'")]
