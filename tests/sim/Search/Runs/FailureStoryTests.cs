@@ -114,7 +114,7 @@ public sealed class FailureStoryTests
     public void A_seed_tells_its_last_faults()
     {
         var story = new FailureStory();
-        AllProfiles.Named("one-fault")!.Draw(1).Tell(story);
+        AllProfiles.Named("one-fault")!.Draw(13).Tell(story);
 
         var lines = Write(story, Rule);
 
