@@ -29,14 +29,14 @@ internal sealed class LoadStarts(JobStatus status)
     {
         var delayMs = FindDelayMs(failure.Workflow, stats => stats.Failures.Any(
             sample => sample.Kind == failure.Kind && sample.After.Milliseconds == failure.AfterMs));
-        return failure with { AfterMs = failure.AfterMs + delayMs };
+        return failure with { AfterJobMs = failure.AfterMs + delayMs };
     }
 
     private TracedRequestJson Align(TracedRequestJson request)
     {
         var delayMs =
             FindDelayMs(request.Workflow, stats => stats.Slowest.Any(one => one.TraceId == request.TraceId));
-        return request with { AfterMs = request.AfterMs + delayMs };
+        return request with { AfterJobMs = request.AfterMs + delayMs };
     }
 
     /// <summary>How long after the job's first load the run began that has a request. Zero for the steps

@@ -22,6 +22,9 @@ public sealed record FailureJson(
     string? Expected,
     string? Actual)
 {
+    /// <summary>Since the job's first load, as in the plots. A workflow can begin later.</summary>
+    public long? AfterJobMs { get; init; }
+
     /// <summary>Absent unless the request was traced.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TraceId { get; init; }

@@ -4,6 +4,9 @@ namespace Hyperscale.Det.Results.Reports.Json;
 /// <param name="AfterMs">When it began, since the load began.</param>
 public sealed record TracedRequestJson(string Workflow, string Step, decimal Ms, long AfterMs, string TraceId)
 {
+    /// <summary>Since the job's first load, as in the plots. A workflow can begin later.</summary>
+    public long? AfterJobMs { get; init; }
+
     /// <summary>Those of all workflows, the slowest first; null if there are none.</summary>
     internal static IReadOnlyList<TracedRequestJson>? In(JobReport report) =>
         report.Totals.Stats.Slowest.Count == 0 ? null :
