@@ -54,7 +54,7 @@ internal static class FailureLines
     private static IEnumerable<string> Whole(FailureJson failure)
     {
         var step = failure.Step is null ? "" : $"step '{failure.Step}' of ";
-        var after = Figures.Rate((failure.AfterJobMs ?? failure.AfterMs) / 1000d);
+        var after = Figures.Rate(failure.AfterJobMs.GetValueOrDefault() / 1000d);
         List<string> lines =
             [$"failure: {failure.Kind}, in {step}workflow '{failure.Workflow}' at {after} s"];
         if (failure.Request != "") lines.Add($"  > {failure.Request}");

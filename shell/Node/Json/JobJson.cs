@@ -27,7 +27,7 @@ public static class JobJson
     /// <summary>The same with the merged numbers so far, and the outputs that say why workflows failed.
     /// </summary>
     public static StatusJson ChangesWithReport(JobStatus status, JobReport report) =>
-        Of(status, Details.FailedOutputs, new LoadStarts(status).Align(ReportJson.Of(status, report)));
+        Of(status, Details.FailedOutputs, ReportJson.Of(status, report));
 
     public static AcceptedJson Accepted(
         ClientResponse.Accepted accepted, JobSpec spec, IReadOnlyList<JobNote> notes) => new(
@@ -52,7 +52,7 @@ public static class JobJson
     public static string RevisionText(long revision) => revision.ToString(CultureInfo.InvariantCulture);
 
     private static ReportJson? FinalReport(JobStatus status) =>
-        status.IsTerminal ? new LoadStarts(status).Align(ReportJson.Of(status)) : null;
+        status.IsTerminal ? ReportJson.Of(status) : null;
 
     private static StatusJson Of(JobStatus status, Details details, ReportJson? report) => new(
         status.Id,
@@ -74,9 +74,7 @@ public static class JobJson
         IsHeld = status.IsHeld,
         Before = BeforeAfterJson.Of(status.Before),
         After = BeforeAfterJson.Of(status.After),
-        Failures = details == Details.All && report is null
-            ? new LoadStarts(status).Align(FailureJson.Of(WorkflowFailure.In(status)))
-            : null,
+        Failures = details == Details.All && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
     };
 
     private static JsonElement Spec(JobStatus status)

@@ -23,7 +23,8 @@ public sealed record FailureJson(
     string? Actual)
 {
     /// <summary>Since the job's first load, as in the plots. A workflow can begin later.</summary>
-    public long? AfterJobMs { get; init; }
+    /// <remarks>Reports of earlier releases have only <see cref="AfterMs"/>.</remarks>
+    public long? AfterJobMs { get => field ?? AfterMs; init; }
 
     /// <summary>Absent unless the request was traced.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -31,7 +32,10 @@ public sealed record FailureJson(
 
     /// <summary>Null if there are none.</summary>
     public static IReadOnlyList<FailureJson>? Of(IReadOnlyList<WorkflowFailure> failures) =>
-        failures.Count == 0 ? null : [.. failures.Select(failure => Of(failure.Workflow, failure.Sample))];
+        failures.Count == 0 ? null : [.. failures.Select(Of)];
+
+    private static FailureJson Of(WorkflowFailure failure) =>
+        Of(failure.Workflow, failure.Sample) with { AfterJobMs = failure.AfterJob.Milliseconds };
 
     private static FailureJson Of(string workflow, FailureSample sample) => new(
         workflow,

@@ -5,16 +5,24 @@ namespace Hyperscale.Det.Results.Reports.Json;
 public sealed record TracedRequestJson(string Workflow, string Step, decimal Ms, long AfterMs, string TraceId)
 {
     /// <summary>Since the job's first load, as in the plots. A workflow can begin later.</summary>
-    public long? AfterJobMs { get; init; }
+    /// <remarks>Reports of earlier releases have only <see cref="AfterMs"/>.</remarks>
+    public long? AfterJobMs { get => field ?? AfterMs; init; }
 
     /// <summary>Those of all workflows, the slowest first; null if there are none.</summary>
-    internal static IReadOnlyList<TracedRequestJson>? In(JobReport report) =>
-        report.Totals.Stats.Slowest.Count == 0 ? null :
+    internal static IReadOnlyList<TracedRequestJson>? In(JobReport report)
+    {
+        if (report.Totals.Stats.Slowest.Count == 0) return null;
+
+        var axis = new JobTimeAxis(report.Runs);
+        return
         [
             .. from row in report.Workflows
-               from one in row.Stats.Slowest
-               orderby one.Latency.Nanoseconds descending
-               select new TracedRequestJson(
-                   row.Workflow!, one.Step, LatencyJson.Ms(one.Latency), one.After.Milliseconds, one.TraceId),
+               from request in row.Stats.Slowest
+               orderby request.Latency.Nanoseconds descending
+               select Of(row.Workflow!, request) with { AfterJobMs = axis.Place(request).Milliseconds },
         ];
+    }
+
+    private static TracedRequestJson Of(string workflow, TracedRequest request) => new(
+        workflow, request.Step, LatencyJson.Ms(request.Latency), request.After.Milliseconds, request.TraceId);
 }

@@ -31,7 +31,7 @@ function failureSample(failure) {
   const folded = (summary, headers) => headers.length === 0 ? summary
     : [summary, el('details', {}, el('summary', {}, 'Headers'), lines(headers))];
   const answer = failure.status === null ? 'none' : `status ${failure.status}`;
-  const seconds = (failure.afterJobMs ?? failure.afterMs) / 1000;
+  const seconds = failure.afterJobMs / 1000;
   return el('dl', { class: 'pairs' }, row('at', `${numberText(seconds, 1)} s`),
     row('trace id', failure.traceId ? traceId(failure.traceId) : null),
     row('request', failure.request === '' ? 'none' : folded(line(failure.request), failure.requestHeaders)),

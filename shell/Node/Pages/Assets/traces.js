@@ -17,7 +17,7 @@ function slowestSection({ slowest, workflows }) {
   const shownMax = 5;
   const placeOf = ({ workflow, step }) => [workflows.length > 1 || !step ? workflow : '', step].filter(Boolean).join(': ');
   const rows = slowest.map(request => [msText(request.ms),
-    `${numberText((request.afterJobMs ?? request.afterMs) / 1000, 1)} s`,
+    `${numberText(request.afterJobMs / 1000, 1)} s`,
     visibleText(placeOf(request)), traceId(request.traceId)]);
   const list = some => bareTable('Slowest traced requests', ['#latency', '#at', 'step', 'trace id'], some);
   return section('traces', 'Traces', 'Slowest traced requests', el('div', { class: 'tight' }, list(rows.slice(0, shownMax)),

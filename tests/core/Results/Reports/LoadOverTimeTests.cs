@@ -115,6 +115,30 @@ public sealed class LoadOverTimeTests
     }
 
     [Fact]
+    public void Failed_and_traced_requests_count_from_the_first_load_of_any_datacenter()
+    {
+        var spec = ScriptedHost.Read(
+            $""" "rate": 10, "duration": 2, {Request}""", """ "datacenters": { "count": 2 }, """);
+        var after = Duration.FromMilliseconds(200);
+
+        var report = ReportJson.Of(EndedJob.Of(spec, Begin(103_000, "late"), Begin(100_000, "early")));
+
+        Assert.Equal(
+            [("early", 200, 200), ("late", 200, 3200)],
+            report.Failures!.Select(failure => (failure.Request, failure.AfterMs, failure.AfterJobMs)).Order());
+        Assert.Equal(
+            [("early", 200, 200), ("late", 200, 3200)],
+            report.Slowest!.Select(request => (request.TraceId, request.AfterMs, request.AfterJobMs)));
+
+        AttemptStats Begin(long unixMilliseconds, string name) => AttemptStats.None with
+        {
+            Began = new(unixMilliseconds),
+            Failures = [new FailureSample("", "timeout", after, name)],
+            Slowest = [new TracedRequest("", Duration.FromSeconds(1), after, name)],
+        };
+    }
+
+    [Fact]
     public void A_stage_has_only_the_seconds_that_are_surely_within_it()
     {
         var job = ScriptedHost.Read($$"""
