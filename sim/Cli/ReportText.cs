@@ -1,5 +1,7 @@
 using System.Globalization;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Search.Records;
 using Hyperscale.Det.Sim.Search.Runs;
 using Spectre.Console;
 
@@ -31,7 +33,8 @@ internal static class ReportText
     {
         Say($"seed {plan.Seed}, profile {plan.Profile}");
         foreach (var line in plan.Lines()) Say(line);
-        Say($"{result.Events} events in {result.Simulated} of virtual time, hash {result.Hash:x16}");
+        var simulated = StepWords.FormatTime(Instant.Zero + result.Simulated);
+        Say($"{result.Events} events in {simulated} of virtual time, hash {result.Hash:x16}");
         if (result.Failure is { } failure) FailureReport.Tell(plan, failure, command);
         else Say("every rule held");
     }

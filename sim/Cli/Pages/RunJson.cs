@@ -103,4 +103,9 @@ internal static class RunJson
 
 /// <param name="Failure">Null if nothing failed.</param>
 /// <param name="Outcome">The stack trace of the failure, or a sentence that says what went well.</param>
-internal sealed record RunHeading(string Title, string Figures, string? Failure, string Outcome);
+internal sealed record RunHeading(string Title, string Figures, string? Failure, string Outcome)
+{
+    /// <summary>What the broken rule says, as <c>hyperscale-sim rules</c> prints it; null without one.
+    /// </summary>
+    public string? Rule { get; init; }
+}

@@ -34,7 +34,10 @@ internal sealed class WatchedRun
     {
         if (failure is not null)
             record.Marks.Add(new Mark("failure", failure.Checker, end, end, [], failure.Message));
-        var heading = new RunHeading(title, figures, failure?.Message, failure?.Detail ?? "every rule held");
+        var heading = new RunHeading(title, figures, failure?.Message, failure?.Detail ?? "every rule held")
+        {
+            Rule = RulesCommand.Read().Find(rule => rule.Name == failure?.Checker).Text,
+        };
         return RunJson.Of(record, heading, end);
     }
 

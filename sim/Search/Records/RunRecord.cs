@@ -86,7 +86,7 @@ internal sealed class RunRecord(Instant from, int stepsMax)
         if (sent.Effect >= 0) _shape.Append(" -");
         else if (sent == Cause.None) Add(StepItem.OfInput(step.Input), null);
         else Add(StepItem.OfInput(step.Input) with { Peer = _laneOf[sent.Step] }, null);
-        foreach (var (effect, line) in step.Effects) Add(StepItem.OfEffect(effect), line);
+        foreach (var emitted in step.Effects) Add(StepItem.OfEffect(emitted.Effect), step.FindLine(emitted));
         _shape.Append(" |");
         foreach (var (effect, line) in step.Inner) Add(StepItem.OfInner(effect), line);
         Shapes.TryAdd(_shape.ToString(), true, out var shape);

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Text;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Sim.Search.Records;
 
@@ -23,6 +25,19 @@ public sealed record SeenStep(string Node, object Machine, Instant At, Instant N
 
     /// <summary>What the machines within it have emitted.</summary>
     public IReadOnlyList<Emitted> Inner { get; init; } = [];
+
+    /// <summary>The line of source that has decided on an effect. A node only bundles the messages and the
+    /// writes of its replicas, so those have the replica's line.</summary>
+    public string? FindLine(Emitted emitted)
+    {
+        var ofReplica = Inner.FirstOrDefault(inner => (emitted.Effect, inner.Effect) switch
+        {
+            (NodeEffect.Send { Message: Message.Replication } all, VsrEffect.Send send) => all.To == send.To,
+            (NodeEffect.Append, VsrEffect.Persist) => true,
+            _ => false,
+        });
+        return ofReplica.Line ?? emitted.Line;
+    }
 }
 
 /// <summary>Numbers the steps of one run, and gives them to its trace, its page and its debugger.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -39,26 +38,15 @@ internal static class StepWords
         from one in step.Inner.Concat(step.Effects)
         let value = FindDecision(one.Effect)
         where value is not null
-        select Locate(one, RecordText.Of(value, ValueMax));
+        select Locate(one.Line, RecordText.Of(value, ValueMax));
 
     /// <summary>What it has sent, written, started or stopped; each with its line.</summary>
     public static IEnumerable<string> ListDeeds(SeenStep step) =>
         step.Effects.Select(deed => DescribeDeed(step, deed)).OfType<string>().Distinct();
 
     /// <summary>Null for a report or for routine.</summary>
-    public static string? DescribeDeed(SeenStep step, Emitted deed)
-    {
-        if (Describe((NodeEffect)deed.Effect) is not { } words) return null;
-
-        // A node only bundles what its replicas want.
-        var ofReplica = step.Inner.FirstOrDefault(one => (deed.Effect, one.Effect) switch
-        {
-            (NodeEffect.Send { Message: Message.Replication } all, VsrEffect.Send send) => all.To == send.To,
-            (NodeEffect.Append, VsrEffect.Persist) => true,
-            _ => false,
-        });
-        return Locate(ofReplica.Line is null ? deed : ofReplica, words);
-    }
+    public static string? DescribeDeed(SeenStep step, Emitted deed) =>
+        Describe((NodeEffect)deed.Effect) is { } words ? Locate(step.FindLine(deed), words) : null;
 
     /// <summary>Whether it is a heartbeat, gossip or a timer that causes nothing else.</summary>
     public static bool IsIdle(SeenStep step) => step.Verdict != SeenStep.Threw
@@ -75,8 +63,8 @@ internal static class StepWords
         _ => StepItem.OfInner(effect).Topic == Topic.Jobs ? effect : null,
     };
 
-    private static string Locate(Emitted emitted, string words) =>
-        (emitted.Line is null ? "" : $"{emitted.Line}: ")
+    private static string Locate(string? line, string words) =>
+        (line is null ? "" : $"{line}: ")
         + (words.Length <= ValueMax ? words : $"{words[..ValueMax]}...");
 
     private static string Describe(NodeInput input) => input switch

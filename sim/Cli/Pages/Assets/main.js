@@ -93,12 +93,16 @@ function togglePast() {
   applyFilter();
 }
 
+function failureBox({ failure, rule, outcome }) {
+  const stackTrace = make('details', make('summary', 'Stack trace'), make('pre', outcome));
+  return make('details.bad', make('summary', failure), rule && make('p', `The rule: ${rule}.`), stackTrace);
+}
+
 function showHeading({ heading, stepsBefore, stepsAfter }) {
   fill(byId('title'), document.title = heading.title);
   fill(byId('figures'), heading.figures);
   fill(byId('outcome'),
-    heading.failure ? make('details.bad', make('summary', heading.failure), make('pre', heading.outcome))
-      : make('div.good', `✓ ${heading.outcome}`),
+    heading.failure ? failureBox(heading) : make('div.good', `✓ ${heading.outcome}`),
     stepsBefore + stepsAfter > 0 && make('div.fault', `This page leaves out ${counted(stepsBefore)} earlier `,
       `and ${counted(stepsAfter)} later steps. Choose others with --html-from and --html-steps.`));
 }

@@ -33,6 +33,9 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
             await page.TextAsync(".chain"));
         Assert.Matches(@"SlotFinished: core/Nodes/Manager/\w+\.cs:\d+", await page.TextAsync(".chain"));
 
+        // The terminal also names the replica's line, not that of the node which bundles the writes.
+        Assert.Matches("Append: core/Foundations/Replication/", await page.TextAsync(".chain"));
+
         await page.PressAsync("s");
         Assert.Matches(@"(?s)GateNode.*Ledger.*Ended \d+", await page.TextAsync("#panel"));
         await page.PressAsync("c", "0", "+", "+");
@@ -185,6 +188,8 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         Assert.Equal(1, await page.ReplayAsync("--plan", page.Saved(Smoke with { Options = options })));
         Assert.Matches("(?s)manager.*Threw", await page.TextAsync(Chosen));
         Assert.Matches("manager.*Exception", await page.TextAsync("#outcome"));
+        await page.Page.ClickAsync("#outcome summary");
+        Assert.StartsWith("The rule: The ", await page.TextAsync("#outcome p"), StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]
