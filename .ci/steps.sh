@@ -101,9 +101,9 @@ add_results() {
     total=$(count total) executed=$(count executed) ok=$(count passed)
     [ "${executed:-0}" -gt 0 ] || return 1
     while IFS= read -r line; do failures+=$'\n'$line; done < <(
-        grep -zoP '(?s)<UnitTestResult [^>]*outcome="Failed".*?</Message>' "$1" | tr '\n\0' ' \n' |
-            sed 's/.* testName="\([^"]*\)".*<Message>\(.\{0,400\}\).*/failed: \1: \2/; s/<\/Message>//')
-    if [ "$ok" -lt "$executed" ]; then keep_replays < <(grep -zoP '(?s)<ErrorInfo>.*?</Message>' "$1"); fi
+        grep -zoP '(?s)<UnitTestResult [^>]*outcome="Failed".*?</UnitTestResult>' "$1" | tr '\n\0' ' \n' |
+            sed -E 's/.* testName="([^"]*)".*<ErrorInfo> *(<Message>([^<]{0,400}))?.*/failed: \1: \3/')
+    if [ "$ok" -lt "$executed" ]; then keep_replays < <(grep -zoP '(?s)<ErrorInfo>.*?</ErrorInfo>' "$1"); fi
     # The tests that a dead process did not run are in no counter.
     if grep -q 'FATAL ERROR' "$1"; then broken "the process of ${1##*/} has died; its other tests did not run"; fi
     passed=$((passed + ok))

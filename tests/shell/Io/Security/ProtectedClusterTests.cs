@@ -29,7 +29,7 @@ public sealed class ProtectedClusterTests
             """,
         ["worker-1"] = $$"""
             { "clusterId": "example", "nodeId": "dc-a/worker-1", "role": "worker", "datacenter": "dc-a",
-              "cores": 2,
+              "cores": 2, "commands": { "allowed": ["sh"] },
               {{Topology}}
             """,
     };
@@ -47,7 +47,7 @@ public sealed class ProtectedClusterTests
             "submit", job, "--wait", "--json", "--gate", url, "--ca", cluster.Authority,
             "--target", target.Url);
 
-        Assert.True(ended.Code == 0, ended.Error);
+        Assert.True(ended.Code == 0, ended.Error + ended.Out);
         Assert.NotEqual(0, target.Served);
         await FailsAsync(5, "its certificate is from another CA", "--gate", url);
         await FailsAsync(2, "use a URL that begins with https://", "--gate", cluster.Url);
