@@ -3,13 +3,17 @@ namespace Hyperscale.Det.Sim.Cluster.Versions;
 /// <summary>Reads <c>releases.txt</c>.</summary>
 internal static class Release
 {
-    /// <summary>The commit from which a cluster is upgraded node by node.</summary>
-    public static string Previous { get; } = ReadLastCommit();
+    /// <summary>The commit from which a cluster is upgraded node by node: the last release of an earlier
+    /// version than this one.</summary>
+    public static string Previous { get; } = FindPreviousCommit();
 
-    private static string ReadLastCommit()
+    private static string FindPreviousCommit()
     {
-        using var table = new StreamReader(typeof(Release).Assembly.GetManifestResourceStream("releases")!);
-        var lastRow = table.ReadToEnd().TrimEnd().Split('\n')[^1];
-        return lastRow.Split(' ')[0];
+        var assembly = typeof(Release).Assembly;
+        var ownVersion = assembly.GetName().Version!.ToString(3);
+        using var table = new StreamReader(assembly.GetManifestResourceStream("releases")!);
+        var rows = table.ReadToEnd().TrimEnd().Split('\n')
+            .Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        return rows.Last(cells => cells is [_, var version, _] && version != ownVersion)[0];
     }
 }
