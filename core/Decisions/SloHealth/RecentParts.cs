@@ -76,8 +76,10 @@ internal sealed partial class RecentParts
 
     private bool IsProven(EndedPart bad, Instant now)
     {
+        var fault = bad.Part.Grade;
         var elsewhere = List(bad.Work, now).FindAll(part => part.Datacenter != bad.Datacenter);
-        var better = elsewhere.FindAll(part => part.Part.IsClearlyBetterThan(bad.Part));
+        var better = elsewhere.FindAll(
+            good => good.Part.IsClearlyBetterThan(bad.Part) && !HasFaultSince(good, fault, elsewhere));
         if (better.Count == 0) return false;
         if (better.Exists(good => MetSameTarget(bad, good))) return true;
 
@@ -91,6 +93,12 @@ internal sealed partial class RecentParts
         return streak.Count(part => part.Work == bad.Work) >= BadInARowMin
             && better[^1] == elsewhere[^1] && better[^1].Began < last;
     }
+
+    /// <summary>Whether the datacenter of a good part has had the fault too, beside that part or after it.
+    /// A target at its limit lets a job pass now and then, wherever it runs.</summary>
+    private static bool HasFaultSince(EndedPart good, PartGrade fault, List<EndedPart> parts) =>
+        parts.Where(other => other.Datacenter == good.Datacenter)
+            .Any(other => other.Part.Grade >= fault && other.Ended > good.Began);
 
     /// <summary>Two jobs can have different tokens, so they prove only that a datacenter is slow.</summary>
     private static bool MetSameTarget(EndedPart bad, EndedPart good) => bad.Part.Job == good.Part.Job

@@ -31,6 +31,16 @@ public sealed class PartComparisonsTests
         Assert.Null(_gate.FindHold(at: 3, work: 2));
     }
 
+    [Theory]
+    [InlineData(Slow)]
+    [InlineData(Failing)]
+    public void A_good_part_proves_nothing_once_its_datacenter_has_the_same_fault(PartGrade fault)
+    {
+        _gate.End(1, "east", fault).End(2, "west", MetSlo).End(3, "west", fault).End(4, "east", fault);
+
+        Assert.False(_gate.Slo.HasFindings);
+    }
+
     [Fact]
     public void A_red_build_that_is_mended_blames_nobody()
     {

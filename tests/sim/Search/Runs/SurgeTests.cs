@@ -37,8 +37,9 @@ public sealed class SurgeTests
         var world = new World(plan with { Targets = [target] }, AllCheckers.Create());
         var decisions = DecisionsOf(world);
 
+        // The target is slow for all, so no datacenter is to blame.
+        Assert.DoesNotContain(decisions, decision => decision.Reason == RoutingReason.Finding);
         var after = decisions[^100..^1];
-        Assert.DoesNotContain(after, decision => decision.Reason == RoutingReason.Finding);
         Assert.All(after, decision => Assert.Equal(
             (DatacenterHealth.Healthy, DatacenterHealth.Healthy),
             (HealthOf(decision), HealthOf(decision, Second))));
