@@ -165,6 +165,9 @@ public sealed partial record Profile
         About = "small clusters of the previous release that are upgraded node by node",
         Subject = [Probe.NodeUpgraded, Probe.WorkloadStartedInMixedCluster],
         Build = Release.Previous,
+        // A client of 0.11.1 repeats a refused submission without a key, so a late copy of the first try
+        // makes a second job. TCP delivers no such copy.
+        AlwaysOff = [FaultFamily.Duplication],
         HasArchive = true,
     };
 
