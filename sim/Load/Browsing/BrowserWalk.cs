@@ -115,7 +115,9 @@ internal sealed partial class BrowserWalk(
             _page = (url, page);
             var listed = (step["moreAssets"]?.AsArray() ?? []).Select(asset => new Uri(url, $"{asset}"));
             var otherHost = $"{(assets as JsonArray)?[0]}";
-            if (hasAssets) time += LoadAssets(url, [.. page.Assets, .. listed], otherHost, out lacksAssets);
+            var skipped = (step["skipAssets"] ?? workflow["http"]!["skipAssets"])?.AsArray() ?? [];
+            if (hasAssets)
+                time += LoadAssets(url, [.. page.Assets, .. listed], otherHost, skipped, out lacksAssets);
         }
 
         if (hasAssets && !_isInSetup) groups.Add($"{name} with assets", _hasFailed || lacksAssets, time);
@@ -147,7 +149,7 @@ internal sealed partial class BrowserWalk(
         return logged;
     }
 
-    private Took LoadAssets(Uri from, List<Uri> assets, string otherHost, out bool hasFailed)
+    private Took LoadAssets(Uri from, List<Uri> assets, string otherHost, JsonArray skipped, out bool hasFailed)
     {
         var (seen, first) = (new HashSet<Uri>(), new List<LoggedRequest>());
         var wanted = new PriorityQueue<(Uri Url, Window When, bool IsFirst), (Kernel.Instant, int)>(
@@ -157,7 +159,7 @@ internal sealed partial class BrowserWalk(
         {
             var (url, when, isFirst) = next;
             var isAllowed = url.Host == from.Host || url.Host == otherHost;
-            if (!isAllowed || IsSkipped(url) || !seen.Add(url)) continue;
+            if (!isAllowed || IsSkipped(url, skipped) || !seen.Add(url)) continue;
 
             var isFresh = _cache.IsFresh(url, when);
             var logged =
@@ -188,7 +190,7 @@ internal sealed partial class BrowserWalk(
         return log.EndBatch(first);
     }
 
-    private bool IsSkipped(Uri url) => (workflow["http"]!["skipAssets"]?.AsArray() ?? []).Any(part =>
+    private static bool IsSkipped(Uri url, JsonArray skipped) => skipped.Any(part =>
         Regex.IsMatch(url.AbsoluteUri, string.Join(".*", $"{part}".Split('*').Select(Regex.Escape))));
 
     private Uri UrlOf(JsonObject step, string item) => new(_values.Append(new("item", item)).Aggregate(

@@ -33,6 +33,7 @@ internal sealed class BrowsingJobs(Rng rng)
         workflow["steps"] = steps;
         if (rng.Chance(1, 3)) http["skipAssets"] = new JsonArray(rng.Pick(["/a/missing/", "/a/*/1?"]));
         if (rng.Chance(1, 3)) steps[0]!["moreAssets"] = new JsonArray("/a/brief/font", "../../../a/old/1");
+        if (rng.Chance(1, 3)) steps[0]!["skipAssets"] = new JsonArray("/a/brief/");
         steps[0]!["assets"] = http["assets"]!.DeepClone();
 
         var job = new JsonObject { ["name"] = "browse", ["variables"] = new JsonObject { ["v"] = "none" } };

@@ -27,11 +27,11 @@ public sealed class GeneratedMutantTests
     [Fact(Explicit = true)]
     public void A_sample_has_equally_many_of_each_folder_and_depends_on_its_seed()
     {
-        var sample = MutantSample.Draw(4, seed: 1, ["Reliability", "Scheduling"]);
+        var sample = MutantSample.Draw(4, seed: 1, ["RetriesAndBestEffort", "Scheduling"]);
 
         Assert.Equal([2, 2], sample.CountBy(mutant => mutant.Folder).Select(folder => folder.Value));
         Assert.All(sample, mutant => Assert.Equal(mutant.About, MutantShelf.Named(mutant.Name)!.About));
-        Assert.NotEqual(sample[0].Name, MutantSample.Draw(1, seed: 2, ["Reliability"])[0].Name);
+        Assert.NotEqual(sample[0].Name, MutantSample.Draw(1, seed: 2, ["RetriesAndBestEffort"])[0].Name);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Jobs;
+using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Load.World;
 using Hyperscale.Det.Sim.Search.Profiles;
@@ -15,11 +16,18 @@ public sealed class JobWriterTests
     // The command line replaces these before a gate sees the job. Simulated jobs always get a target.
     private static readonly string[] OfCommandLine = ["variables.env", "variables.default", "target"];
 
+    // These are replaced too, with all their fields. SplitJobTests compares such jobs with plain ones.
+    private static readonly string[] OfParts =
+        ["include", "flows", "http", "step.flow", "step.with", "data.header"];
+
     // Only the script of a real load tool has metrics of its own.
     private static readonly string[] OfScripts = ["thresholds.metric"];
 
-    // The reader refuses it: a single request has no page before it.
-    private static readonly string[] Refused = ["workflows.http.click"];
+    // The reader refuses them: a single request has no page before it, and a user must decide first.
+    private static readonly string[] Refused = ["workflows.http.click", "step.undecided"];
+
+    // Only a workflow of one request can have it there. Its reader is that of a step.
+    private static readonly string[] OfSingleRequest = ["workflows.http.moreAssets"];
 
     private static readonly JsonNode Schema =
         JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "job-file.schema.json")))!;
@@ -42,13 +50,12 @@ public sealed class JobWriterTests
             from submit in PlanGenerator.Generate(seed, profile).Operations.OfType<PlannedOperation.Submit>()
             where submit.Job.Written is not null
             select submit.Job.Written;
-        var browsing = SeedsInCi("load").Select(ILoadCase.Draw).OfType<BrowserRun>()
-            .Select(run => run.World.Job);
-        var used = SeedsInCi("load").Select(JobWriter.Write).Concat(browsing).Concat(inClusters)
+        var ofTrials = SeedsInCi("load").Select(ILoadCase.Draw).Select(FindOwnJob).OfType<LoadJob>();
+        var used = SeedsInCi("load").Select(JobWriter.Write).Concat(ofTrials).Concat(inClusters)
             .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
 
-        var unused = AllFields().Except(used).ToList();
-        var excused = OfCommandLine.Concat(OfScripts).Concat(Refused).ToList();
+        var unused = AllFields().Except(used).Where(field => !IsOfParts(field)).ToList();
+        var excused = OfCommandLine.Concat(OfScripts).Concat(Refused).Concat(OfSingleRequest).ToList();
         Assert.True(
             !unused.Except(excused).Any(),
             $"Let sim/Load/Jobs/JobWriter.cs draw {string.Join(", ", unused.Except(excused))}");
@@ -86,6 +93,17 @@ public sealed class JobWriterTests
         Assert.Single(JobRun.Read(job).Workflows);
         Assert.InRange(job.Text.Length, 1, length / 10);
     }
+
+    private static LoadJob? FindOwnJob(ILoadCase drawn) => drawn switch
+    {
+        BrowserRun run => run.World.Job,
+        StageTrial trial => trial.Job,
+        HeartbeatTrial trial => trial.Job,
+        _ => null,
+    };
+
+    private static bool IsOfParts(string field) =>
+        OfParts.Any(part => $"{field}.".StartsWith($"{part}.", StringComparison.Ordinal));
 
     private static IReadOnlyList<ulong> SeedsInCi(string profile) =>
         AllProfiles.InCi.Single(set => set.Profile == profile).Seeds;

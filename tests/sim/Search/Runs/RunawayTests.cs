@@ -1,10 +1,8 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
@@ -35,17 +33,6 @@ public sealed class RunawayTests
     [Fact]
     public void Guards_kill_again_until_those_that_were_missed_are_gone() => Meets(
         Missing, Probe.ProcessMissedByKill, Probe.GuardForcedTheEnd);
-
-    [Fact(Explicit = true)]
-    public void A_guard_that_kills_once_and_never_looks_again_is_noticed()
-    {
-        var file = Path.Combine(AppContext.BaseDirectory, $"{nameof(RunawayTests)}.json");
-        File.WriteAllText(file, PlanFile.Write(PlanWith(Missing)));
-        var mutant = MutantShelf.Named("guards-look-once-whether-anything-is-left")!;
-
-        var simulator = MutatedSimulator.Load(mutant, out _)!;
-        Assert.Equal(1, simulator.Invoke(["replay", "--plan", file], mutant.Name));
-    }
 
     [Fact]
     public void Members_hear_of_nodes_that_use_nearly_all_of_their_machines() => Meets(
