@@ -9,6 +9,7 @@ using Hyperscale.Det.Sim.Search.Coyote.Suites;
 namespace Hyperscale.Det.Tests.Exploration;
 
 /// <summary>Which schedules of real nodes a bounded search runs.</summary>
+[Slow]
 public sealed class BoundedSearchTests
 {
     private static readonly BoundedProgram Small =

@@ -4,6 +4,7 @@ using Hyperscale.Det.Tests.Sim;
 namespace Hyperscale.Det.Tests.Exploration;
 
 /// <summary><c>explore --coyote</c> as its users run it.</summary>
+[Slow]
 public sealed class CommandTests : IDisposable
 {
     private const string Searched = "duplicate-submissions";

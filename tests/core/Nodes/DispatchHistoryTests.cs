@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Core.Nodes;
 
 /// <summary>Manager and worker under arbitrary histories: the benches check their invariants after every
 /// step.</summary>
+[Slow]
 public sealed class DispatchHistoryTests
 {
     [Fact]

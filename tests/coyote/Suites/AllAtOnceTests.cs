@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Exploration.Suites;
 public sealed class AllAtOnceTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]
+    [Slow]
     public void A_key_keeps_its_answer_in_every_order() => EveryScheduleHolds(Key);
 
     [Fact]

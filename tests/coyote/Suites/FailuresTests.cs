@@ -9,13 +9,16 @@ public sealed class FailuresTests(ITestOutputHelper output) : SuiteTests(output)
     public void Only_one_datacenter_gets_the_last_retry_in_every_order() => EveryScheduleHolds(LastRetry);
 
     [Fact]
+    [Slow]
     public void Repeated_news_of_one_retry_is_not_taken_for_the_next() => EveryScheduleHolds(SecondRetry);
 
     [Fact]
+    [Slow]
     public void Two_datacenters_share_the_limit_of_a_workflow_in_every_order() =>
         EveryScheduleHolds(SharedCap);
 
     [Fact]
+    [Slow]
     public void A_guard_kills_only_a_lasting_excess_in_every_order() => EveryScheduleHolds(Guard);
 
     [Fact]

@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Exploration.Suites;
 public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]
+    [Slow]
     public void Managers_agree_after_a_restart_in_every_order() => EveryScheduleHolds(Restart);
 
     [Fact]

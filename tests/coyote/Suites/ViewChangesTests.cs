@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Exploration.Suites;
 public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]
+    [Slow]
     public void A_key_outlives_its_leader_in_every_order() => EveryScheduleHolds(Key);
 
     [Fact]

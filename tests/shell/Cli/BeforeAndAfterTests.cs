@@ -5,6 +5,7 @@ using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
+[Slow]
 public sealed class BeforeAndAfterTests : IDisposable
 {
     private const string Token = "made-by-the-target";

@@ -11,6 +11,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>Exit code 0 of <c>cancel</c> means that the load has stopped.</summary>
+[Slow]
 public sealed class CancelTests : IDisposable
 {
     private static readonly string Id = $"{JobSamples.Id}";

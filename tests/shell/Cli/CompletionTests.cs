@@ -44,6 +44,7 @@ public sealed class CompletionTests
     [InlineData("bash", Bash)]
     [InlineData("fish", Fish)]
     [NeedsLinux]
+    [Slow]
     public async Task Shells_ask_the_program(string shell, string script)
     {
         Missing.SkipWhen(!File.Exists($"/usr/bin/{shell}"), $"{shell} is not installed");

@@ -12,6 +12,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>What the program ends with, before a gate that answers as the test says.</summary>
+[Slow]
 public sealed class ExitCodeTests : IDisposable
 {
     private const string NobodyIsHere = "http://127.0.0.1:1";

@@ -7,6 +7,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>A new user always learns where the load went.</summary>
+[Slow]
 public sealed class FirstMinutesTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;

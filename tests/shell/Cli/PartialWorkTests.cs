@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>A command that has done only a part of its work shows that part, and does not exit with 0.
 /// </summary>
+[Slow]
 public sealed class PartialWorkTests : IDisposable
 {
     private static readonly JobSummary Job = new(JobSamples.Id, "checkout", JobState.Running, "", default);

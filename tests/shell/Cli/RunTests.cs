@@ -43,6 +43,7 @@ public sealed partial class RunTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task The_report_counts_exactly_what_the_target_served()
     {
         await using var target = await TargetServer.StartAsync(
@@ -62,6 +63,7 @@ public sealed partial class RunTests : IDisposable
     [InlineData("exit 3", 3, "failed")]
     [InlineData("echo fine", 0, "completed", Explicit = true)]
     [NeedsLinux]
+    [Slow]
     public async Task A_command_decides_how_its_job_ends(string script, int code, string state)
     {
         var result = await CliCall.RunAsync(
@@ -72,6 +74,7 @@ public sealed partial class RunTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task A_threshold_that_is_lost_ends_the_job_early()
     {
         var file = Write("""
@@ -98,6 +101,7 @@ public sealed partial class RunTests : IDisposable
 
     [Fact]
     [NeedsLinux]
+    [Slow]
     public async Task Files_travel_with_the_job_to_each_command()
     {
         Directory.CreateDirectory(Path.Combine(_out, "data"));
@@ -124,6 +128,7 @@ public sealed partial class RunTests : IDisposable
     [InlineData(PosixSignal.SIGINT, Explicit = true)]
     [InlineData(PosixSignal.SIGTERM)]
     [NeedsLinux]
+    [Slow]
     public async Task A_signal_cancels_the_job_and_leaves_no_process(PosixSignal signal)
     {
         var mark = $"64.{Random.Shared.Next()}";

@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.Node.Json;
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>A gate, two managers, two workers and a client, each a process of its own.</summary>
+[Slow]
 public sealed class SixProcessesTests : IDisposable
 {
     private const int Rate = 100;

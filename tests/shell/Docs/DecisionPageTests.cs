@@ -3,6 +3,7 @@ namespace Hyperscale.Det.Tests.Shell.Docs;
 /// <summary>Runs the example on the page of each decision, and looks for the lines that the page shows.
 /// </summary>
 [NeedsLinux]
+[Slow]
 public sealed class DecisionPageTests
 {
     public static IEnumerable<string> Pages =>

@@ -5,6 +5,7 @@ namespace Hyperscale.Det.Tests.Shell.Docs;
 
 /// <summary>Runs the commands and job files of the tutorial and of each recipe.</summary>
 [NeedsLinux]
+[Slow]
 public sealed class RecipeTests
 {
     // What the target responds when a recipe has reached its goal.

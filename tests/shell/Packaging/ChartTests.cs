@@ -11,6 +11,7 @@ namespace Hyperscale.Det.Tests.Shell.Packaging;
 
 /// <summary>What Helm makes of a cluster file. <c>tests/deployments</c> runs it.</summary>
 [NeedsLinux]
+[Slow]
 public sealed class ChartTests : IDisposable
 {
     internal static readonly string Chart = Path.Combine(Examples.Directory, "../packaging/helm/hyperscale");

@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Tests.Shell.Testing;
 
 // An embedded cluster has its own session. A worker of another test would kill it as an orphan.
 [Collection(nameof(RunsAlone))]
+[Slow]
 public sealed class LoadTestTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;

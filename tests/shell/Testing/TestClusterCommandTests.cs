@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Tests.Shell.Testing;
 // An embedded cluster has its own session. A worker of another test would kill it as an orphan.
 [Collection(nameof(RunsAlone))]
 [NeedsLinux]
+[Slow]
 public sealed class TestClusterCommandTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hyperscale-test-");

@@ -2,6 +2,7 @@ using Hyperscale.Det.Shell.Cli.TestTarget;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
+[Slow]
 public sealed class DecimalRateTests
 {
     [Theory]

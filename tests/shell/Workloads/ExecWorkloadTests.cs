@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
+[Slow]
 public sealed class ExecWorkloadTests
 {
     // A sleep of its own length for each test tells its processes from all others.

@@ -6,6 +6,7 @@ using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
+[Slow]
 public sealed class HttpWorkloadTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using Hyperscale.Det.Tests.Shell.Load.Targets;
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
 /// <summary>A worker that stands still stops nothing: what it runs ends by itself.</summary>
+[Slow]
 public sealed class LeaseTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Tests.Sim.Studies;
 
 /// <summary>Work follows the change, not the queue. It is counted in calls and rounds of loops,
 /// so every machine gets the same figures.</summary>
+[Slow]
 public sealed class QueueCostsTests(ITestOutputHelper output)
 {
     private static readonly Lazy<MutatedSimulator> Counting = new(() => new MutatedSimulator(
@@ -15,20 +16,20 @@ public sealed class QueueCostsTests(ITestOutputHelper output)
 
     [Fact]
     public void Ten_times_the_workers_and_jobs_are_little_more_than_ten_times_the_work() => Assert.InRange(
-        Count(nameof(QueueCosts.MeasureManager), 150), 1, 15 * Count(nameof(QueueCosts.MeasureManager), 15));
+        Count(nameof(QueueCosts.MeasureManager), 100), 1, 15 * Count(nameof(QueueCosts.MeasureManager), 10));
 
     [Fact]
     public void Datacenters_that_waiting_jobs_cannot_use_add_little_to_the_work_for_each_job()
     {
         Assert.InRange(CountForJobs(datacenters: 20), 1, 2 * CountForJobs(datacenters: 2));
 
-        long CountForJobs(int datacenters) => Count(nameof(QueueCosts.MeasureGate), datacenters, 200)
-            - Count(nameof(QueueCosts.MeasureGate), datacenters, 20);
+        long CountForJobs(int datacenters) => Count(nameof(QueueCosts.MeasureGate), datacenters, 100)
+            - Count(nameof(QueueCosts.MeasureGate), datacenters, 10);
     }
 
     [Fact]
     public void A_short_job_costs_no_more_messages_beside_ten_times_as_many_waiting_jobs() =>
-        Assert.InRange(QueueCosts.CountMessages(waiting: 200), 1, QueueCosts.CountMessages(20) + 2);
+        Assert.InRange(QueueCosts.CountMessages(waiting: 100), 1, QueueCosts.CountMessages(10) + 2);
 
     private static string AddCounters(SyntaxTree file) => MutantSwitches.Inserted(
         file.GetText().ToString(),

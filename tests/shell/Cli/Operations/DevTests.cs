@@ -5,6 +5,7 @@ using Hyperscale.Det.Tests.Shell.Node.Http;
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 
 /// <summary>A cluster in one process, as people start it to try things.</summary>
+[Slow]
 public sealed class DevTests
 {
     private static readonly string[] Small =

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 
 /// <summary>Nodes do what their files say about access.</summary>
+[Slow]
 public sealed class NodeAccessTests : IDisposable
 {
     private const string Job = """

@@ -4,6 +4,7 @@ using Hyperscale.Det.Tests.Shell.Cli.Bundles;
 namespace Hyperscale.Det.Tests.Shell.Cli.Serving;
 
 [NeedsLinux]
+[Slow]
 public sealed class DataWaitTests : IDisposable
 {
     private readonly SetupFolder _folder = new();

@@ -12,6 +12,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 
 /// <summary>Samples of failed requests in the terminal and in files.</summary>
+[Slow]
 public sealed partial class FailureViewTests
 {
     private static readonly FailureSample Refused =

@@ -13,6 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Tests.Shell.Io.Journals;
 
+[Slow]
 public sealed class JournalReplayTests
 {
     private static readonly Dictionary<string, string> Nodes = new()

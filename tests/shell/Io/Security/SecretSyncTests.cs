@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Shell.Io.Security;
 
 /// <summary>Keys and tokens are on disk when a command ends. The judge is strace's list of its calls.
 /// </summary>
+[Slow]
 public sealed partial class SecretSyncTests : IDisposable
 {
     private const string Calls = "trace=/^(f(data)?sync|(rename|link|unlink|mkdir|rmdir)(at2?)?)$";

@@ -7,6 +7,7 @@ using Hyperscale.Det.Tests.Shell.Cli.Bundles;
 namespace Hyperscale.Det.Tests.Shell.Io.Telemetry;
 
 [NeedsLinux]
+[Slow]
 public sealed class LogFormatTests
 {
     private static readonly (string, string) Json = (LogLine.Variable, "json");

@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Tests.Shell.Load.Generator;
 
 [SupportedOSPlatform("linux")]
 [NeedsLinux]
+[Slow]
 public sealed class OpenFilesTests
 {
     private const int Users = 300;

@@ -9,6 +9,7 @@ using Hyperscale.Det.Tests.Shell.Workloads;
 namespace Hyperscale.Det.Tests.Shell.Load.Generator;
 
 /// <summary>Users whose steps open a WebSocket and send messages over it.</summary>
+[Slow]
 public sealed class WebSocketTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Node.Cluster;
 
 /// <summary>A node that holds a ledger ends in the middle of a job and comes back with what is on its
 /// disk.</summary>
+[Slow]
 public sealed class ClusterRestartTests
 {
     [Theory]

@@ -5,6 +5,7 @@ namespace Hyperscale.Det.Tests.Shell.Node.Cluster;
 
 /// <summary>An operator changes the topology of a stopped cluster. The judge is a client that remembers the
 /// ids of its finished jobs.</summary>
+[Slow]
 public sealed class TopologyChangeTests
 {
     private const int Jobs = 6;

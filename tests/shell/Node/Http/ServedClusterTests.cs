@@ -5,6 +5,7 @@ using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Http;
 
+[Slow]
 public sealed class ServedClusterTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Shell.Node.Joining;
 
 /// <summary>A real cluster from a bundle, and workers that join it.</summary>
 [NeedsLinux]
+[Slow]
 public sealed class JoinTests : IDisposable
 {
     private const string Variable = "HYPERSCALE_JOIN_TOKEN";

@@ -9,6 +9,7 @@ using Hyperscale.Det.Tests.Shell.Node.Http;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 
+[Slow]
 public sealed class ClusterPageTests
 {
     [Fact]

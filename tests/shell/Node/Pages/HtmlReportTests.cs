@@ -12,6 +12,7 @@ using PuppeteerSharp.Media;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 
+[Slow]
 public sealed class HtmlReportTests : IDisposable
 {
     private const long Start = 1_700_000_000;

@@ -3,6 +3,7 @@ using Hyperscale.Det.Tests.Shell.Node.Http;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 
+[Slow]
 public sealed class JobListPageTests : IAsyncLifetime
 {
     private const string Search = "[aria-label='Find jobs']";

@@ -9,6 +9,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 
+[Slow]
 public sealed class JobPageTests : IAsyncDisposable
 {
     private const string CancelButton = ".progress button";

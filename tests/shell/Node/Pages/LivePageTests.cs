@@ -7,6 +7,7 @@ using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Node.Pages;
 
+[Slow]
 public sealed class LivePageTests
 {
     // A name that would be markup if it were not text.

@@ -12,6 +12,7 @@ using Hyperscale.Det.Tests.Shell.Load.Targets;
 namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 
 /// <summary>k6 shares the load of a workflow among workers. Skipped if it is not installed.</summary>
+[Slow]
 public sealed class InstalledK6Tests : IAsyncLifetime
 {
     private const int Workers = 2;

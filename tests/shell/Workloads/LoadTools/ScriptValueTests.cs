@@ -10,6 +10,7 @@ using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
 
+[Slow]
 public sealed class ScriptValueTests : IDisposable
 {
     private const string Secret = "opensesame";

@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
 /// <summary>Every enforcer that this host has, on real processes, each bounded by itself.</summary>
 [NeedsNative]
+[Slow]
 public sealed class EnforcerTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -13,6 +13,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;
 
 /// <summary>Guards at work in a cluster, on real processes: quicker than by default, so that a test need not
 /// wait for the default grace.</summary>
+[Slow]
 public sealed class GuardedWorkTests
 {
     private const long Mib = 1024 * 1024;

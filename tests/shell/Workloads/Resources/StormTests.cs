@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads.Resources;
 /// <summary>Processes that start their successor in a session of its own and are gone before they are
 /// found. The storm ends by itself after some seconds.</summary>
 [NeedsNative]
+[Slow]
 public sealed class StormTests : IDisposable
 {
     private const int Lines = 4;

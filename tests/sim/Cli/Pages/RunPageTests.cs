@@ -8,6 +8,7 @@ using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Cli.Pages;
 
+[Slow]
 public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisposable
 {
     private const string Chosen = "[aria-selected=true]";

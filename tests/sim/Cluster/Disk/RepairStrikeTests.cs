@@ -5,6 +5,7 @@ using Hyperscale.Det.Sim.Cluster.Disk;
 namespace Hyperscale.Det.Tests.Sim.Cluster.Disk;
 
 /// <summary>Strikes each disk command of each repair in every way, and then repeats the repair.</summary>
+[Slow]
 public sealed class RepairStrikeTests(ITestOutputHelper output)
 {
     public static TheoryData<string> Commands => ["init", "recover", "backup", "restore", "resize"];

@@ -13,6 +13,7 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>A datacenter is cut off from the gates for longer than any of them tells it to stop, and its job
 /// is cancelled meanwhile.</summary>
+[Slow]
 public sealed class CutOffTests
 {
     private static readonly string[] Inside = ["dc-a/manager-1", "dc-a/worker-1"];

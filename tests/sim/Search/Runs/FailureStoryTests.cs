@@ -15,6 +15,7 @@ using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
+[Slow]
 public sealed class FailureStoryTests
 {
     private const string Command = "hyperscale-sim replay --seed 1";

@@ -4,6 +4,7 @@ using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
+[Slow]
 public sealed class LeavingPrimaryTests
 {
     // A primary commits entries, drops them and leaves its view, all in one step. That depends on the seed.

@@ -5,6 +5,7 @@ using Hyperscale.Det.Sim.Search.Runs;
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>Each process hashes strings differently. Two runs in one process would not show that.</summary>
+[Slow]
 public sealed class SameHashTests
 {
     [Theory]

@@ -13,6 +13,7 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>Jobs that come one after another to two datacenters that are as far away and as free, while what
 /// they load is slow from one of them, or from both (AD-42).</summary>
+[Slow]
 public sealed class SloTests
 {
     // Numbers of jobs: one comes each second.

@@ -13,6 +13,7 @@ using Workload = Hyperscale.Det.Sim.Cluster.Processes.SimProcess;
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>A long load through lost workers, stopped workers and lost gates. All checkers watch.</summary>
+[Slow]
 public sealed class SoakTests
 {
     private const string First = "dc-a/worker-1";

@@ -4,6 +4,7 @@ using Hyperscale.Det.Sim.Studies.Crowds;
 
 namespace Hyperscale.Det.Tests.Sim.Studies.Crowds;
 
+[Slow]
 public sealed class CrowdTests
 {
     private static readonly PlanDatacenter A = new("dc-a", 1, [4]);

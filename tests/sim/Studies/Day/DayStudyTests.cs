@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Sim.Studies.Day;
 public sealed class DayStudyTests
 {
     [Fact]
+    [Slow]
     public void In_a_busy_morning_jobs_leave_troubles_and_nobody_is_blamed_without_cause()
     {
         var study = new DayStudy(firstSeed: 2, seeds: 1, variants: [], hours: 3);

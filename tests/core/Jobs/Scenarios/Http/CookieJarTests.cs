@@ -23,6 +23,7 @@ public sealed class CookieJarTests
     private static string? SuiteFile => Environment.GetEnvironmentVariable("COOKIE_SUITE");
 
     [Fact]
+    [Slow]
     public void The_test_data_of_the_IETF_passes()
     {
         Missing.SkipWhen(SuiteFile is null, "COOKIE_SUITE is not set");

@@ -9,6 +9,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli.JobFiles.Import;
 /// <remarks>The real bash reads what is quoted for it. For other shells, curl gets the words that were
 /// quoted.</remarks>
 [NeedsLinux]
+[Slow]
 public sealed class CurlJudgeTests : IDisposable
 {
     // What a note allows to differ.

@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Shell.Load.Generator.Http;
 
 /// <summary>Visits of four steps with generated cookies and redirects. The target must get the same cookies
 /// from us as from curl and from Chromium.</summary>
+[Slow]
 public sealed class CookieJudgeTests : IDisposable
 {
     private static readonly string[] Folders = ["/", "/shop/", "/shop/cart/", "/shopping/"];
