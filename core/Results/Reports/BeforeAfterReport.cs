@@ -27,7 +27,7 @@ internal static class BeforeAfterReport
         return [.. Of("before", status.Before), .. ofLoad, .. Of("after", status.After)];
 
         static IEnumerable<WorkflowFailure> Of(string name, BeforeAfterStatus? steps) =>
-            (steps?.Stats?.Failures ?? []).Select(sample => new WorkflowFailure(name, sample, sample.After));
+            (steps?.Stats?.Failures ?? []).Select(sample => new WorkflowFailure(name, sample));
     }
 
     private static IEnumerable<(string Name, StepRole Role, BeforeAfterStatus Steps)> StepsOf(

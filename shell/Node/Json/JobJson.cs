@@ -74,7 +74,7 @@ public static class JobJson
         IsHeld = status.IsHeld,
         Before = BeforeAfterJson.Of(status.Before),
         After = BeforeAfterJson.Of(status.After),
-        Failures = details == Details.All && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
+        Failures = details == Details.All && report is null ? FailureJson.In(status) : null,
     };
 
     private static JsonElement Spec(JobStatus status)

@@ -149,7 +149,8 @@ internal sealed partial class BrowserWalk(
         return logged;
     }
 
-    private Took LoadAssets(Uri from, List<Uri> assets, string otherHost, JsonArray skipped, out bool hasFailed)
+    private Took LoadAssets(
+        Uri from, List<Uri> assets, string otherHost, JsonArray skipped, out bool hasFailed)
     {
         var (seen, first) = (new HashSet<Uri>(), new List<LoggedRequest>());
         var wanted = new PriorityQueue<(Uri Url, Window When, bool IsFirst), (Kernel.Instant, int)>(

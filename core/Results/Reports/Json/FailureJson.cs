@@ -30,14 +30,20 @@ public sealed record FailureJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TraceId { get; init; }
 
-    /// <summary>Null if there are none.</summary>
-    public static IReadOnlyList<FailureJson>? Of(IReadOnlyList<WorkflowFailure> failures) =>
-        failures.Count == 0 ? null : [.. failures.Select(Of)];
+    /// <summary>The failures so far, without the cost of a whole report. Null if there are none.</summary>
+    public static IReadOnlyList<FailureJson>? In(JobStatus status) =>
+        Of(WorkflowFailure.In(status), status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot)));
 
-    private static FailureJson Of(WorkflowFailure failure) =>
-        Of(failure.Workflow, failure.Sample) with { AfterJobMs = failure.AfterJob.Milliseconds };
+    internal static IReadOnlyList<FailureJson>? Of(
+        IReadOnlyList<WorkflowFailure> failures, IEnumerable<SlotWorkflow> runs)
+    {
+        if (failures.Count == 0) return null;
 
-    private static FailureJson Of(string workflow, FailureSample sample) => new(
+        var axis = new JobTimeAxis(runs);
+        return [.. failures.Select(failure => Of(failure.Workflow, failure.Sample, axis))];
+    }
+
+    private static FailureJson Of(string workflow, FailureSample sample, JobTimeAxis axis) => new(
         workflow,
         sample.Step == "" ? null : sample.Step,
         sample.Kind,
@@ -50,6 +56,7 @@ public sealed record FailureJson(
         sample.Expected,
         sample.Actual)
     {
+        AfterJobMs = axis.Place(sample).Milliseconds,
         TraceId = sample.TraceId,
     };
 }

@@ -168,7 +168,7 @@ public sealed record ReportJson(
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Shares = ShareJson.In(status),
         Killed = KilledIn(report),
-        Failures = FailureJson.Of(report.Failures),
+        Failures = FailureJson.Of(report.Failures, report.Runs),
         Slowest = TracedRequestJson.In(report),
         Assets = AssetJson.In(report),
         Targets = JobTargets.Of(status),

@@ -125,7 +125,8 @@ public sealed class LoadOverTimeTests
 
         Assert.Equal(
             [("early", 200, 200), ("late", 200, 3200)],
-            report.Failures!.Select(failure => (failure.Request, failure.AfterMs, failure.AfterJobMs)).Order());
+            report.Failures!.Select(failure => (failure.Request, failure.AfterMs, failure.AfterJobMs))
+                .Order());
         Assert.Equal(
             [("early", 200, 200), ("late", 200, 3200)],
             report.Slowest!.Select(request => (request.TraceId, request.AfterMs, request.AfterJobMs)));

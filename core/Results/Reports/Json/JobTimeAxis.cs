@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Results.Reports;
+namespace Hyperscale.Det.Results.Reports.Json;
 
 /// <summary>Puts failed and traced requests on the time axis of a job's plots.</summary>
 /// <remarks>That axis begins with the job's first load. A worker counts from the start of its own attempt,
