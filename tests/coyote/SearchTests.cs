@@ -13,6 +13,7 @@ using Microsoft.Coyote;
 namespace Hyperscale.Det.Tests.Exploration;
 
 /// <summary>How Coyote searches a program.</summary>
+[Slow]
 public sealed class SearchTests
 {
     public static TheoryData<string> Strategies => [.. Strategy.All.Select(strategy => strategy.Name)];

@@ -3,10 +3,10 @@ using static Hyperscale.Det.Sim.Search.Coyote.Suites.AllAtOnce;
 namespace Hyperscale.Det.Tests.Exploration.Suites;
 
 /// <summary>Duplicate submissions, view changes, failures and late gossip together.</summary>
+[Slow]
 public sealed class AllAtOnceTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]
-    [Slow]
     public void A_key_keeps_its_answer_in_every_order() => EveryScheduleHolds(Key);
 
     [Fact]

@@ -3,10 +3,10 @@ using static Hyperscale.Det.Sim.Search.Coyote.Suites.GossipDelays;
 namespace Hyperscale.Det.Tests.Exploration.Suites;
 
 /// <summary>Late news never replaces newer news, and all nodes agree in the end.</summary>
+[Slow]
 public sealed class GossipDelaysTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]
-    [Slow]
     public void Managers_agree_after_a_restart_in_every_order() => EveryScheduleHolds(Restart);
 
     [Fact]

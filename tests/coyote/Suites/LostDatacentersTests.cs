@@ -3,6 +3,7 @@ using static Hyperscale.Det.Sim.Search.Coyote.Suites.LostDatacenters;
 namespace Hyperscale.Det.Tests.Exploration.Suites;
 
 /// <summary>A job ends, and keeps its total, when a datacenter is lost.</summary>
+[Slow]
 public sealed class LostDatacentersTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]

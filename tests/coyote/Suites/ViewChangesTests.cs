@@ -5,10 +5,10 @@ using static Hyperscale.Det.Sim.Search.Coyote.Suites.ViewChanges;
 namespace Hyperscale.Det.Tests.Exploration.Suites;
 
 /// <summary>A new leader keeps what the last one has promised.</summary>
+[Slow]
 public sealed class ViewChangesTests(ITestOutputHelper output) : SuiteTests(output)
 {
     [Fact]
-    [Slow]
     public void A_key_outlives_its_leader_in_every_order() => EveryScheduleHolds(Key);
 
     [Fact]

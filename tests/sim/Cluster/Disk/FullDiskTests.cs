@@ -13,6 +13,7 @@ using Hyperscale.Det.Tests.Sim.Checkers;
 namespace Hyperscale.Det.Tests.Sim.Cluster.Disk;
 
 /// <summary>Disks fill up under gates and managers, and are freed again.</summary>
+[Slow]
 public sealed class FullDiskTests
 {
     private static readonly Duration Second = Duration.FromSeconds(1);

@@ -7,6 +7,7 @@ using static Hyperscale.Det.Tests.Sim.Cluster.Faults.FaultWorld;
 
 namespace Hyperscale.Det.Tests.Sim.Cluster.Faults;
 
+[Slow]
 public sealed class RecoveryTests
 {
     [Fact]

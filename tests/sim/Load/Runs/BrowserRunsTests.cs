@@ -3,6 +3,7 @@ using Hyperscale.Det.Sim.Load.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Load.Runs;
 
+[Slow]
 public sealed class BrowserRunsTests
 {
     [Theory]

@@ -14,6 +14,7 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>A job of 90 s is cancelled while its datacenter is cut off, and sends its load to the
 /// end.</summary>
+[Slow]
 public sealed class CancelledLoadTests
 {
     private static readonly PlannedJob Load = new(

@@ -9,6 +9,7 @@ namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>The situations that health by latency and the prediction are for (AD-42). Each runs with and
 /// without it, and counts the jobs that measure a slow datacenter in place of their target.</summary>
+[Slow]
 public sealed class SloHealthTests(ITestOutputHelper output)
 {
     private static readonly string[] OtherHosts = ["other.test", "third.test"];

@@ -8,6 +8,7 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>Every job gets its turn: none waits beside free cores, and waiting fails none.</summary>
+[Slow]
 public sealed class TurnsTests
 {
     private const int Cores = 4;

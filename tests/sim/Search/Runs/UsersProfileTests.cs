@@ -5,6 +5,7 @@ using Hyperscale.Det.Sim.Search.Runs;
 namespace Hyperscale.Det.Tests.Sim.Search.Runs;
 
 /// <summary>Worlds whose jobs wait for cores.</summary>
+[Slow]
 public sealed class UsersProfileTests
 {
     [Fact]
