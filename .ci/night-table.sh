@@ -6,7 +6,7 @@ night=.artifacts/night
 results=$night/results.tsv
 mkdir -p $night && touch $results
 
-# What a result is about: the commit, and the settings of a shorter night. Changes that are not committed make it
+# What a result is about: the commit, and the settings of a deeper night. Changes that are not committed make it
 # say nothing.
 describe() {
     local words name
