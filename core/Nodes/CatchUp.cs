@@ -45,7 +45,9 @@ internal sealed partial class CatchUp(LedgerReplicas replicas)
             || (replica.Status == VsrStatus.CatchingUp && replicas.Answers(replica.Primary, now)));
         _files = state.CountMissingFiles(now);
         if (!isInQuorum) return;
-        _hasCaughtUp |= _groups == 0 && !_files.CanFetch;
+        // While the others are silent for a moment, it only seems that nobody has the missing files.
+        var isRestOutOfReach = !_files.CanFetch && replicas.IsInQuorum(now);
+        _hasCaughtUp |= _groups == 0 && (IsWhole || isRestOutOfReach);
         if (IsWhole) _wholeAt = now;
     }
 
