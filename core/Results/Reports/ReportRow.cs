@@ -90,8 +90,8 @@ public sealed record SlotWorkflow(
         ? Math.Max(0, Stats.Requests - (Order.Resumes ? Moved.Requests : 0))
         : Repeated.Requests;
 
-    /// <summary>Whether it was lost before its first report.</summary>
-    internal bool IsUnheard => State == AttemptState.Lost && Stats is { Requests: 0, Ran.Nanoseconds: 0 };
+    /// <summary>Whether it was lost before it reported a request. Some may have been under way.</summary>
+    internal bool IsUnheard => State == AttemptState.Lost && Stats.Requests == 0;
 
     /// <summary>Its numbers by worker, one part for each attempt.</summary>
     internal IReadOnlyList<(string Worker, AttemptStats Stats)> Parts { get; private init; } = [];

@@ -61,7 +61,7 @@ public sealed class UnknownLoad
             && (row.Worker ?? part.Worker) == part.Worker),
     };
 
-    /// <summary>Whether an attempt was lost before its first report, or made load after its last.</summary>
+    /// <summary>Whether an attempt was lost without numbers, or made load after its last report.</summary>
     internal static bool MayLackRequests(SlotWorkflow run) => run.IsUnheard || run.Unknown > Duration.Zero;
 
     private static bool MayLackRequests(JobStatus status, SlotStatus slot) =>
