@@ -27,6 +27,12 @@ public static class AllProfiles
 
     public static IReadOnlyList<(string Profile, ulong Seed)> RareSeeds =>
     [
+        // A gate on a slow link is not ready just because nobody has answered for a moment.
+        ("replacements", 14_920_828_600_000_034),
+        // A worker that is lost with its only request under way leaves an unknown number, not 0.
+        ("jobs", 14_920_828_600_000_018),
+        // A gate with a new history learns no delays from the others.
+        ("hosts", 14_920_828_600_000_023),
         // The cancellation of a trial ends only its after steps, which have no worker.
         ("emergencies", 9132),
         // A promised wait must not count on the core of 'after' steps.
