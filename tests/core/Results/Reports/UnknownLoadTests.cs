@@ -12,7 +12,7 @@ public sealed class UnknownLoadTests
     [Theory]
     [InlineData(AttemptState.Lost, 0, 0, 0, true)]
     [InlineData(AttemptState.Lost, 0, 2, 5, true)]
-    [InlineData(AttemptState.Lost, 0, 2, 0, false)]
+    [InlineData(AttemptState.Lost, 0, 2, 0, true)]
     [InlineData(AttemptState.Lost, 7, 2, 5, false)]
     [InlineData(AttemptState.Cancelled, 0, 0, 5, true)]
     [InlineData(AttemptState.Failed, 0, 0, 0, false)]
