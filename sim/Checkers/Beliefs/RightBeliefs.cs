@@ -53,7 +53,7 @@ public sealed class RightBeliefs() : Checker(Rule, CheckerViews.Steps)
             var path = _paths[(World.HostOf(manager.Name).Place.Index, host.Place.Index)];
             beliefs.OnHeartbeat(manager, heartbeat, path.AreNewest.Dequeue(), isTaken);
         }
-        else if (input is NodeInput.Received(var from, var message) && !IsRefusedLetter(message, verdict))
+        else if (input is NodeInput.Received(var from, var message) && verdict != NodeVerdict.Refused)
         {
             beliefs.OnMessage(from, message, isTaken);
         }
@@ -130,8 +130,4 @@ public sealed class RightBeliefs() : Checker(Rule, CheckerViews.Steps)
             ? null
             : $"a median of {median} ms; its targets took {least} to {most} ms";
     }
-
-    /// <summary>A gate reads no letter from a cluster with another history.</summary>
-    private static bool IsRefusedLetter(Message message, NodeVerdict verdict) =>
-        message is Message.DebitsTold && verdict == NodeVerdict.Refused;
 }
