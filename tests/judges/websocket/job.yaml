@@ -1,6 +1,8 @@
 name: websocket
 thresholds:
-  - errorRate < 0.2 # The server refuses some requests on purpose.
+  # The server refuses these connections on purpose.
+  - { condition: errorRate <= 1, step: WS /closed/rooms }
+  - { condition: errorRate <= 1, step: WS /closed/news }
   - { condition: errorRate <= 0, step: "WS /rooms/:id" }
   - { condition: sum >= 40, metric: ws_msgs_received }
 workflows:
