@@ -4,10 +4,12 @@ publish_native() {
     [ -e "$scratch/new/hyperscale" ] || dotnet publish shell -v quiet -r linux-x64 -o "$scratch/new"
 }
 
+old_native=$PWD/.artifacts/releases/$(.ci/releases)-native
+
 publish_old() {
-    if [ -e "$scratch/old/hyperscale" ]; then return; fi
+    if [ -e "$old_native/hyperscale" ]; then return; fi
     mkdir -p "$scratch/packaged" && git archive "$(.ci/releases)" | tar -x -C "$scratch/packaged" &&
-        dotnet publish "$scratch/packaged/shell" -v quiet -r linux-x64 "${as_released[@]}" -o "$scratch/old"
+        dotnet publish "$scratch/packaged/shell" -v quiet -r linux-x64 "${as_released[@]}" -o "$old_native"
 }
 
 # prepare NAME 'DEBIAN PACKAGES' [FUNCTION...]
@@ -22,7 +24,7 @@ prepare() {
 # trial NAME 'DEBIAN PACKAGES' [ARGUMENTS]
 trial() {
     prepare "$1" "mmdebstrap $2" publish_native publish_old &&
-        check "tests/deployments/$1/run" "$scratch/new/hyperscale" "$scratch/old/hyperscale" "${@:3}"
+        check "tests/deployments/$1/run" "$scratch/new/hyperscale" "$old_native/hyperscale" "${@:3}"
 }
 
 processors() {
