@@ -101,8 +101,9 @@ run_command() {
     hyperscale submit command.json --wait >command.log 2>&1
 }
 
+# The leak ends at 2 GiB, also if nothing stops it.
 leak() {
-    if run_command 'exec tail /dev/zero'; then return 1; fi
+    if run_command 'head -c 2G /dev/zero | tail >/dev/null'; then return 1; fi
     grep -m1 memory command.log
     same "restarts of workers" 0 "$(kubectl get pods -l hyperscale=worker -o json |
         jq '[.items[].status.containerStatuses[].restartCount] | add')"
