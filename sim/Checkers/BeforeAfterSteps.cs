@@ -121,7 +121,8 @@ public sealed class AfterFollowsLoad() : BeforeAfterChecker("after-follows-load"
 
     protected override void OnStarted(SimProcess process, BeforeAfterJob job)
     {
-        if (!process.Workflow.IsAfter || !job.Load.Any()) return;
+        // A load that is cancelled while its process starts leaves nothing to clean up.
+        if (!process.Workflow.IsAfter || !job.Load.Any(load => load.Load.Requests > 0)) return;
         var (datacenter, askedAt) = (process.Host.Place.Datacenter, FirstAsked(job.Id));
         var mayBeLost = HasOlderBuild(askedAt) || IsHit(Harm.Failures, askedAt, Scope.Cluster);
         if (Excuses(job.Id, mayBeLost)) return;

@@ -1,8 +1,10 @@
 using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -66,11 +68,22 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         else hash.Add(state.Span);
         if (World.Faults.Hits.All.Count == 0)
             _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
-        if (states.TryAdd(op, new Seen(hash.Value, host.Id, ledger))) return;
-        Require(states[op].Hash == hash.Value,
+        var seen = new Seen(hash.Value, host.Id, ledger, ListSpecs(node));
+        if (states.TryAdd(op, seen)) return;
+        Require(states[op].Hash == seen.Hash || HasLostNewFields(states[op], seen),
             $"{host.Id} and {states[op].By} have applied op {op} of group {replica.Group} "
             + $"and have different states{StateDifference.Of(ledger, states[op].Ledger)}");
     }
+
+    private static List<JobSpec> ListSpecs(IReplicaNode node) =>
+        node is ManagerNode manager ? [.. manager.Ledger.Slots.Select(slot => slot.Spec)] : [];
+
+    /// <summary>The snapshot of an older manager lacks the fields of a job that its release does not know.
+    /// </summary>
+    private bool HasLostNewFields(Seen one, Seen other) =>
+        one.Specs.Select(spec => spec.Name).SequenceEqual(other.Specs.Select(spec => spec.Name))
+        && StateDifference.Of(one.Specs, other.Specs) is not null
+        && HasOlderBuild(Instant.Zero);
 
     /// <summary>Its fingerprint leaves out the rows for lists of archived jobs. Those that an older release
     /// has stored lack newer fields, and no entry reads them.</summary>
@@ -114,5 +127,5 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         return string.Join("; ", all);
     }
 
-    private readonly record struct Seen(ulong Hash, NodeId By, JobLedger? Ledger);
+    private readonly record struct Seen(ulong Hash, NodeId By, JobLedger? Ledger, List<JobSpec> Specs);
 }

@@ -14,8 +14,6 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class TrueRefusals()
     : Checker("true-refusals", CheckerViews.Received | CheckerViews.Sent | CheckerViews.Effects)
 {
-    private const int FewKeys = 2;
-
     private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(10);
 
     // By the name of the job.
@@ -29,8 +27,10 @@ public sealed class TrueRefusals()
     // A watch is answered many seconds after the fault that has lost its first answer.
     private readonly SortedMap<(NodeId Caller, long Id), Instant> _watchedSince = [];
 
-    // A gate must turn some away in a surge, and if it has room for only a few keys or entries.
-    private bool MayBeFull => World.Plan.Options.Gate.Idempotency.MaxEntries <= FewKeys
+    private int _submissions;
+
+    // A gate must turn some away in a surge, if it cannot hold all keys, or if it holds only a few entries.
+    private bool MayBeFull => World.Plan.Options.Gate.Idempotency.MaxEntries < _submissions
         || World.Plan.Options.Gate.ReplicaLimits != ReplicaLimits.Default
         || (World.Plan.Options.Families.Contains(FaultFamily.Surge)
             && World.Now < Instant.Zero + World.Plan.FaultsEnd);
@@ -119,6 +119,7 @@ public sealed class TrueRefusals()
     {
         _tries.TryAdd(submit.Spec.Name, []);
         _tries[submit.Spec.Name].Add(one);
+        if (!one.IsAtGate) _submissions++;
     }
 
     private void Learn(SimHost host, JobId id)

@@ -27,6 +27,14 @@ public static class AllProfiles
 
     public static IReadOnlyList<(string Profile, ulong Seed)> RareSeeds =>
     [
+        // A load that is cancelled before its first request does not decide where the after steps run.
+        ("users", 15_885_164_000_000_001),
+        // A crowd can have more keys than a small cache holds.
+        ("users", 15_885_164_000_000_040),
+        // A gate of the previous release acknowledges a cancellation while the last leader is paused.
+        ("upgrade", 15_885_164_000_000_050),
+        // A manager starts from a snapshot of the previous release, which lacks new fields of a job.
+        ("upgrade", 15_885_164_000_000_072),
         // A gate on a slow link is not ready just because nobody has answered for a moment.
         ("replacements", 14_920_828_600_000_034),
         // A worker that is lost with its only request under way leaves an unknown number, not 0.
