@@ -22,13 +22,22 @@ namespace Hyperscale.Det.Sim.Checkers.Answers;
 /// http load resumes.</remarks>
 public sealed class RightAnswer() : JobRecorder(Load.Checkers.RightAnswer.Rule)
 {
+    private static readonly Duration ResultArrivesWithin = Duration.FromSeconds(3);
+
     private readonly SortedMap<(JobId Job, long Revision), Judgement> _judged = [];
+    private readonly SortedKeys<SlotKey> _reported = [];
     private readonly FieldWriter _writer = new() { Cache = new WireCache() };
+    private Instant _resultsArriveAt = Instant.Zero;
+
+    /// <summary>No client waits for a result that comes after its job's end.</summary>
+    public override bool IsAtRest => World.Now >= _resultsArriveAt;
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         base.OnSent(host, to, message);
         if (message is Message.StartAttempt { Attempt.Attempt: > 1 } start) KeepsBudgets(start.Attempt);
+        if (message is Message.SlotFinished finished && _reported.Add(finished.Slot))
+            _resultsArriveAt = World.Now + ResultArrivesWithin;
     }
 
     public override void OnEffect(SimHost host, NodeEffect effect)

@@ -35,6 +35,8 @@ public static class AllProfiles
         ("upgrade", 15_885_164_000_000_050),
         // A manager starts from a snapshot of the previous release, which lacks new fields of a job.
         ("upgrade", 15_885_164_000_000_072),
+        // A run does not end while a late result is on its way.
+        ("half-broken", 15_885_164_000_000_064),
         // A gate on a slow link is not ready just because nobody has answered for a moment.
         ("replacements", 14_920_828_600_000_034),
         // A worker that is lost with its only request under way leaves an unknown number, not 0.
