@@ -13,6 +13,7 @@ env:
   # Of each profile, in all shards together.
   SEEDS: 2000
   # Each part has a runner of its own, so they can search deeper than on one machine.
+  NIGHTLY_BOUNDED: 100000
   NIGHTLY_SCHEDULES: 3000
   PROPERTY_TIMES: 30
 
@@ -50,7 +51,7 @@ jobs:
       # The sudo of later Ubuntus keeps only the variables that are named.
       - run: >-
           sudo --preserve-env=CI,COOKIE_SUITE,DOTNET_ROOT,GITHUB_STEP_SUMMARY,JSONPATH_SUITE
-          --preserve-env=NIGHTLY_SCHEDULES,PROPERTY_TIMES
+          --preserve-env=NIGHTLY_BOUNDED,NIGHTLY_SCHEDULES,PROPERTY_TIMES
           env "PATH=$PATH" .ci/nightly ${{ matrix.part }}
         env:
           COOKIE_SUITE: ${{ github.workspace }}/.artifacts/cookies/tests/data/parser.json
