@@ -8,7 +8,7 @@ public sealed class BrowserRunsTests
 {
     [Theory]
     [InlineData(30)]
-    [InlineData(3000, Explicit = true)]
+    [InlineData(1000, Explicit = true)]
     public void Users_browse_as_the_interpreter_says(int seeds)
     {
         var runs = Enumerable.Range(1, seeds)

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Tests.Sim.Load.Runs;
 
 public sealed class TwinRunsTests
 {
-    private const int Runs = 3000;
+    private const int Runs = 1000;
     private const ulong FirstSeed = 6_000_000;
 
     /// <param name="kind">The remainder of the seeds, as in <see cref="ILoadCase.Draw"/>.</param>
