@@ -53,7 +53,9 @@ public sealed partial record JobPart(
     public bool IsFreeOf(PartGrade fault) =>
         fault == PartGrade.Failing ? Grade != PartGrade.Failing : Grade == PartGrade.MetSlo;
 
-    public bool IsClearlyBetterThan(JobPart bad) => IsFreeOf(bad.Grade)
+    /// <summary>Slow users send fewer requests, so a slow part can stay below a limit that fails others.
+    /// </summary>
+    public bool IsClearlyBetterThan(JobPart bad) => !IsBad && IsFreeOf(bad.Grade)
         && (bad.Grade == PartGrade.Slow || FailedMillionths * FailsTimesMin <= bad.FailedMillionths);
 
     /// <summary>Requests are judged one by one, so a fast one cannot hide a slow one.</summary>

@@ -80,7 +80,7 @@ internal sealed partial class RecentParts
         var elsewhere = List(bad.Work, now).FindAll(part => part.Datacenter != bad.Datacenter);
         var better = elsewhere.FindAll(
             good => good.Part.IsClearlyBetterThan(bad.Part) && !HasFaultSince(good, fault, elsewhere));
-        if (better.Count == 0) return false;
+        if (better.Count == 0 || HadGoodNeighbour(bad, now)) return false;
         if (better.Exists(good => MetSameTarget(bad, good))) return true;
 
         var streak = ListStreak(bad, now);
@@ -99,6 +99,14 @@ internal sealed partial class RecentParts
     private static bool HasFaultSince(EndedPart good, PartGrade fault, List<EndedPart> parts) =>
         parts.Where(other => other.Datacenter == good.Datacenter)
             .Any(other => other.Part.Grade >= fault && other.Ended > good.Began);
+
+    /// <summary>Whether another job got through to the same target from there at the same time. Many targets
+    /// limit the rate of each address, so two jobs can fail each other.</summary>
+    private bool HadGoodNeighbour(EndedPart bad, Instant now) => bad.Part.Grade == PartGrade.Failing
+        && ListAll(now)
+            .Where(other => other.Datacenter == bad.Datacenter && other.Part.Targets.Contains(bad.Target))
+            .Where(other => other.Began + Blur < bad.Ended && bad.Began + Blur < other.Ended)
+            .Any(other => other.Part.IsFreeOf(PartGrade.Failing));
 
     /// <summary>Two jobs can have different tokens, so they prove only that a datacenter is slow.</summary>
     private static bool MetSameTarget(EndedPart bad, EndedPart good) => bad.Part.Job == good.Part.Job

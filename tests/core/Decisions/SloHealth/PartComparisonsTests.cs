@@ -42,6 +42,31 @@ public sealed class PartComparisonsTests
     }
 
     [Fact]
+    public void A_slow_part_proves_nothing_against_a_failing_one()
+    {
+        var failing = _gate.Part("east", Failing);
+        var slow = _gate.Part("west", Slow) with { Job = failing.Job };
+
+        _gate.Step(new SloInput.Ended(failing), at: 1);
+        _gate.Step(new SloInput.Ended(slow), at: 1);
+
+        Assert.False(_gate.Slo.HasFindings);
+    }
+
+    [Theory]
+    [InlineData(2, "east", Shop, false)]
+    [InlineData(1, "east", Shop, true)]
+    [InlineData(2, "west", Shop, true)]
+    [InlineData(2, "east", Mail, true)]
+    public void A_failing_part_proves_nothing_beside_a_good_one_on_its_target(
+        int minute, string datacenter, string target, bool isFinding)
+    {
+        _gate.End(minute, datacenter, Good, work: 2, target).Prove(at: 2);
+
+        Assert.Equal(isFinding, _gate.Slo.HasFindings);
+    }
+
+    [Fact]
     public void A_red_build_that_is_mended_blames_nobody()
     {
         _gate.End(1, "west", Good).End(2, "east", Failing).End(3, "east", Failing).End(4, "west", Good);
