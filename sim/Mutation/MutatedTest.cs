@@ -93,7 +93,7 @@ internal static class MutatedTest
     }
 
     private static object? Widened(object? value, Type? type) =>
-        value is int
+        value is int or double
             && (Nullable.GetUnderlyingType(type ?? typeof(int)) ?? type) is { IsPrimitive: true } number
             ? Convert.ChangeType(value, number, null)
             : value;

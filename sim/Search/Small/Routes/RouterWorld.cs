@@ -150,6 +150,7 @@ internal sealed class RouterWorld : SmallWorld
         OfferJudged("debits arrive", 40, _ => Deliver(_letters[^1]), () => _letters.Count > 0);
         OfferJudged("old debits arrive", 15, dice => Deliver(dice.Pick(_letters)), () => _letters.Count > 0);
         OfferJudged("a gate bids", 8, dice => TellDebits(dice.Pick(_gates), bids: true));
+        OfferJudged("two jobs come close together", 2, dice => SendTwoJobs(DrawGate(dice)));
         OfferJudged("an old heartbeat arrives", 10, dice => dice.Pick(_gates).HearAgain(dice));
         OfferJudged("a link is cut", 2, dice => dice.Pick(_gates).CutOffFrom = dice.Pick(Datacenters));
         OfferJudged("all links work", 4, _ => _gates.ForEach(gate => gate.CutOffFrom = null));
@@ -325,6 +326,17 @@ internal sealed class RouterWorld : SmallWorld
         var job = Send(planned, gate, fails);
         if (job is not null) Reserve(job);
         return job?.Place;
+    }
+
+    private void SendTwoJobs(int gate)
+    {
+        for (var sent = 0; sent < 2; sent++)
+        {
+            Pass(RoutingGate.TellsWithin * 2 / 3);
+            Send(JobOf(1, Second, null, [], []), gate, fails: false);
+        }
+
+        Pass(RoutingGate.TellsWithin / 2);
     }
 
     private ModelJob? Send(PlannedJob planned, int gate, bool fails) => Send(planned.ToSpec(), gate, fails);
