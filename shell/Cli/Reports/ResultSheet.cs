@@ -50,12 +50,10 @@ internal static class ResultSheet
     public static double RateOf(PartJson datacenter, ReportJson report, JobPlan plan) =>
         Rate(datacenter.Numbers, LengthOf(datacenter, report, plan));
 
-    /// <summary>How long load was made, in the datacenter where it lasted longest. If the report has a rate,
-    /// it is the mean of all datacenters.</summary>
-    public static Duration LengthOf(ReportJson report, JobPlan plan) => report.Totals.Rate is > 0 and var rate
-        ? Duration.FromMilliseconds((long)(report.Totals.Requests * 1000 / rate))
-        : report.Datacenters.Select(part => LengthOf(part, report, plan))
-            .Aggregate(Duration.Zero, Duration.Longer);
+    /// <summary>How long load was made, in the datacenter where it lasted longest.</summary>
+    public static Duration LengthOf(ReportJson report, JobPlan plan) => report.Datacenters
+        .Select(part => LengthOf(part, report, plan))
+        .Aggregate(Duration.Zero, Duration.Longer);
 
     public static IReadOnlyList<string> Row(string workflow, string part, NumbersJson numbers, double rate) =>
     [
@@ -76,12 +74,17 @@ internal static class ResultSheet
             ? LengthOf(workflow, cell.Numbers, report)
             : Duration.Zero);
 
-    private static Duration LengthOf(PartJson datacenter, ReportJson report, JobPlan plan) =>
-        plan.LongestChain(workflow => LengthOf(
+    private static Duration LengthOf(PartJson datacenter, ReportJson report, JobPlan plan)
+    {
+        if (datacenter.Numbers.Rate is > 0 and var rate)
+            return Duration.FromMilliseconds((long)(datacenter.Numbers.Requests * 1000 / rate));
+
+        return plan.LongestChain(workflow => LengthOf(
             workflow,
             report.Cells.FirstOrDefault(cell =>
                 cell.Workflow == workflow.Name && cell.Datacenter == datacenter.Name)?.Numbers,
             report));
+    }
 
     // Workers that share a workflow run at the same time. Some results do not say how long load was made.
     // A workflow that sent nothing adds no time to the others.

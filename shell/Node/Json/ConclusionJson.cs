@@ -73,7 +73,7 @@ public sealed record ConclusionJson(
 
     private static string DescribeDone(CoverageJson coverage) =>
         coverage is { PlannedRequests: { } planned, DoneRequests: { } done } && done < planned
-            ? $", and {ErrorPercent.Describe(planned - done, planned)} of the planned requests are missing"
+            ? $", and the result lacks {ErrorPercent.Describe(planned - done, planned)} of the plan"
             : "";
 
     private static string? DescribeCrossed(ReportJson report)

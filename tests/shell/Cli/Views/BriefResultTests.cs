@@ -56,6 +56,22 @@ public sealed class BriefResultTests
     }
 
     [Fact]
+    public void A_datacenter_that_was_lost_early_does_not_shorten_the_time_of_the_load()
+    {
+        var status = ExampleResults.Of("ramp.yaml").With(report => report with
+        {
+            Totals = report.Totals with { Requests = 160, Rate = 20 },
+            Datacenters =
+            [
+                report.Datacenters[0] with { Numbers = report.Totals with { Requests = 120, Rate = 10 } },
+                report.Datacenters[1] with { Numbers = report.Totals with { Requests = 40, Rate = 10 } },
+            ],
+        });
+
+        Assert.Contains(AsRunShows(status), line => line.StartsWith("sent: 160 requests in 12s "));
+    }
+
+    [Fact]
     public void A_single_row_has_no_total() => Assert.DoesNotContain(
         AsRunShows(WithSteps([Step("only")])), line => line.StartsWith("total"));
 
