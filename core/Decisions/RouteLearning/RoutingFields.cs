@@ -49,8 +49,8 @@ internal static partial class RoutingFields
                 case 3: ReadReals(ref reader, "values", parts); break;
                 case 4: reason = reader.Choice("reason", HealthReason.Resources); break;
                 case 5: level = reader.Choice("level", SloLevel.Critical); break;
-                case 6: jobs = reader.Number("jobs"); break;
-                case 7: age = reader.Number("age"); break;
+                case 6: jobs = reader.Number("jobs", min: 0); break;
+                case 7: age = reader.Number("age", min: 0); break;
                 case 8: isPenalized = reader.Number("penalized") != 0; break;
                 default: break;
             }
