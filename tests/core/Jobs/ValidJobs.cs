@@ -69,7 +69,10 @@ internal static class ValidJobs
         Gen.Int[100, 599].List[0, 3].Select(list => list.Distinct().ToList()),
         DurationTo(JobLimits.RequestTimeoutSecondsMax),
         (method, url, headers, body, expect, timeout) =>
-            new HttpSpec(method, url, headers, body, expect, timeout));
+            new HttpSpec(method, url, headers, body, expect, timeout))
+        // A request with "${" is read as a step.
+        .Where(http => !http.Headers.Select(header => header.Value).Append(http.Body ?? "")
+            .Any(text => text.Contains("${", StringComparison.Ordinal)));
 
     internal static readonly Gen<RequestRate> Rate = Gen.OneOf(
         Gen.Long[1, JobLimits.RateMax].Select(RequestRate.PerSecond),

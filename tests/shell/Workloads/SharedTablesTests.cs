@@ -19,6 +19,7 @@ public sealed class SharedTablesTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [NeedsNative]
     public void A_second_workflow_gets_the_rows_that_were_read_for_the_first()
     {
         Assert.Equal(["Jürgen", "Ann"], Start("first", "id,name\n1,Jürgen\n2,Ann"));

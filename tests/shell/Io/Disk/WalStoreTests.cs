@@ -31,6 +31,7 @@ public sealed class WalStoreTests : IDisposable
     [InlineData("wal-*.seg", true)]
     public void Nothing_is_durable_in_a_file_that_was_deleted_or_replaced(string pattern, bool isReplaced)
     {
+        if (isReplaced) Needs.Native();
         using var store = Open();
         store.Append(Record(1));
         store.Flush();
