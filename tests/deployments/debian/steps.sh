@@ -71,6 +71,9 @@ one_worker() {
     systemctl start "$worker"
 }
 
+# Without a user for commands, a worker runs only those that its file names.
+allow_shell() { jq '.commands.allowed = ["sh"]' bundle/east.worker-1.json >/etc/hyperscale/east.worker-1.json; }
+
 both_workers() { one_worker; systemctl start "${workers[1]}"; }
 
 # submit_command SCRIPT [FIELDS]
