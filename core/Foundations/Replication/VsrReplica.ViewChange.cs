@@ -305,6 +305,10 @@ public sealed partial class VsrReplica
             case VsrStatus.Normal:
                 _resendAt = asks ? ResendAfter(now, config.Escalation) : Instant.Never;
                 break;
+            // A lost disk keeps it from starting its own view. The question tells the others to leave.
+            case VsrStatus.CatchingUp when IsOwnView:
+                AskForRecovery(outbox);
+                break;
             case VsrStatus.ViewChange when IsFetching:
             case VsrStatus.CatchingUp:
                 AskForState(outbox);

@@ -191,6 +191,21 @@ public sealed class VsrOldMessagesTests
     }
 
     [Fact]
+    public void A_replica_whose_own_view_comes_before_its_log_tells_the_others_to_leave_that_view()
+    {
+        CommitAtOneAndTwo();
+        LoseDiskOfTwo();
+        var replica = _cluster.Nodes[2].Replica!;
+        var outbox = new Outbox<VsrEffect>();
+        _cluster.Receive(2, 1, new VsrMessage.NewerView(replica.View + 1, 0));
+
+        replica.Step(new VsrInput.Tick(), replica.NextDeadline, outbox);
+
+        var sent = outbox.Effects.OfType<VsrEffect.Send>().Select(send => send.Message);
+        Assert.Equal(2, sent.OfType<VsrMessage.Recovery>().Count());
+    }
+
+    [Fact]
     public void A_vote_that_tells_of_a_later_life_starts_no_view()
     {
         CommitAtOneAndTwo();
