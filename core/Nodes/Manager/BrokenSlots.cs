@@ -1,8 +1,10 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Ids;
 using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Losses;
 
 namespace Hyperscale.Det.Nodes.Manager;
 
@@ -53,13 +55,23 @@ internal sealed partial class BrokenSlots(NodeId self, NodeReplicas replicas)
         foreach (var (index, workflow) in slot.Workflows.Index())
         {
             if (workflow.State != WorkflowState.Running) continue;
-            var saved = workflow.Saved?.Outcome.Stats ?? AttemptStats.None;
             yield return new DispatchCommand.AttemptEnded(
                 new AttemptKey(key, index, workflow.Attempts), workflow.Worker,
-                new AttemptOutcome(AttemptState.Lost, reason, null, saved, default));
+                CreateLoss(workflow, slot.Spec.Workflows[index], reason, now));
         }
 
         if (replicas.Crashes.HasTwice(key.Job, now))
             yield return new DispatchCommand.SlotForgotten(key, fence);
+    }
+
+    /// <summary>Only the saved numbers are left, so the load since then is unknown.</summary>
+    private AttemptOutcome CreateLoss(WorkflowRecord workflow, WorkflowSpec spec, string reason, Instant now)
+    {
+        var saved = workflow.Saved?.Outcome.Stats ?? AttemptStats.None;
+        var outcome = new AttemptOutcome(AttemptState.Lost, reason, null, saved, default);
+        var order = workflow.StartOf(spec).RestOf(spec);
+        var age = replicas.Clock.Since(workflow.StartedAt, now);
+        var unknown = LostNumbers.EstimateUnknown(order, outcome, age, Duration.Zero, Duration.Zero);
+        return outcome with { Unknown = unknown };
     }
 }
