@@ -33,6 +33,10 @@ internal static class CiCommand
     private const string Coyote = "coyote";
     private const string Upgrade = "upgrade";
 
+    // In the last two, an older gate acknowledges a cancellation, and an older manager leaves a snapshot.
+    private static readonly ulong[] UpgradeSeeds =
+        [1, 2, 3, 4, 5, 6, 7, 8, 15_885_164_000_000_050, 15_885_164_000_000_072];
+
     public static Command Create()
     {
         var jobs = SimCommands.JobsOption();
@@ -74,7 +78,7 @@ internal static class CiCommand
         if (parts.Contains(Clusters))
             passes &= RunWithCensus(Clusters, sets[Clusters], TypeCensus.Machines.Where(IsInClusters), run);
         if (parts.Contains(Loads)) passes &= Run(sets[Loads], run);
-        if (parts.Contains(Upgrade)) passes &= Passes(Run((Upgrade, [1, 2, 3, 4, 5, 6, 7, 8]), run));
+        if (parts.Contains(Upgrade)) passes &= Passes(Run((Upgrade, UpgradeSeeds), run));
         if (parts.Contains(Coyote)) passes &= Explore(coyote, jobs);
         Console.WriteLine(passes ? "every rule held" : "some checks failed; see above");
         if (!run.Failures.TellFirst()) coyote.TellFirst();

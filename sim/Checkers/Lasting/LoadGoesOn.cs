@@ -129,7 +129,10 @@ public sealed class LoadGoesOn() : LastingChecker("load-goes-on", CheckerViews.S
     private string? PlaceToStart(DueLoad load, List<Need> all, List<Need> booked, WorkingPart working)
     {
         var (job, slot) = (load.Job, load.Slot);
-        var places = Datacenters.Where(name => Fits(job.Spec, name, working)).ToList();
+        // Before steps go where the load of their job can run.
+        var awaiting = OpenJobs().FirstOrDefault(one => one.Id == job.Parent && one.AwaitsBefore) ?? job;
+        var places = Datacenters
+            .Where(name => Fits(job.Spec, name, working) && Fits(awaiting.Spec, name, working)).ToList();
         var rivals = job.RivalsOf(slot).Where(one => one.Stage < SlotStage.Starting).ToList();
         places.RemoveAll(name => job.RivalsOf(slot).Except(rivals).Any(one => one.Datacenter == name));
 

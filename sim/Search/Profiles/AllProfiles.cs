@@ -31,12 +31,12 @@ public static class AllProfiles
         ("users", 15_885_164_000_000_001),
         // A crowd can have more keys than a small cache holds.
         ("users", 15_885_164_000_000_040),
-        // A gate of the previous release acknowledges a cancellation while the last leader is paused.
-        ("upgrade", 15_885_164_000_000_050),
-        // A manager starts from a snapshot of the previous release, which lacks new fields of a job.
-        ("upgrade", 15_885_164_000_000_072),
         // A run does not end while a late result is on its way.
         ("half-broken", 15_885_164_000_000_064),
+        // The load of a job that has stopped its manager is unknown since its last saved numbers.
+        ("emergencies", 20_089_634_200_000_055),
+        // Before steps wait if the load of their job fits no datacenter that answers.
+        ("once", 20_089_634_200_000_049),
         // A gate on a slow link is not ready just because nobody has answered for a moment.
         ("replacements", 14_920_828_600_000_034),
         // A worker that is lost with its only request under way leaves an unknown number, not 0.
