@@ -77,7 +77,7 @@ internal sealed partial class AttemptLives(DispatchContext context)
     {
         var (spec, stats) = (context.Ledger.SpecOf(attempt), this[attempt].Stats);
         var (begun, running) = stats.Iterations is { } told ? (told.Begun, told.Running) : default;
-        var rest = context.Ledger[attempt].StartOf(spec).RestOf(spec);
+        var rest = context.Ledger[attempt].GetRest(spec);
         return ExpectedDuration.Of(rest, stats.Ran, begun - running, running);
     }
 
@@ -105,7 +105,7 @@ internal sealed partial class AttemptLives(DispatchContext context)
         var spec = slot.Spec.Workflows[index];
         var last = Find(new AttemptKey(slot.Key, index, workflow.Attempts)) is { } life
             ? life.EstimateUnknown(
-                workflow.StartOf(spec).RestOf(spec), new(AttemptState.Lost, "", null, life.Stats, default),
+                workflow.GetRest(spec), new(AttemptState.Lost, "", null, life.Stats, default),
                 isAwaited: false, context.Now)
             : (workflow.Failure ?? workflow.Outcome)?.Unknown ?? Duration.Zero;
         return workflow.Earlier.Aggregate(last, (sum, earlier) => sum + earlier.Unknown);

@@ -69,7 +69,7 @@ internal sealed partial class BrokenSlots(NodeId self, NodeReplicas replicas)
     {
         var saved = workflow.Saved?.Outcome.Stats ?? AttemptStats.None;
         var outcome = new AttemptOutcome(AttemptState.Lost, reason, null, saved, default);
-        var order = workflow.StartOf(spec).RestOf(spec);
+        var order = workflow.GetRest(spec);
         var age = replicas.Clock.Since(workflow.StartedAt, now);
         var unknown = LostNumbers.EstimateUnknown(order, outcome, age, Duration.Zero, Duration.Zero);
         return outcome with { Unknown = unknown };

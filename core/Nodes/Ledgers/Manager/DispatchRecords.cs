@@ -127,6 +127,9 @@ public sealed partial class WorkflowRecord
             : ResumePoint.Start;
     }
 
+    /// <summary>What is left of the workflow from <see cref="StartOf"/> on.</summary>
+    public WorkflowSpec GetRest(WorkflowSpec spec) => StartOf(spec).RestOf(spec);
+
     /// <summary>The retry that waits for its grant; null if there is none.</summary>
     internal WaitingRetry? FindWaitingRetry()
     {
