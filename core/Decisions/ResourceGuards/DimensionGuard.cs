@@ -56,6 +56,10 @@ internal sealed partial class DimensionGuard
     [field: NotInFingerprint("only told to the user")]
     public Duration Throttled { get; private set; }
 
+    /// <summary>When its level last changed.</summary>
+    [field: NotInFingerprint("only for the times that are told to the user")]
+    public Instant MovedAt { get; set; }
+
     /// <summary>From here on it is throttled, even within its limit; null if only the limit counts.</summary>
     public double? ThrottleFrom { get; set; }
 
@@ -65,13 +69,21 @@ internal sealed partial class DimensionGuard
         ? ThrottleFrom.Value
         : _thresholds[(int)level];
 
+    /// <summary>Adds the time between two samples to the current level.</summary>
+    public void CountTime(Instant before, Instant sampledAt)
+    {
+        // Samples that come late can be older than the level.
+        var from = Instant.Later(before, MovedAt);
+        if (sampledAt <= from) return;
+        if (Level >= GuardLevel.Warn) Warned += sampledAt - from;
+        if (Level >= GuardLevel.Throttle) Throttled += sampledAt - from;
+    }
+
     /// <summary>Adds a sample with its filtered value. Then call <see cref="Move"/> until it returns
     /// false.</summary>
     /// <param name="passed">Time since the last sample; zero for the first.</param>
     public void Observe(double raw, double estimate, Duration passed)
     {
-        if (Level >= GuardLevel.Warn) Warned += passed;
-        if (Level >= GuardLevel.Throttle) Throttled += passed;
         for (var i = 1; i < Levels; i++)
         {
             var threshold = ThresholdOf((GuardLevel)i);

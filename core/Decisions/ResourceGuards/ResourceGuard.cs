@@ -150,12 +150,14 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
         void Judge(GuardDimension at, double raw, double estimate, double uncertainty)
         {
             var dimension = _dimensions[(int)at];
+            dimension.CountTime(before, sample.At);
             dimension.Observe(raw, estimate, passed);
             // Ignore samples taken before the throttle when deciding to kill.
             if (at == GuardDimension.Cpu && before < _throttledAt) dimension.Forgive();
             for (var from = dimension.Level; dimension.Move(estimate, uncertainty); from = dimension.Level)
             {
                 if (at == GuardDimension.Cpu && dimension.Level == GuardLevel.Throttle) _throttledAt = now;
+                dimension.MovedAt = now;
                 Tell(at, from, now, outbox);
             }
         }

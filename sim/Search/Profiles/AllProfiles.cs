@@ -35,6 +35,8 @@ public static class AllProfiles
         ("half-broken", 15_885_164_000_000_064),
         // The load of a job that has stopped its manager is unknown since its last saved numbers.
         ("emergencies", 20_089_634_200_000_055),
+        // A throttle that follows from late samples has not lasted for their time.
+        ("emergencies", 399),
         // Before steps wait if the load of their job fits no datacenter that answers.
         ("once", 20_089_634_200_000_049),
         // A gate on a slow link is not ready just because nobody has answered for a moment.

@@ -17,4 +17,16 @@ public sealed class GuardTimeTests
         var time = Duration.FromSeconds(3);
         Assert.Equal([new GuardTime(GuardDimension.Memory, before + time, time)], bench.Guard.Times);
     }
+
+    [Fact]
+    public void A_throttle_that_late_samples_cause_has_not_lasted_for_their_time()
+    {
+        var bench = new GuardBench();
+
+        for (var second = 1; second <= 10; second++)
+            bench.HearOf(second, cpu: 0.93, late: Duration.FromSeconds(10 - second));
+
+        Assert.Equal(GuardLevel.Throttle, bench.Guard.Level);
+        Assert.Empty(bench.Guard.Times);
+    }
 }
