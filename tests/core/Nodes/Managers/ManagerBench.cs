@@ -135,7 +135,8 @@ internal sealed class ManagerBench
     }
 
     /// <summary>Ends the process and starts it again with what is on disk.</summary>
-    public void Restart()
+    /// <param name="crashes">The internal errors that have stopped it.</param>
+    public void Restart(params NodeCrash[] crashes)
     {
         var kept = (int)(_durable - _snapshot.SnapshotLsn);
         _records.RemoveRange(kept, _records.Count - kept);
@@ -143,8 +144,8 @@ internal sealed class ManagerBench
         Now = Instant.Zero;
         Node = new ManagerNode(_id, Datacenter, _topology, _config);
         _lives++;
-        When(new NodeInput.Started(
-            _snapshot with { Records = [.. _records] }, 7, new BootId(_lives), Wall));
+        var recovered = _snapshot with { Records = [.. _records] };
+        When(new NodeInput.Started(recovered, 7, new BootId(_lives), Wall) { Crashes = crashes });
     }
 
     public void Forget()

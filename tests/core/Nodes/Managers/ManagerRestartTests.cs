@@ -32,6 +32,21 @@ public sealed class ManagerRestartTests
     }
 
     [Fact]
+    public void The_load_of_a_job_that_has_stopped_its_manager_is_unknown()
+    {
+        _bench.Join(Worker1);
+        _bench.Run(Job(Request()));
+        _bench.Accept(Worker1, Attempt());
+        _bench.Pass(Seconds(3), Worker1);
+
+        _bench.Restart(new NodeCrash(Slot().Job, "an error", Duration.Zero));
+        _bench.Pass(Seconds(1));
+
+        var outcome = _bench.Node.Ledger[Attempt()].Outcome;
+        Assert.Equal(Seconds(3), outcome!.Unknown);
+    }
+
+    [Fact]
     public void What_was_not_on_disk_was_not_promised_and_can_be_asked_again()
     {
         _bench.Join(Worker1);
