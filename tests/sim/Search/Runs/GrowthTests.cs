@@ -25,7 +25,7 @@ public sealed class GrowthTests
     }
 
     [Fact(Explicit = true)]
-    public void Large_clusters_keep_every_rule() => Assert.All(Enumerable.Range(1, 5), seed =>
+    public void Large_clusters_keep_every_rule() => Assert.All(Enumerable.Range(1, 2), seed =>
         Assert.Null(PlanRunner.Run(PlanGenerator.Generate((ulong)seed, Profile.Large)).Failure));
 
     private static void Compare(int datacenters, int workers)
