@@ -8,13 +8,14 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>A worker refuses work while its machine is really overloaded, and only then.</summary>
 public sealed class TrueStrain() : Checker("true-strain", CheckerViews.Sent | CheckerViews.Steps)
 {
-    // A worker counts its grace period in the samples that it gets.
+    // A worker counts its grace period in the samples that it gets in their order.
     private readonly SortedMap<NodeId, int> _highSamples = [];
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
         if (input is not NodeInput.ResourcesSampled || host.Place.Role != NodeRole.Worker) return;
+        if (verdict == NodeVerdict.Stale) return;
         var isHigh = World.Processes.GetStrain(host).IsBeyondLimit;
         _highSamples[host.Id] = isHigh ? _highSamples.GetValueOrDefault(host.Id) + 1 : 0;
     }

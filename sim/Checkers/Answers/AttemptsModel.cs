@@ -179,6 +179,8 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         IEnumerable<AttemptStats?> allowed = isFinal
             ? [process.Told]
             : [AttemptStats.None, .. process.Reports, process.Told];
+        // A first report can be as empty as none, but it names the steps.
+        if (!isFinal && told.Steps is []) allowed = allowed.Append(AttemptStats.None);
         if (allowed.LastOrDefault(one => IsSame(one, told)) is not { } real)
         {
             _found.Add($"has {told.Requests} requests in {told.Ran}, which its process has not reported");

@@ -37,6 +37,10 @@ public static class AllProfiles
         ("emergencies", 20_089_634_200_000_055),
         // A throttle that follows from late samples has not lasted for their time.
         ("emergencies", 399),
+        // A lost attempt has no numbers, although its process has made an empty first report.
+        ("jobs", 88_269_300_000_000),
+        // A worker does not count a sample that a newer one has overtaken.
+        ("jobs", 88_269_300_000_019),
         // Before steps wait if the load of their job fits no datacenter that answers.
         ("once", 20_089_634_200_000_049),
         // A gate on a slow link is not ready just because nobody has answered for a moment.
