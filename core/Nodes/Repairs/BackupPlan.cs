@@ -17,7 +17,7 @@ public sealed class BackupPlan(NodeCopy copy, string into) : IRepairPlan
     public RepairDecision Decide(IReadOnlyList<FoundDirectory> found)
     {
         var directory = found[0];
-        if (!directory.IsJustFinished && directory.Names.Any(name => name != WalFiles.Lock))
+        if (!directory.IsInterrupted && directory.Names.Any(name => name != WalFiles.Lock))
             return RepairDecision.Refuse($"{into} is not empty; name a new directory for each copy");
 
         var state = copy.Directory.Files.Where(file => WalFiles.IsState(file.Name)).ToList();

@@ -48,8 +48,10 @@ public sealed class DirectoryRepair(IRepairPlan plan, ulong nonce)
             return RepairVerdict.CarryOut;
         }
 
-        var settled = found.Select(DirectorySwap.WithoutLeftovers)
-            .Select(directory => directory with { IsJustFinished = IsResumed });
+        var settled = found.Select(directory => DirectorySwap.WithoutLeftovers(directory) with
+        {
+            IsInterrupted = IsResumed || DirectorySwap.FindMark(directory)?.Command == plan.Command,
+        });
         var decision = plan.Decide([.. settled]);
         if (decision.Refusal is { } refusal) return Fail(refusal);
 

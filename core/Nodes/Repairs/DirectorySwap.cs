@@ -96,7 +96,7 @@ internal sealed class DirectorySwap(IReadOnlyList<FoundDirectory> found, Outbox<
 
     private static bool IsFolder(string leftover) => leftover is WalFiles.RepairNew or WalFiles.RepairOld;
 
-    private static RepairMark? FindMark(FoundDirectory directory) =>
+    public static RepairMark? FindMark(FoundDirectory directory) =>
         RepairMark.FindFile(directory.Files) is { } file ? RepairMark.Decode(file) : null;
 
     /// <summary>What a marked directory still has to move. An old name that is aside belongs to the new

@@ -46,8 +46,8 @@ public sealed record FoundDirectory(string Place, IReadOnlyList<DiskFile> Files)
     /// <summary>The files of jobs whose content fits their name.</summary>
     public SortedKeys<FileId> IntactFiles { get; init; } = [];
 
-    /// <summary>Whether this command has just finished an earlier run of itself there.</summary>
-    internal bool IsJustFinished { get; init; }
+    /// <summary>Whether an earlier run of this command was interrupted there.</summary>
+    internal bool IsInterrupted { get; init; }
 
     /// <summary>The names of its own files and folders, without those inside the folders.</summary>
     internal IEnumerable<string> Names =>

@@ -56,6 +56,25 @@ public sealed class RepairStrikeTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public void A_backup_that_is_killed_after_its_commit_and_once_more_can_be_repeated()
+    {
+        var clean = new RepairBench(seed: 0);
+        clean.Disks.Run(clean.Prepare("backup")());
+        var count = clean.Disks.Commands;
+        var afterCommit = new Strike(count - 3, StrikeKind.Killed);
+
+        for (var at = 0; at < count; at++)
+        {
+            var bench = new RepairBench(seed: (ulong)at);
+            var repair = new StruckRepair(bench.Disks, bench.Prepare("backup"));
+
+            repair.Run([afterCommit, new Strike(at, StrikeKind.Killed)]);
+
+            Assert.Equal(clean.DescribeAll(), bench.DescribeAll());
+        }
+    }
+
     [Theory]
     [InlineData("restore")]
     [InlineData("resize")]
