@@ -28,6 +28,7 @@ public sealed class TrueRefusals()
     private readonly SortedMap<(NodeId Caller, long Id), Instant> _watchedSince = [];
 
     private int _submissions;
+    private Instant _logFullAt = Instant.Never;
 
     // A gate must turn some away in a surge, if it cannot hold all keys, or if it holds only a few entries.
     private bool MayBeFull => World.Plan.Options.Gate.Idempotency.MaxEntries < _submissions
@@ -88,10 +89,22 @@ public sealed class TrueRefusals()
         var isHit = IsHit(Harm.Failures | Harm.Settings, TakeBeginning(client, call), Scope.Cluster)
             || HasOlderBuild(World.Now);
         ExcusesNodes(isHit || MayBeFull);
-        if (!isHit && response is ClientResponse.Unavailable refusal)
-            Require(World.Now < Formed
-                || (MayBeFull && IsOverload(refusal.Reason) && Excuse(Probe.ExcusedByFault)),
-                $"nothing is wrong, and {gate.Id} turns {client} away: {refusal.Reason}");
+        if (response is not ClientResponse.Unavailable { Reason: var reason }) return;
+        if (reason.Contains("cannot keep up", StringComparison.Ordinal)) _logFullAt = World.Now;
+        if (isHit || World.Now < Formed) return;
+        var isOverload = IsOverload(reason) || IsCrowdedOut(reason);
+        Require(MayBeFull && isOverload && Excuse(Probe.ExcusedByFault),
+            $"nothing is wrong, and {gate.Id} turns {client} away: {reason}");
+    }
+
+    // A log with room for only a few entries can stay too full for the answer of a datacenter.
+    private bool IsCrowdedOut(string reason)
+    {
+        var config = World.Plan.Options.Gate;
+        return reason.StartsWith("no datacenter took the job", StringComparison.Ordinal)
+            && config.ReplicaLimits.InFlightMax < ReplicaLimits.Default.InFlightMax
+            && _logFullAt != Instant.Never
+            && World.Now - _logFullAt <= config.Idempotency.PendingTtl;
     }
 
     private static bool IsOverload(string reason) => reason.Contains("too many", StringComparison.Ordinal)

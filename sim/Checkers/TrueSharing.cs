@@ -58,11 +58,17 @@ public sealed class TrueSharing() : Checker("true-sharing", CheckerViews.Steps)
                 || MeasureOverlap(job.Id, other.Id, Instant.Zero) > Duration.Zero,
                 $"{job.Id} has never met {other.Id}");
         if (job.SharedWith.Count == OtherJob.CountMax || job.Slots.Any(job.IsUnreported)) return;
+        if (!NamesItsTargets(job.Id)) return;
+        var others = _loads.Keys.Where(id => id != job.Id && NamesItsTargets(id));
         // Until a result stores it, a gate has an overlap only in its memory.
-        foreach (var other in _loads.Keys.Where(id => id != job.Id).Except(job.SharedWith.Select(j => j.Id)))
+        foreach (var other in others.Except(job.SharedWith.Select(told => told.Id)))
             Require(!(MeasureOverlap(job.Id, other, Instant.Later(calm, _gateStartedAt)) >= MustTell),
                 $"{job.Id} does not tell of {other}");
     }
+
+    // The first target stands in for unknown hosts, and no node can know that.
+    private bool NamesItsTargets(JobId job) => _loads.GetValueOrDefault(job, [])
+        .TrueForAll(load => load.Target == World.Targets.FindNamed(load.Workflow));
 
     /// <summary>Negative for the time between their loads; null if they have no target in common.</summary>
     private Duration? MeasureOverlap(JobId job, JobId other, Instant since) =>

@@ -20,10 +20,14 @@ public sealed class TargetTable
 
     /// <summary>The target of a workflow; null if it sends no requests.</summary>
     public SystemUnderTest? Of(WorkflowSpec workflow) =>
-        (workflow.Http?.Url ?? workflow.Tool?.Url) is not { } url ? null
         // Job files also name other hosts.
-        : All.FirstOrDefault(one => url.Contains($"/{one.Plan.Host}", StringComparison.Ordinal))
-            ?? All.First();
+        GetUrl(workflow) is null ? null : FindNamed(workflow) ?? All.First();
+
+    /// <summary>The target in the workflow's first URL; null if that has another host.</summary>
+    public SystemUnderTest? FindNamed(WorkflowSpec workflow) => All.FirstOrDefault(target =>
+        GetUrl(workflow)?.Contains($"/{target.Plan.Host}", StringComparison.Ordinal) == true);
+
+    private static string? GetUrl(WorkflowSpec workflow) => workflow.Http?.Url ?? workflow.Tool?.Url;
 
     /// <summary>The counts of all targets for an attempt.</summary>
     public TargetCount CountOf(AttemptKey attempt) => All.Aggregate(

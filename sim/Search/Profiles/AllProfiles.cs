@@ -41,6 +41,10 @@ public static class AllProfiles
         ("jobs", 88_269_300_000_000),
         // A worker does not count a sample that a newer one has overtaken.
         ("jobs", 88_269_300_000_019),
+        // A backup that was interrupted twice can still be repeated.
+        ("operators", 88_269_300_000_076),
+        // A job on an unknown host shares no target with a job on the one that stands in for it.
+        ("jobs", 88_269_300_000_098),
         // Before steps wait if the load of their job fits no datacenter that answers.
         ("once", 20_089_634_200_000_049),
         // A gate on a slow link is not ready just because nobody has answered for a moment.
