@@ -34,6 +34,8 @@ internal sealed partial class DimensionGuard
     [NotInFingerprint("a setting")]
     private readonly bool _isCurable;
     private Duration _below;
+    [NotInFingerprint("only for the times that are told to the user")]
+    private Instant _movedAt;
 
     public DimensionGuard(double limit, bool isCurable, ResourceConfig config)
     {
@@ -56,10 +58,6 @@ internal sealed partial class DimensionGuard
     [field: NotInFingerprint("only told to the user")]
     public Duration Throttled { get; private set; }
 
-    /// <summary>When its level last changed.</summary>
-    [field: NotInFingerprint("only for the times that are told to the user")]
-    public Instant MovedAt { get; set; }
-
     /// <summary>From here on it is throttled, even within its limit; null if only the limit counts.</summary>
     public double? ThrottleFrom { get; set; }
 
@@ -69,11 +67,14 @@ internal sealed partial class DimensionGuard
         ? ThrottleFrom.Value
         : _thresholds[(int)level];
 
+    /// <summary>Starts the time of a new level.</summary>
+    public void NoteMove(Instant now) => _movedAt = now;
+
     /// <summary>Adds the time between two samples to the current level.</summary>
     public void CountTime(Instant before, Instant sampledAt)
     {
         // Samples that come late can be older than the level.
-        var from = Instant.Later(before, MovedAt);
+        var from = Instant.Later(before, _movedAt);
         if (sampledAt <= from) return;
         if (Level >= GuardLevel.Warn) Warned += sampledAt - from;
         if (Level >= GuardLevel.Throttle) Throttled += sampledAt - from;

@@ -157,7 +157,6 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
             for (var from = dimension.Level; dimension.Move(estimate, uncertainty); from = dimension.Level)
             {
                 if (at == GuardDimension.Cpu && dimension.Level == GuardLevel.Throttle) _throttledAt = now;
-                dimension.MovedAt = now;
                 Tell(at, from, now, outbox);
             }
         }
@@ -166,6 +165,7 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
     private void Tell(GuardDimension at, GuardLevel from, Instant now, Outbox<GuardEffect> outbox)
     {
         var to = LevelOf(at);
+        _dimensions[(int)at].NoteMove(now);
         _record.Note(at, from, to, now);
         outbox.Emit(new GuardEffect.ChangeLevel(at, from, to));
     }
