@@ -90,7 +90,7 @@ public sealed class TrueRefusals()
             || HasOlderBuild(World.Now);
         ExcusesNodes(isHit || MayBeFull);
         if (response is not ClientResponse.Unavailable { Reason: var reason }) return;
-        if (reason.Contains("cannot keep up", StringComparison.Ordinal)) _logFullAt = World.Now;
+        if (IsLogFull(reason)) _logFullAt = World.Now;
         if (isHit || World.Now < Formed) return;
         var isOverload = IsOverload(reason) || IsCrowdedOut(reason);
         Require(MayBeFull && isOverload && Excuse(Probe.ExcusedByFault),
@@ -109,7 +109,10 @@ public sealed class TrueRefusals()
 
     private static bool IsOverload(string reason) => reason.Contains("too many", StringComparison.Ordinal)
         || reason.Contains("more submissions than", StringComparison.Ordinal)
-        || reason.Contains("cannot keep up", StringComparison.Ordinal);
+        || IsLogFull(reason);
+
+    private static bool IsLogFull(string reason) =>
+        reason.Contains("cannot keep up", StringComparison.Ordinal);
 
     // A job with a key can be withdrawn before it starts. The refusal is true then.
     public override void OnEnd()

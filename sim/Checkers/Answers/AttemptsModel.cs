@@ -176,12 +176,7 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
 
         _found.CompareExactly("the worker", worker, process.Host.Id.Name);
         var isFinal = state is not (AttemptState.Lost or AttemptState.Cancelled);
-        IEnumerable<AttemptStats?> allowed = isFinal
-            ? [process.Told]
-            : [AttemptStats.None, .. process.Reports, process.Told];
-        // A first report can be as empty as none, but it names the steps.
-        if (!isFinal && told.Steps is []) allowed = allowed.Append(AttemptStats.None);
-        if (allowed.LastOrDefault(one => IsSame(one, told)) is not { } real)
+        if (FindReport(process, told, isFinal) is not { } real)
         {
             _found.Add($"has {told.Requests} requests in {told.Ran}, which its process has not reported");
             return null;
@@ -200,6 +195,17 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
             CpuMilliseconds = measured.CpuMilliseconds,
             PeakMemoryBytes = measured.PeakMemoryBytes,
         };
+    }
+
+    /// <summary>The numbers of the process that a result shows; null if it has never had them.</summary>
+    private AttemptStats? FindReport(SimProcess process, AttemptStats told, bool isFinal)
+    {
+        if (isFinal) return IsSame(process.Told, told) ? process.Told : null;
+
+        var report = process.Reports.Append(process.Told).LastOrDefault(one => IsSame(one, told));
+        // A first report can be as empty as none, but it names the steps.
+        var mayBeNone = report is null || told.Steps is [];
+        return mayBeNone && IsSame(AttemptStats.None, told) ? AttemptStats.None : report;
     }
 
     private bool IsSame(AttemptStats? real, AttemptStats told) => real?.Requests == told.Requests

@@ -45,6 +45,8 @@ public static class AllProfiles
         ("operators", 88_269_300_000_076),
         // A job on an unknown host shares no target with a job on the one that stands in for it.
         ("jobs", 88_269_300_000_098),
+        // A gate whose small log stays full in a surge may withdraw a job.
+        ("metastable", 88_269_300_000_088),
         // Before steps wait if the load of their job fits no datacenter that answers.
         ("once", 20_089_634_200_000_049),
         // A gate on a slow link is not ready just because nobody has answered for a moment.
