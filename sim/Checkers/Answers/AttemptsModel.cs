@@ -203,8 +203,8 @@ internal sealed class AttemptsModel(JobJudge judge, SlotStatus slot, int index)
         if (isFinal) return IsSame(process.Told, told) ? process.Told : null;
 
         var report = process.Reports.Append(process.Told).LastOrDefault(one => IsSame(one, told));
-        // A first report can be as empty as none, but it names the steps.
-        var mayBeNone = report is null || told.Steps is [];
+        // A first report can be as empty as none, but it says when its load began.
+        var mayBeNone = report is null || told.Began is null;
         return mayBeNone && IsSame(AttemptStats.None, told) ? AttemptStats.None : report;
     }
 

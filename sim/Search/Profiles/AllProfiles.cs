@@ -39,6 +39,8 @@ public static class AllProfiles
         ("emergencies", 399),
         // A lost attempt has no numbers, although its process has made an empty first report.
         ("jobs", 88_269_300_000_000),
+        // The result can also show that report, without its steps.
+        ("totals", 18),
         // A worker does not count a sample that a newer one has overtaken.
         ("jobs", 88_269_300_000_019),
         // A backup that was interrupted twice can still be repeated.
